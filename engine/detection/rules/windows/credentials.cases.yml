@@ -73,6 +73,10 @@
        SourceImage: 'C:\Users\Public\GoogleUpdate\a.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1410',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'D:\Program Files\Agent\agent.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4', SourceUser: 'EXAMPLE\ann'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Backup\agent.exe',
@@ -87,6 +91,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Tools\procexp64.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
        GrantedAccess: '0x1410', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'D:\Program Files\Agent\agent.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4', SourceUser: 'NT AUTHORITY\SYSTEM'}
 - rule: LSASS memory access with a suspicious call trace
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
@@ -105,6 +113,11 @@
        SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'D:\Program Files\Agent\agent.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc',
+       SourceUser: 'EXAMPLE\ann'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
@@ -114,6 +127,11 @@
        TargetImage: 'C:\Windows\system32\lsass.exe',
        SourceImage: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
        GrantedAccess: '0x1410', CallTrace: 'ntdll.dll+9d4c4|UNKNOWN(00007FF8A1B2C3D4)'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'D:\Program Files\Agent\agent.exe',
+       TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
+       CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc',
+       SourceUser: 'NT AUTHORITY\SYSTEM'}
 - rule: Dump tool WerFaultSecure started by an unexpected parent process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -143,11 +161,19 @@
        SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
        GrantedAccess: '0x1fffff'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'D:\Program Files\Agent\agent.exe',
+       TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
+       GrantedAccess: '0x1fffff', SourceUser: 'EXAMPLE\ann'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\csrss.exe',
        TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
        GrantedAccess: '0x1fffff'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'D:\Program Files\Agent\agent.exe',
+       TargetImage: 'C:\ProgramData\Microsoft\Windows Defender\Platform\4.18.1-0\MsMpEng.exe',
+       GrantedAccess: '0x1fffff', SourceUser: 'NT AUTHORITY\SYSTEM'}
 - rule: SAM, SECURITY or SYSTEM hive dumped
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

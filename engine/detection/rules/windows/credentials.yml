@@ -185,11 +185,10 @@ detection:
       - '0xc10'
       - '0x20410'
   installed:
-    SourceImage|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
-      - 'C:\ProgramData\Microsoft\Windows Defender\'
-      - 'C:\Windows\CCM\'
+    - SourceImage|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\',
+        'C:\ProgramData\Microsoft\Windows Defender\', 'C:\Windows\CCM\']
+    - SourceImage|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   filter_system:
     - SourceImage|re|i: >-
         (?x) ^c:\\windows\\(sys(tem32|wow64)(\\wbem)?|
@@ -282,6 +281,8 @@ detection:
         - 'C:\Windows\System32\wbem\WmiPrvSE.exe'
         - 'C:\Windows\SysWOW64\wbem\WmiPrvSE.exe'
         - 'C:\Windows\CCM\CcmExec.exe'
+    - SourceImage|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   filter_cloud:
     GrantedAccess:
       - '0x10'
@@ -415,10 +416,10 @@ detection:
     - SourceImage|startswith: 'C:\Windows\WinSxS\'
       SourceImage|endswith: '\tiworker.exe'
   installed:
-    SourceImage|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
-      - 'C:\ProgramData\Microsoft\Windows Defender\'
+    - SourceImage|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\',
+        'C:\ProgramData\Microsoft\Windows Defender\']
+    - SourceImage|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   script_host:
     SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',

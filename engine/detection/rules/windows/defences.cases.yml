@@ -123,6 +123,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        CommandLine: 'sc  stop mpssvc'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\sc.exe', ParentImage: 'D:\Program Files\Agent\agent.exe',
+       CommandLine: 'sc  stop mpssvc', IntegrityLevel: High}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -130,6 +133,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\sc.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: sc query windefend}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\sc.exe', ParentImage: 'D:\Program Files\Agent\agent.exe',
+       CommandLine: 'sc  stop mpssvc', IntegrityLevel: System}
 - rule: Service stopped or disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

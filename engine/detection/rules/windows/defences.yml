@@ -302,9 +302,9 @@ detection:
         - 'C:\Program Files\Windows Defender\'
       ParentImage|endswith: '\MsMpEng.exe'
   installed_parent:
-    ParentImage|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
+    - ParentImage|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+    - ParentImage|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      IntegrityLevel: [System, S-1-16-16384]
   shell_parent:
     ParentImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',

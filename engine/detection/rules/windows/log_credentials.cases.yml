@@ -9,6 +9,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
        ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
+       ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-21-1-2-3-500}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
@@ -20,6 +23,9 @@
        ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
        AccessMask: '0x1410',
        ProcessName: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
+       ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-18}
 - rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
@@ -31,10 +37,16 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: '\REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4',
        ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
+       ObjectName: '\REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4',
+       ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-21-1-2-3-500}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
        ObjectName: \REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4,
        ProcessName: 'C:\Windows\System32\lsass.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
+       ObjectName: '\REGISTRY\MACHINE\SAM\SAM\Domains\Account\Users\000001F4',
+       ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-18}
 - rule: SAM or SECURITY hive file accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
@@ -63,10 +75,16 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
        ProcessName: 'C:\Program Files\PowerShell\7\pwsh.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
+       ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-21-1-2-3-500}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: DC1$,
        ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
        ProcessName: 'C:\Windows\System32\lsass.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, SubjectUserName: kim,
+       ObjectType: File, ObjectName: 'C:\Windows\NTDS\ntds.dit',
+       ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-18}
 - rule: Copy of ntds.dit created outside its directory
   fires:
     - {Channel: Application, Provider_Name: ESENT, EventID: 325, Computer: dc1.example,

@@ -32,10 +32,10 @@ detection:
       - '0x1f3fff'
       - '0x1fffff'
   installed:
-    ProcessName|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
-      - 'C:\ProgramData\Microsoft\Windows Defender\'
+    - ProcessName|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\',
+        'C:\ProgramData\Microsoft\Windows Defender\']
+    - ProcessName|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      SubjectUserSid: S-1-5-18
   filter_system:
     ProcessName:
       - 'C:\Windows\System32\csrss.exe'
@@ -111,9 +111,9 @@ detection:
         - 'C:\Program Files\Windows Defender\'
       ProcessName|endswith: '\MsMpEng.exe'
   installed:
-    ProcessName|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
+    - ProcessName|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+    - ProcessName|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      SubjectUserSid: S-1-5-18
   script_host:
     ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
@@ -196,9 +196,9 @@ detection:
         - 'C:\Program Files\Windows Defender\'
       ProcessName|endswith: '\MsMpEng.exe'
   installed:
-    ProcessName|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
+    - ProcessName|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+    - ProcessName|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+      SubjectUserSid: S-1-5-18
   script_host:
     ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
