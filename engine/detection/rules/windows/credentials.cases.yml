@@ -77,6 +77,10 @@
        SourceImage: 'D:\Program Files\Agent\agent.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4', SourceUser: 'EXAMPLE\ann'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1410', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4',
+       SourceUser: 'EXAMPLE\ann'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Program Files\Backup\agent.exe',
@@ -95,6 +99,10 @@
        SourceImage: 'D:\Program Files\Agent\agent.exe',
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1010',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4', SourceUser: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1410', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4',
+       SourceUser: 'NT AUTHORITY\SYSTEM'}
 - rule: LSASS memory access with a suspicious call trace
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
@@ -118,6 +126,9 @@
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc',
        SourceUser: 'EXAMPLE\ann'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1410', CallTrace: 'UNKNOWN(000001)', SourceUser: 'EXAMPLE\ann'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\Taskmgr.exe',
@@ -132,6 +143,9 @@
        TargetImage: 'C:\Windows\system32\lsass.exe', GrantedAccess: '0x1fffff',
        CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4|C:\Windows\SYSTEM32\dbgcore.DLL+6cc',
        SourceUser: 'NT AUTHORITY\SYSTEM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
+       GrantedAccess: '0x1410', CallTrace: 'UNKNOWN(000001)', SourceUser: 'NT AUTHORITY\SYSTEM'}
 - rule: Dump tool WerFaultSecure started by an unexpected parent process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

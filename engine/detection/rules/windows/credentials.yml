@@ -228,6 +228,11 @@ detection:
     SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
       '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  filter_agent:
+    SourceImage|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+    SourceImage|endswith: ['\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\node.exe']
+    SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
+    GrantedAccess: ['0x410', '0x1010', '0x1410']
   condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Security software that is installed outside Program Files
@@ -303,9 +308,14 @@ detection:
     SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
       '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  filter_agent:
+    SourceImage|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+    SourceImage|endswith: ['\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\node.exe']
+    SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
+    GrantedAccess: ['0x410', '0x1010', '0x1410']
   condition: >-
     selection and not filter_query and (script_host or not installed) and (selection_dump or not
-    filter_cloud)
+    (filter_cloud or filter_agent))
 falsepositives:
   - Security software
 level: high

@@ -12,6 +12,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
        ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-21-1-2-3-500}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
+       ProcessName: 'C:\Program Files\Agent\java.exe', SubjectUserSid: S-1-5-21-1-2-3-500}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
@@ -26,6 +29,9 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
        ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-18}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
+       ProcessName: 'C:\Program Files\Agent\java.exe', SubjectUserSid: S-1-5-18}
 - rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,

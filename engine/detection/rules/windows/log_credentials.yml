@@ -68,6 +68,11 @@ detection:
     ProcessName|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
       '\winword.exe', '\excel.exe', '\powerpnt.exe', '\sqlservr.exe']
+  filter_agent:
+    ProcessName|startswith: ['?:\Program Files\', '?:\Program Files (x86)\']
+    ProcessName|endswith: ['\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\node.exe']
+    SubjectUserSid: S-1-5-18
+    AccessMask: ['0x410', '0x1010', '0x1410']
   condition: selection and not 1 of filter_* and (script_host or not installed)
 falsepositives:
   - Antivirus software
