@@ -116,10 +116,16 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
        ProcessName: 'C:\Users\Public\opera.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example,
+       ObjectName: 'C:\Users\ann\AppData\Roaming\Mozilla\Firefox\Profiles\a\key4.db',
+       ProcessName: 'C:\Users\ann\AppData\Local\Google\Chrome\Application\chrome.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\lee\AppData\Local\Google\Chrome\User Data\Default\Login Data',
        ProcessName: 'C:\Program Files\Google\Chrome\Application\chrome.exe'}
+    - {Channel: Security, EventID: 4663, Computer: fs1.example,
+       ObjectName: 'C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login Data',
+       ProcessName: 'C:\Users\ann\AppData\Local\Google\Chrome\Application\chrome.exe'}
 - rule: Web passwords read from the Windows Vault
   fires:
     - {Channel: Security, EventID: 5382, Computer: fs1.example, SubjectUserName: lee,

@@ -311,6 +311,8 @@ detection:
       ProcessName|endswith: '\MsMpEng.exe'
     - ProcessName|endswith: '\opera.exe'
       ObjectName|contains: '\Opera Software\'
+    - ProcessName|endswith: '\AppData\Local\Google\Chrome\Application\chrome.exe'
+      ObjectName|contains: '\Google\Chrome\User Data\'
   condition: selection and not filter_browser
 falsepositives:
   - Backups
