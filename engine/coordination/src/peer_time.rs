@@ -12,9 +12,9 @@ use domain::Timestamp;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Maximum deviation from the median, in microseconds. It is half the accepted skew, which leaves
-/// room for differences between clocks and for network delay.
-const MAX_DEVIATION_MICROS: i64 = (MAX_SKEW_SECS * 1e6 / 2.0) as i64;
+/// Maximum deviation from the median, in microseconds. A fast and a slow clock together use two
+/// thirds of the accepted skew. The rest allows for drift and delay, by which the medians differ.
+const MAX_DEVIATION_MICROS: i64 = (MAX_SKEW_SECS * 1e6 / 3.0) as i64;
 
 /// The last reported time of each other node.
 #[derive(Clone, Debug, Default)]
@@ -87,6 +87,18 @@ mod tests {
         );
         times.retain(|node| node == 4);
         assert_eq!(times.bound(at(HOUR), second), at(HOUR), "departed nodes are ignored");
+    }
+
+    #[test]
+    fn slow_node_accepts_a_fast_one_although_their_medians_differ() {
+        let bounded = |own, median| {
+            let mut times = PeerTime::default();
+            times.record(1, at(median), Duration::ZERO);
+            times.record(2, at(median), Duration::ZERO);
+            times.bound(at(own), Duration::ZERO)
+        };
+
+        assert!(bounded(HOUR, 2_000_000).since(bounded(-HOUR, 0)) <= MAX_SKEW_SECS);
     }
 
     #[test]
