@@ -11,9 +11,11 @@ use std::collections::BTreeMap;
 /// The loader's own limit.
 const MAX_DEPTH: usize = 128;
 
-/// What aliases may add: this much in any text, more in proportion to its length, and at most this.
+/// The bytes that aliases may add to a text of any length.
 const BASE_EXPANSION_BYTES: usize = 64 << 10;
+/// The further bytes that aliases may add for each byte of text.
 const EXPANSION_FACTOR: usize = 32;
+/// The upper limit on the bytes that aliases may add.
 const MAX_EXPANSION_BYTES: usize = 4 << 20;
 
 /// The size of a value apart from its text, so that empty values count too.

@@ -1,4 +1,4 @@
-//! How far an attack has come, in the form that an incident's history stores.
+//! The extent of an attack, as stored in an incident's history.
 
 use detection::incidents::Extent;
 use domain::{Finding, FindingClass, Severity};

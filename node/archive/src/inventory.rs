@@ -17,7 +17,7 @@ const PAGE_SEGMENTS: usize = 5_000;
 /// Days since the epoch.
 pub type Day = i64;
 
-/// What is known of a segment or journal without its file.
+/// The metadata of a segment or journal, which outlives the loss of its file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Summary {
     pub id: String,

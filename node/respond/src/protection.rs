@@ -25,7 +25,7 @@ pub(super) type Resolutions = BTreeMap<String, Resolution>;
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Lookup {
     All,
-    /// Those that have not been looked up yet.
+    /// Only the names that have not been looked up yet.
     New,
 }
 
