@@ -19,7 +19,7 @@ use crate::ports::Clock;
 use flow::supervision::{ExitReason, SupervisorPolicy};
 use flow::tree::LifecycleStatus;
 use ractor::concurrency::JoinHandle;
-use ractor::{Actor, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
+use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
 use state::SupervisorState;
 use std::sync::Arc;
 use std::time::Duration;
@@ -105,6 +105,22 @@ pub async fn spawn_root(
     let (actor, handle) = Actor::spawn(None, Supervisor, arguments).await?;
     directory.mark_up(name, actor.get_cell());
     Ok((actor, handle))
+}
+
+/// Stops the tree of the root supervisor `name`, and returns once its actors have exited. Those
+/// that have not drained within `timeout` are killed.
+pub async fn shut_down(directory: &Directory, name: &str, timeout: Duration) {
+    if let Some(root) = directory.actor(name) {
+        root.stop(None);
+        let _timed_out = root.wait(Some(timeout)).await;
+    }
+
+    // Supervisors come before their children, so none of them sees a child fail.
+    let remaining = directory.live_actors(name);
+    remaining.iter().for_each(ActorCell::kill);
+    for actor in remaining {
+        let _timed_out = actor.wait(Some(KILL_TIMEOUT)).await;
+    }
 }
 
 impl Actor for Supervisor {

@@ -154,6 +154,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     if let Err(error) = member.shutdown().await {
         eprintln!("warning: {error}");
     }
+    data.shutdown().await;
     drop((data, rollout));
     telemetry::export::shutdown();
     ended?;

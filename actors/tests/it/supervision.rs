@@ -5,7 +5,8 @@ use crate::common::{
     Command, HANG_TIMEOUT, MS, Puppet, PuppetHandle, context, eventually, policy, wait_for_tree,
 };
 use actors::supervise::{
-    ActorContext, Child, DRAIN_TIMEOUT, Error, SupervisorMessage, SupervisorStatus, spawn_root,
+    ActorContext, Child, DRAIN_TIMEOUT, Error, SupervisorMessage, SupervisorStatus, shut_down,
+    spawn_root,
 };
 use domain::entropy::Rng;
 use flow::supervision::{ExitReason, Restart, Strategy};
@@ -332,6 +333,23 @@ async fn shutdown_drains_mailboxes_and_kills_hung_actors() {
     assert_eq!(stuck.stats.alive.load(SeqCst), 0);
     assert_eq!(directory.tree("node").unwrap().status, LifecycleStatus::Finished);
     assert!(busy.inbox.send(Command::Count).is_err());
+}
+
+#[tokio::test(start_paused = true)]
+async fn shut_down_leaves_no_actor_for_the_runtime_to_cancel() {
+    let puppets = new_puppets::<3>();
+    let context = context();
+    let directory = context.directory.clone();
+    spawn_root("node", policy(Strategy::OneForOne, 3), children(&puppets), context).await.unwrap();
+    puppets[1].inbox.send(Command::Hang).unwrap();
+    puppets[2].inbox.send(Command::Sleep(20 * MS)).unwrap();
+    puppets[2].inbox.send(Command::Count).unwrap();
+
+    shut_down(&directory, "node", 100 * MS).await;
+
+    assert_eq!(puppets[2].stats.counted.load(SeqCst), 1);
+    assert!(puppets.iter().all(|puppet| puppet.stats.alive.load(SeqCst) == 0));
+    assert!(directory.list().iter().all(|actor| actor.failures.is_empty()));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -157,6 +157,14 @@ impl DataPath {
         })
     }
 
+    /// Waits until the node's actors have exited. Dropping the future of [`Self::run`] only asks
+    /// them to stop, and a runtime that ends before they have would cancel them in any order.
+    pub async fn shutdown(&self) {
+        if let Some(directory) = self.directory() {
+            actors::supervise::shut_down(directory, "node", limits::SHUTDOWN_TIMEOUT).await;
+        }
+    }
+
     /// Returns the outlooks of the cluster's totals, or `None` while the forecaster is down.
     pub async fn total_outlooks(&self) -> Option<Vec<forecast::Outlook>> {
         let (reply, response) = tokio::sync::oneshot::channel();

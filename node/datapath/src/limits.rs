@@ -178,3 +178,6 @@ pub const MIN_TRIAGE_SAMPLES: usize = 5;
 
 /// Triage that took longer than a shift was not continuous work.
 pub const MAX_TRIAGE_TIME: Duration = Duration::from_secs(8 * 3_600);
+
+/// The time that actors have to drain when a node stops. Senders repeat unacknowledged events.
+pub const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);

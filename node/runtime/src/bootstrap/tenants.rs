@@ -189,6 +189,7 @@ impl TenantHost {
         save_usage(vec![meter]).await;
         // Only the default tenant's shutdown can fail.
         let _ = node.member.shutdown().await;
+        node.data.shutdown().await;
     }
 
     async fn delete_files(&self, name: Text) {
@@ -196,7 +197,7 @@ impl TenantHost {
         let delete = move || {
             [config.archive_dir(), config.data].iter().try_for_each(|it| files::remove_dir(it))
         };
-        // Its actors may still be writing while they stop, so the next tick checks again.
+        // A blocking task may still be writing, so the next tick checks again.
         match spawn_blocking(delete).await {
             Ok(Err(error)) => tracing::debug!(tenant = &*name, %error, "cannot delete files yet"),
             _ => _ = lock(&self.deleted).insert(name),
