@@ -63,6 +63,8 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
      TargetFilename: /etc/rsyslog.conf, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/cp,
+     TargetFilename: /etc/rsyslog.conf}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/augenrules,
     TargetFilename: /etc/audit/audit.rules, User: root}

@@ -121,7 +121,7 @@ detection:
   filter_tools:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
-    Image|endswith: [/dpkg, /rpm, /dnf, /yum, /augenrules, /cp, /mv]
+    Image|endswith: [/dpkg, /rpm, /dnf, /yum, /augenrules]
   condition: selection and not filter_tools
 falsepositives:
   - Configuration management

@@ -166,9 +166,13 @@
     node=web1 type=SYSCALL msg=audit(1767600000.100:106): arch=c000003e syscall=59 success=yes exit=0 ppid=9 pid=10 auid=1000 uid=0 euid=0 comm="x" exe="/tmp/x" key="exec"
     node=web1 type=EXECVE msg=audit(1767600000.100:106): argc=1 a0="./x"
     node=web1 type=PROCTITLE msg=audit(1767600000.100:106): proctitle="./x"
-  quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/go-build123/b001/a.test,
     CommandLine: /tmp/go-build123/b001/a.test, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1, Image: /tmp/.mount_a/a,
+     CommandLine: a}
+  quiet:
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
+     Image: /tmp/go-build123/b001/a.test, ParentImage: /usr/local/go/bin/go, CommandLine: a.test}
 
 - rule: Fileless execution on Linux
   fires:
@@ -195,6 +199,15 @@
     - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
        Image: '/memfd:runc_cloned:/proc/self/exe (deleted)', CommandLine: 'runc init', User: ann,
        ParentImage: '/usr/bin/runc', TimeCreated: '2026-01-05T11:00:00Z'}
+- rule: Fileless program named like a container runtime
+  fires:
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
+     Image: '/memfd:runc_cloned:/proc/self/exe (deleted)', CommandLine: 'runc init',
+     ParentImage: /usr/bin/bash, User: root}
+  quiet:
+  - {Channel: Linux-Sysmon/Operational, EventID: 1, Computer: web1,
+     Image: '/memfd:runc_cloned:/proc/self/exe (deleted)', CommandLine: 'runc init',
+     ParentImage: /usr/bin/runc}
 
 - rule: Cryptominer executed on Linux
   fires:

@@ -420,6 +420,7 @@ detection:
         - /dev/mqueue/
     - Image|re: '^/(tmp|var/tmp|var/run|run/lock)/(.*/)?\.[^/]'
     - CommandLine|re: '^(\S*/)?((ba|da|z)?sh|python\d?|perl)\s+(/dev/shm/|/tmp/\.|/var/tmp/\.)'
+  # "Execution from /tmp or /var/tmp" reports these, because anyone can create such a directory.
   filter_own:
     Image|re: >-
       (?x) ^(/var)?/tmp/(\.mount_[^/]+/|(.*/)?\.(ansible[^/]*/tmp|cache/[^/]+/[^/]+|
@@ -448,11 +449,8 @@ detection:
       - /tmp/
       - /var/tmp/
   filter_own:
-    - Image|re: '^/(var/)?tmp/(.*/)?(\.mount_|go-build|pip-|npm-|ansible|rust|cargo|snap|dracut|mkinitramfs|apt-|dpkg|tmp\.\w{10}/)'
-    - Image|endswith:
-        - .config
-        - /postinst
-        - /preinst
+    ParentImage: [/usr/bin/dpkg, /usr/bin/rpm, /usr/bin/cargo, /usr/bin/go, '/usr/lib/go*/bin/go',
+      /usr/local/go/bin/go]
   condition: selection and not filter_own
 falsepositives:
   - Installers and software builds
@@ -480,6 +478,7 @@ detection:
     - Image|re: '^/proc/(self|\d+)/fd/\d+$'
     - exe|startswith: '/memfd:'
     - Image|endswith: ' (deleted)'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_containers:
     - Image|contains:
         - 'memfd:runc_cloned:/proc/self/exe'
@@ -499,6 +498,37 @@ detection:
 falsepositives:
   - Container runtimes that copy themselves into memory
 level: high
+---
+title: Fileless program named like a container runtime
+id: 1b62148a-6e84-4237-a0ed-4f0d7438d0ec
+status: test
+description: >
+  A program ran from memory under the name that runc and crun give their copies, but the log does
+  not show a container runtime as its parent. A program can choose that name freely.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.defense-evasion
+  - attack.t1620
+logsource:
+  product: linux
+  category: process_creation
+detection:
+  selection:
+    - Image|contains:
+        - 'memfd:runc_cloned:/proc/self/exe'
+        - 'memfd:crun_cloned:/proc/self/exe'
+    - exe|contains:
+        - 'memfd:runc_cloned:/proc/self/exe'
+        - 'memfd:crun_cloned:/proc/self/exe'
+  filter_runtime:
+    ParentImage: [/usr/bin/runc, /usr/sbin/runc, /usr/bin/conmon, /usr/bin/podman,
+      /usr/bin/containerd-shim-runc-v2, '/usr/local/*bin/runc',
+      /usr/local/bin/containerd-shim-runc-v2]
+  condition: selection and not filter_runtime
+falsepositives:
+  - Container hosts whose audit records do not name the parent
+level: low
 ---
 title: Cryptominer executed on Linux
 id: 85bf6bb3-8e41-4349-a288-2a60e45d8c23

@@ -6,6 +6,8 @@
   - 'Dec 22 09:00:00 web1 crontab[31]: (alice) REPLACE (alice)'
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
      TargetFilename: /etc/cron.d/sync, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: null, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/cron.d/a}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/cron.d/php,
     User: root}
@@ -46,6 +48,12 @@
     node=web1 type=PROCTITLE msg=audit(1767600000.100:103): proctitle="/usr/bin/cp"
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
      TargetFilename: /etc/systemd/system/sync.service, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tee,
+     TargetFilename: /run/systemd/system/a.service}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/systemd/system/a.service}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/perl,
+     TargetFilename: /etc/systemd/system/a.service}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/lib/systemd/system/nginx.service,
     User: root}
@@ -96,6 +104,8 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
      TargetFilename: /etc/profile.d/a.sh, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/profile.d/a.sh}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/profile.d/vte.sh,
     User: root}
@@ -154,6 +164,10 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
      TargetFilename: /etc/pam.d/sshd, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/pam.d/sshd}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/perl,
+     TargetFilename: /etc/pam.d/sshd}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /etc/pam.d/sshd,
     User: root}
@@ -174,6 +188,8 @@
     User: root}
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /tmp/dpkg,
      TargetFilename: /etc/update-motd.d/99-x, User: root}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/tar,
+     TargetFilename: /etc/udev/rules.d/a.rules}
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/dpkg, TargetFilename: /usr/lib/udev/rules.d/60-x.rules,
     User: root}
@@ -197,3 +213,12 @@
   quiet:
   - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/php-fpm8.2,
     TargetFilename: /var/www/html/wp-content/uploads/2026/12/x.png, User: www-data}
+- rule: Index page or unpacked script in an upload directory
+  fires:
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/sbin/php-fpm8.2,
+     TargetFilename: /var/www/uploads/a/index.php}
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/unzip,
+     TargetFilename: /var/www/uploads/a.php}
+  quiet:
+  - {Channel: Linux-Sysmon/Operational, EventID: 11, Computer: web1, Image: /usr/bin/unzip,
+     TargetFilename: /var/www/uploads/a.png}

@@ -24,7 +24,7 @@ detection:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
     Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
-      /containerd, /tar]
+      /containerd]
   filter_crontab:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
@@ -126,20 +126,14 @@ detection:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
     Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
-      /containerd, /tar]
+      /containerd]
   filter_links:
-    TargetFilename|contains:
-      - .wants/
-      - .requires/
-      - /run/systemd/
+    TargetFilename|contains: ['.wants/', '.requires/', /run/systemd/]
+    Image|startswith: [/usr/lib/systemd/, /lib/systemd/, /usr/libexec/netplan/]
   filter_systemctl:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
-    Image|endswith:
-      - /systemctl
-      - /systemd
-      - /deb-systemd-helper
-      - /perl
+    Image|endswith: [/systemctl, /systemd, /deb-systemd-helper]
   condition: selection and not 1 of filter_*
 falsepositives:
   - New in-house services
@@ -267,7 +261,7 @@ detection:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
     Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
-      /containerd, /tar]
+      /containerd]
   condition: selection and not filter_packages
 falsepositives:
   - Configuration management
@@ -404,15 +398,11 @@ detection:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
     Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
-      /containerd, /tar]
+      /containerd]
   filter_tools:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
-    Image|endswith:
-      - /pam-auth-update
-      - /authselect
-      - /authconfig
-      - /perl
+    Image|endswith: [/pam-auth-update, /authselect, /authconfig]
   condition: selection and not 1 of filter_*
 falsepositives:
   - System hardening
@@ -471,7 +461,7 @@ detection:
     Image|startswith: [/usr/bin/, /usr/sbin/, /usr/lib/, /usr/libexec/, /usr/local/, /bin/, /sbin/,
       /lib/, /snap/]
     Image|endswith: [/dpkg, /dpkg-deb, /rpm, /dnf, /yum, /zypper, /pacman, /apk, /snapd, /dockerd,
-      /containerd, /tar]
+      /containerd]
   condition: selection and not filter_packages
 falsepositives:
   - Configuration management
@@ -518,6 +508,7 @@ logsource:
 detection:
   selection:
     TargetFilename|re: '/(uploads?|files|images|media|avatars|attachments|userfiles)/.*\.(php[3-8]?|phtml|phar|jspx?|aspx?|cgi)$'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_empty:
     TargetFilename|endswith:
       - /index.php
@@ -534,3 +525,29 @@ detection:
 falsepositives:
   - CMS extensions that store code there
 level: high
+---
+title: Index page or unpacked script in an upload directory
+id: b2975d0a-6f9c-497f-9378-bc6257c4194b
+status: test
+description: >
+  An index.php appeared in an upload directory, or an archive tool put a script there. Plugins and
+  deployments do both, but a web shell can arrive in the same ways.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1505.003
+logsource:
+  product: linux
+  category: file_event
+detection:
+  selection:
+    TargetFilename|re: '/(uploads?|files|images|media|avatars|attachments|userfiles)/.*\.(php[3-8]?|phtml|phar|jspx?|aspx?|cgi)$'
+  option_index:
+    TargetFilename|endswith: /index.php
+  option_unpacked:
+    Image|endswith: [/tar, /rsync, /git, /unzip]
+  condition: selection and 1 of option_*
+falsepositives:
+  - Plugins that prevent directory listings, and deployments
+level: low

@@ -103,6 +103,21 @@
        SourceImage: 'C:\Program Files\Agent\java.exe', TargetImage: 'C:\Windows\system32\lsass.exe',
        GrantedAccess: '0x1410', CallTrace: 'C:\Windows\SYSTEM32\ntdll.dll+9d4c4',
        SourceUser: 'NT AUTHORITY\SYSTEM'}
+- rule: LSASS memory access by an unverified tool or installer
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       SourceImage: 'C:\Users\Public\procexp64.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       SourceImage: 'C:\Program Files\a.exe', SourceUser: 'CORP\ann'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       SourceImage: 'C:\ProgramData\Amazon\amazon-ssm-agent.exe', SourceUser: 'CORP\ann'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
+       TargetImage: 'C:\Windows\System32\lsass.exe', GrantedAccess: '0x1410',
+       SourceImage: 'C:\Program Files\Backup\agent.exe', SourceUser: 'NT AUTHORITY\SYSTEM'}
 - rule: LSASS memory access with a suspicious call trace
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 10, Computer: ws1.example,
@@ -214,12 +229,18 @@
        Image: 'C:\Windows\System32\reg.exe', TargetFilename: 'C:\$WINDOWS.~BT\sam.hiv'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\esentutl.exe', TargetFilename: 'C:\Windows\repair\ntds.dit'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\a.exe', TargetFilename: 'C:\$WINDOWS.~BT\SAM', User: 'CORP\ann'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\lsass.exe', TargetFilename: 'C:\Windows\NTDS\ntds.dit'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
        TargetFilename: 'C:\Windows\System32\config\SAM'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
+       TargetFilename: 'C:\$WINDOWS.~BT\NewOS\Windows\System32\config\SAM',
+       User: 'NT AUTHORITY\SYSTEM'}
 - rule: Active Directory database (ntds.dit) extraction
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -201,6 +201,7 @@ detection:
         - 'C:\Windows\Sysmon.exe'
         - 'C:\Windows\Sysmon64.exe'
         - 'C:\Windows\Sysmon64a.exe'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_setup:
     - SourceImage|endswith: ['\procexp.exe', '\procexp64.exe', '\procexp64a.exe', '\Procmon.exe',
         '\Procmon64.exe', '\Procmon64a.exe', '.tmp\GoogleUpdate.exe']
@@ -237,6 +238,65 @@ detection:
 falsepositives:
   - Security software that is installed outside Program Files
 level: high
+---
+title: LSASS memory access by an unverified tool or installer
+id: 51b7b7b5-2d11-4b4f-820b-5ab0e369a5c0
+status: test
+description: >
+  A program that looks like Process Explorer, an installer or installed software could read the
+  memory of LSASS. The event does not show who signed it, and an administrator can give a credential
+  dumper any name and directory.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.credential-access
+  - attack.t1003.001
+logsource:
+  product: windows
+  category: process_access
+detection:
+  selection:
+    TargetImage|endswith: '\lsass.exe'
+    GrantedAccess:
+      - '0x1010'
+      - '0x1038'
+      - '0x1410'
+      - '0x1418'
+      - '0x1438'
+      - '0x143a'
+      - '0x143b'
+      - '0x1f0fff'
+      - '0x1f1fff'
+      - '0x1f2fff'
+      - '0x1f3fff'
+      - '0x1fffff'
+      - '0x1ff2ff'
+      - '0x40'
+      - '0x410'
+      - '0x1040'
+      - '0x810'
+      - '0x10'
+      - '0xc10'
+      - '0x20410'
+  named:
+    - SourceImage|endswith: ['\procexp.exe', '\procexp64.exe', '\procexp64a.exe', '\Procmon.exe',
+        '\Procmon64.exe', '\Procmon64a.exe', '.tmp\GoogleUpdate.exe']
+      GrantedAccess: '0x1410'
+    - SourceImage|contains: '\AppData\Local\Temp\is-'
+      SourceImage|endswith: '.tmp'
+      GrantedAccess: '0x1410'
+  installed:
+    SourceImage|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\',
+      'C:\ProgramData\Microsoft\Windows Defender\', 'C:\Windows\CCM\', 'C:\WindowsAzure\',
+      'C:\Packages\Plugins\', 'C:\ProgramData\Amazon\', 'C:\ProgramData\Aliyun\',
+      'C:\ProgramData\Google\']
+    SourceUser|contains: '\'
+  system:
+    SourceUser|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
+  condition: selection and (named or (installed and not system))
+falsepositives:
+  - Process viewers and installers that list the modules of every process
+level: low
 ---
 title: LSASS memory access with a suspicious call trace
 id: e2138c15-ea26-471e-987f-ffab5b6eacc4
@@ -521,14 +581,12 @@ detection:
       \\(pwdump|fgdump|gsecdump|wceaux|cachedump|dumpsvc|lsremora|sam\.out|pwhashes)[^\\]*$|
       \.(kirbi|ccache)$|\\__output
   filter_place:
-    - TargetFilename|startswith:
-        - 'C:\Windows\System32\config\'
-        - 'C:\Windows\WinSxS\'
-        - 'C:\Windows\repair\'
-        - 'C:\$WINDOWS.~BT\'
-        - 'C:\Windows\NTDS\'
+    - TargetFilename|startswith: ['C:\Windows\System32\config\', 'C:\Windows\WinSxS\',
+        'C:\Windows\repair\', 'C:\Windows\NTDS\']
     - Image: 'C:\Windows\System32\lsass.exe'
       TargetFilename|contains: '\NTDS\'
+    - TargetFilename|startswith: 'C:\$WINDOWS.~BT\'
+      User|endswith: ['\SYSTEM', '\Système', '\SISTEMA', '\СИСТЕМА']
   copying_tool:
     Image|endswith: ['\reg.exe', '\esentutl.exe', '\cmd.exe', '\powershell.exe', '\pwsh.exe',
       '\xcopy.exe', '\robocopy.exe']

@@ -419,7 +419,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'netsh advfirewall firewall add rule dir=in action=allow name=\Zoom\bin\a'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe',
+       ParentImage: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Installer.exe',
+       CommandLine: 'netsh advfirewall firewall add rule dir=in action=allow name=\AppData\Roaming\Zoom\bin\'}
   quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\netsh.exe',
+       ParentImage: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Installer.exe',
+       CommandLine: 'netsh advfirewall firewall add rule dir=in action=allow name=Zoom program=C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\System32\msiexec.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=App dir=in action=allow'}
@@ -427,10 +435,6 @@
        Image: 'C:\Windows\System32\netsh.exe', ParentImage: 'C:\Windows\Temp\setup.exe',
        CommandLine: 'netsh advfirewall firewall add rule name=a dir=in action=allow protocol=TCP localport=4444',
        IntegrityLevel: System}
-    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
-       Image: 'C:\Windows\System32\netsh.exe',
-       ParentImage: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Installer.exe',
-       CommandLine: 'netsh advfirewall firewall add rule dir=in action=allow name=Zoom program=C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe'}
 - rule: Windows Firewall opened for remote access or a suspicious program
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -517,6 +521,8 @@
        Configuration: 'C:\Users\ann\Downloads\a.xml', ConfigurationFileHash: 'SHA256=AB'}
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 16, Computer: ws1.example,
        Configuration: 'C:\Program Files 2\a.xml', ConfigurationFileHash: 'SHA256=AB'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 16, Computer: ws1.example,
+       Configuration: 'C:\ProgramData\Sysmon.xml'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 4, Computer: ws1.example,
        State: Started, Version: '15.0'}
@@ -586,6 +592,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetFilename: 'C:\Windows\System32\winevt\Logs\Security.evtx'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\Users\Public\java.exe',
+       TargetFilename: 'C:\Windows\System32\winevt\Logs\Security.evtx'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\Windows\System32\svchost.exe',
@@ -593,6 +602,13 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
        Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe',
        TargetFilename: 'C:\$WINDOWS.~BT\NewOS\Windows\System32\winevt\Logs\Security.evtx'}
+- rule: Web server log deleted by Java or Apache
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\Users\Public\java.exe', TargetFilename: 'C:\tomcat\logs\access.log'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 23, Computer: ws1.example,
+       Image: 'C:\jre\bin\java.exe', TargetFilename: 'C:\tomcat\temp\a.tmp'}
 - rule: Event log file created in an unusual location
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,

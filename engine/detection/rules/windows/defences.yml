@@ -898,9 +898,15 @@ detection:
         - 'C:\Windows\System32\services.exe'
     - ParentImage|endswith: ['\setup.exe', '.tmp']
       IntegrityLevel: [System, S-1-16-16384]
+  # The rule admits only Zoom's own program, at a site that has seen this installer do so before.
   filter_zoom:
     ParentImage|endswith: '\AppData\Roaming\Zoom\bin\Installer.exe'
-    CommandLine|contains: '\AppData\Roaming\Zoom\bin\'
+    CommandLine|re|i: >-
+      (?x)
+      ^\S*netsh\S*\ advfirewall\ firewall\ add\ rule(\ \w+=(\w+|"[\w\ ]+"))*
+      \ program="?c:\\users\\[^\\&|;]+\\appdata\\roaming\\zoom\\bin\\(zoom|airhost)\.exe"?
+      (\ \w+=\w+)*$
+    window.first_seen.parent|lt: 2
   installed_parent:
     ParentImage|startswith:
       - 'C:\Program Files\'
@@ -1095,10 +1101,7 @@ detection:
   selection:
     EventID: 16
   filter_service:
-    Configuration|startswith:
-      - 'C:\Program Files\'
-      - 'C:\Program Files (x86)\'
-      - 'C:\ProgramData\Sysmon'
+    Configuration|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
   condition: selection and not filter_service
 falsepositives:
   - Configuration updates
@@ -1274,33 +1277,46 @@ detection:
       \\winevt\\logs\\[^\\]+\.evtx$|\\inetpub\\logs\\logfiles\\.*\.log$|
       consolehost_history\.txt$|\\windows\\prefetch\\[^\\]+\.pf$|\\logs\\(catalina|access|
       localhost)[^\\]*\.(log|txt)$|teamviewer[0-9]*_logfile\.log$
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_owner:
-    - Image:
-        - 'C:\Windows\System32\svchost.exe'
-        - 'C:\Windows\System32\inetsrv\w3wp.exe'
-        - 'C:\Windows\SysWOW64\inetsrv\w3wp.exe'
-        - 'C:\Windows\System32\cleanmgr.exe'
-        - System
-        - 'C:\Windows\System32\dllhost.exe'
-        - 'C:\Windows\SysWOW64\dllhost.exe'
-    - Image|startswith:
-        - 'C:\Program Files\'
-        - 'C:\Program Files (x86)\'
-      Image|endswith:
-        - '\tomcat9.exe'
-        - '\teamviewer_service.exe'
-        - '\teamviewer.exe'
+    - Image: ['C:\Windows\System32\svchost.exe', 'C:\Windows\System32\inetsrv\w3wp.exe',
+        'C:\Windows\SysWOW64\inetsrv\w3wp.exe', 'C:\Windows\System32\cleanmgr.exe', System,
+        'C:\Windows\System32\dllhost.exe', 'C:\Windows\SysWOW64\dllhost.exe']
+    - Image|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+      Image|endswith: ['\tomcat9.exe', '\teamviewer_service.exe', '\teamviewer.exe']
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
-    - Image|endswith:
-        - '\java.exe'
-        - '\httpd.exe'
+    - Image|endswith: ['\java.exe', '\httpd.exe']
+      TargetFilename|re|i: '\\logs\\(catalina|access|localhost)[^\\]*\.(log|txt)$'
     - Image: 'C:\$WINDOWS.~BT\Sources\SetupHost.exe'
       TargetFilename|startswith: 'C:\$WINDOWS.~BT\'
   condition: selection and not filter_owner
 falsepositives:
   - Log rotation jobs
 level: medium
+---
+title: Web server log deleted by Java or Apache
+id: d02fd8c9-986d-4140-bd08-645a0f15fec5
+status: test
+description: >
+  A program with the name of a web server deleted an access log. Log rotation does so, but so does a
+  web shell that covers its tracks.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.defense-evasion
+  - attack.t1070.004
+logsource:
+  product: windows
+  category: file_delete
+detection:
+  selection:
+    Image|endswith: ['\java.exe', '\httpd.exe']
+    TargetFilename|re|i: '\\logs\\(catalina|access|localhost)[^\\]*\.(log|txt)$'
+  condition: selection
+falsepositives:
+  - Log rotation
+level: low
 ---
 title: Event log file created in an unusual location
 id: 94b8b15d-6dab-49e7-bb93-2a3d7273ca49
@@ -1533,10 +1549,7 @@ detection:
       - '\regsvr32.exe'
       - '\python.exe'
       - '\wmiprvse.exe'
-  filter_logon:
-    Image|endswith: '\cmd.exe'
-    TargetObject|contains: '\Themes\'
-  condition: selection and selection_writer and not filter_logon
+  condition: selection and selection_writer
 falsepositives:
   - Computer setup scripts
 level: low

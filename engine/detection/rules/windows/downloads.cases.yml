@@ -258,6 +258,16 @@
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
        ParentImage: 'C:\src\chromedriver.exe',
        CommandLine: 'chrome.exe  --load-extension="C:\Users\ann\AppData\Local\Temp\x"'}
+- rule: Browser extension sideloaded by a test driver or interpreter
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
+       ParentImage: 'C:\Users\Public\chromedriver.exe',
+       CommandLine: 'chrome.exe --load-extension=a'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe',
+       ParentImage: 'C:\Users\Public\chromedriver.exe', CommandLine: chrome.exe}
 - rule: Command retrieved from a DNS TXT record
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

@@ -876,6 +876,7 @@ detection:
       - '\opera.exe'
       - '\vivaldi.exe'
     CommandLine|contains: '--load-extension='
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_tests:
     ParentImage|endswith:
       - '\node.exe'
@@ -888,6 +889,38 @@ detection:
 falsepositives:
   - Extension developers
 level: medium
+---
+title: Browser extension sideloaded by a test driver or interpreter
+id: bbdbb024-34a9-41cf-bc39-7a9b16677d92
+status: test
+description: >
+  A program with the name of a test driver or an interpreter started a browser with an unpacked
+  extension. Automated tests do so, and so does malware in those languages.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1176.001
+logsource:
+  product: windows
+  category: process_creation
+detection:
+  selection:
+    Image|endswith:
+      - '\chrome.exe'
+      - '\msedge.exe'
+      - '\brave.exe'
+      - '\opera.exe'
+      - '\vivaldi.exe'
+    CommandLine|contains: '--load-extension='
+  driver:
+    ParentImage|endswith: ['\node.exe', '\chromedriver.exe', '\msedgedriver.exe', '\python.exe',
+      '\java.exe']
+    window.first_seen.parent|lt: 2
+  condition: selection and driver
+falsepositives:
+  - Automated browser tests
+level: low
 ---
 title: Command retrieved from a DNS TXT record
 id: 197dd18b-6bb5-4583-93f3-17cfb7777071

@@ -42,11 +42,15 @@
          Image: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe',
          ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE',
          CommandLine: a.exe, TimeCreated: '2026-01-05T11:00:00Z'}
-  quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Roaming\Zoom\bin\Zoom.exe',
        ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\EXCEL.EXE',
        CommandLine: Zoom.exe}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\splwow64.exe',
+       ParentImage: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       CommandLine: splwow64.exe}
 - rule: Browser or document reader spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -432,6 +436,12 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
        TargetFilename: 'C:\Users\Public\Start Menu\a.vbs'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       TargetFilename: 'C:\Users\Public\WebServiceCache\a.com'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',
+       TargetFilename: 'C:\Users\Public\Office\Recent\a.lnk'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Program Files\Microsoft Office\root\Office16\WINWORD.EXE',

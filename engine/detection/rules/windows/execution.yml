@@ -97,10 +97,7 @@ detection:
       - '\ProgramData\'
       - '\Downloads\'
       - '\Windows\Temp\'
-  filter_known:
-    Image|endswith: '\AppData\Roaming\Zoom\bin\Zoom.exe'
-    window.first_seen.program|lt: 2
-  condition: selection and not filter_known
+  condition: selection
 falsepositives:
   - Add-ins that users install themselves
 level: medium
@@ -1330,15 +1327,14 @@ detection:
       - '.cpl'
       - '.scf'
   filter_recent:
-    - TargetFilename|contains:
-        - '\Office\Recent\'
-        - '\Windows\Recent\'
-      TargetFilename|endswith: '.lnk'
-    - Image|endswith: '\onenote.exe'
-      TargetFilename|contains: OneNote
-      TargetFilename|endswith: '.lnk'
-    - TargetFilename|contains: '\WebServiceCache\'
-      TargetFilename|endswith: '.com'
+    - TargetFilename|re|i: '\\appdata\\roaming\\microsoft\\(office|windows)\\recent\\[^\\]+\.lnk$'
+    - Image|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+      Image|endswith: '\onenote.exe'
+      TargetFilename|re|i: 'onenote[^\\]*\.lnk$'
+    - TargetFilename|re|i: >-
+        (?x)
+        \\microsoft\\office\\[0-9.]+\\webservicecache\\allusers\\
+        [a-z0-9.-]+\.(microsoft|live|office)\.com$
   condition: selection and not filter_recent
 falsepositives:
   - Add-ins that unpack their components

@@ -15,6 +15,10 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
        ProcessName: 'C:\Program Files\Agent\java.exe', SubjectUserSid: S-1-5-21-1-2-3-500}
+    - {Channel: Security, EventID: 4656, Computer: ws1.example, SubjectUserName: kim,
+       ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
+       AccessMask: '0x1410',
+       ProcessName: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe'}
   quiet:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: \Device\HarddiskVolume2\Windows\System32\lsass.exe, AccessMask: '0x10',
@@ -22,16 +26,16 @@
     - {Channel: Security, EventID: 4656, Computer: ws1.example, SubjectUserName: kim,
        ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
        AccessMask: '0x1410', ProcessName: 'C:\Windows\Sysmon64.exe'}
-    - {Channel: Security, EventID: 4656, Computer: ws1.example, SubjectUserName: kim,
-       ObjectType: Process, ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe',
-       AccessMask: '0x1410',
-       ProcessName: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe'}
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x10',
        ProcessName: 'D:\Program Files\Agent\agent.exe', SubjectUserSid: S-1-5-18}
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Process,
        ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
        ProcessName: 'C:\Program Files\Agent\java.exe', SubjectUserSid: S-1-5-18}
+    - {Channel: Security, EventID: 4656, Computer: ws1.example, ObjectType: Process,
+       ObjectName: '\Device\HarddiskVolume2\Windows\System32\lsass.exe', AccessMask: '0x1410',
+       ProcessName: 'C:\WindowsAzure\GuestAgent_2.7.1\WindowsAzureGuestAgent.exe',
+       SubjectUserSid: S-1-5-18}
 - rule: SAM or LSA secrets registry keys accessed
   fires:
     - {Channel: Security, EventID: 4663, Computer: fs1.example, ObjectType: Key,
@@ -126,6 +130,15 @@
     - {Channel: Security, EventID: 4663, Computer: fs1.example,
        ObjectName: 'C:\Users\ann\AppData\Local\Google\Chrome\User Data\Default\Login Data',
        ProcessName: 'C:\Users\ann\AppData\Local\Google\Chrome\Application\chrome.exe'}
+- rule: Browser credential store read by an unverified browser
+  fires:
+    - {Channel: Security, EventID: 4663, Computer: ws1.example,
+       ObjectName: 'C:\Users\ann\AppData\Roaming\Opera Software\Opera Stable\Login Data',
+       ProcessName: 'C:\Users\Public\opera.exe'}
+  quiet:
+    - {Channel: Security, EventID: 4663, Computer: ws1.example,
+       ObjectName: 'C:\Users\ann\AppData\Roaming\Opera Software\Opera Stable\Login Data',
+       ProcessName: 'C:\Program Files\Opera\opera.exe'}
 - rule: Web passwords read from the Windows Vault
   fires:
     - {Channel: Security, EventID: 5382, Computer: fs1.example, SubjectUserName: lee,

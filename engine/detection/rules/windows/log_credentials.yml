@@ -53,6 +53,7 @@ detection:
       - 'C:\Windows\Sysmon64.exe'
       - 'C:\Windows\Sysmon64a.exe'
   filter_cloud:
+    SubjectUserSid: S-1-5-18
     AccessMask:
       - '0x10'
       - '0x1010'
@@ -295,6 +296,7 @@ detection:
       - \Network\Cookies
       - \logins.json
       - \key4.db
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_browser:
     - ProcessName: 'C:\Windows\System32\SearchProtocolHost.exe'
     - ProcessName|startswith:
@@ -318,6 +320,42 @@ falsepositives:
   - Backups
   - Antivirus software
 level: medium
+---
+title: Browser credential store read by an unverified browser
+id: 9e953167-f5ee-49fa-9bef-f497362f327f
+status: test
+description: >
+  A program with the name of a browser, but outside Program Files, read saved passwords or cookies.
+  Any program of the user can take that name and place.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.credential-access
+  - attack.t1555.003
+logsource:
+  product: windows
+  service: security
+detection:
+  selection:
+    EventID:
+      - 4656
+      - 4663
+    ObjectName|endswith:
+      - \Login Data
+      - \Network\Cookies
+      - \logins.json
+      - \key4.db
+  named:
+    - ProcessName|endswith: '\opera.exe'
+      ObjectName|contains: '\Opera Software\'
+    - ProcessName|endswith: '\AppData\Local\Google\Chrome\Application\chrome.exe'
+      ObjectName|contains: '\Google\Chrome\User Data\'
+  filter_installed:
+    ProcessName|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+  condition: selection and named and not filter_installed
+falsepositives:
+  - A browser that is installed for one user
+level: low
 ---
 title: Web passwords read from the Windows Vault
 id: 8e359880-c24d-4959-b5f0-b666aa2c60c7

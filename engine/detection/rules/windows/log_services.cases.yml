@@ -125,6 +125,9 @@
     - {Channel: System, Provider_Name: 'Service Control Manager', EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Users\Public\System32\a.sys',
        ServiceType: 'kernel mode driver'}
+    - {Channel: System, EventID: 7045, Computer: ws1.example,
+       Provider_Name: 'Service Control Manager', ServiceName: x,
+       ImagePath: 'C:\Windows\System32\..\Temp\x.sys', ServiceType: 'kernel mode driver'}
   quiet:
     - {Channel: System, Provider_Name: Service Control Manager, EventID: 7045,
        Computer: fs1.example, ServiceName: x, ImagePath: 'C:\Windows\System32\drivers\x.sys',

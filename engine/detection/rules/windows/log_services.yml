@@ -445,7 +445,9 @@ detection:
     ImagePath:
       - 'C:\Windows\SysmonDrv.sys'
       - '\??\C:\Windows\SysmonDrv.sys'
-  condition: selection and 1 of selection_* and not 1 of filter_*
+  traversal:
+    ImagePath|contains: '\..\'
+  condition: selection and 1 of selection_* and (traversal or not 1 of filter_*)
 falsepositives:
   - Administration tools that unpack a temporary driver
 level: medium

@@ -9,11 +9,17 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files 2\a.exe', OriginalFileName: wscript.exe,
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\whoami.exe', OriginalFileName: PowerShell.EXE,
+       CommandLine: whoami.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        OriginalFileName: PowerShell.EXE, ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: powershell}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\nltest.exe', OriginalFileName: nltestrk.exe,
+       CommandLine: nltest.exe}
 - rule: Renamed administration or remote access tool
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -22,6 +28,10 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files 2\a.exe', OriginalFileName: AdFind.exe,
        ParentImage: 'C:\Windows\System32\cmd.exe', CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\code\a.exe', OriginalFileName: AnyDesk.exe, CommandLine: a.exe}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\Public\node.exe', OriginalFileName: psexec.c, CommandLine: node.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Tools\PsExec64.exe', OriginalFileName: psexec.c,
@@ -150,10 +160,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c "127.0.0.1/../../../../../windows/system32/calc.exe" & rem cmake'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', CommandLine: 'cmd.exe /c a\..\..\b.exe cmake'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\explorer.exe',
        CommandLine: 'cmd.exe /c ..\build.bat'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd.exe /c ..\..\..\node_modules\.bin\tsc'}
 - rule: 'Phantom DLL hijacking: file created with the name of a missing system DLL'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -165,6 +180,13 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\msiexec.exe', TargetFilename: 'C:\Program Files\App\oci.dll'}
+- rule: Oracle client library written outside Program Files
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', TargetFilename: 'C:\oracle\bin\oci.dll'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\msiexec.exe', TargetFilename: 'C:\Program Files\Oracle\oci.dll'}
 - rule: 'Possible DLL side-loading: system-named DLL outside system directories'
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
@@ -238,6 +260,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Program Files\WindowsPowerShell\Modules\Az\a.dll'}
+- rule: Creation time changed in a PowerShell module directory
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Users\Public\PowerShell\Modules\a.dll'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 2, Computer: ws1.example,
+       Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetFilename: 'C:\Program Files\WindowsPowerShell\Modules\Az\a.dll'}
 - rule: Execution from an archive or mounted image
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -246,7 +277,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\Temp1_invoice.zip\setup.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: a.exe}
-  quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Users\ann\AppData\Local\Temp\7zS4A\setup.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: setup.exe}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\7-Zip\7zG.exe', CommandLine: '7zG.exe'}

@@ -59,47 +59,51 @@ detection:
       - bcdedit.exe
       - fsutil.exe
       - forfiles.exe
+  # Each has its own name, because the name of another system binary is a disguise too.
   filter_named:
-    Image|endswith:
-      - '\cmd.exe'
-      - '\powershell.exe'
-      - '\pwsh.exe'
-      - '\wscript.exe'
-      - '\cscript.exe'
-      - '\mshta.exe'
-      - '\regsvr32.exe'
-      - '\rundll32.exe'
-      - '\certutil.exe'
-      - '\bitsadmin.exe'
-      - '\wmic.exe'
-      - '\msbuild.exe'
-      - '\installutil.exe'
-      - '\schtasks.exe'
-      - '\sc.exe'
-      - '\reg.exe'
-      - '\net.exe'
-      - '\net1.exe'
-      - '\ftp.exe'
-      - '\curl.exe'
-      - '\whoami.exe'
-      - '\cmstp.exe'
-      - '\msxsl.exe'
-      - '\odbcconf.exe'
-      - '\finger.exe'
-      - '\ntdsutil.exe'
-      - '\vssadmin.exe'
-      - '\wevtutil.exe'
-      - '\mavinject.exe'
-      - '\msdt.exe'
-      - '\createdump.exe'
-      - '\dctask64.exe'
-      - '\browsercore.exe'
-      - '\esentutl.exe'
-      - '\diskshadow.exe'
-      - '\nltest.exe'
-      - '\bcdedit.exe'
-      - '\fsutil.exe'
-      - '\forfiles.exe'
+    - {OriginalFileName: Cmd.Exe, Image|endswith: '\cmd.exe'}
+    - {OriginalFileName: PowerShell.EXE, Image|endswith: '\powershell.exe'}
+    - {OriginalFileName: pwsh.dll, Image|endswith: '\pwsh.exe'}
+    - {OriginalFileName: wscript.exe, Image|endswith: '\wscript.exe'}
+    - {OriginalFileName: cscript.exe, Image|endswith: '\cscript.exe'}
+    - {OriginalFileName: MSHTA.EXE, Image|endswith: '\mshta.exe'}
+    - {OriginalFileName: REGSVR32.EXE, Image|endswith: '\regsvr32.exe'}
+    - {OriginalFileName: RUNDLL32.EXE, Image|endswith: '\rundll32.exe'}
+    - {OriginalFileName: CertUtil.exe, Image|endswith: '\certutil.exe'}
+    - {OriginalFileName: bitsadmin.exe, Image|endswith: '\bitsadmin.exe'}
+    - {OriginalFileName: wmic.exe, Image|endswith: '\wmic.exe'}
+    - {OriginalFileName: MSBuild.exe, Image|endswith: '\msbuild.exe'}
+    - {OriginalFileName: InstallUtil.exe, Image|endswith: '\installutil.exe'}
+    - {OriginalFileName: schtasks.exe, Image|endswith: '\schtasks.exe'}
+    - {OriginalFileName: sctasks.exe, Image|endswith: '\schtasks.exe'}
+    - {OriginalFileName: sc.exe, Image|endswith: '\sc.exe'}
+    - {OriginalFileName: reg.exe, Image|endswith: '\reg.exe'}
+    - {OriginalFileName: net.exe, Image|endswith: '\net.exe'}
+    - {OriginalFileName: net1.exe, Image|endswith: '\net1.exe'}
+    - {OriginalFileName: ftp.exe, Image|endswith: '\ftp.exe'}
+    - {OriginalFileName: curl.exe, Image|endswith: '\curl.exe'}
+    - {OriginalFileName: whoami.exe, Image|endswith: '\whoami.exe'}
+    - {OriginalFileName: CMSTP.EXE, Image|endswith: '\cmstp.exe'}
+    - {OriginalFileName: msxsl.exe, Image|endswith: '\msxsl.exe'}
+    - {OriginalFileName: odbcconf.exe, Image|endswith: '\odbcconf.exe'}
+    - {OriginalFileName: finger.exe, Image|endswith: '\finger.exe'}
+    - {OriginalFileName: ntdsutil.exe, Image|endswith: '\ntdsutil.exe'}
+    - {OriginalFileName: vssadmin.exe, Image|endswith: '\vssadmin.exe'}
+    - {OriginalFileName: wevtutil.exe, Image|endswith: '\wevtutil.exe'}
+    - {OriginalFileName: mavinject32.exe, Image|endswith: '\mavinject.exe'}
+    - {OriginalFileName: mavinject64.exe, Image|endswith: '\mavinject.exe'}
+    - {OriginalFileName: msdt.exe, Image|endswith: '\msdt.exe'}
+    - {OriginalFileName: CreateDump.exe, Image|endswith: '\createdump.exe'}
+    - {OriginalFileName: FL_createdump.exe, Image|endswith: '\createdump.exe'}
+    - {OriginalFileName: DCTask64.exe, Image|endswith: '\dctask64.exe'}
+    - {OriginalFileName: BrowserCore.exe, Image|endswith: '\browsercore.exe'}
+    - {OriginalFileName: esentutl.exe, Image|endswith: '\esentutl.exe'}
+    - {OriginalFileName: diskshadow.exe, Image|endswith: '\diskshadow.exe'}
+    - {OriginalFileName: nltest.exe, Image|endswith: '\nltest.exe'}
+    - {OriginalFileName: nltestrk.exe, Image|endswith: '\nltest.exe'}
+    - {OriginalFileName: bcdedit.exe, Image|endswith: '\bcdedit.exe'}
+    - {OriginalFileName: fsutil.exe, Image|endswith: '\fsutil.exe'}
+    - {OriginalFileName: forfiles.exe, Image|endswith: '\forfiles.exe'}
   filter_shipped:
     Image|startswith:
       - 'C:\Program Files\'
@@ -181,49 +185,28 @@ detection:
         - jusched.exe
         - node.exe
   filter_named:
-    Image|contains:
-      - '\psexec'
-      - '\psexesvc'
-      - '\paexec'
-      - '\procdump'
-      - '\sdelete'
-      - '\adfind'
-      - '\nircmd'
-      - '\plink'
-      - '\putty'
-      - '\rclone'
-      - '\autoit'
-      - '\autohotkey'
-      - '\megasync'
-      - '\client32'
-      - '\cloudflared'
-      - '\ngrok'
-      - '\mesh'
-      - '\7z'
-      - '\rar.exe'
-      - '\anydesk'
-      - '\dbgview'
-      - '\rutserv'
-      - '\rfusclient'
-      - '\gpg'
-      - '\pingcastle'
-      - '\vmnat'
-      - '\boinc'
-      - '\curl'
-      - '\code'
-      - '\winexe'
-      - '\jusched'
-      - '\node'
-      - '\kitty'
-      - '\Remote Utilities'
-      - '\goto'
-      - '\radmin'
+    - Image|re|i: >-
+        (?x)
+        \\(psexec|psexesvc|paexec|procdump|sdelete|adfind|nircmd|plink|putty|rclone|
+        autoit|autohotkey|megasync|client32|cloudflared|ngrok|mesh|7z|rar\.|anydesk|
+        dbgview|rutserv|rfusclient|gpg|pingcastle|vmnat|boinc|curl|code|winexe|
+        jusched|node|kitty|goto|radmin)[^\\]*$
+    - Description: 'Remote Utilities'
+      Image|contains: '\Remote Utilities'
   filter_shipped:
     Image|startswith:
       - 'C:\Program Files\'
       - 'C:\Program Files (x86)\'
       - 'C:\Windows\Installer\'
-  condition: selection and not 1 of filter_*
+  # These must not hide behind the name of an everyday program.
+  attack_tool:
+    OriginalFileName: [psexec.c, psexesvc.exe, PAExec.exe, 'procdump*', sdelete.exe, AdFind.exe,
+      plink, rclone.exe, ngrok.exe, cloudflared.exe]
+  attack_tool_name:
+    Image|re|i: '\\(p[sa]exe|procdump|sdelete|adfind|plink|rclone|ngrok|cloudflared)[^\\]*$'
+  condition: >-
+    selection and not filter_shipped
+    and (not filter_named or (attack_tool and not attack_tool_name))
 falsepositives:
   - Scripts that are compiled with AutoHotkey or AutoIt
 level: medium
@@ -691,9 +674,12 @@ detection:
       (?x)
       (cmd|powershell|conhost|explorer|mshta)(\.exe)?"?\s.*([\\/]\.\.){2,}[\\/]|
       \\system32\\[^\s"]*\\\.\.\\[^\s"]*\.exe
+  # The name of the build tool must be part of the path that is traversed.
   benign_build:
-    CommandLine|contains: [node_modules, '\Microsoft Visual Studio\', cmake, '\Git\', '.bin\',
-      gradle, '\Program Files']
+    CommandLine|re|i: >-
+      (?x)
+      (node_modules|cmake|\\git|\.bin|gradle|\\program\ files[^"&|]*)[^\s&|]*[\\/]\.\.|
+      \.\.[\\/][^\s&|]*(node_modules|cmake|gradle)
   into_windows:
     CommandLine|contains: ['..\windows', '../windows', '..\system32', '../system32', '..\users',
       '../users']
@@ -751,6 +737,7 @@ detection:
         - 'C:\Windows\System32\Dism\DismHost.exe'
     - Image|startswith: 'C:\Windows\WinSxS\'
       Image|endswith: '\TiWorker.exe'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_oracle:
     - TargetFilename|startswith:
         - 'C:\Program Files\'
@@ -763,6 +750,31 @@ detection:
 falsepositives:
   - Oracle database clients
 level: high
+---
+title: Oracle client library written outside Program Files
+id: bfcdc26c-bf78-4cac-b67e-198ef48f3dff
+status: test
+description: >
+  The Distributed Transaction Coordinator loads oci.dll from the search path, which often includes
+  Oracle's directories. A planted copy looks the same as one that an installer writes.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1574.001
+logsource:
+  product: windows
+  category: file_event
+detection:
+  selection:
+    TargetFilename|contains: ['\oracle\', '\instantclient']
+    TargetFilename|endswith: '\oci.dll'
+  filter_installed:
+    TargetFilename|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+  condition: selection and not filter_installed
+falsepositives:
+  - Installation of an Oracle client
+level: low
 ---
 title: 'Possible DLL side-loading: system-named DLL outside system directories'
 id: 56bf0f39-66af-4586-b551-863376141ca9
@@ -1097,6 +1109,7 @@ detection:
       - '.js'
       - '.txt'
       - '.aspx'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_modules:
     - TargetFilename|startswith: ['C:\Windows\CCM\', 'C:\Windows\ccmcache\']
     - TargetFilename|contains: ['PowerShell\Modules\', '\PackageManagement\ProviderAssemblies\',
@@ -1107,6 +1120,51 @@ detection:
 falsepositives:
   - Scripts that extract archives
 level: medium
+---
+title: Creation time changed in a PowerShell module directory
+id: ae3ffec7-a8e7-4b7d-9dd1-ce633f18cc2b
+status: test
+description: >
+  A script changed the creation time of a file in a module directory that users can write to.
+  Installing a module does so, and so does backdating a planted one.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.defense-evasion
+  - attack.t1070.006
+logsource:
+  product: windows
+  category: file_change
+detection:
+  selection:
+    Image|endswith:
+      - '\powershell.exe'
+      - '\pwsh.exe'
+      - '\cmd.exe'
+      - '\wscript.exe'
+      - '\cscript.exe'
+      - '\rundll32.exe'
+      - '\mshta.exe'
+      - '\nircmd.exe'
+    TargetFilename|endswith:
+      - '.exe'
+      - '.dll'
+      - '.sys'
+      - '.ps1'
+      - '.bat'
+      - '.vbs'
+      - '.js'
+      - '.txt'
+      - '.aspx'
+  module:
+    TargetFilename|contains: ['PowerShell\Modules\', '\PackageManagement\',
+      '\__PSScriptPolicyTest_']
+  filter_installed:
+    TargetFilename|startswith: ['C:\Program Files\', 'C:\Program Files (x86)\']
+  condition: selection and module and not filter_installed
+falsepositives:
+  - Installation of a module for the current user
+level: low
 ---
 title: Execution from an archive or mounted image
 id: ca2b6680-ab6c-4703-8d41-2a7e3541992e
@@ -1133,9 +1191,7 @@ detection:
   option_mount:
     CommandLine|contains: mount-diskimage
     CommandLine|re|i: 'mount-diskimage.*(downloads|temp|appdata|\.iso|\.vhdx?)'
-  filter_installer:
-    Image|contains: '\AppData\Local\Temp\7zS'
-  condition: 1 of option_* and not filter_installer
+  condition: 1 of option_*
 falsepositives:
   - Users who run installers without extracting them
 level: low

@@ -336,6 +336,10 @@
        Image: 'C:\Windows\system32\reg.exe',
        TargetObject: 'HKU\S-1-5-21-1-2-3-500\Control Panel\Desktop\SCRNSAVE.EXE',
        Details: 'C:\a.scr'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\svchost.exe',
+       TargetObject: 'HKU\S-1-5-21-1-2-3-500\Control Panel\Desktop\SCRNSAVE.EXE',
+       Details: '%SystemRoot%\Temp\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\rundll32.exe',
@@ -417,6 +421,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
        TargetFilename: 'C:\Program Files\PowerShell\7\profile.ps1'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Windows\System32\notepad.exe',
+       TargetFilename: 'C:\Users\ann\Documents\WindowsPowerShell\profile.ps1'}
+- rule: PowerShell profile written by an unverified editor or sync client
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\Users\Public\code.exe',
+       TargetFilename: 'C:\Users\ann\Documents\WindowsPowerShell\profile.ps1'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
        Image: 'C:\Windows\System32\notepad.exe',
@@ -527,6 +540,13 @@
        Image: 'C:\Windows\System32\inetsrv\w3wp.exe',
        TargetFilename: 'C:\Windows\Microsoft.NET\Framework64\v4.0.30319\Temporary ASP.NET
          Files\a.aspx'}
+- rule: PHP script written to a cache directory
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\php\php-cgi.exe', TargetFilename: 'C:\htdocs\cache\a.php'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 11, Computer: ws1.example,
+       Image: 'C:\php\php-cgi.exe', TargetFilename: 'C:\htdocs\cache\a.html'}
 - rule: IIS module installed or logging disabled from the command line
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -624,6 +644,9 @@
        TargetObject:
          'HKLM\SOFTWARE\Microsoft\SystemCertificates\ROOT\Certificates\0123456789ABCDEF0123456789ABCDEF01234567\Blob',
        Details: 'Binary Data'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
+       Image: 'C:\Users\Public\Google\a.exe',
+       TargetObject: '\SystemCertificates\AuthRoot\Certificates\0101010101010101010101010101010101010101'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 13, Computer: ws1.example,
        Image: 'C:\Windows\system32\svchost.exe',

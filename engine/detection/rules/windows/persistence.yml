@@ -804,11 +804,8 @@ detection:
       - '\ProgramData\'
       - '.exe'
   filter_policy:
-    Details|contains:
-      - 'C:\Windows\System32\'
-      - '%SystemRoot%'
-      - '(Empty)'
-    Image|endswith: '\svchost.exe'
+    Details|contains: ['C:\Windows\System32\', '%SystemRoot%', '(Empty)']
+    Image: 'C:\Windows\System32\svchost.exe'
   condition: selection and 1 of option_* and not filter_policy
 falsepositives:
   - Scripts that set a corporate screensaver
@@ -1020,6 +1017,7 @@ detection:
       - '\Microsoft.PowerShell_profile.ps1'
       - '\Microsoft.PowerShellISE_profile.ps1'
       - '\Microsoft.VSCode_profile.ps1'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_editor:
     - Image:
         - 'C:\Windows\System32\notepad.exe'
@@ -1052,6 +1050,34 @@ detection:
 falsepositives:
   - Developers customizing their shell
 level: medium
+---
+title: PowerShell profile written by an unverified editor or sync client
+id: b29d4515-65e9-41c0-baeb-5478a5130f7a
+status: test
+description: >
+  A program with the name of Visual Studio Code or OneDrive wrote a PowerShell profile. Both are
+  installed in the user's directories, where malware can take their names.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1546.013
+logsource:
+  product: windows
+  category: file_event
+detection:
+  selection:
+    TargetFilename|endswith:
+      - '\profile.ps1'
+      - '\Microsoft.PowerShell_profile.ps1'
+      - '\Microsoft.PowerShellISE_profile.ps1'
+      - '\Microsoft.VSCode_profile.ps1'
+  named:
+    Image|endswith: ['\code.exe', '\OneDrive.exe']
+  condition: selection and named
+falsepositives:
+  - A user who edits or synchronizes a profile
+level: low
 ---
 title: Office persistence or macro setting changed in the registry
 id: a7131864-b3ef-4fd9-99ea-9e98f1a97dc3
@@ -1278,6 +1304,7 @@ detection:
       - '.jsp'
       - '.jspx'
       - '.cfm'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_compiled:
     - TargetFilename|startswith: 'C:\Windows\Microsoft.NET\'
       TargetFilename|contains: '\Temporary ASP.NET Files\'
@@ -1287,6 +1314,74 @@ detection:
 falsepositives:
   - Content management systems that generate pages
 level: medium
+---
+title: PHP script written to a cache directory
+id: aec12037-5bb7-4537-9ad2-fd41c687706e
+status: test
+description: >
+  A web server or a shell wrote PHP code to a cache directory. Frameworks compile templates there,
+  which makes it a good place to hide a web shell.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.persistence
+  - attack.t1505.003
+logsource:
+  product: windows
+  category: file_event
+detection:
+  option_server:
+    Image|endswith:
+      - '\w3wp.exe'
+      - '\httpd.exe'
+      - '\nginx.exe'
+      - '\php-cgi.exe'
+      - '\tomcat9.exe'
+      - '\java.exe'
+      - '\umworkerprocess.exe'
+      - '\sqlservr.exe'
+    TargetFilename|endswith:
+      - '.aspx'
+      - '.ashx'
+      - '.asmx'
+      - '.asp'
+      - '.php'
+      - '.jsp'
+      - '.jspx'
+      - '.cfm'
+      - '.soap'
+      - '.phtml'
+  option_shell:
+    Image|endswith:
+      - '\cmd.exe'
+      - '\powershell.exe'
+      - '\certutil.exe'
+      - '\bitsadmin.exe'
+      - '\curl.exe'
+      - '\mshta.exe'
+    TargetFilename|contains:
+      - '\inetpub\wwwroot\'
+      - '\htdocs\'
+      - '\webapps\'
+      - '\FrontEnd\HttpProxy\'
+      - '\ClientAccess\'
+      - '\TEMPLATE\LAYOUTS\'
+    TargetFilename|endswith:
+      - '.aspx'
+      - '.ashx'
+      - '.asmx'
+      - '.asp'
+      - '.php'
+      - '.jsp'
+      - '.jspx'
+      - '.cfm'
+  cache:
+    TargetFilename|contains: '\cache\'
+    TargetFilename|endswith: '.php'
+  condition: 1 of option_* and cache
+falsepositives:
+  - Compiled templates after a deployment
+level: low
 ---
 title: IIS module installed or logging disabled from the command line
 id: 4acb8460-7100-406a-8713-25ab9504a349
@@ -1591,17 +1686,12 @@ detection:
       - '\rundll32.exe'
       - '\certmgr.exe'
       - '\cmd.exe'
+  # An intermediate certificate grants no trust, unlike one in a root store.
   filter_browser:
-    - Image|startswith:
-        - 'C:\ProgramData\Microsoft\Windows Defender\'
-        - 'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\'
-    - Image|contains:
-        - '\Microsoft\'
-        - '\Google\'
-        - '\Mozilla\'
-      TargetObject|contains:
-        - '\AuthRoot\'
-        - '\CA\'
+    - Image|startswith: ['C:\ProgramData\Microsoft\Windows Defender\',
+        'C:\ProgramData\Microsoft\Windows Defender Advanced Threat Protection\']
+    - Image|contains: ['\Microsoft\', '\Google\', '\Mozilla\']
+      TargetObject|contains: '\CA\'
   condition: selection and not filter_browser
 falsepositives:
   - Deployment of a corporate certificate

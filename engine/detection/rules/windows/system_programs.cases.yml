@@ -129,6 +129,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Users\Public\svchost.exe',
        CommandLine: 'C:\Windows\System32\rundll32.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\gpupdate.exe', ParentImage: 'C:\Users\Public\cmd.exe',
+       CommandLine: gpupdate.exe}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\gpupdate.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -136,6 +139,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\svchost.exe',
        CommandLine: 'rundll32.exe C:\Windows\System32\PcaSvc.dll,PcaPatchSdbTask'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\gpupdate.exe',
+       ParentImage: 'C:\Program Files\PowerShell\7\pwsh.exe', CommandLine: gpupdate.exe}
 - rule: MSBuild or .NET utility abuse
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -233,6 +239,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\forfiles.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'forfiles /p c:\windows\system32 /m notepad.exe /c calc.exe aws ssm'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\conhost.exe',
+       CommandLine: 'conhost.exe --headless a.exe --signal'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\forfiles.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
@@ -240,6 +249,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\conhost.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: '\??\C:\Windows\system32\conhost.exe 0xffffffff -ForceV1'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\conhost.exe',
+       CommandLine: 'conhost.exe --headless --width 80 --height 25 --signal 0x5c --server 0x58'}
 - rule: LOLBin spawned a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -254,6 +266,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\regsvr32.exe',
        CommandLine: 'cmd /c a.bat & rem shell32.dll'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\dllhost.exe',
+       CommandLine: 'cmd /c a.exe \Program Files'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\forfiles.exe',
@@ -261,6 +276,9 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\rundll32.exe', ParentImage: 'C:\Windows\System32\control.exe',
        CommandLine: 'rundll32.exe Shell32.dll,Control_RunDLL desk.cpl'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\dllhost.exe',
+       CommandLine: 'cmd /c "C:\Program Files\App\uninstall.bat"'}
 - rule: MSDT abuse (Follina)
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -338,10 +356,17 @@
        ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'msedge.exe --disable-gpu-sandbox --gpu-launcher="C:\Windows\System32\calc.exe
          &&" --browser-subprocess-path=appdata'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Program Files\App\app.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'app --browser-subprocess-path=C:\Users\ann\AppData\Local\a.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Program Files (x86)\Microsoft\Edge\Application\msedge.exe',
        ParentImage: 'C:\Windows\explorer.exe', CommandLine: msedge.exe --no-startup-window}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Users\ann\AppData\Local\App\app.exe',
+       ParentImage: 'C:\Users\ann\AppData\Local\App\app.exe',
+       CommandLine: 'app --browser-subprocess-path=C:\Users\ann\AppData\Local\App\app.exe'}
 - rule: Application updater used for proxy execution
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
@@ -389,6 +414,15 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
        Image: 'C:\Windows\System32\mshta.exe', Initiated: 'true', DestinationIp: '10.1.2.3',
        DestinationPort: 443}
+- rule: Web connection from MSBuild or certutil
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
+       Initiated: 'true', DestinationIp: '203.0.113.9', DestinationPort: 443,
+       Image: 'C:\Windows\Microsoft.NET\Framework\v4.0.30319\MSBuild.exe'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 3, Computer: ws1.example,
+       Initiated: 'true', DestinationIp: '10.1.2.3', DestinationPort: 443,
+       Image: 'C:\Windows\Microsoft.NET\Framework\v4.0.30319\MSBuild.exe'}
 - rule: Silent MSI installation from a shell
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

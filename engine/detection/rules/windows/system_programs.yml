@@ -331,16 +331,10 @@ detection:
       - 'C:\Windows\System32\userinit.exe'
       - 'C:\Windows\System32\gpscript.exe'
   filter_person:
-    CommandLine|contains:
-      - gpupdate
-      - installutil
-      - regasm
-      - regsvcs
-      - regsvr32
-    ParentImage|endswith:
-      - '\cmd.exe'
-      - '\powershell.exe'
-      - '\pwsh.exe'
+    CommandLine|contains: [gpupdate, installutil, regasm, regsvcs, regsvr32]
+    ParentImage: ['C:\Windows\System32\cmd.exe', 'C:\Windows\SysWOW64\cmd.exe',
+      'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+      'C:\Windows\SysWOW64\WindowsPowerShell\v1.0\powershell.exe', 'C:\Program Files\\*\pwsh.exe']
   condition: selection and not 1 of filter_*
 falsepositives:
   - Mistakes in scripts
@@ -717,9 +711,7 @@ detection:
       - '\wscript.exe'
   filter_console:
     Image|endswith: '\conhost.exe'
-    CommandLine|contains:
-      - '--signal'
-      - '-- 0x'
+    CommandLine|re|i: '^\S*conhost(\.exe)?"?( +(--[a-z]*|[0-9]+|0x[0-9a-f]+|--feature \w+))+ *$'
   filter_ssh_tools:
     CommandLine|contains:
       - 'cloudflared access ssh'
@@ -841,10 +833,12 @@ detection:
     ParentImage|endswith: '\forfiles.exe'
     CommandLine|re|i: '^([^ ]+ +)?/c +"?(del|echo|rd|move|copy|ren|if|erase|rmdir) [^&|]*$'
   filter_com:
-    ParentImage|endswith: '\dllhost.exe'
-    CommandLine|contains:
-      - '\Program Files'
-      - '\Windows\System32\rundll32.exe'
+    ParentImage: ['C:\Windows\System32\dllhost.exe', 'C:\Windows\SysWOW64\dllhost.exe']
+    CommandLine|re|i: >-
+      (?x)
+      ^\S+(\s+[-/][a-z]+)*\s+"*
+      (c:\\program\ files(\ \(x86\))?(\\[^.\\/&|;][^\\/&|;]*)+|
+      (c:\\windows\\system32\\)?\w+\.(dll|cpl)"?,[^\\/&|;]*)$
   condition: selection and not 1 of filter_*
 falsepositives:
   - Legacy applications that are built on HTML or scripts
@@ -1254,8 +1248,11 @@ detection:
       - '--renderer-cmd-prefix'
       - '--ppapi-plugin-launcher'
       - '--browser-subprocess-path'
+  # An application passes the path of its helper on to its own child processes.
   benign_own:
-    CommandLine|re|i: 'browser-subprocess-path=\S*(program files|appdata)'
+    - CommandLine|re|i: 'subprocess-path="?c:\\program files( \(x86\))?(\\[^.\\/"][^\\/"]*)+\.exe'
+    - CommandLine|re|i: 'subprocess-path=\S*appdata'
+      ParentImage|fieldref: Image
   launcher:
     CommandLine|contains:
       - '-launcher'
@@ -1424,6 +1421,7 @@ detection:
       - '::1/128'
       - 'fe80::/10'
       - 'fc00::/7'
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_build:
     Image|endswith: '\msbuild.exe'
     DestinationPort: 443
@@ -1435,6 +1433,44 @@ falsepositives:
   - Builds that fetch packages
   - Administration scripts
 level: medium
+---
+title: Web connection from MSBuild or certutil
+id: 49817bed-de4c-4b24-9959-05b8699e92c0
+status: test
+description: >
+  MSBuild or certutil connected to a public web server. They fetch packages and revocation lists in
+  this way, and attackers use them to fetch or run payloads.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.defense-evasion
+  - attack.t1218
+logsource:
+  product: windows
+  category: network_connection
+detection:
+  selection:
+    Initiated: 'true'
+  option_build:
+    Image|endswith: '\msbuild.exe'
+    DestinationPort: 443
+  option_certificates:
+    Image|endswith: '\certutil.exe'
+    DestinationPort: 80
+  filter_inside:
+    DestinationIp|cidr:
+      - '10.0.0.0/8'
+      - '172.16.0.0/12'
+      - '192.168.0.0/16'
+      - '127.0.0.0/8'
+      - '169.254.0.0/16'
+      - '::1/128'
+      - 'fe80::/10'
+      - 'fc00::/7'
+  condition: selection and 1 of option_* and not filter_inside
+falsepositives:
+  - Package restores and certificate checks
+level: low
 ---
 title: Silent MSI installation from a shell
 id: aa5b7569-0fe8-4755-b958-a9c18c14b330

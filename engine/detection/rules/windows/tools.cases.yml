@@ -58,6 +58,11 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Program Files\PowerShell\7\pwsh.exe',
        TargetImage: 'C:\Windows\explorer.exe', StartModule: '-', StartFunction: '-'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
+       SourceImage: 'C:\Users\Public\werfault.exe', TargetImage: 'C:\Windows\System32\WerFault.exe'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
+       SourceImage: 'C:\Windows\System32\WindowsPowerShell\v1.0\powershell.exe',
+       TargetImage: 'C:\Windows\System32\conhost.exe'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 8, Computer: ws1.example,
        SourceImage: 'C:\Windows\System32\csrss.exe', TargetImage: 'C:\Windows\System32\cmd.exe',
@@ -71,6 +76,13 @@
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
        Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe', Type: Image is replaced}
+- rule: Image tampering in an application installed for one user
+  fires:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
+       Image: 'C:\Users\ann\AppData\Local\Temp\chrome.exe', Type: 'Image is replaced'}
+  quiet:
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 25, Computer: ws1.example,
+       Image: 'C:\Program Files\Google\Chrome\Application\chrome.exe', Type: 'Image is replaced'}
 - rule: PowerShell or .NET runtime loaded by an unusual process
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 7, Computer: ws1.example,
@@ -298,10 +310,16 @@
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: 'cmd /c del /f C:\Users\ann\a.exe & rem uninst'}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c del /f a.exe uninst'}
   quiet:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
        Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
        CommandLine: cmd /c del a.txt}
+    - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,
+       Image: 'C:\Windows\System32\cmd.exe', ParentImage: 'C:\Windows\System32\cmd.exe',
+       CommandLine: 'cmd /c rd /s /q C:\src\build'}
 - rule: Driver installed with pnputil
   fires:
     - {Channel: Microsoft-Windows-Sysmon/Operational, EventID: 1, Computer: ws1.example,

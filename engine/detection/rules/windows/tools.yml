@@ -355,11 +355,8 @@ detection:
         - 'C:\Program Files\Windows Defender\'
       SourceImage|endswith: '\MsMpEng.exe'
   filter_self:
-    SourceImage|endswith: '\werfault.exe'
-    TargetImage|endswith: '\werfault.exe'
-  filter_console:
-    SourceImage|contains: '\powershell.exe'
-    TargetImage|endswith: '\conhost.exe'
+    SourceImage: ['C:\Windows\System32\WerFault.exe', 'C:\Windows\SysWOW64\WerFault.exe']
+    TargetImage: ['C:\Windows\System32\WerFault.exe', 'C:\Windows\SysWOW64\WerFault.exe']
   script_host:
     SourceImage|endswith: ['\pwsh.exe', '\bash.exe', '\sh.exe', '\git.exe', '\node.exe',
       '\python.exe', '\pythonw.exe', '\java.exe', '\javaw.exe', '\WindowsTerminal.exe',
@@ -386,6 +383,7 @@ logsource:
 detection:
   selection:
     Type: Image is replaced
+  # The next rule reports the exempted events that an attacker could imitate.
   filter_browser:
     - Image|startswith:
         - 'C:\Program Files\'
@@ -401,6 +399,32 @@ detection:
 falsepositives:
   - Browsers and copy-protected software
 level: medium
+---
+title: Image tampering in an application installed for one user
+id: 351e7f63-cfef-4c08-b106-5d23fc17c718
+status: test
+description: >
+  The image of a browser or a similar application in a user's directory no longer matches its file.
+  These applications cause the event themselves, but malware can take their names.
+author: Watchfire
+date: 2026-12-31
+tags:
+  - attack.defense-evasion
+  - attack.t1055.012
+logsource:
+  product: windows
+  category: process_tampering
+detection:
+  selection:
+    Type: Image is replaced
+  named:
+    Image|contains: '\AppData\Local\'
+    Image|endswith: ['\chrome.exe', '\firefox.exe', '\opera.exe', '\Code.exe', '\Teams.exe',
+      '\slack.exe', '\git.exe']
+  condition: selection and named
+falsepositives:
+  - Browsers, Electron applications and Git
+level: low
 ---
 title: PowerShell or .NET runtime loaded by an unusual process
 id: 0c7b7e29-de5d-4ecd-af07-1ac7a9074082
@@ -1106,9 +1130,11 @@ detection:
       - '\mshta.exe'
       - '\rundll32.exe'
       - '\winword.exe'
+  # The command must delete a single path.
   benign_setup:
     CommandLine|contains: ['\Program Files', uninst, '\is-', '~nsu', '\node_modules', '\build',
       '\obj']
+    CommandLine|re|i: '^\S+( +/\w)* +"?(del|erase|rmdir|rd)( +/\w)* +("[^"]+"|\S+)( +/\w)*"?$'
   chained:
     CommandLine|contains:
       - '&'
