@@ -33,7 +33,7 @@ const LAYERS: &[&[&str]] = &[
     &["console"],
     &["node"],
     &["simulations"],
-    &["watchfire", "house"],
+    &["watchfire", "house", "fuzz"],
 ];
 
 /// Dependencies that the layers would allow, but the design does not.

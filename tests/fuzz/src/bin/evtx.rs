@@ -1,0 +1,5 @@
+//! Runs [`fuzz::evtx`] under libFuzzer.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|data: &[u8]| fuzz::evtx(data));

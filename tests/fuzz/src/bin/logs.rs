@@ -1,0 +1,5 @@
+//! Runs [`fuzz::logs`] under libFuzzer.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|data: &[u8]| fuzz::logs(data));

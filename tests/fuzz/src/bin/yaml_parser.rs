@@ -1,0 +1,5 @@
+//! Runs [`fuzz::yaml_parser`] under libFuzzer.
+
+#![no_main]
+
+libfuzzer_sys::fuzz_target!(|data: &[u8]| fuzz::yaml_parser(data));
