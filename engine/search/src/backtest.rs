@@ -104,6 +104,22 @@ pub struct Backtest {
     counts: [Counts; 3],
 }
 
+/// Refuses rules that would take far more memory on each node than real rules of their length.
+fn check_size(files: &[(String, String)]) -> Result<(), QueryError> {
+    const BASE_BYTES: usize = 128 << 20;
+    const BYTES_PER_BYTE: usize = 64;
+
+    let texts = files.iter().map(|(_, yaml)| yaml.as_str());
+    let limit = BASE_BYTES + BYTES_PER_BYTE * texts.clone().map(str::len).sum::<usize>();
+    if detection::rules::estimated_size(texts) > limit {
+        let limit = limit >> 20;
+        return Err(QueryError(format!(
+            "the rules would take over {limit} MiB; test fewer at once"
+        )));
+    }
+    Ok(())
+}
+
 impl Backtest {
     /// `live` is the node's rule set, which has the indicators and the context tables.
     pub fn new(subject: &BacktestSubject, live: &Arc<RuleSet>) -> Result<Self, QueryError> {
@@ -115,6 +131,7 @@ impl Backtest {
                 (Arc::clone(live), vec![format!("{RULE_ID_PREFIX}{list}")], false)
             }
             BacktestSubject::Rules { files, ids } => {
+                check_size(files)?;
                 let (mut rules, problems) = RuleSet::load(false, files);
                 if let Some(problem) = problems.into_iter().find(|it| !it.loaded) {
                     return Err(QueryError(problem.reason));

@@ -4,7 +4,7 @@
 //! others. Correlations are sorted topologically, and their references by ID, name or title are
 //! resolved to indices.
 
-use super::budget::{MAX_RULE_SET_BYTES, compiled_size, parse_within_budget};
+use super::budget::{MAX_RULE_SET_BYTES, compiled_size, parse_within_budget, size_of_copies};
 use super::chains::Chains;
 use super::hit::HitTemplate;
 use super::semantics::normalize;
@@ -12,7 +12,7 @@ use rsigma_eval::correlation::compile_correlation;
 use rsigma_eval::{CompiledCorrelation, CompiledRule, Engine, GroupByField, compile_rule};
 use rsigma_parser::{
     ConditionExpr, ConditionOperator, CorrelationCondition, CorrelationRule, CorrelationType,
-    Detections, FilterRule, FilterRuleTarget, SigmaRule, parse_sigma_yaml,
+    Detections, FilterRule, FilterRuleTarget, SigmaCollection, SigmaRule, parse_sigma_yaml,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -116,8 +116,11 @@ impl ParsedRules {
             return Ok(());
         }
 
-        let total =
-            self.compiled_bytes + compiled_size(detections).map_err(|error| error.to_string())?;
+        self.charge(compiled_size(detections).map_err(|error| error.to_string())?)
+    }
+
+    fn charge(&mut self, bytes: usize) -> Result<(), String> {
+        let total = self.compiled_bytes.saturating_add(bytes);
         if total > MAX_RULE_SET_BYTES {
             let limit = MAX_RULE_SET_BYTES >> 20;
             return Err(format!("the added rules would take over {limit} MiB; remove some"));
@@ -215,18 +218,29 @@ impl ParsedRules {
         if self.filters.is_empty() {
             return;
         }
-        let mut engine = Engine::new();
-        engine.extend_compiled_rules(self.rules.iter().filter_map(|r| r.compiled().cloned()));
+
+        let mut valid = SigmaCollection::new();
         for (mut filter, file) in std::mem::take(&mut self.filters) {
             let unknown = self.resolve_filter(&mut filter, indices);
             if !unknown.is_empty() {
                 let unknown = unknown.join(", ");
                 self.warn(&file, format!("{}: refers to unknown rules: {unknown}", filter.title));
             }
-            if let Err(e) = engine.apply_filter(&filter) {
-                self.problem(&file, format!("{}: {e}", filter.title));
+
+            let compiles = Engine::new().apply_filter(&filter).map_err(|error| error.to_string());
+            match compiles.and_then(|()| self.charge(size_of_copies(&filter, self.rules.len()))) {
+                Ok(()) => valid.filters.push(filter),
+                Err(error) => self.problem(&file, format!("{}: {error}", filter.title)),
             }
         }
+
+        // All at once, because the engine rebuilds its index after each call.
+        let mut engine = Engine::new();
+        engine.extend_compiled_rules(self.rules.iter().filter_map(|r| r.compiled().cloned()));
+        if let Err(error) = engine.add_collection(&valid) {
+            return self.problem("filters", error.to_string());
+        }
+
         let usable = self.rules.iter_mut().filter(|rule| rule.compiled().is_some());
         for (rule, filtered) in usable.zip(engine.rules()) {
             rule.compiled = OnceLock::from(Some(filtered.clone()));
@@ -252,7 +266,7 @@ impl ParsedRules {
 
 /// Splits a file into YAML documents, so that an error in one is attributed to it and does not
 /// affect the others. Files whose documents depend on each other are not split.
-fn documents(yaml: &str) -> Vec<&str> {
+pub(super) fn documents(yaml: &str) -> Vec<&str> {
     let (mut found, mut start, mut at) = (Vec::new(), 0, 0);
     for line in yaml.split_inclusive('\n') {
         if line.starts_with("action:") {

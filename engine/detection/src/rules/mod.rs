@@ -32,7 +32,7 @@ mod taxonomy;
 mod typed_value;
 
 pub use crate::window_fields::{WINDOW_FIELDS, WindowField, WindowValues};
-pub use budget::parse_within_budget;
+pub use budget::{estimated_size, parse_within_budget};
 pub use chains::{Chains, Step};
 pub use correlator::{CorrelationInput, Correlator, CorrelatorCounts, FieldValue};
 pub use diagnosis::{Diagnosis, ItemResult, RuleDiagnoser, SelectionResult, field_names};

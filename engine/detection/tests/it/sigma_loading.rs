@@ -93,3 +93,19 @@ fn unsupported_log_sources_are_listed() {
     assert!(problems.is_empty(), "{problems:?}");
     assert_eq!(set.unsupported_sources(), [("acme/portal".to_owned(), 1)]);
 }
+
+#[test]
+fn filter_is_charged_for_each_rule_that_it_is_copied_to() {
+    let rules: String =
+        (0..500).map(|number| rule(&format!("R{number}"), GOOD) + "---\n").collect();
+    let values: Vec<String> = (0..10_000).map(|number| format!("u{number}")).collect();
+    let filter = format!(
+        "title: Wide\nlogsource: {{product: windows}}\nfilter:\n  rules: any\n  \
+         selection: {{User: {values:?}}}\n  condition: not selection\n"
+    );
+
+    let (titles, problems) = load(&(rules + &filter));
+
+    assert_eq!(titles.len(), 500);
+    assert!(problems[0].reason.contains("Wide: the added rules would take over"), "{problems:?}");
+}

@@ -148,7 +148,8 @@ impl Definition {
         self.validate_patterns()
     }
 
-    fn validate_patterns(&self) -> Result<(), String> {
+    /// Returns the patterns of `extract`, and all others.
+    fn all_patterns(&self) -> (Vec<&LazyRegex>, Vec<&LazyRegex>) {
         let maps =
             self.events.iter().flat_map(|it| [&it.map, &it.add]).chain([&self.map, &self.add]);
         let extractions: Vec<&LazyRegex> =
@@ -156,10 +157,20 @@ impl Definition {
         let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);
         let others: Vec<&LazyRegex> =
             self.patterns.iter().chain(masks.filter_map(Mask::pattern)).collect();
+        (extractions, others)
+    }
 
+    /// Returns the approximate memory of the patterns, unless it exceeds the limit for a parser.
+    pub(super) fn compiled_size(&self) -> Result<usize, String> {
+        let (extractions, others) = self.all_patterns();
         let sizes = extractions.iter().chain(&others).map(|pattern| pattern.compiled_size());
-        budgets::patterns::total(sizes).map_err(|error| error.to_string())?;
+        budgets::patterns::total(sizes).map_err(|error| error.to_string())
+    }
 
+    fn validate_patterns(&self) -> Result<(), String> {
+        self.compiled_size()?;
+
+        let (extractions, others) = self.all_patterns();
         for pattern in extractions {
             let groups = pattern.get().map_err(ToString::to_string)?.captures_len();
             require(groups > 1, "`extract` needs a group in parentheses")?;

@@ -76,6 +76,12 @@ impl Parser {
         Ok(Self::new(definition))
     }
 
+    /// Returns the approximate memory of a parser, without compiling it.
+    pub fn estimated_size(yaml: &str) -> Result<usize, String> {
+        let expanded_size = budgets::yaml::check(yaml).map_err(|error| error.to_string())?;
+        Ok(expanded_size + Definition::from_yaml(yaml)?.compiled_size()?)
+    }
+
     /// Resolves the field names of a valid definition to indexes.
     pub(super) fn new(mut definition: Definition) -> Self {
         let mut match_paths = PathTable::default();

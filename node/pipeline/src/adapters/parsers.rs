@@ -14,6 +14,9 @@ const FORMAT_VERSION: u32 = 1;
 /// The maximum number of added parsers. A record that none recognizes may be offered to each.
 pub const MAX_ADDED_PARSERS: usize = 200;
 
+/// The most memory for all added parsers.
+const MAX_TOTAL_BYTES: usize = 1 << 30;
+
 /// The added parsers.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ParserStore {
@@ -62,14 +65,43 @@ impl ParserStore {
         files::write(&path, &serde_json::to_vec(self).unwrap_or_default(), false)
     }
 
+    /// Returns the approximate memory of the valid parsers, without compiling them.
+    pub fn estimated_size(&self) -> usize {
+        let parsers = self.parsers.values().take(MAX_ADDED_PARSERS);
+        parsers.filter_map(|yaml| Parser::estimated_size(yaml).ok()).sum()
+    }
+
     /// Returns the built-in parsers together with these.
     pub fn compile(&self) -> Result<Parsers, String> {
         if self.parsers.len() > MAX_ADDED_PARSERS {
             return Err(format!("at most {MAX_ADDED_PARSERS} parsers can be added"));
         }
+        if self.estimated_size() > MAX_TOTAL_BYTES {
+            let limit = MAX_TOTAL_BYTES >> 20;
+            return Err(format!("the added parsers would take over {limit} MiB; remove some"));
+        }
+
         let compile = |(name, yaml): (&String, &String)| {
             Parser::from_yaml(yaml).map_err(|error| format!("parser {name}: {error}"))
         };
         self.parsers.iter().map(compile).collect::<Result<_, _>>().map(Parsers::new)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parsers_within_their_own_budgets_are_refused_together() {
+        let patterns = [r"'(?P<user>\w{100})'"; 10].join(", ");
+        let yaml = format!(
+            "name: a\nlogsource: {{product: a, service: a}}\nreader: regex\npatterns: [{patterns}]"
+        );
+        let parsers = (0..30).map(|number| (number.to_string(), yaml.clone())).collect();
+
+        let refusal = ParserStore { parsers, ..ParserStore::default() }.compile().err().unwrap();
+
+        assert!(refusal.contains("the added parsers would take over"), "{refusal}");
     }
 }
