@@ -1,5 +1,6 @@
 //! Tests that nothing of a tenant is lost without notice.
 
+use crate::budgets::expensive_rule;
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
 use crate::support::http::{metrics, value};
@@ -89,4 +90,27 @@ fn saved_erasures_cover_the_tenants_after_a_restore() {
     cluster.run("privacy apply erasures.json");
 
     assert_eq!(records(&cluster, "acme"), Some(0));
+}
+
+#[test]
+fn content_counts_against_the_quota_of_its_tenant() {
+    let cluster =
+        Cluster::start_with(|nodes| nodes.configure_all("[tenants.acme]\ncontent_mb = 1"));
+    cluster.run("tenants add acme");
+    let list: String = (0..20_000).map(|number| format!("h{number}.evil.net\n")).collect();
+    fs::write(cluster.dir().join("list.txt"), list).unwrap();
+    fs::write(cluster.dir().join("rule.yml"), expensive_rule("Large")).unwrap();
+    let as_acme = |command: &str| {
+        let line = format!("--tenant acme {command}");
+        try_run(cluster.dir(), &line.split(' ').collect::<Vec<_>>())
+    };
+
+    as_acme("indicators add first list.txt").unwrap();
+    for command in ["indicators add second list.txt", "rules add rule.yml"] {
+        let refusal = as_acme(command).unwrap_err();
+        assert!(refusal.contains("its quota is 1 MiB"), "{refusal}");
+    }
+
+    as_acme("indicators remove first").unwrap();
+    as_acme("indicators add second list.txt").unwrap();
 }

@@ -16,6 +16,7 @@
 mod blobs;
 mod cacao;
 pub mod client;
+mod content_quota;
 mod documents;
 mod evidence;
 mod fetcher;
@@ -31,6 +32,7 @@ mod status;
 mod uploads;
 
 pub use cacao::playbook_name;
+pub use content_quota::ContentQuota;
 pub use documents::ClusterDocuments;
 pub use evidence::describe_evidence;
 
@@ -77,6 +79,8 @@ pub struct RolloutDeps {
     pub documents: Arc<Mutex<ClusterDocuments>>,
     /// The subsystems that own documents other than rules and indicators.
     pub document_owners: Vec<Arc<dyn DocumentOwner>>,
+    /// The default tenant has none.
+    pub content_quota: Option<ContentQuota>,
     pub clock: Arc<dyn Clock>,
     pub losses: Losses,
 }
@@ -124,6 +128,8 @@ struct RolloutCore {
     fetched: Notify,
     /// The last change of the control log for which all files are fetched and loaded.
     fetched_change: Mutex<Option<u64>>,
+    /// Held from the check of the content quota until the document is committed.
+    quota_lock: tokio::sync::Mutex<()>,
 }
 
 impl Reporter for Rollout {
@@ -184,6 +190,7 @@ impl Rollout {
             controller: self.inbox.credited(limits::MAX_QUEUED_REPORTS),
             fetched: Notify::new(),
             fetched_change: Mutex::default(),
+            quota_lock: tokio::sync::Mutex::default(),
             deps,
         };
         // This is called only once.

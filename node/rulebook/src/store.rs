@@ -116,6 +116,12 @@ impl RuleStore {
         files.map(|(name, text)| (name, apply_edits(&text, &self.edits).unwrap_or(text)))
     }
 
+    /// Returns the approximate memory of the added and edited rules, without compiling them.
+    pub fn estimated_size(&self) -> usize {
+        let added = self.sources.values().flat_map(|source| source.files.values());
+        detection::rules::estimated_size(added.chain(self.edits.values()).map(String::as_str))
+    }
+
     /// Returns the name and text of every built-in file that has an edited rule.
     pub fn edited_pack(&self) -> Vec<(String, String)> {
         let edit =

@@ -2,10 +2,12 @@
 //!
 //! Isolation is not enforced here, but by construction: `coordination` gives each tenant its own
 //! control log, `cluster` its own member, and `node` its own actors and files. The quotas are
-//! enforced by `datapath` and `archive`. Start with [`list`].
+//! enforced by `datapath`, `archive` and `models`. Start with [`list`].
 
+mod content;
 mod meter;
 mod service;
 
+pub use content::content_size;
 pub use meter::{DailyUsage, UsageMeter};
 pub use service::{Meters, TenantService, TenantStatus, Usage, list};

@@ -12,12 +12,17 @@ const TENANTS_DIR: &str = "tenants";
 /// One shard per core, as for the default tenant, would multiply into thousands of idle threads.
 const DEFAULT_SHARDS: usize = 1;
 
+/// Enough for all of SigmaHQ's rules, at about 15 kB each, and several lists of the largest size.
+const DEFAULT_CONTENT_MB: u32 = 256;
+
 /// A `[tenants.NAME]` section: the inputs whose logs belong to a tenant, and its share of the node.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct TenantConfig {
     /// Number of shards for the tenant on this node, each with six threads. Defaults to 1.
     pub shards: Option<usize>,
+    /// Memory in MiB for the tenant's rules, parsers, lists and tables. Defaults to 256.
+    pub content_mb: Option<u32>,
     /// Local logs that the node follows. All inputs have the keys of the sections above.
     pub logs: Vec<LogsConfig>,
     /// Syslog listeners.
@@ -54,12 +59,19 @@ impl TenantConfig {
 }
 
 impl NodeConfig {
+    /// Returns a tenant's quota for content, in bytes.
+    pub fn content_quota(&self, tenant: &str) -> usize {
+        let configured = self.tenants.get(tenant).and_then(|section| section.content_mb);
+        (configured.unwrap_or(DEFAULT_CONTENT_MB) as usize) << 20
+    }
+
     /// Returns the configuration under which this node runs a tenant. It has its own directories
     /// and inputs, and none of the default tenant's rules, indicators and outputs.
     pub fn for_tenant(&self, name: &str) -> Self {
-        let TenantConfig { shards, logs, syslog, netflow, nats, kafka, s3 } =
+        let TenantConfig { shards, content_mb, logs, syslog, netflow, nats, kafka, s3 } =
             self.tenants.get(name).cloned().unwrap_or_default();
-        let (data, tenants) = (self.data.join(TENANTS_DIR).join(name), Default::default());
+        let data = self.data.join(TENANTS_DIR).join(name);
+        let tenants = [(name.to_owned(), TenantConfig { content_mb, ..Default::default() })].into();
         let mut own =
             Self { data, logs, syslog, netflow, nats, kafka, s3, tenants, ..self.clone() };
         own.archive.path = self.archive.path.as_ref().map(|it| it.join(TENANTS_DIR).join(name));

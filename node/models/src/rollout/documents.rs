@@ -18,6 +18,9 @@ use text::{hex, visible};
 
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(20);
 
+/// The longest wait for earlier documents to be stored before a new one is measured beside them.
+const PENDING_TIMEOUT: Duration = Duration::from_secs(2);
+
 /// A node's local state of the cluster-wide documents.
 pub struct ClusterDocuments {
     files: DocumentStore,
@@ -197,6 +200,45 @@ impl RolloutCore {
         }
     }
 
+    /// Checks a document against the tenant's quota before anything is compiled. The returned guard
+    /// keeps concurrent uploads from each claiming the same room.
+    async fn check_quota(
+        &self,
+        name: &str,
+        text: Vec<u8>,
+    ) -> Result<Option<tokio::sync::MutexGuard<'_, ()>>, rpc::Error> {
+        let Some(quota) = self.deps.content_quota else { return Ok(None) };
+        let guard = self.quota_lock.lock().await;
+
+        // A document that cannot be fetched must not prevent its own replacement.
+        let _timed_out = tokio::time::timeout(PENDING_TIMEOUT, async {
+            while self.has_pending_documents().await {
+                tokio::time::sleep(LOCK_RETRY_INTERVAL).await;
+            }
+        })
+        .await;
+
+        let documents = Arc::clone(&self.deps.documents);
+        let name = name.to_owned();
+        let check = move || quota.check(&lock(&documents).files, &name, &text);
+        let checked = tokio::task::spawn_blocking(check).await.map_err(rpc::Error::rejected)?;
+        checked.map_err(rpc::Error::Rejected)?;
+        Ok(Some(guard))
+    }
+
+    /// Returns whether the control log has added or removed documents that the files do not show.
+    async fn has_pending_documents(&self) -> bool {
+        let documents = self.documents().await;
+        let differs = self.deps.view.read(|log| {
+            let committed = log.documents().all();
+            !documents.files.has_exactly(committed.keys().map(|name| name.as_str()))
+                || committed
+                    .iter()
+                    .any(|(name, document)| documents.is_missing(name, document.hash))
+        });
+        differs == Some(true)
+    }
+
     /// Validates a document and commits it for all nodes, on behalf of the operator `by`.
     pub(super) async fn put_document(
         &self,
@@ -210,10 +252,11 @@ impl RolloutCore {
         let (text, bytes) =
             tokio::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
         let text = text.map_err(|error| rpc::Error::Rejected(format!("{name}: {error}")))?;
+        let mut _quota_guard = None;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
             None if is_valid_name(&name) => {
-                drop(text);
+                _quota_guard = self.check_quota(&name, text).await?;
                 let (documents, tested) =
                     (Arc::clone(&self.deps.documents), (name.clone(), bytes.clone()));
                 let test = move || lock(&documents).validate(&tested.0, &tested.1);

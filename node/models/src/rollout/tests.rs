@@ -107,6 +107,7 @@ impl TestCluster {
             budget,
             documents: ClusterDocuments::new(DocumentStore::open(&path), Arc::clone(&rules)),
             document_owners: vec![Arc::new(AnyChannel)],
+            content_quota: None,
             clock: Arc::new(SystemClock::start()),
             losses: Default::default(),
         });

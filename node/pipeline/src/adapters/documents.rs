@@ -128,6 +128,15 @@ impl DocumentStore {
         self.has(name, hash).then(|| sealed::read(&self.dir.join(name)).ok())?
     }
 
+    /// Reads the name and content of each document without secrets, one at a time.
+    pub fn public_texts(&self) -> impl Iterator<Item = Result<(&str, Vec<u8>), Error>> {
+        self.index.keys().filter(|name| !is_private(name)).map(|name| {
+            let path = self.dir.join(name);
+            let text = sealed::read(&path).map_err(|error| Error::Io { path, error })?;
+            Ok((name.as_str(), text))
+        })
+    }
+
     pub fn remove(&mut self, name: &str) -> Result<(), Error> {
         let path = self.dir.join(name);
         ignore_missing(sealed::remove(&path), path)?;

@@ -299,7 +299,12 @@ fn rollout_deps(
     clock: &Arc<dyn Clock>,
 ) -> rollout::RolloutDeps {
     let documents = DocumentStore::open(&config.data);
+    let content_quota = running.transport.tenant().map(|tenant| rollout::ContentQuota {
+        max_bytes: config.content_quota(tenant),
+        measure: tenancy::content_size,
+    });
     rollout::RolloutDeps {
+        content_quota,
         store: Arc::clone(&running.events),
         data: config.data.clone(),
         transport: Arc::clone(&running.transport),
