@@ -1,6 +1,7 @@
 //! Tests that nothing of a tenant is lost without notice.
 
 use crate::budgets::expensive_rule;
+use crate::storage_faults::corrupt;
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
 use crate::support::http::{metrics, value};
@@ -113,4 +114,27 @@ fn content_counts_against_the_quota_of_its_tenant() {
 
     as_acme("indicators remove first").unwrap();
     as_acme("indicators add second list.txt").unwrap();
+}
+
+#[test]
+fn corrupt_databases_of_a_tenant_do_not_stop_the_node() {
+    let cluster = start();
+    let data = cluster.dir().join("watchfire-cluster/eu-1/tenants/acme");
+    cluster.nodes.kill("eu-1");
+    for file in ["events.redb", "threats.redb"] {
+        corrupt(&data.join(file));
+    }
+
+    cluster.nodes.start("eu-1");
+    cluster.settle();
+
+    for tenant in ["default", "acme"] {
+        cluster.run(&format!("--tenant {tenant} send auth.log --year 2026"));
+        assert_eq!(records(&cluster, tenant), Some(60), "{tenant}");
+    }
+    for file in ["events.redb.corrupt", "threats.redb.corrupt"] {
+        assert!(warnings(cluster.dir()).contains(file));
+        fs::remove_file(data.join(file)).unwrap();
+    }
+    assert!(!warnings(cluster.dir()).contains("corrupt"));
 }

@@ -10,6 +10,7 @@ mod pipeline;
 mod planning;
 mod protection;
 mod services;
+mod tenant_stores;
 mod tenants;
 
 use admin::actor_admin::ActorAdmin;

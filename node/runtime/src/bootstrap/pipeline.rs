@@ -47,7 +47,7 @@ use std::time::Duration;
 use store::Store;
 use triage::{IncidentDeps, IncidentService};
 
-const EVENTS_FILE: &str = "events.redb";
+pub(super) const EVENTS_FILE: &str = "events.redb";
 const SOURCES_FILE: &str = "sources.json";
 
 /// The future that runs a node's actors until the node must exit.

@@ -2,7 +2,7 @@
 //! and supervision tree, so none of its subsystems holds a reference to another tenant's.
 
 use super::pipeline::{self, Prepared};
-use super::{Error, RunningNode, Subsystems};
+use super::{Error, RunningNode, Subsystems, tenant_stores};
 use ::pipeline::rules::ReloadableRules;
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
@@ -12,13 +12,13 @@ use admin::config::NodeConfig;
 use api::Api;
 use cluster::consensus::FatalHandler;
 use cluster::member::{ControlLogReader, TenantDeps};
-use cluster::replication::ReplicaStorage;
 use domain::{Text, lock};
 use encryption::{NodeVault, TenantFiles};
 use host::{clock, files};
 use monitor::{Monitor, Reporter};
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 use tenancy::{Meters, TenantService, UsageMeter};
@@ -60,6 +60,8 @@ pub struct TenantHost {
     deleted: Mutex<BTreeSet<Text>>,
     meters: Meters,
     monitors: Mutex<BTreeMap<Text, Arc<Monitor>>>,
+    /// The corrupt databases that each tenant had when it started.
+    corrupt_files: Mutex<BTreeMap<Text, Vec<PathBuf>>>,
     failure: watch::Sender<Option<String>>,
 }
 
@@ -74,6 +76,7 @@ impl TenantHost {
             deleted,
             meters,
             monitors: Mutex::default(),
+            corrupt_files: Mutex::default(),
             failure,
         })
     }
@@ -137,13 +140,14 @@ impl TenantHost {
         let config = self.deps.config.for_tenant(name);
         let (own, fatal, rules) = (config.clone(), fatal.clone(), Arc::clone(rules));
         let opened = spawn_blocking(move || {
-            files::create_private_dir(&own.data)?;
-            let findings = ReplicaStorage::open(&own.data, &own.cluster, fatal)?;
-            let events = pipeline::open_event_store(&own)?;
+            let (findings, events) = tenant_stores::open(&own, &fatal)?;
             Ok::<_, Error>((findings, events, rules(&own).map_err(Error::Tenant)?))
         });
         let (findings, events, rules) =
             opened.await.map_err(|it| Error::Tenant(it.to_string()))??;
+        let corrupt_files = tenant_stores::corrupt_files(&config.data);
+        lock(&self.corrupt_files).insert(name.clone(), corrupt_files);
+
         let parts = Subsystems::new();
         let deps = TenantDeps {
             findings: findings.with_retention(config.retention()),
@@ -229,6 +233,16 @@ impl Reporter for TenantHost {
         };
         let mut warnings: Vec<String> =
             config.tenants.keys().filter(is_unknown).map(describe).collect();
+
+        for (tenant, paths) in lock(&self.corrupt_files).iter() {
+            warnings.extend(paths.iter().filter(|path| path.exists()).map(|path| {
+                format!(
+                    "tenant {tenant}: a corrupt database was replaced, and results that only this \
+                     node had are lost; check the disk, and remove {}",
+                    path.display()
+                )
+            }));
+        }
 
         // Other warnings can name a tenant's hosts, which not every role of the provider may see.
         let monitors = lock(&self.monitors).clone();

@@ -1,0 +1,55 @@
+//! Opens a tenant's databases. A corrupt one is replaced, so that it cannot keep the node from
+//! serving the other tenants.
+
+use super::Error;
+use super::pipeline::{EVENTS_FILE, open_event_store};
+use admin::config::NodeConfig;
+use cluster::consensus::FatalHandler;
+use cluster::replication::{self, ReplicaStorage};
+use host::{files, sealed};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use store::Store;
+
+pub(super) fn open(
+    config: &NodeConfig,
+    fatal: &FatalHandler,
+) -> Result<(ReplicaStorage, Arc<Store>), Error> {
+    files::create_private_dir(&config.data)?;
+    let findings = open_or_replace(|| {
+        Ok(ReplicaStorage::open(&config.data, &config.cluster, fatal.clone())?)
+    })?;
+    let events = open_or_replace(|| open_event_store(config))?;
+    Ok((findings, events))
+}
+
+/// Returns the corrupt databases in a tenant's directory that an operator has not removed yet.
+pub(super) fn corrupt_files(data: &Path) -> Vec<PathBuf> {
+    let paths = [EVENTS_FILE, replication::FILE_NAME].map(|name| quarantine_path(&data.join(name)));
+    paths.into_iter().filter(|path| path.exists()).collect()
+}
+
+fn open_or_replace<T>(open: impl Fn() -> Result<T, Error>) -> Result<T, Error> {
+    let opened = open();
+    let Err(
+        Error::EventStoreCorrupt { path, .. }
+        | Error::Findings(replication::Error::Corrupt { path, .. }),
+    ) = &opened
+    else {
+        return opened;
+    };
+
+    // A second corruption points to the disk, and must not overwrite the first file.
+    let destination = quarantine_path(path);
+    if destination.exists() {
+        return opened;
+    }
+
+    tracing::error!(path = %path.display(), "replacing a tenant's corrupt database");
+    sealed::rename(path, &destination).map_err(files::io_error(path))?;
+    open()
+}
+
+fn quarantine_path(database: &Path) -> PathBuf {
+    database.with_added_extension("corrupt")
+}
