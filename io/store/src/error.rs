@@ -1,11 +1,27 @@
 //! Storage errors.
 
-use domain::codec;
+use domain::{codec, lock};
 use std::path::PathBuf;
+use std::sync::Mutex;
 
 const NEWER: &str = "the state was written by a newer release";
 const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newer release, or \
                             restore a backup made before the upgrade";
+
+/// The latest failure to write a real file. Only one caller receives that error, and another, which
+/// learns merely that an earlier operation has failed, may be the one that ends the process.
+static LAST_WRITE_FAILURE: Mutex<Option<String>> = Mutex::new(None);
+
+pub(crate) fn remember_write_failure(error: &std::io::Error) {
+    *lock(&LAST_WRITE_FAILURE) = Some(error.to_string());
+}
+
+fn root_cause(error: &redb::Error) -> String {
+    match (error, &*lock(&LAST_WRITE_FAILURE)) {
+        (redb::Error::PreviousIo, Some(cause)) => format!("an earlier write failed: {cause}"),
+        _ => error.to_string(),
+    }
+}
 
 /// A storage error. [`Error::is_fatal`] determines whether the process must exit.
 #[derive(Debug, thiserror::Error)]
@@ -17,7 +33,7 @@ pub enum Error {
     /// After a failed fsync it is unknown which pages reached the disk, and a later successful
     /// fsync proves nothing. The store refuses all further writes. Reopening it in a new process
     /// recovers the last acknowledged state.
-    #[error("disk failure in the state directory, the process must exit: {0}")]
+    #[error("disk failure in the state directory, the process must exit: {}", root_cause(.0))]
     Fatal(#[source] Box<redb::Error>),
     /// The data is corrupt. **Exit the process.** A node must wipe its state and rejoin as new.
     #[error(

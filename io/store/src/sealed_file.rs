@@ -7,6 +7,7 @@
 //! A database's sealed pages straddle sectors. Like redb itself, this relies on powersafe
 //! overwrite: a torn write leaves the bytes outside its range as they were.
 
+use crate::error::remember_write_failure;
 use crate::limits::SECTOR;
 use crate::{Error, Result};
 use redb::backends::FileBackend;
@@ -89,6 +90,10 @@ impl SealedBackend {
         }
         Err(io::Error::other(format!("{length} bytes at {offset} are not whole blocks")))
     }
+
+    fn write_file(&self, position: u64, data: &[u8]) -> io::Result<()> {
+        self.file.write(position, data).inspect_err(remember_write_failure)
+    }
 }
 
 /// Forwards redb's locks to the file.
@@ -139,20 +144,20 @@ impl StorageBackend for SealedBackend {
 
     fn set_len(&self, length: u64) -> io::Result<()> {
         if self.key.is_none() {
-            return self.file.set_len(length);
+            return self.file.set_len(length).inspect_err(remember_write_failure);
         }
         self.check_aligned(length, 0)?;
-        self.file.set_len(self.position(length))
+        self.file.set_len(self.position(length)).inspect_err(remember_write_failure)
     }
 
     fn sync_data(&self) -> io::Result<()> {
-        self.file.sync_data()
+        self.file.sync_data().inspect_err(remember_write_failure)
     }
 
     fn write(&self, offset: u64, data: &[u8]) -> io::Result<()> {
-        let Some(key) = &self.key else { return self.file.write(offset, data) };
+        let Some(key) = &self.key else { return self.write_file(offset, data) };
         if offset + data.len() as u64 <= self.geometry.clear {
-            return self.file.write(PAGE + offset, data);
+            return self.write_file(PAGE + offset, data);
         }
         self.check_aligned(offset, data.len())?;
         let (block, stride) = (self.geometry.block as usize, self.geometry.stride as usize);
@@ -161,7 +166,7 @@ impl StorageBackend for SealedBackend {
             key.seal(at, plain, &mut stored);
             stored.resize(stored.len().next_multiple_of(stride), 0);
         }
-        self.file.write(self.position(offset), &stored)
+        self.write_file(self.position(offset), &stored)
     }
 
     fn close(&self) -> io::Result<()> {

@@ -173,3 +173,18 @@ fn commit_latency() {
         }
     }
 }
+
+#[test]
+#[cfg(target_os = "linux")]
+fn later_failure_names_the_full_disk() {
+    use crate::sealed_file::{DATABASE, SealedBackend};
+    use redb::StorageBackend as _;
+
+    let policy = vault::Vault::without_keys().policy();
+    let file = SealedBackend::open("/dev/full".as_ref(), &policy, DATABASE).unwrap();
+    file.write(0, &[1; 4_096]).unwrap_err();
+
+    let later = crate::Error::from(redb::Error::PreviousIo).to_string();
+
+    assert!(later.contains("No space left on device"), "{later}");
+}
