@@ -153,6 +153,11 @@ impl SmallDisk {
         disk
     }
 
+    /// Returns the path by which a process outside the namespace reaches an absolute path in it.
+    pub fn path_from_outside(&self, path: &Path) -> PathBuf {
+        format!("/proc/{}/root{}", self.holder.id(), path.display()).into()
+    }
+
     /// Returns a command that runs inside the namespace.
     pub fn inside(&self, program: impl AsRef<std::ffi::OsStr>) -> Command {
         let mut command = Command::new("nsenter");

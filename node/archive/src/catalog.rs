@@ -1,9 +1,12 @@
 //! The archive's files and their descriptions in memory. Methods that touch files block.
 
 mod erase;
+mod gap_marker;
 mod journals;
 
-use crate::adapters::files::{CHECKED, Directory, JOURNAL, PENDING, SEGMENT, UNFINISHED, UPLOADED};
+use crate::adapters::files::{
+    CHECKED, Directory, GAP, JOURNAL, PENDING, SEGMENT, UNFINISHED, UPLOADED,
+};
 use crate::frame;
 use crate::inventory::Inventory;
 use crate::segment::{self, SegmentInfo, read};
@@ -103,6 +106,8 @@ pub(crate) struct Catalog {
     journal_bytes: u64,
     losses: Losses,
     state: Mutex<State>,
+    /// The ID of the file that marks unarchived records.
+    gap_marker: Mutex<Option<String>>,
     /// The open journals for analyzed and for deferred records.
     journals: Mutex<[Option<journals::Journal>; 2]>,
     /// Held while a segment is replaced, or marked as uploaded.
@@ -117,6 +122,7 @@ impl Catalog {
         Self {
             dir: Directory(dir),
             inventory: Mutex::default(),
+            gap_marker: Mutex::default(),
             node,
             journal_bytes,
             losses,
@@ -146,6 +152,10 @@ impl Catalog {
                 JOURNAL if !has(&id, SEGMENT) => self.recover_journal(&id),
                 JOURNAL | UNFINISHED => {
                     self.dir.remove(&id, &extension).map_err(reason)?;
+                    continue;
+                }
+                GAP => {
+                    self.load_gap_marker(id);
                     continue;
                 }
                 _ => continue,
@@ -286,6 +296,8 @@ impl Catalog {
     }
 
     pub fn save_history(&self) -> Result<()> {
+        self.update_gap_marker();
+
         let state = lock(&self.state);
         let Some(history) = Some(state.history.clone()).filter(|it| *it != state.saved) else {
             return Ok(());

@@ -58,6 +58,7 @@ impl Writer {
             // Records that cannot be deferred are offered again when they are analyzed.
             if result.is_err() && !is_deferred {
                 archive.catalog.record_loss(&frames);
+                archive.catalog.update_gap_marker();
             }
             replies.into_iter().for_each(|reply| _ = reply.send(result.is_ok()));
         };

@@ -7,7 +7,9 @@ use crate::support::command::{ChildGuard, run, run_ok};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{failure, log_cleared};
 use crate::support::queries::{findings, items, key, warnings};
-use crate::support::scenarios::archive::{assert_records, files, search, start_region};
+use crate::support::scenarios::archive::{
+    assert_records, files, search, send_attack, start_region,
+};
 use crate::support::wait::{settle, until};
 use std::fs;
 use std::process::Stdio;
@@ -170,4 +172,26 @@ fn records_are_stored_in_the_region_of_their_site() {
         (&1.into(), &"eu".into()),
         "{found}"
     );
+}
+
+#[test]
+fn gap_survives_a_restart_although_the_history_cannot_be_written() {
+    let cluster = start_region(1, "");
+    cluster.nodes.kill("eu-1");
+    let archive = cluster.dir().join("small");
+    let disk = SmallDisk::mount(&archive, "1m");
+    let tables = format!("[archive]\npath = {:?}", disk.path_from_outside(&archive));
+    cluster.nodes.configure("eu-1", &tables);
+    cluster.nodes.start("eu-1");
+    cluster.settle();
+    send_attack(&cluster);
+
+    fs::write(disk.path_from_outside(&archive).join("fill"), vec![1; 1 << 20]).unwrap_err();
+    cluster.attack("web9");
+    cluster.nodes.restart("eu-1");
+
+    until("the search names the gap", || {
+        let output = run(cluster.dir(), &["search", "*", "--output", "json"]);
+        String::from_utf8_lossy(&output.stdout).contains("could not be archived").then_some(())
+    });
 }

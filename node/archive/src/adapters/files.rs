@@ -19,6 +19,10 @@ pub(crate) const UPLOADED: &str = "uploaded";
 
 /// Holds the digest of the erasures that were last applied to a segment.
 pub(crate) const CHECKED: &str = "checked";
+
+/// Marks the times of the records that could not be archived.
+pub(crate) const GAP: &str = "gap";
+
 /// The extension of a file that a write did not finish.
 pub(crate) const UNFINISHED: &str = "new";
 
@@ -69,6 +73,10 @@ impl Directory {
             Err(error) if error.kind() == ErrorKind::NotFound => Ok(()),
             result => result,
         }
+    }
+
+    pub fn rename(&self, from: &str, to: &str, extension: &str) -> io::Result<()> {
+        sealed::rename(&self.path(from, extension), &self.path(to, extension))
     }
 
     pub fn create_journal(&self, id: &str) -> io::Result<LogWriter> {
