@@ -124,6 +124,14 @@ impl Archive {
         })
     }
 
+    /// Records durably that this node has received records before it had an archive. Blocks.
+    pub fn record_late_start(&self) -> Result<(), String> {
+        let earlier = search::TimeRange { to: self.deps.clock.wall(), ..search::TimeRange::ALL };
+        self.catalog.add_gap("the node received records before it had an archive", earlier);
+        self.catalog.load()?;
+        self.catalog.save_history()
+    }
+
     pub const fn is_enabled(&self) -> bool {
         self.deps.config.enabled
     }

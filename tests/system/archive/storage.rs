@@ -195,3 +195,20 @@ fn gap_survives_a_restart_although_the_history_cannot_be_written() {
         String::from_utf8_lossy(&output.stdout).contains("could not be archived").then_some(())
     });
 }
+
+#[test]
+fn search_names_the_records_from_before_the_archive() {
+    let cluster = start_region(1, "[archive]\nenabled = false");
+    cluster.attack("web9");
+
+    cluster.nodes.edit_config("eu-1", |config| config.replace("enabled = false", "enabled = true"));
+
+    for _ in 0..2 {
+        cluster.nodes.restart("eu-1");
+        cluster.settle();
+        let found = search(cluster.dir(), "*", &[]);
+        assert!(found["missing"].to_string().contains("before it had an archive"), "{found}");
+    }
+    let later = search(cluster.dir(), "*", &["--since", "2100-01-01"]);
+    assert_eq!(later["missing"], serde_json::json!([]));
+}

@@ -10,7 +10,12 @@ use datapath::DataPath;
 use datapath::message::Durability;
 use domain::{EventBatch, Text};
 use pipeline::supervision_tree::PipelineDeps;
+use std::path::Path;
 use std::sync::{Arc, Weak};
+use store::{Commit, Store};
+
+/// The checkpoint that shows that a node has had an archive, even if its directory is lost later.
+const HAS_STARTED: &str = "archive/started";
 
 /// Creates the archive and serves it.
 pub(super) fn open(
@@ -18,7 +23,7 @@ pub(super) fn open(
     running: &RunningNode,
     view: &Arc<dyn ClusterView>,
     pipeline: &PipelineDeps,
-) -> Arc<Archive> {
+) -> store::Result<Arc<Archive>> {
     let log = running.member.reader();
     let has_left = {
         let log = log.clone();
@@ -42,9 +47,30 @@ pub(super) fn open(
         losses: pipeline.losses.clone(),
         clock: Arc::clone(&pipeline.clock),
     });
+    check_first_start(&archive, &config.archive_dir(), &running.events)?;
+
     running.monitor.register_weak(&archive);
     running.registry.register(&archive);
-    archive
+    Ok(archive)
+}
+
+/// Makes searches name the records that the node received before an upgrade or a change of its
+/// configuration gave it an archive.
+fn check_first_start(archive: &Archive, dir: &Path, store: &Store) -> store::Result<()> {
+    let view = store.view()?;
+    if !archive.is_enabled() || view.checkpoint(HAS_STARTED)?.is_some() {
+        return Ok(());
+    }
+
+    let is_late = !dir.exists() && !view.ledger_sources()?.is_empty();
+    if is_late && let Err(error) = archive.record_late_start() {
+        // A failure of the archive never stops a node.
+        tracing::warn!(error, "cannot record when the archive started");
+        return Ok(());
+    }
+
+    let checkpoints = vec![(HAS_STARTED.to_owned(), Vec::new())];
+    store.commit(&Commit { checkpoints, durable: true, ..Commit::default() }).map(drop)
 }
 
 fn members(log: &ControlLog) -> Vec<Member> {

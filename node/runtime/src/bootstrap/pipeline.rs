@@ -168,7 +168,7 @@ pub(super) fn prepare(
     let own = [Arc::clone(&feedback).service(), health.service(), logs, incidents.service()];
     let (consensus, services) =
         services(&running.member, &running.rollout, &running.actor_admin, own);
-    let archive = archive::open(config, running, &view, &pipeline);
+    let archive = archive::open(config, running, &view, &pipeline)?;
     let stores = (&incidents, &retraining, &notifications, &archive);
     let others = [planning, protection::services(config, running, stores, &pipeline.clock)];
     let deps = DataPathDeps {
