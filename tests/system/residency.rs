@@ -111,6 +111,10 @@ fn cut_off_region_detects_on_its_own_and_merges_afterwards() {
         let (status, head, body) = call(node, "POST /api/v1/logs", &record).unwrap();
         assert_eq!((status, head.contains("x-detached: true")), (200, node == 1), "{body}");
     }
+    let record = log_cleared("beyond", "2026-12-22T05:00:00Z");
+    let (status, _, refusal) = call(1, "POST /api/v1/logs?site=eu", &record).unwrap();
+    assert!(status == 503 && refusal.to_string().contains("this region is cut off"), "{refusal}");
+
     std::fs::write(world.dir().join("conn.log"), Conn::log(7, 0.2, true, 2_200)).unwrap();
     let sent = world.json("send conn.log --to us-1 --durability region");
     assert_eq!(sent["conn.log"]["judged_by"]["us-1"], 2_200, "{sent}");

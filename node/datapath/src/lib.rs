@@ -245,16 +245,20 @@ impl DataPath {
         durability: message::Durability,
         batches: &[(EventBatch, u64)],
     ) -> Result<(), DataPathUnavailable> {
+        let ingest = &self.running()?.ingest;
         let mut reason = String::new();
         for _ in 0..ANALYZE_ATTEMPTS {
-            let (site, ingest) = (site.map(message::SiteChoice::new), &self.running()?.ingest);
             let attempt = async {
+                let site = site.map(message::SiteChoice::new);
                 ingest.wait_for_owners(site.as_ref()).await?;
                 let _permit = self.appends.acquire().await;
                 ingest.analyze(site, stream, durability, batches).await
             };
             match attempt.await {
                 Ok(_) => return Ok(()),
+                Err(error) if ingest.is_cut_off_from(site) => {
+                    return Err(DataPathUnavailable(format!("this region is cut off: {error}")));
+                }
                 Err(error) => reason = error,
             }
         }

@@ -99,6 +99,22 @@ impl Ingest {
         retry(APPEND_TIMEOUT, attempt).await
     }
 
+    /// Returns whether the site is owned beyond a cut, so that waiting for a failover is futile.
+    pub fn is_cut_off_from(&self, site: Option<&str>) -> bool {
+        let region = self.view.region();
+        if !self.view.is_detached()
+            || self.view.live_peers().iter().any(|peer| peer.region != region)
+        {
+            return false;
+        }
+
+        let peers = self.view.peers();
+        let routes = self.view.site_routes(site.unwrap_or(&self.view.default_site()));
+        let mut owners = routes.iter().filter_map(|route| route.owner.as_ref());
+        owners
+            .any(|owner| peers.iter().any(|peer| peer.node == owner.node && peer.region != region))
+    }
+
     /// Sends the events of `sources` in one message per site. Returns each source's counts by node.
     pub(super) async fn deliver(
         &self,
