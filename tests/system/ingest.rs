@@ -117,6 +117,8 @@ fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
     assert_eq!(site.post(0, LOGS, "", &gzip(&vec![b'\n'; 65 << 20])).0, 413);
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"http:shipper\"}"), 1);
     assert!(warnings(site.cluster.dir()).contains("exceeds 64 MiB"));
+
+    assert_eq!(site.post(0, LOGS, "", &b"a\n".repeat(5_000_000)).0, 413);
 }
 
 #[test]

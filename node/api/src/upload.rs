@@ -16,7 +16,7 @@ use flate2::read::MultiGzDecoder;
 use futures_util::StreamExt as _;
 use host::timezone::Timezone;
 use ingest::gateway::{self, Gateway, OnRejection, PushOutcome, Semaphores};
-use ingest::protocols::TooManyRecords;
+use ingest::protocols::{TooManyRecords, check_lines};
 use std::collections::BTreeMap;
 use std::io::Read as _;
 use std::sync::Arc;
@@ -221,7 +221,7 @@ impl Upload {
         if is_gzip || self.records.starts_with(&GZIP_MAGIC) {
             self.decompress().await?;
         }
-        Ok(())
+        check_lines(&self.records).map_err(too_many_records)
     }
 
     async fn decompress(&mut self) -> Result<(), Problem> {

@@ -46,6 +46,15 @@ pub(crate) fn check_json(document: &[u8]) -> Result<(), TooManyRecords> {
     Ok(())
 }
 
+/// The lines in one request. The largest body reaches it only if they average 16 bytes or less.
+const MAX_LINES: usize = 4 << 20;
+
+/// Refuses a body of tiny lines, which would take many seconds to reject one by one.
+pub fn check_lines(body: &[u8]) -> Result<(), TooManyRecords> {
+    let lines = memchr::memchr_iter(b'\n', body).count();
+    if lines > MAX_LINES { Err(TooManyRecords) } else { Ok(()) }
+}
+
 /// Joins converted records to lines.
 pub fn join_lines(records: impl Iterator<Item = String>) -> Result<Vec<u8>, TooManyRecords> {
     let mut lines = Vec::new();

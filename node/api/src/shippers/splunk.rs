@@ -13,7 +13,6 @@ use axum::http::header::{ALLOW, CONTENT_LENGTH, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use datapath::accounting::RejectReason;
 use datapath::message::Durability;
 use ingest::protocols::hec::{self, HecCode, InvalidEnvelopes};
 use serde::{Deserialize, Serialize};
@@ -129,8 +128,10 @@ async fn analyze(
         return refuse(hec::NO_DATA, None, None);
     }
     let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
-    if let Some(InvalidEnvelopes { count, code, number, reason }) = invalid {
-        upload.gateway().stats().reject(&upload.source, RejectReason::Malformed, count, &reason);
+    if let Some(InvalidEnvelopes { counts, code, number, reason }) = invalid {
+        for (kind, count) in counts {
+            upload.gateway().stats().reject(&upload.source, kind, count, &reason);
+        }
         if outcome.counts.events == 0 {
             return refuse(code, Some(number), Some(reason));
         }

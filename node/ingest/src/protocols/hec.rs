@@ -1,9 +1,12 @@
 //! The bodies and acknowledgement IDs of Splunk's HTTP Event Collector.
 
-use super::{TooManyRecords, check_json, join_lines};
+use super::{TooManyRecords, join_lines};
+use datapath::accounting::RejectReason;
+use datapath::limits::MAX_RECORD_BYTES;
 use domain::entity::hash_bytes;
-use serde::de::{Error as _, IgnoredAny};
+use serde::de::IgnoredAny;
 use serde_json::{Map, Value, json};
+use std::collections::BTreeMap;
 
 /// An error code of the collector, with its text.
 pub type HecCode = (u8, &'static str);
@@ -12,9 +15,12 @@ pub const NO_DATA: HecCode = (5, "No data");
 pub const INVALID_FORMAT: HecCode = (6, "Invalid data format");
 const EVENT_REQUIRED: HecCode = (12, "Event field is required");
 
+/// The size above which an envelope is not parsed. Escapes make a record at most six times as long.
+const MAX_ENVELOPE_BYTES: usize = 6 * MAX_RECORD_BYTES;
+
 /// The envelopes of a request that could not be read.
 pub struct InvalidEnvelopes {
-    pub count: u64,
+    pub counts: BTreeMap<RejectReason, u64>,
     /// The error code, number and cause of the first one.
     pub code: HecCode,
     pub number: usize,
@@ -38,10 +44,17 @@ pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<InvalidEnvelopes>) {
         };
         rest = following;
 
-        let event = syntax.and_then(|_| {
-            check_json(text.as_bytes()).map_err(serde_json::Error::custom)?;
-            serde_json::from_str::<Map<String, Value>>(text)
-        });
+        let mut reject = |kind, code, reason| {
+            let first = InvalidEnvelopes { counts: BTreeMap::new(), code, number, reason };
+            *invalid.get_or_insert(first).counts.entry(kind).or_default() += 1;
+        };
+        if text.len() > MAX_ENVELOPE_BYTES {
+            let reason = parsers::Error::TooLong(text.len() as u64).to_string();
+            reject(RejectReason::Oversized, INVALID_FORMAT, reason);
+            continue;
+        }
+
+        let event = syntax.and_then(|_| serde_json::from_str::<Map<String, Value>>(text));
         let (code, reason) = match event {
             Ok(mut event) if event.contains_key("event") => {
                 // The decoder recognizes the envelope by this member.
@@ -55,7 +68,7 @@ pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<InvalidEnvelopes>) {
                 (INVALID_FORMAT, format!("not a JSON object: {:.100}", error.to_string()))
             }
         };
-        invalid.get_or_insert(InvalidEnvelopes { count: 0, code, number, reason }).count += 1;
+        reject(RejectReason::Malformed, code, reason);
     }
     (lines, invalid)
 }
@@ -114,16 +127,17 @@ mod tests {
         let (lines, invalid) = to_lines(body);
         let invalid = invalid.unwrap();
         assert_eq!(String::from_utf8(lines).unwrap().lines().count(), 2);
-        assert_eq!((invalid.count, invalid.number, invalid.code), (2, 1, EVENT_REQUIRED));
+        assert_eq!(invalid.counts, [(RejectReason::Malformed, 2)].into());
+        assert_eq!((invalid.number, invalid.code), (1, EVENT_REQUIRED));
     }
 
     #[test]
     fn event_with_millions_of_values_is_refused_alone() {
-        let body = format!(r#"{{"event":[{}0]}}{{"event":"next"}}"#, "0,".repeat(4_000_000));
+        let body = format!(r#"{{"event":[{}0]}}{{"event":"next"}}"#, "0,".repeat(2_000_000));
 
         let (lines, invalid) = to_lines(body.as_bytes());
 
         assert!(lines.starts_with(br#"{"event":"next""#));
-        assert!(invalid.unwrap().reason.contains("too many"));
+        assert_eq!(invalid.unwrap().counts, [(RejectReason::Oversized, 1)].into());
     }
 }
