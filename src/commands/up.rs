@@ -360,6 +360,8 @@ async fn watch(
                 *exited = true;
                 println!("{} exited ({status}); the other nodes keep running", node.name);
                 println!("  {}", last_line(&log_path(dir, node)));
+                let config = dir.join(format!("{}.toml", node.name));
+                println!("  To restart it, run `watchfire node --config {config:?}`");
             }
         }
     }

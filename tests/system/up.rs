@@ -4,7 +4,7 @@ use crate::support::command::{run, run_line, text};
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::leader;
-use crate::support::up::{TestCluster, up_output};
+use crate::support::up::{TestCluster, kill, up_output};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;
@@ -45,6 +45,10 @@ fn cluster_resumes_without_a_removed_node() {
     assert!(output.contains(&format!("{name} was removed from the cluster")), "{output}");
     let status = run(dir, &["cluster", "status"]);
     assert!(status.status.success() && !text(&status.stdout).contains(name), "{status:?}");
+
+    kill(dir, &leader);
+    let hint = "To restart it, run `watchfire node --config";
+    until("up explains how to restart the node", || up_output(dir).contains(hint).then_some(()));
 }
 
 #[test]

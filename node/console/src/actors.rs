@@ -9,7 +9,7 @@ use super::widgets::{coarse_duration, error_panel, freshness, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
 use admin::actor_admin::message::{ActorView, NodeActors};
 use flow::tree::LifecycleStatus;
-use inspect::inspect;
+use inspect::{inspect, unavailable};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -128,10 +128,16 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
     });
     let on = request.param("on").split_once('/');
     let selected = all.iter().find(|at| on == Some((at.node, &at.actor.path))).copied();
+    let missing = on.filter(|_| selected.is_none());
     let selected = selected
         .or_else(|| problems.first().map(|(at, _)| *at))
-        .or_else(|| all.iter().max_by_key(|at| at.actor.mailbox.map(|m| m.handled)).copied());
+        .or_else(|| all.iter().max_by_key(|at| at.actor.mailbox.map(|m| m.handled)).copied())
+        .filter(|_| missing.is_none());
     let fresh = freshness(cached, now);
+    let details = match missing {
+        Some((node, path)) => Some(unavailable(node, path)),
+        None => selected.map(|at| inspect(request, at, &all, &fresh)),
+    };
     let table = match request.param("view") {
         "top" => busiest_table(request, &all, &fresh),
         _ => tree(request, nodes, &all, &fresh),
@@ -141,7 +147,7 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
         class: "actors",
         head: head(nodes, all.len(), &problems),
         left: vec![problem_list(nodes, &problems, selected, &fresh), table],
-        right: selected.map(|at| inspect(request, at, &all, &fresh)).into_iter().collect(),
+        right: details.into_iter().collect(),
     }
 }
 
@@ -434,7 +440,7 @@ mod tests {
     }
 
     /// Renders the page for `nodes` nodes with 500 actors each. Returns it with the CPU time taken.
-    fn render_cluster(nodes: usize) -> (PageContent, Duration) {
+    fn render_cluster(nodes: usize, selected: &str) -> (PageContent, Duration) {
         let actor = |n: usize| ActorView {
             path: format!("node/detection/shard[{}]/detectors/{}", n / 5, ["a", "b", "c"][n % 3]),
             status: if n % 100 == 7 { LifecycleStatus::Down } else { LifecycleStatus::Up },
@@ -450,7 +456,7 @@ mod tests {
             actors: Ok((0..500).map(actor).collect()),
         };
         let nodes: Vec<NodeActors> = (0..nodes).map(node).collect();
-        let query = BTreeMap::new();
+        let query = [("on".into(), selected.into())].into();
         let request = PageRequest {
             page: "/actors",
             section: "/actors",
@@ -466,8 +472,17 @@ mod tests {
     }
 
     #[test]
+    fn panel_of_an_actor_is_replaced_when_its_node_is_gone() {
+        let (page, _) = render_cluster(1, "us-1/node/consensus");
+
+        let panel = &page.right[0].0;
+        assert!(panel.contains(r#"data-of="us-1/node/consensus""#), "{panel}");
+        assert!(panel.contains("Status unknown"), "{panel}");
+    }
+
+    #[test]
     fn page_with_100k_actors_is_small() {
-        let (sheet, _) = render_cluster(200);
+        let (sheet, _) = render_cluster(200, "");
         let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
         assert!(sheet.head.0.contains("100,000 components"), "{:?}", sheet.head);
         assert!(bytes < 300 << 10, "{bytes} B");
@@ -476,7 +491,7 @@ mod tests {
     #[test]
     #[ignore = "measures speed"]
     fn rendering_time_scales_linearly() {
-        let ((_, baseline), (_, took)) = (render_cluster(20), render_cluster(200));
+        let ((_, baseline), (_, took)) = (render_cluster(20, ""), render_cluster(200, ""));
         assert!(took < baseline * 25, "{took:?}, a tenth in {baseline:?}");
     }
 }

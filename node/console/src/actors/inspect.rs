@@ -71,7 +71,7 @@ pub fn inspect(
                     dt { "Restarts" } dd { (number(actor.restarts)) }
                     @if let Some(policy) = policy {
                         dt { "On failure" } dd { @if policy.intensity.restarts == 0 {
-                            "The node exits and its service manager restarts it" } @else {
+                            "The node exits and must be restarted" } @else {
                             (describe_strategy(policy.strategy))
                             "; escalates to its supervisor after " (policy.intensity.restarts)
                             " restarts in " (coarse_duration(policy.intensity.window)) } }
@@ -88,6 +88,25 @@ pub fn inspect(
                 }
                 p.note { "On other nodes: " @for other in others {
                     a href=(actor_url(other.node, &actor.path)) { (other.node) } " " } }
+            }
+        }
+    }
+}
+
+/// Renders the panel of an actor that its node does not report. It keeps the actor's key, because
+/// a live update replaces only a panel with the same one.
+pub fn unavailable(node: &str, path: &str) -> Markup {
+    html! {
+        aside.panel.inspect #inspect data-of={ (node) "/" (path) } aria-labelledby="inspect-title" {
+            div.body.stack {
+                header.inspected { div {
+                    p.path { (visible(node)) " /" }
+                    h2 #inspect-title { (visible(path.rsplit('/').next().unwrap_or(path))) }
+                } }
+                p.say.bad { (icon("bad", "bad")) span {
+                    b { "Status unknown. " }
+                    "The node cannot be reached, or no longer runs this component."
+                } }
             }
         }
     }
@@ -117,7 +136,8 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
     }
     if !is_restartable(path) {
         let exits = "Makes the node exit. Other nodes take over its workloads.";
-        let recovers = "No acknowledged event is lost. The node's service manager must restart it.";
+        let recovers =
+            "No acknowledged event is lost. You or a service manager must restart the node.";
         all.push(("kill", "Kill", vec![exits, recovers]));
     }
     if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
