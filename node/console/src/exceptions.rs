@@ -24,7 +24,10 @@ const LIFETIMES: [(u16, &str); 5] =
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let now = api.wall();
     let listed = api.findings().exceptions().await;
-    let snapshot = api.finding_snapshot().await.unwrap_or_default();
+    let snapshot = api.finding_snapshot().await;
+    // Without the findings, the preview would claim that an exception hides none.
+    let failure = snapshot.as_ref().err().map(|error| error_panel("add", Some(&error.to_string())));
+    let snapshot = snapshot.unwrap_or_default();
     let finding =
         request.param("finding").parse::<FindingId>().ok().and_then(|id| snapshot.record(id));
     // Preview the exception with the default lifetime.
@@ -41,7 +44,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         class: "incident",
         head: head(listed.as_ref().map_or(0, |(all, _)| all.len())),
         left: vec![list(request, listed, now)],
-        right: vec![add_form(request, finding, draft, &hidden, scanned)],
+        right: vec![failure.unwrap_or_else(|| add_form(request, finding, draft, &hidden, scanned))],
     }
 }
 
