@@ -139,6 +139,7 @@ fn signed_webhook_gets_every_finding_despite_outage() {
     let url = format!("http://{address}/path-secret");
     let refused = run(dir, &["notify", "add", "soar", "webhook", &url]);
     assert!(text(&refused.stderr).contains("--internal"), "{refused:?}");
+    assert!(text(&refused.stderr).contains("a tenant needs host access"), "{refused:?}");
     let added = run(dir, &["notify", "add", "soar", "webhook", &url, "--internal"]);
     let added = text(&added.stdout);
     let secret = added.lines().next().unwrap();

@@ -1,6 +1,6 @@
 //! Tests of what crosses the links between regions, and of a region whose links are cut.
 
-use crate::support::command::{run_ok, watchfire};
+use crate::support::command::{run, run_ok, watchfire};
 use crate::support::conn::Conn;
 use crate::support::http::http_request;
 use crate::support::logs::{log_cleared, sshd};
@@ -105,6 +105,10 @@ fn cut_off_region_detects_on_its_own_and_merges_afterwards() {
     assert_eq!(call(1, "GET /readyz", &Value::Null).unwrap().0, 200);
     until("the operator sees it", || {
         (world.json("site list")["sites"]["us"]["detached"][0] == "us-1").then_some(())
+    });
+    until("the status points to the link", || {
+        let status = run(world.dir(), &["cluster", "status", "--cluster", "operator.toml"]);
+        String::from_utf8_lossy(&status.stdout).contains("check its link").then_some(())
     });
     for (node, host) in [(1, "inside"), (0, "outside")] {
         let record = log_cleared(host, "2026-12-22T05:00:00Z");

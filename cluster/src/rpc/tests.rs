@@ -4,7 +4,7 @@ use crate::transport::{Identity, NoopHandler, Resource, Role};
 
 const TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Returns each request, except for two that fail. It has a name that older releases know.
+/// Returns each request, except for a few that fail. It has a name that older releases know.
 struct Echo;
 
 impl Service for Echo {
@@ -25,9 +25,12 @@ impl Service for Echo {
         _: &Caller,
         request: Vec<u8>,
     ) -> BoxFuture<'_, Result<Vec<u8>, Error>> {
-        let is_slow = request == b"slow";
         Box::pin(async move {
-            if is_slow { Err(Error::outcome_unknown("timeout")) } else { Ok(request) }
+            match &request[..] {
+                b"slow" => Err(Error::outcome_unknown("timeout")),
+                b"newer" => Err(Error::malformed("unknown variant")),
+                _ => Ok(request),
+            }
         })
     }
 }
@@ -45,6 +48,7 @@ async fn registry_serves_current_and_legacy_calls() {
     assert_eq!(echo(b"read").await.unwrap(), b"read");
     assert!(matches!(echo(b"write").await, Err(Error::Rejected(reason)) if reason.contains("ann")));
     assert!(matches!(echo(b"slow").await, Err(Error::OutcomeUnknown(cause)) if cause == "timeout"));
+    assert!(echo(b"newer").await.unwrap_err().to_string().ends_with("upgrade it first"));
 
     let request = legacy::wrap_request(Echo::NAME, b"old".to_vec()).unwrap();
     let response = control::call(&viewer, "eu-1", &request, TIMEOUT).await.unwrap();

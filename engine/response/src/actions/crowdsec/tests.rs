@@ -159,6 +159,19 @@ fn allowlisted_network_is_not_banned() {
 }
 
 #[test]
+fn unreadable_allowlist_is_not_taken_for_an_empty_one() {
+    let network = "203.0.113.0/24".parse().unwrap();
+    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, (600, NOW), replies);
+
+    let ended = run_to_end(put, |request| {
+        assert!(!request.is_mutating());
+        mock_reply(request, "<html>Maintenance</html>")
+    });
+
+    assert!(matches!(ended, Progress::Failed(reason) if reason.contains("cannot check")));
+}
+
+#[test]
 fn go_durations_are_parsed() {
     for (text, expected) in
         [("1h2m3.5s", Some(3_723.5)), ("-1m500ms", Some(-60.5)), ("5", None), ("5d", None)]
