@@ -69,7 +69,11 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
     restart(&mut world, "ap-1", None);
     world.wait_ready("ap-1");
     until("the leader records the level by itself", || {
-        let has_logged = |name: &&str| world.output(name).contains("cluster feature level raised");
+        // The field is not named `level`, which JSON logs use for the severity.
+        let is_entry = |line: &str| {
+            line.contains("cluster feature level raised") && line.contains("feature_level")
+        };
+        let has_logged = |name: &&str| world.output(name).lines().any(is_entry);
         NODE_NAMES.iter().any(has_logged).then_some(())
     });
     // The level survives a restart of all nodes, and does not depend on a member that stays down.

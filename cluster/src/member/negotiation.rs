@@ -126,7 +126,11 @@ impl Inner {
             let request = self.new_request(Command::RaiseLevel(level));
             let reply = self.consensus.propose(request, COMMIT_TIMEOUT).await?;
             if !self.renew_if_evicted(&reply) {
-                tracing::info!(target: "audit", %level, "cluster feature level raised");
+                tracing::info!(
+                    target: "audit",
+                    feature_level = %level,
+                    "cluster feature level raised"
+                );
             }
         }
         Ok(())
