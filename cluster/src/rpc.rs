@@ -26,6 +26,8 @@ pub(crate) const EXPORT: &str = "Export";
 pub trait Service: Send + Sync + 'static {
     /// The name on the wire. A released name never changes.
     const NAME: &'static str;
+    /// The time that an operator's request may take, if it needs more than a commit does.
+    const TIME_LIMIT: Option<Duration> = None;
     type Request: Message;
     type Response: Message;
 

@@ -36,12 +36,7 @@ impl RequestHandler for Inner {
                 Lane::Raft => self.raft_handler.handle_request(caller.node, &request).await,
                 Lane::Control => {
                     let response = match control::decode(&request) {
-                        // Respond before the client's silence timeout drops the connection.
-                        Ok(decoded) => timeout(COMMIT_TIMEOUT, self.control(caller, decoded))
-                            .await
-                            .unwrap_or_else(|_| {
-                                ControlResponse::Unknown("request timed out".into())
-                            }),
+                        Ok(decoded) => self.control_in_time(caller, decoded).await,
                         Err(error) => ControlResponse::Refused(format!("{UNDECODABLE}: {error}")),
                     };
                     control::encode(&response).unwrap_or_default()
@@ -129,6 +124,20 @@ fn joining_node(
 }
 
 impl Inner {
+    /// Responds before the client's silence timeout drops the connection. Operators receive
+    /// keepalives, so a service may take longer for them.
+    async fn control_in_time(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
+        let limit = match &request {
+            ControlRequest::Call { service, .. } if caller.region().is_none() => {
+                self.services.time_limit(service)
+            }
+            _ => None,
+        };
+        let response =
+            timeout(limit.unwrap_or(COMMIT_TIMEOUT), self.control(caller, request)).await;
+        response.unwrap_or_else(|_| ControlResponse::Unknown("request timed out".into()))
+    }
+
     async fn control(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
         let needed = permissions::required(&request);
         let changes = caller.operator().filter(|_| needed != Permission::Read);

@@ -6,6 +6,7 @@ use crate::transport::{BoxStream, Caller};
 use domain::lock;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
 
 /// The services of a node, by name. A node joins its cluster before its services exist, so they
 /// are added while the registry is in use.
@@ -33,6 +34,10 @@ impl Registry {
         }
     }
 
+    pub(crate) fn time_limit(&self, service: &str) -> Option<Duration> {
+        lock(&self.services).get(service)?.time_limit()
+    }
+
     pub(crate) async fn dispatch(&self, service: &str, caller: &Caller, body: &[u8]) -> Handled {
         let handler = lock(&self.services).get(service).cloned();
         let Some(handler) = handler else {
@@ -51,10 +56,16 @@ pub(crate) struct Handled {
 
 /// A [`Service`] without its types.
 trait Handler: Send + Sync {
+    fn time_limit(&self) -> Option<Duration>;
+
     fn call<'a>(self: Arc<Self>, caller: &'a Caller, body: &'a [u8]) -> BoxFuture<'a, Handled>;
 }
 
 impl<S: Service> Handler for S {
+    fn time_limit(&self) -> Option<Duration> {
+        S::TIME_LIMIT
+    }
+
     fn call<'a>(self: Arc<Self>, caller: &'a Caller, body: &'a [u8]) -> BoxFuture<'a, Handled> {
         Box::pin(async move {
             let request = S::Request::decode(body);

@@ -9,6 +9,7 @@ struct Echo;
 
 impl Service for Echo {
     const NAME: &'static str = "notify";
+    const TIME_LIMIT: Option<Duration> = Some(TIMEOUT);
     type Request = Vec<u8>;
     type Response = Vec<u8>;
 
@@ -29,6 +30,10 @@ impl Service for Echo {
             match &request[..] {
                 b"slow" => Err(Error::outcome_unknown("timeout")),
                 b"newer" => Err(Error::malformed("unknown variant")),
+                b"long" => {
+                    tokio::time::sleep(crate::member::COMMIT_TIMEOUT * 3 / 2).await;
+                    Ok(request)
+                }
                 _ => Ok(request),
             }
         })
@@ -46,6 +51,7 @@ async fn registry_serves_current_and_legacy_calls() {
 
     node.services.register(&Arc::new(Echo));
     assert_eq!(echo(b"read").await.unwrap(), b"read");
+    assert_eq!(echo(b"long").await.unwrap(), b"long");
     assert!(matches!(echo(b"write").await, Err(Error::Rejected(reason)) if reason.contains("ann")));
     assert!(matches!(echo(b"slow").await, Err(Error::OutcomeUnknown(cause)) if cause == "timeout"));
     assert!(echo(b"newer").await.unwrap_err().to_string().ends_with("upgrade it first"));

@@ -276,6 +276,7 @@ impl Rollout {
 
 impl rpc::Service for Rollout {
     const NAME: &'static str = "models";
+    const TIME_LIMIT: Option<std::time::Duration> = Some(limits::PUT_DOCUMENT_TIMEOUT);
     type Request = Framed<ModelRequest>;
     type Response = Framed<ModelResponse>;
 

@@ -1,7 +1,7 @@
 //! The client for bundle, playbook and document requests.
 
 use super::Rollout;
-use super::limits::CHUNK_BYTES;
+use super::limits::{CHUNK_BYTES, PUT_DOCUMENT_TIMEOUT};
 use super::message::{Framed, ModelRequest, ModelResponse, RolloutStatus};
 use super::signatures::Provenance;
 use cluster::BoxFuture;
@@ -13,9 +13,6 @@ use std::time::Duration;
 
 /// The request timeout. It must cover testing and committing a bundle.
 pub const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
-
-/// Before it commits a document, a node compiles all rules and indicators with it.
-const PUT_DOCUMENT_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub fn call<'a>(
     transport: &'a Transport,

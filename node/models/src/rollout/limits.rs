@@ -57,3 +57,6 @@ pub const EVIDENCE_MILESTONES: [u64; 3] = [0, 500, 5_000];
 
 /// The reports that may wait for the controller. Reports are cumulative, so others can be dropped.
 pub const MAX_QUEUED_REPORTS: usize = 256;
+
+/// Before it commits a document, a node compiles all rules and indicators with it.
+pub const PUT_DOCUMENT_TIMEOUT: Duration = Duration::from_secs(120);
