@@ -1,9 +1,12 @@
 //! Replacements for the standard print macros that tolerate a closed pipe (`watchfire … | head`).
 //! Further output is discarded, but the command's effects and exit code stay the same.
+//!
+//! They also escape control characters, because any message may quote a log, a rule or a file name.
 
 use crate::exit;
 use std::fmt::Arguments;
 use std::io::{ErrorKind, Write as _};
+use text::escape_controls;
 
 /// Like [`std::println`], but does not panic on a closed pipe.
 macro_rules! println {
@@ -18,16 +21,23 @@ macro_rules! print {
 
 /// Like [`std::eprintln`], but does not panic on a closed pipe.
 macro_rules! eprintln {
-    ($($what:tt)*) => {{
-        use std::io::Write as _;
-        // There is nowhere left to report this error.
-        let _ = writeln!(std::io::stderr().lock(), $($what)*);
-    }};
+    ($($what:tt)*) => { eprint!("{}\n", format_args!($($what)*)) };
+}
+
+/// Like [`std::eprint`], but does not panic on a closed pipe.
+macro_rules! eprint {
+    ($($what:tt)*) => { $crate::print::write_error(format_args!($($what)*)) };
+}
+
+pub fn write_error(args: Arguments<'_>) {
+    // There is nowhere left to report this error.
+    let _ = std::io::stderr().write_all(escape_controls(&args.to_string()).as_bytes());
 }
 
 /// Writes to standard output. Any error other than a broken pipe exits the process.
 pub fn write(args: Arguments<'_>) {
-    if let Err(error) = std::io::stdout().lock().write_fmt(args)
+    if let Err(error) =
+        std::io::stdout().lock().write_all(escape_controls(&args.to_string()).as_bytes())
         && error.kind() != ErrorKind::BrokenPipe
     {
         eprintln!("watchfire: standard output: {error}");

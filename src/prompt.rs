@@ -116,7 +116,25 @@ pub const fn yes_no(healthy: bool) -> &'static str {
 /// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
 /// success.
 pub fn print(text: &str) -> Result<()> {
-    Ok(std::io::stdout().lock().write_all(text::escape_c1_controls(text).as_bytes())?)
+    Ok(std::io::stdout().lock().write_all(text::escape_controls(text).as_bytes())?)
+}
+
+/// Like [`print`], for text in the [`style`] of standard output. Its colors remain.
+pub fn print_styled(text: &str) -> Result<()> {
+    if !style(true).colour {
+        return print(text);
+    }
+
+    let mut parts = text.split('\x1b');
+    let mut safe = text::escape_controls(parts.next().unwrap_or_default()).into_owned();
+    for part in parts {
+        let is_parameter = |c: char| c.is_ascii_digit() || c == ';';
+        let command = part.strip_prefix('[').map(|rest| rest.trim_start_matches(is_parameter));
+        let is_colour = command.is_some_and(|command| command.starts_with('m'));
+        safe += if is_colour { "\x1b" } else { "\\u001b" };
+        safe += &text::escape_controls(part);
+    }
+    Ok(std::io::stdout().write_all(safe.as_bytes())?)
 }
 
 pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {

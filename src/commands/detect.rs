@@ -4,7 +4,7 @@ use crate::commands::rules::{RuleStore, load_rules};
 use crate::dates::DateArgs;
 use crate::networks::NetworkArgs;
 use crate::parser_files::ParserArgs;
-use crate::prompt::{parse_severity, progress_bar, style};
+use crate::prompt::{parse_severity, print_styled, progress_bar, style};
 use crate::{exit, paths, runtime};
 use admin::FindingSource;
 use anyhow::{Context, Result, bail};
@@ -21,7 +21,6 @@ use host::paths::state_dir;
 use indicatif::ProgressBar;
 use report::model::SourceReport;
 use report::{RunReport, page, terminal, words};
-use std::io::Write;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -332,9 +331,9 @@ fn finish(
         terminal::text(&report, &style(!to_stdout)) + &triage_hint(arguments, &report) + hint
     };
     if to_stdout {
-        std::io::stderr().write_all(text.as_bytes())?;
+        eprint!("{text}");
     } else {
-        std::io::stdout().write_all(text.as_bytes())?;
+        print_styled(&text)?;
     }
     if arguments.json {
         // The text summary already includes this warning.

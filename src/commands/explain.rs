@@ -2,7 +2,7 @@
 
 use crate::backend::BackendArgs;
 use crate::exit;
-use crate::prompt::{Output, print, print_json, style};
+use crate::prompt::{Output, print, print_json, print_styled, style};
 use anyhow::{Result, bail};
 use clap::Args;
 use detection::calibration::Budget;
@@ -82,7 +82,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
             incident.filter(|(incident, _)| incident.findings.len() > 1 || is_flood)
         {
             let timeline = with_timeline(&incident, &examples, &style(true));
-            print(&format!("\nPart of this incident:\n{timeline}"))?;
+            print_styled(&format!("\nPart of this incident:\n{timeline}"))?;
         }
     }
     let verified = !args.verify || explained.iter().all(ExplainedVerdict::is_verified);

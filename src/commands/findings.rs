@@ -3,7 +3,7 @@
 mod output;
 
 use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
-use crate::prompt::{Output, emit, print, print_json, style};
+use crate::prompt::{Output, emit, print, print_json, print_styled, style};
 use admin::{FindingSource, resolve_assignee};
 use anyhow::Result;
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
@@ -302,7 +302,9 @@ async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
     if all.is_empty() {
         return print("no open findings\n");
     }
-    print(&(incidents(&all[from..to], &style(true)) + &page_note(from, to - from, all.len())))
+    print_styled(
+        &(incidents(&all[from..to], &style(true)) + &page_note(from, to - from, all.len())),
+    )
 }
 
 /// Returns the note below a page of incidents. It is empty if the page shows all of them.

@@ -3,7 +3,7 @@
 
 use super::findings::{PAGE_SIZE, StatusArg, check_assignee, page_note, print_warning};
 use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
-use crate::prompt::{Output, emit, emit_field, print, print_json, style};
+use crate::prompt::{Output, emit, emit_field, print, print_json, print_styled, style};
 use admin::{FindingSource, IncidentSelection, incident_history_json, incident_record_json};
 use anyhow::{Result, bail};
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser as _};
@@ -385,7 +385,7 @@ async fn show(args: &IncidentArgs) -> Result<()> {
     ] {
         text.extend(value.map(|value| format!("{name:14} {value}\n")));
     }
-    print(&format!("{text}\n{}\n", history_lines(&history).join("\n")))
+    print_styled(&format!("{text}\n{}\n", history_lines(&history).join("\n")))
 }
 
 /// Formats each change and comment as a line. A comment's text follows it, indented.

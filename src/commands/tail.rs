@@ -220,7 +220,7 @@ impl Tail<'_> {
                 text::plural(finding["verdicts"].as_u64().unwrap_or(0), "event", "events"),
             ),
         };
-        writeln!(io::stdout(), "{line}")?;
+        writeln!(io::stdout(), "{}", text::escape_controls(&line))?;
         self.printed += 1;
         Ok(())
     }

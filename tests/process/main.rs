@@ -47,6 +47,7 @@ mod respond;
 mod rules;
 mod search;
 mod suppression;
+mod terminal_escapes;
 mod unanalyzed;
 mod usability;
 mod windows;

@@ -126,14 +126,23 @@ pub fn spreadsheet_cell(text: &str) -> String {
     format!("{guard}{}", lines.join("\n"))
 }
 
-/// Escapes the C1 control characters, which JSON allows but terminals execute, as JSON would.
-pub fn escape_c1_controls(text: &str) -> Cow<'_, str> {
-    let is_c1 = |c: char| ('\u{80}'..='\u{9f}').contains(&c);
-    if !text.contains(is_c1) {
-        return text.into();
+/// Escapes the characters that a terminal would execute, or that reorder a line. Tabs and line ends
+/// remain. The escapes are those of JSON, so a JSON document keeps its meaning.
+pub fn escape_controls(text: &str) -> Cow<'_, str> {
+    let is_unsafe = |&(at, c): &(usize, char)| match c {
+        '\t' | '\n' => false,
+        '\r' => !text[at..].starts_with("\r\n"),
+        '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
+        _ => c.is_control(),
+    };
+
+    let mut escaped = String::new();
+    let mut copied = 0;
+    for (at, c) in text.char_indices().filter(is_unsafe) {
+        escaped += &format!("{}\\u{:04x}", &text[copied..at], u32::from(c));
+        copied = at + c.len_utf8();
     }
-    let escape = |c: char| if is_c1(c) { format!("\\u{:04x}", u32::from(c)) } else { c.into() };
-    text.chars().map(escape).collect()
+    if copied == 0 { text.into() } else { (escaped + &text[copied..]).into() }
 }
 
 /// Truncates `text` to at most `max` characters, ending with an ellipsis if it was shortened.

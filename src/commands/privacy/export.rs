@@ -41,7 +41,7 @@ pub async fn run(
         let write = |line: String| {
             if seen.insert(blake3::hash(line.as_bytes())) {
                 bar.inc(1);
-                writeln!(out, "{line}")?;
+                writeln!(out, "{}", text::escape_controls(&line))?;
             }
             anyhow::Ok(())
         };

@@ -74,7 +74,7 @@ impl FindingsOutput {
             Some(file) => file.write_all(lines.as_bytes()).and_then(|()| sync(file)),
             None => {
                 let mut out = io::stdout().lock();
-                out.write_all(lines.as_bytes()).and_then(|()| out.flush())
+                out.write_all(text::escape_controls(lines).as_bytes()).and_then(|()| out.flush())
             }
         });
         let name = if self.file.is_some() { &self.name } else { "standard output" };
