@@ -107,6 +107,8 @@ pub struct ResponseService {
     /// Whether the last request to each actuator reached it, or the reason why not.
     actuators: Mutex<BTreeMap<String, Result<(), String>>>,
     progress: ResponseProgress,
+    /// The newest version of a run whose stored expiry is known to be right.
+    expiries_checked: Mutex<u64>,
 }
 
 impl ResponseService {
@@ -123,6 +125,7 @@ impl ResponseService {
             optimizer,
             actuators,
             progress: ResponseProgress::default(),
+            expiries_checked: Mutex::default(),
         })
     }
 

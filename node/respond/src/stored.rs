@@ -4,8 +4,9 @@ pub(crate) mod outcome;
 
 use super::ResponseService;
 use super::message::RunDecision;
+use coordination::control_log::limits::MAX_RUNS;
 use coordination::control_log::{Command, CommandReply, ControlLog, Rejection};
-use domain::{FindingId, Text, Timestamp};
+use domain::{FindingId, Text, Timestamp, lock};
 use outcome::encode_outcome;
 use pipeline::adapters::documents::{compress, decompress};
 use response::action_request::ActionKey;
@@ -123,12 +124,53 @@ impl ResponseService {
         self.deps.control_log.read(|log| log.runs().all().get(id).map(|run| run.version))?
     }
 
+    /// Release 0.2.0 stored a run as expired although its own undo command had not run. Such runs
+    /// get their true expiry before a new run can displace them.
+    async fn correct_expiries(&self) -> Result<(), Error> {
+        let runs = self.runs();
+        if runs.len() < MAX_RUNS {
+            return Ok(());
+        }
+
+        let now = self.deps.clock.wall();
+        let checked = *lock(&self.expiries_checked);
+        let newest = runs.values().map(|run| run.version).max().unwrap_or(checked);
+        for (id, run) in runs.into_iter().filter(|(_, run)| run.version > checked) {
+            let (Some(expiry), Ok(stored)) = (run.ended, StoredRun::decode(&run.state)) else {
+                continue;
+            };
+            let lasts = stored.effects_expire_at(now);
+            if lasts <= expiry.max(now) {
+                continue;
+            }
+
+            // An empty outcome is not counted again. If the run has changed meanwhile, the command
+            // is refused, and that change has set the expiry.
+            let outcome = Some(Text::default());
+            let put = Command::PutRun {
+                id,
+                expected: Some(run.version),
+                state: run.state,
+                outcome,
+                lasts,
+            };
+            let proposed = self.deps.control_log.propose(put).await;
+            proposed.map_err(|error| Error::Unavailable(error.to_string()))?;
+        }
+        *lock(&self.expiries_checked) = newest;
+        Ok(())
+    }
+
     /// Commits a run whose version is `expected`. Returns the new one once it is applied here.
     pub(super) async fn save(
         &self,
         expected: Option<u64>,
         stored: &StoredRun,
     ) -> Result<u64, Error> {
+        if expected.is_none() {
+            self.correct_expiries().await?;
+        }
+
         let json = serde_json::to_vec(stored).map_err(|error| Error::Refused(error.to_string()))?;
         let outcome = encode_outcome(stored, self.deps.clock.wall());
         let (id, state) = (stored.run.id().into(), compress(&json));
