@@ -186,7 +186,8 @@ fn problem_list(
             header { h2 #lints-title { "Problems" }
                 span.more { "most severe first" } (fresh) }
             @if problems.is_empty() && nodes.iter().all(|node| node.actors.is_ok()) {
-                p.none { "No problems. Stuck, restarting and busy components appear here." }
+                p.none { "No problems with components: none is stuck, restarting or busy. The "
+                    a href="/" { "Overview" } " lists other system problems." }
             }
             @let listed = problems.iter().take(MAX_PROBLEMS);
             ol.lints #problems data-hold {
