@@ -9,8 +9,10 @@ use std::process::Command;
 /// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
 const LAYERS: &[&[&str]] = &[
     &["testkit"],
-    &["packets", "netflow", "allocator"],
-    &["domain", "unpacking", "fitting", "budgets"],
+    &["netflow", "allocator"],
+    &["domain"],
+    &["packets"],
+    &["unpacking", "fitting", "budgets"],
     &["enrichment", "erasure"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault"],

@@ -10,10 +10,12 @@ mod application;
 mod connection;
 mod file;
 mod flows;
+mod link;
 mod output;
 mod packet;
 mod problems;
 mod tcp;
+mod tunnel;
 
 pub use file::Error;
 pub use problems::Problem;
@@ -100,9 +102,11 @@ impl<R: Read> Capture<R> {
         if self.flows.evict(&mut self.queue) {
             self.problems.add(Problem::FlowEvicted);
         } else if std::mem::take(&mut self.is_pending) {
-            match self.decoder.decode(&self.file.frame()) {
-                Ok(packet) => self.flows.add(&packet, &mut self.queue),
-                Err(problem) => self.problems.add(problem),
+            let frame = self.file.frame();
+            let decoded =
+                self.decoder.decode(&frame, |packet| self.flows.add(packet, &mut self.queue));
+            if let Err(problem) = decoded {
+                self.problems.add(problem);
             }
         } else if self.end.is_none() {
             self.read_packet();

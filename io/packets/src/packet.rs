@@ -1,8 +1,11 @@
-//! Decodes the link, network and transport headers of a frame.
+//! Decodes the network and transport headers of a frame, also inside tunnels.
 
 use crate::file::Frame;
+use crate::link::Layer;
 use crate::problems::Problem;
-use etherparse::{EtherType, Ipv6ExtensionSlice, LaxNetSlice, LaxSlicedPacket, TcpSlice, UdpSlice};
+use crate::tunnel;
+use domain::Host;
+use etherparse::{Ipv6ExtensionSlice, LaxNetSlice, TcpSlice, UdpSlice};
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
 
@@ -16,6 +19,9 @@ const MAX_TCP_HEADER_BYTES: usize = 60;
 
 /// Fragmented datagrams whose ports are remembered. Fragments follow each other closely.
 const MAX_FRAGMENTED: usize = 4_096;
+
+/// Nested tunnels that are opened. A mirror of an overlay network has two.
+const MAX_TUNNELS: usize = 8;
 
 /// The TCP header fields that determine a connection's state.
 #[derive(Clone, Copy)]
@@ -44,57 +50,82 @@ struct Fragment {
     is_first: bool,
 }
 
+/// What the first fragment of a datagram reveals about the later ones.
+#[derive(Clone, Copy, Default)]
+struct FirstFragment {
+    src_port: u16,
+    dst_port: u16,
+    /// Whether it holds a tunnel's inner packet, whose length covers all fragments.
+    is_opened: bool,
+}
+
 #[derive(Default)]
 pub(crate) struct PacketDecoder {
-    /// The ports of fragmented datagrams, which only the first fragment carries.
-    ports: HashMap<(IpAddr, IpAddr, u32), (u16, u16)>,
+    fragmented: HashMap<(IpAddr, IpAddr, u32), FirstFragment>,
 }
 
 impl PacketDecoder {
-    pub fn decode<'a>(&mut self, frame: &Frame<'a>) -> Result<Packet<'a>, Problem> {
-        let (mut packet, fragment) = decode_ip(frame)?;
-        let Some(Fragment { id, is_first }) = fragment else {
-            return decode_transport(&mut packet).map(|()| packet).ok_or(Problem::Malformed);
-        };
-        let key = (packet.src.ip(), packet.dst.ip(), id);
-        if is_first {
-            decode_transport(&mut packet).ok_or(Problem::Malformed)?;
-            if self.ports.len() == MAX_FRAGMENTED {
-                self.ports.clear();
+    /// Passes the packets of a frame to `emit`: the innermost one, and those of tunnels with a
+    /// public end. An attacker could otherwise hide a transfer behind an invented header.
+    pub fn decode<'a>(
+        &mut self,
+        frame: &Frame<'a>,
+        mut emit: impl FnMut(&Packet<'a>),
+    ) -> Result<(), Problem> {
+        let mut layer = Layer::of_frame(frame)?;
+        for _ in 0..=MAX_TUNNELS {
+            let (mut packet, fragment) = decode_ip(layer, frame.time)?;
+            let key = fragment.as_ref().map(|part| (packet.src.ip(), packet.dst.ip(), part.id));
+
+            if fragment.is_some_and(|part| !part.is_first) {
+                let first = key.and_then(|key| self.fragmented.get(&key));
+                let first = first.copied().unwrap_or_default();
+                packet.src.set_port(first.src_port);
+                packet.dst.set_port(first.dst_port);
+                packet.payload = &[];
+                if !first.is_opened || has_public_end(&packet) {
+                    emit(&packet);
+                }
+                return Ok(());
             }
-            self.ports.insert(key, (packet.src.port(), packet.dst.port()));
-        } else {
-            let (src, dst) = self.ports.get(&key).copied().unwrap_or_default();
-            packet.src.set_port(src);
-            packet.dst.set_port(dst);
-            packet.payload = &[];
+
+            decode_transport(&mut packet).ok_or(Problem::Malformed)?;
+            // A datagram that merely uses a tunnel's port holds no packet.
+            let inner = tunnel::open(packet.protocol, packet.dst.port(), packet.payload)
+                .filter(|inner| inner.slice().is_ok_and(|sliced| sliced.net.is_some()));
+            if let Some(key) = key {
+                self.remember(key, &packet, inner.is_some());
+            }
+            if inner.is_none() || has_public_end(&packet) {
+                emit(&packet);
+            }
+
+            match inner {
+                Some(inner) => layer = inner,
+                None if tunnel::is_tunnel_protocol(packet.protocol) => return Err(Problem::Tunnel),
+                None => return Ok(()),
+            }
         }
-        Ok(packet)
+        Err(Problem::Tunnel)
+    }
+
+    fn remember(&mut self, key: (IpAddr, IpAddr, u32), packet: &Packet<'_>, is_opened: bool) {
+        if self.fragmented.len() == MAX_FRAGMENTED {
+            self.fragmented.clear();
+        }
+        let first =
+            FirstFragment { src_port: packet.src.port(), dst_port: packet.dst.port(), is_opened };
+        self.fragmented.insert(key, first);
     }
 }
 
-/// Slices a frame by its link type, as numbered in tcpdump's registry.
-fn slice<'a>(frame: &Frame<'a>) -> Result<LaxSlicedPacket<'a>, Problem> {
-    let bytes = frame.bytes;
-    let after = |header: usize, type_at: usize| {
-        let ether_type = u16::from_be_bytes(*bytes.get(type_at..)?.first_chunk()?);
-        Some(LaxSlicedPacket::from_ether_type(EtherType(ether_type), bytes.get(header..)?))
-    };
-    let raw = |header: usize| LaxSlicedPacket::from_ip(bytes.get(header..)?).ok();
-    let sliced = match frame.link_type {
-        1 => after(14, 12),                  // Ethernet
-        113 => after(16, 14),                // Linux cooked
-        276 => after(20, 0),                 // Linux cooked, version 2
-        0 | 108 => raw(4),                   // BSD loopback
-        12 | 14 | 101 | 228 | 229 => raw(0), // Raw IP
-        other => return Err(Problem::LinkType(other)),
-    };
-    sliced.ok_or(Problem::Malformed)
+fn has_public_end(packet: &Packet<'_>) -> bool {
+    [packet.src, packet.dst].iter().any(|end| !Host::Ip(end.ip()).is_internal())
 }
 
 /// Returns a packet without ports, whose payload starts with the transport header.
-fn decode_ip<'a>(frame: &Frame<'a>) -> Result<(Packet<'a>, Option<Fragment>), Problem> {
-    let sliced = slice(frame)?;
+fn decode_ip(layer: Layer<'_>, time: i64) -> Result<(Packet<'_>, Option<Fragment>), Problem> {
+    let sliced = layer.slice()?;
     let (src, dst, header_bytes, declared_bytes, payload, fragment) = match &sliced.net {
         Some(LaxNetSlice::Ipv4(ip)) => {
             let header = ip.header();
@@ -133,7 +164,7 @@ fn decode_ip<'a>(frame: &Frame<'a>) -> Result<(Packet<'a>, Option<Fragment>), Pr
     // With segmentation offloading, the declared length may be zero.
     let ip_bytes = declared_bytes.max(header_bytes + payload.payload.len());
     let packet = Packet {
-        time: frame.time,
+        time,
         protocol: payload.ip_number.0,
         src: SocketAddr::new(src, 0),
         dst: SocketAddr::new(dst, 0),

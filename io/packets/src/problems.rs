@@ -10,6 +10,8 @@ pub enum Problem {
     LinkType(u16),
     NotIp,
     Malformed,
+    /// The content of a tunnel is encrypted, damaged or of an unknown protocol.
+    Tunnel,
     /// A pcapng packet block of the simple kind, which has no time, or of the obsolete kind.
     BlockType,
     FlowEvicted,
@@ -22,8 +24,9 @@ impl fmt::Display for Problem {
                 let advice = "capture Ethernet, raw IP or Linux's `any` interface";
                 return write!(f, "packets of unsupported link type {number} skipped ({advice})");
             }
-            Self::NotIp => "non-IP packets skipped (such as ARP, PPPoE or MPLS)",
+            Self::NotIp => "non-IP packets skipped (such as ARP)",
             Self::Malformed => "packets with malformed or truncated headers skipped",
+            Self::Tunnel => "packets in tunnels whose content could not be decoded",
             Self::BlockType => "packets in simple or obsolete pcapng blocks skipped",
             Self::FlowEvicted => "flows ended early because too many were open",
         })

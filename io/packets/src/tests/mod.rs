@@ -1,6 +1,7 @@
 //! Tests of whole captures, which [`builder`] writes.
 
 mod builder;
+mod encapsulation;
 mod properties;
 
 use crate::{Capture, Error, Problem};
