@@ -4,7 +4,7 @@
 use crate::error::Error;
 use crate::formats::wrapper::strip_colors;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext, declared};
-use crate::frame::{Frame, Framer, MAX_OPENING_BYTES, is_wrapper_part, xml};
+use crate::frame::{Frame, Framer, MAX_OPENING_BYTES, is_wrapper_part, split_octet_count, xml};
 use crate::record::Parsed;
 use domain::event::Position;
 
@@ -12,8 +12,8 @@ use domain::event::Position;
 /// first.
 const SNIFFED_RECORDS: usize = 32;
 
-/// Strips a trailing carriage return, the byte order mark at the start of a source, and the
-/// indentation of an XML event.
+/// Strips a trailing carriage return, the byte order mark at the start of a source, the indentation
+/// of an XML event, and the length in front of a syslog message.
 pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
     let record = record.strip_suffix(b"\r").unwrap_or(record);
     let record = if position.offset == 0 {
@@ -23,6 +23,7 @@ pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
     };
     match record {
         [b' ' | b'\t', ..] if xml::starts_event(record.trim_ascii()) => record.trim_ascii(),
+        [b'1'..=b'9', ..] => split_octet_count(record).map_or(record, |(_, message)| message),
         _ => record,
     }
 }

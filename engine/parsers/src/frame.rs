@@ -6,9 +6,11 @@
 
 mod audit;
 mod elements;
+mod joined;
 pub(crate) mod xml;
 
 pub(crate) use elements::{MAX_OPENING_BYTES, is_wrapper_part};
+pub(crate) use joined::split_octet_count;
 
 use domain::event::Position;
 use domain::limits::QUARANTINE_EXCERPT_BYTES;
@@ -181,6 +183,9 @@ impl Framer {
                 return self.handle_tail(position);
             };
             let line_end = self.scanned + i;
+            if let Some(frame) = self.cut_joined(line_end) {
+                return Some((position, frame));
+            }
             self.scanned = line_end + 1;
             let line = &self.buffer[self.line_start..line_end];
             let indent = line.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
@@ -304,6 +309,21 @@ impl Framer {
         }
     }
 
+    /// Frames the first of several records in the line that ends at `line_end`, or in its part
+    /// that has arrived.
+    #[inline]
+    fn cut_joined(&mut self, line_end: usize) -> Option<Frame> {
+        if self.document.is_some() {
+            return None;
+        }
+
+        // Looking further than the limit would make the result depend on the size of the chunks.
+        let visible_end = line_end.min(self.head.saturating_add(self.limit).saturating_add(1));
+        let end = self.head + joined::first_record_length(&self.buffer[self.head..visible_end])?;
+        self.scanned = line_end;
+        Some(self.cut(end, end, 0))
+    }
+
     /// Frames `head..end` and continues at `next`.
     fn cut(&mut self, end: usize, next: usize, lines: u64) -> Frame {
         let start = self.head;
@@ -366,7 +386,13 @@ impl Framer {
             return Some((position, self.cut_before_line()));
         }
         let length = self.buffer.len();
-        if length - self.head > self.limit {
+        let is_oversized = length - self.head > self.limit;
+        if (is_oversized || self.end != EndState::Open)
+            && let Some(frame) = self.cut_joined(length)
+        {
+            return Some((position, frame));
+        }
+        if is_oversized {
             let excerpt = self.excerpt(self.head, length);
             let (length, lines) = ((length - self.head) as u64, self.document_lines);
             self.discard = Some(Discard { length, lines, excerpt, ended: false });
@@ -468,6 +494,22 @@ mod tests {
             let found: Vec<u64> = std::iter::from_fn(|| Some(framer.next()?.0.offset)).collect();
             let expected: Vec<u64> = all.iter().map(|f| f.0).filter(|at| at >= offset).collect();
             assert_eq!(found, expected);
+        }
+    }
+
+    #[test]
+    fn joined_records_are_split_in_chunks_of_any_size() {
+        for records in [
+            [r#"{"a":"}{"}"#, r#"{"b":{}}"#, r#"{"c":[{},{}]}"#, r#"{"d":4}"#],
+            ["6 <13>a1", "7 <13>b 2", "9 <13>4 <1>", "5 <13>d"],
+        ] {
+            for input in [records.concat(), records.concat() + "\n"] {
+                for size in 1..=input.len() {
+                    let chunks: Vec<&[u8]> = input.as_bytes().chunks(size).collect();
+                    let texts: Vec<String> = frames(&chunks, 20).into_iter().map(|f| f.2).collect();
+                    assert_eq!(texts, records, "{size}");
+                }
+            }
         }
     }
 
