@@ -33,6 +33,9 @@ pub(crate) struct Line<'a> {
     pub(crate) whole: &'a str,
     /// The text after a syslog header, without and with the tag.
     pub(crate) messages: [Option<&'a str>; 2],
+    /// The time of a header without a tag, and all text after it. What looks like the host of such
+    /// a header may be the start of the message.
+    pub(crate) after_time: Option<(Timestamp, &'a str)>,
     pub(crate) host: Option<&'a str>,
     pub(crate) program: Option<&'a str>,
     pub(crate) time: Option<Timestamp>,
@@ -187,13 +190,19 @@ impl Parser {
         if !is_anchored && program.0.is_empty() && !self.starts_message(line.program, message) {
             return Err(Mismatch::Prefix);
         }
-        let messages = line.messages.into_iter().flatten().filter(|_| is_anchored);
+
+        let messages = line.messages.into_iter().flatten().map(|message| (message, *line));
+        let hostless = line
+            .after_time
+            .map(|(time, message)| (message, Line { time: Some(time), ..Line::default() }));
         // A pattern that matches the whole line has read what only looked like a header.
-        let is_header = !is_anchored || line.messages[0].is_none();
+        let has_header = !is_anchored || line.messages[0].is_none();
+        let whole = (line.whole, if has_header { *line } else { Line::default() });
+        let readings = messages.chain(hostless).filter(|_| is_anchored).chain([whole]);
+
         let mut mismatch = Mismatch::Reader;
-        for (text, has_header) in messages.map(|it| (it, true)).chain([(line.whole, is_header)]) {
+        for (text, Line { host, program, time, .. }) in readings {
             let Some(mut fields) = self.split(text) else { continue };
-            let Line { host, program, time, .. } = if has_header { *line } else { Line::default() };
             let named = [("syslog.host", host), ("syslog.program", program)].into_iter();
             fields.extend(named.filter_map(|(name, it)| Some((name.into(), Value::from(it?)))));
             fields.extend(time.map(|time| ("syslog.time".into(), Value::Int(time.micros()))));

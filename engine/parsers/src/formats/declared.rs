@@ -59,7 +59,9 @@ pub(crate) fn read(
 fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
     let whole = syslog::priority(text).map_or(text, |(_, rest)| rest);
     let Ok(header) = syslog::split(text, options) else { return Line { whole, ..Line::default() } };
+
     let program = header.program.rsplit('/').next().filter(|it| !matches!(*it, "" | "-"));
+    let after_time = program.is_none().then(|| syslog::split_time(whole, options)).flatten();
     let before = text.strip_suffix(header.message).filter(|_| program.is_some());
     let tagged = before.and_then(|it| it.rfind(header.program)).map(|at| &text[at..]);
     let is_host = |name: &&str| {
@@ -68,7 +70,7 @@ fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
             && !LEVELS.iter().any(|level| level.eq_ignore_ascii_case(name))
     };
     let (messages, host) = ([Some(header.message), tagged], Some(header.host).filter(is_host));
-    Line { whole, messages, host, program, time: header.time }
+    Line { whole, messages, after_time, host, program, time: header.time }
 }
 
 pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {
@@ -82,7 +84,7 @@ pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result
     line.time = line.time.or(envelope.time);
     let repeated = line.messages[0].and_then(|it| auth_message::repeated(it.trim()));
     if let Some((_, message)) = repeated {
-        (line.whole, line.messages) = (message, [Some(message), None]);
+        line = Line { whole: message, messages: [Some(message), None], after_time: None, ..line };
     }
     let (parser, record) = options.parsers.read_line(&line)?;
     let mut parsed = build(parser, record, ctx);
@@ -97,7 +99,9 @@ pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result
 /// Starts a new table if `line` is a header that names the fields of a parser.
 pub(crate) fn read_header(line: &[u8], ctx: &mut ParseContext<'_>) -> Option<Parsed> {
     let line = line.strip_prefix(W3C_HEADER).unwrap_or(line).trim_ascii();
-    if matches!(line, [b'#' | b'{' | b'[' | b'<', ..]) {
+    // Split at its commas, JSON behind a prefix would name the fields of its own parser.
+    let has_json = || memchr::memmem::find(line, b"{\"").is_some();
+    if matches!(line, [b'#' | b'{' | b'[' | b'<', ..]) || has_json() {
         return None;
     }
     let line = &text(line);

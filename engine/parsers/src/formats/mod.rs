@@ -21,7 +21,7 @@ pub(crate) mod zeek_tsv;
 
 pub use options::DecoderOptions;
 
-use crate::declarative::Parser;
+use crate::declarative::{Parser, Parsers};
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
@@ -220,6 +220,12 @@ impl Format {
 /// The JSON formats that recognize their records by member names.
 const JSON_FORMATS: [Format; 5] =
     [Format::ZeekJson, Format::SuricataEve, Format::Ocsf, Format::Windows, Format::Auditd];
+
+/// Returns whether a parser, or a format other than generic JSON, recognizes a record.
+pub(crate) fn is_known_json(fields: &Fields, parsers: &Parsers) -> bool {
+    !Format::Ndjson.claims(fields)
+        || parsers.added_for_json(fields).or_else(|| parsers.built_in_for_json(fields)).is_some()
+}
 
 /// Parses the members of a JSON record in the format that claims them.
 pub(crate) fn read_members(fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {

@@ -260,6 +260,15 @@ pub(super) fn priority(text: &str) -> Option<(u16, &str)> {
     Some((number, rest))
 }
 
+/// Splits off only the time, for a line whose next word may be no host.
+pub(super) fn split_time<'a>(
+    text: &'a str,
+    options: &DecoderOptions,
+) -> Option<(Timestamp, &'a str)> {
+    let (time, rest) = timestamp::split(text, options)?;
+    Some((time?, rest.trim_start()))
+}
+
 /// The maximum number of relay headers in front of a line.
 const MAX_RELAYS: u8 = 2;
 
@@ -278,7 +287,20 @@ fn split_relayed<'a>(
     }
     // A relay may forward a message without a time and host.
     let (time, rest) = timestamp::split(rest, options).ok_or(Error::Syslog("missing timestamp"))?;
-    let (host, rest) = split_host(rest.trim_start()).ok_or(Error::Syslog("missing hostname"))?;
+    let rest = rest.trim_start();
+    // An export of CloudWatch Logs puts only a time in front of each record.
+    if rest.starts_with("{\"") {
+        return Ok(Line { time, priority: pri, message: rest, ..Line::default() });
+    }
+    if relays > 0
+        && may_start_with_header(rest)
+        && let Ok(inner) = split_relayed(rest, options, relays - 1)
+        && !inner.has_nil_time
+    {
+        return Ok(Line { priority: inner.priority.or(pri), ..inner });
+    }
+
+    let (host, rest) = split_host(rest).ok_or(Error::Syslog("missing hostname"))?;
     if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
         // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
         match part {

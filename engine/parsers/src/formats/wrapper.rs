@@ -6,7 +6,9 @@
 //! becomes the event. A rejected Windows event is not hidden that way, but keeps its error.
 
 use crate::error::Error;
-use crate::formats::{Format, ParseContext, declared, read_members, syslog, windows};
+use crate::formats::{
+    Format, ParseContext, declared, is_known_json, read_members, syslog, windows,
+};
 use crate::json::{self, Fields};
 use crate::record::Parsed;
 use crate::value::ValueExt;
@@ -15,8 +17,8 @@ use domain::{Text, Timestamp};
 use std::borrow::Cow;
 
 /// The maximum number of nested envelopes. A relayed syslog line in a shipper's record in a
-/// container log has three.
-const MAX_DEPTH: u8 = 4;
+/// container log has three. The limit only protects the stack.
+const MAX_DEPTH: u8 = 8;
 
 /// The metadata from the envelopes around a record. Inner envelopes take precedence.
 #[derive(Clone, Debug, Default)]
@@ -145,6 +147,12 @@ pub(crate) fn read_enveloped(
             return read_object(inner.clone(), envelope, ctx);
         }
     }
+    // These names are common in other logs, so the content must be known to count as a record.
+    let parsers = &ctx.options.parsers;
+    if let Some(inner) = forwarded_object(fields).filter(|inner| is_known_json(inner, parsers)) {
+        let envelope = envelope().within(&ctx.envelope)?;
+        return read_object(inner.clone(), envelope, ctx);
+    }
     for name in TEXT_KEYS {
         let text = match lookup(fields, name) {
             Some(Value::Text(text)) => Cow::Borrowed(text.as_ref()),
@@ -158,6 +166,18 @@ pub(crate) fn read_enveloped(
         }
     }
     None
+}
+
+/// Returns the record in an EventBridge event, or in the output of Wazuh or its cloud modules.
+fn forwarded_object(fields: &Fields) -> Option<&Fields> {
+    if json::has(fields, "detail-type") {
+        return json::get_map(fields, "detail");
+    }
+
+    let decoded = json::get_map(fields, "data").filter(|_| json::has(fields, "decoder"));
+    let module_output = decoded.unwrap_or(fields);
+    let module = json::get(module_output, "integration").and_then(Value::as_str);
+    module.and_then(|name| json::get_map(module_output, name)).or(decoded)
 }
 
 fn lossy(bytes: &[Value]) -> String {

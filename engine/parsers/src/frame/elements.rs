@@ -2,19 +2,21 @@
 //! regardless of the line's length.
 
 /// The members under which cloud exports store a document's records.
-const CONTAINER_KEYS: [&[u8]; 9] = [
-    b"Records", b"records", b"value", b"events", b"Events", b"results", b"data", b"logs", b"items",
+#[rustfmt::skip]
+const CONTAINER_KEYS: [&[u8]; 11] = [
+    b"Records", b"records", b"logEvents", b"value", b"events", b"Events", b"results", b"data",
+    b"logs", b"items", b"Findings",
 ];
 
 /// Containers that mark a wrapper anywhere in a source. The other names are common in ordinary
 /// records, so they count only in the first record or after one of [`PAGE_KEYS`].
-const DISTINCT_KEYS: [&[u8]; 2] = [b"Records", b"records"];
+const DISTINCT_KEYS: [&[u8]; 3] = [b"Records", b"records", b"logEvents"];
 
 /// Containers that are so common that, even in the first record, a line break must follow them.
 const COMMON_KEYS: [&[u8]; 2] = [b"items", b"Events"];
 
 /// The members that the APIs of Microsoft, Google, Kubernetes and AWS put beside a page of records.
-const PAGE_KEYS: [&[u8]; 9] = [
+const PAGE_KEYS: [&[u8]; 13] = [
     b"@odata.context",
     b"@odata.count",
     b"@odata.nextLink",
@@ -24,7 +26,19 @@ const PAGE_KEYS: [&[u8]; 9] = [
     b"metadata",
     b"nextPageToken",
     b"NextToken",
+    b"nextToken",
+    b"nextForwardToken",
+    b"nextBackwardToken",
+    b"searchedLogStreams",
 ];
+
+/// The members of a message from a CloudWatch Logs subscription, besides its `logEvents`.
+const SUBSCRIPTION_KEYS: [&[u8]; 6] =
+    [b"messageType", b"owner", b"logGroup", b"logStream", b"subscriptionFilters", b"policyLevel"];
+
+fn is_wrapper_key(key: &[u8]) -> bool {
+    PAGE_KEYS.contains(&key) || SUBSCRIPTION_KEYS.contains(&key)
+}
 
 /// The maximum number of bytes before the first element. A link to the next page may be among them.
 pub(crate) const MAX_OPENING_BYTES: usize = 2_048;
@@ -70,12 +84,12 @@ impl<'a> Tokens<'a> {
     }
 
     /// Consumes the members of a wrapper up to the bracket of its records.
-    fn wrapper(&mut self, at_start: bool) -> Option<bool> {
+    fn wrapper(&mut self, mut at_start: bool) -> Option<bool> {
         let mut is_page = false;
         while self.accept(b'"')? {
             let key = self.until(b'"')?;
             let is_container = CONTAINER_KEYS.contains(&key);
-            if !(is_container || PAGE_KEYS.contains(&key)) || !self.accept(b':')? {
+            if !(is_container || is_wrapper_key(key)) || !self.accept(b':')? {
                 break;
             }
             if is_container {
@@ -87,13 +101,24 @@ impl<'a> Tokens<'a> {
                         && (is_known || at_start && (!COMMON_KEYS.contains(&key) || ends_line()?)),
                 );
             }
-            self.until(b',')?;
-            if self.bytes[self.at - 1] != b',' {
+            if !self.skip_value()? {
                 break;
             }
-            is_page = true;
+            is_page |= PAGE_KEYS.contains(&key);
+            at_start &= is_page;
         }
         Some(false)
+    }
+
+    /// Consumes a plain value or a list of them, and a comma. Returns `false` at the line's end.
+    fn skip_value(&mut self) -> Option<bool> {
+        let reaches = |tokens: &mut Self, end| {
+            tokens.until(end)?;
+            Some(tokens.bytes[tokens.at - 1] == end)
+        };
+
+        let is_list = self.accept(b'[')?;
+        Some((!is_list || reaches(self, b']')?) && reaches(self, b',')?)
     }
 }
 
@@ -141,7 +166,7 @@ pub(crate) fn is_wrapper_part(text: &[u8]) -> bool {
             return Some(is_wrapper && (rest.clone().eq(b"]}") || rest.count() == 0));
         }
         let _ = tokens.accept(b']')? && tokens.accept(b',')?;
-        Some(tokens.accept(b'"')? && PAGE_KEYS.contains(&tokens.until(b'"')?))
+        Some(tokens.accept(b'"')? && is_wrapper_key(tokens.until(b'"')?))
     };
     check().unwrap_or(false)
 }

@@ -49,6 +49,13 @@ fn plain() -> [String; 4] {
 
 type Wrap = fn(&str) -> String;
 
+fn subscription_message(record: &str) -> String {
+    let event = json!({"id": "1", "timestamp": 1_797_238_809_000_u64, "message": record});
+    format!(
+        r#"{{"messageType":"DATA_MESSAGE","owner":"111122223333","logGroup":"a","logStream":"b","subscriptionFilters":["c","d"],"logEvents":[{event}]}}"#
+    )
+}
+
 const WRAPPERS: [(&str, Wrap); 11] = [
     ("docker", |r| json!({"log": format!("{r}\n"), "stream": "stdout", "time": AT}).to_string()),
     ("kubernetes", |r| format!("{AT} stderr F {r}")),
@@ -341,4 +348,82 @@ fn read_time_of_an_old_line_does_not_replace_its_time() {
 fn explicit_zone_of_a_line_wins_over_its_envelope() {
     let line = SSHD.replace("Dec 14 09:00:00", "2026-12-14T09:00:00Z");
     assert_eq!(time_in_envelope(&line, "2026-12-14T14:00:00Z"), "2026-12-14T09:00:00Z");
+}
+
+/// A call in CloudTrail, a sign-in in Entra ID, and a flow in a VPC.
+fn cloud_records() -> [String; 3] {
+    let call = json!({
+        "awsRegion": "eu-west-1", "eventTime": "2026-12-14T09:00:00Z", "eventSource": "iam.amazonaws.com",
+        "eventName": "CreateUser", "sourceIPAddress": "203.0.113.9",
+        "userIdentity": {"type": "IAMUser", "userName": "ana"},
+    });
+    let sign_in = json!({
+        "createdDateTime": "2026-12-14T09:00:00Z", "userPrincipalName": "ana@corp.example",
+        "ipAddress": "203.0.113.9", "status": {"errorCode": 50126},
+    });
+    let flow = "2 111122223333 eni-0a1b 203.0.113.9 10.0.1.5 40112 22 6 1 44 1797238800 \
+                1797238805 REJECT OK";
+    [call.to_string(), sign_in.to_string(), flow.to_owned()]
+}
+
+#[track_caller]
+fn assert_same_events(wrapped: &str, plain: &str) {
+    let (found, quarantined) = read(wrapped);
+    let (expected, _) = read(plain);
+
+    assert_eq!(quarantined, [""; 0], "{wrapped}");
+    assert!(expected.iter().all(|event| event.origin.service != "generic"), "{plain}");
+    let core = |events: &[Event]| events.iter().map(core_fields).collect::<Vec<_>>();
+    assert_eq!(core(&found), core(&expected), "{wrapped}");
+}
+
+#[test]
+fn records_from_cloudwatch_yield_the_same_events() {
+    let records = [&plain()[..], &cloud_records()].concat();
+    let lines = records.join("\n");
+
+    let messages: Vec<String> = records.iter().map(|record| subscription_message(record)).collect();
+    assert_same_events(&messages.join("\n"), &lines);
+    assert_same_events(&messages.concat(), &lines);
+
+    let export: String = records.iter().map(|record| format!("{AT} {record}\n")).collect();
+    assert_same_events(&export, &lines);
+    for record in records {
+        assert_same_events(&format!("{AT} {record}"), &record);
+    }
+}
+
+#[test]
+fn objects_from_eventbridge_and_wazuh_yield_the_same_events() {
+    for record in &cloud_records()[..2] {
+        let object: Value = serde_json::from_str(record).unwrap();
+        let event = json!({"detail-type": "Audit", "time": AT, "detail": object}).to_string();
+        assert_same_events(&event.repeat(2), &format!("{record}\n{record}"));
+
+        let module = json!({"integration": "cloud", "cloud": object});
+        let alert = json!({"timestamp": AT, "decoder": {"name": "json"}, "data": module});
+        assert_same_events(&alert.to_string(), record);
+
+        let archived = json!({"timestamp": AT, "full_log": module.to_string()});
+        assert_same_events(&archived.to_string(), record);
+    }
+}
+
+#[test]
+fn unknown_object_keeps_the_field_names_of_its_envelope() {
+    let event = json!({"detail-type": "Order", "time": AT, "detail": {"total": 5}});
+    let order = format!(r#"{{"owner":"ana","data":[{{"total":5}}],"time":"{AT}"}}"#);
+
+    assert!(read(&event.to_string()).0[0].extra("detail.total").is_some());
+    assert!(read(&order).0[0].extra("owner").is_some());
+}
+
+#[test]
+fn octet_counts_are_removed_with_or_without_line_breaks() {
+    let message = format!("<38>{SSHD}");
+    let counted = format!("{} {message}", message.len());
+
+    for separator in ["\n", ""] {
+        assert_same_events(&[&counted[..]; 3].join(separator), &[SSHD; 3].join("\n"));
+    }
 }
