@@ -6,7 +6,11 @@ use domain::event::{AuthActivity, AuthOutcome};
 
 pub(super) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
     match program {
-        "dovecot" => dovecot(message),
+        "dovecot" => dovecot(message.split_once("-login: ")?.1),
+        // Dovecot's own log file names only the process.
+        "imap-login" | "pop3-login" | "submission-login" | "managesieve-login" => {
+            Some(AuthMessage { service: non_empty("dovecot"), ..dovecot(message)? })
+        }
         "dropbear" => dropbear(message),
         _ if program.ends_with("smtpd") => postfix(message),
         "klogind" | "rlogind" => {
@@ -39,9 +43,9 @@ fn value<'a>(message: &'a str, key: &str) -> Option<&'a str> {
     message.rsplit_once(key)?.1.split(',').next()
 }
 
-/// Parses `imap-login: RESULT: user=<NAME>, method=PLAIN, rip=ADDRESS, ..`.
+/// Parses `RESULT: user=<NAME>, method=PLAIN, rip=ADDRESS, ..`.
 fn dovecot(message: &str) -> Option<AuthMessage> {
-    let (result, fields) = message.split_once("-login: ")?.1.split_once(": user=<")?;
+    let (result, fields) = message.split_once(": user=<")?;
     let (user, fields) = fields.rsplit_once(">, method=")?;
     let auth = match result.split_once("(auth failed, ") {
         Some((_, rest)) => {

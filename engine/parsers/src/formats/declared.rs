@@ -18,9 +18,6 @@ use std::sync::Arc;
 /// The start of the header line in the W3C extended log format, which IIS writes.
 const W3C_HEADER: &[u8] = b"#Fields:";
 
-/// Words that follow the time in an application's log, where syslog has the host.
-const LEVELS: [&str; 8] = ["trace", "debug", "info", "notice", "warn", "warning", "error", "fatal"];
-
 /// The results that parsers return to the decoder besides the event, and their state.
 #[derive(Debug, Default)]
 pub(crate) struct ParserState {
@@ -67,7 +64,7 @@ fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
     let is_host = |name: &&str| {
         !matches!(*name, "" | "-")
             && !name.contains(['=', '|', ',', '%'])
-            && !LEVELS.iter().any(|level| level.eq_ignore_ascii_case(name))
+            && !syslog::is_log_level(name)
     };
     let (messages, host) = ([Some(header.message), tagged], Some(header.host).filter(is_host));
     Line { whole, messages, after_time, host, program, time: header.time }

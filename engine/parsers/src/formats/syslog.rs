@@ -9,6 +9,8 @@ pub(crate) mod history;
 mod timestamp;
 mod zone;
 
+pub(super) use timestamp::is_log_level;
+
 use super::{ParseContext, auditd};
 use crate::auth_message::{self, AuthMessage};
 use crate::error::Error;
@@ -354,7 +356,12 @@ fn split_host(text: &str) -> Option<(&str, &str)> {
         || (next.ends_with(':') && (bracketed.is_some() || host.contains('.')))
         || repeat_count(rest).is_some();
     let is_name = host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._:".contains(&b));
-    (has_tag && is_name).then_some((host, rest))
+    if has_tag && is_name {
+        return Some((host, rest));
+    }
+
+    let is_tag = !split_tag(text).0.is_empty() && !is_log_level(bare);
+    is_tag.then_some(("", text))
 }
 
 /// Returns whether `word` is a facility and a severity, such as `auth.info`.

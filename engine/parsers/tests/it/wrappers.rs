@@ -51,9 +51,8 @@ type Wrap = fn(&str) -> String;
 
 fn subscription_message(record: &str) -> String {
     let event = json!({"id": "1", "timestamp": 1_797_238_809_000_u64, "message": record});
-    format!(
-        r#"{{"messageType":"DATA_MESSAGE","owner":"111122223333","logGroup":"a","logStream":"b","subscriptionFilters":["c","d"],"logEvents":[{event}]}}"#
-    )
+    let origin = r#""messageType":"DATA_MESSAGE","owner":"111122223333","logGroup":"a""#;
+    format!(r#"{{{origin},"subscriptionFilters":["b","c"],"logEvents":[{event}]}}"#)
 }
 
 const WRAPPERS: [(&str, Wrap); 11] = [
@@ -353,7 +352,8 @@ fn explicit_zone_of_a_line_wins_over_its_envelope() {
 /// A call in CloudTrail, a sign-in in Entra ID, and a flow in a VPC.
 fn cloud_records() -> [String; 3] {
     let call = json!({
-        "awsRegion": "eu-west-1", "eventTime": "2026-12-14T09:00:00Z", "eventSource": "iam.amazonaws.com",
+        "awsRegion": "eu-west-1", "eventTime": "2026-12-14T09:00:00Z",
+        "eventSource": "iam.amazonaws.com",
         "eventName": "CreateUser", "sourceIPAddress": "203.0.113.9",
         "userIdentity": {"type": "IAMUser", "userName": "ana"},
     });
@@ -426,4 +426,23 @@ fn octet_counts_are_removed_with_or_without_line_breaks() {
     for separator in ["\n", ""] {
         assert_same_events(&[&counted[..]; 3].join(separator), &[SSHD; 3].join("\n"));
     }
+}
+
+#[test]
+fn local_message_needs_no_process_id() {
+    let message = "sudo:      ann : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/id";
+    let shipped = json!({
+        "@timestamp": "2026-12-14T09:00:00Z", "host": "web1", "program": "sudo",
+        "message": format!("<85>Dec 14 09:00:00 {message}"),
+    });
+
+    assert_same_events(&shipped.to_string(), &format!("Dec 14 09:00:00 web1 {message}"));
+}
+
+#[test]
+fn dovecot_logon_is_read_from_its_own_log_file() {
+    let line = "Dec 14 09:00:00 imap-login: Info: Aborted login (auth failed, 2 attempts): \
+                user=<ana>, method=PLAIN, rip=203.0.113.9, lip=10.1.0.5";
+
+    assert_eq!(failures(line), [("203.0.113.9".to_owned(), String::new(), 2)]);
 }

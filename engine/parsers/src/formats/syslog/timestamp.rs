@@ -138,12 +138,18 @@ fn next_word(text: &str) -> Option<(&str, &str)> {
     text.trim_start_matches(' ').split_once(' ')
 }
 
-/// Returns whether `rest` has a tag after at most a host and a priority.
-fn has_tag(rest: &str) -> bool {
+/// Returns whether `word` follows the time in an application's log, where syslog has the host.
+pub(in crate::formats) fn is_log_level(word: &str) -> bool {
     const LEVELS: [&str; 8] =
         ["trace", "debug", "info", "notice", "warn", "warning", "error", "fatal"];
+
+    LEVELS.iter().any(|level| level.eq_ignore_ascii_case(word))
+}
+
+/// Returns whether `rest` has a tag after at most a host and a priority.
+fn has_tag(rest: &str) -> bool {
     let mut words = rest.split(' ').take(3);
     let first = words.clone().next().unwrap_or_default().trim_matches(['[', ']', ':']);
-    !LEVELS.iter().any(|level| level.eq_ignore_ascii_case(first))
+    !is_log_level(first)
         && (words.any(|word| word.ends_with(':')) || rest.contains(" last message repeated "))
 }
