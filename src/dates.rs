@@ -12,10 +12,10 @@ pub struct DateArgs {
     /// date would be in the future]
     #[arg(long)]
     year: Option<i16>,
-    /// Time zone of times without an offset, such as Europe/Berlin, +02:00 or -0500
-    #[arg(long, value_name = "ZONE", default_value = "Z", value_parser = parse_timezone)]
+    /// Time zone of times without an offset, such as Europe/Berlin, +02:00 or -0500 [default: UTC]
+    #[arg(long, value_name = "ZONE", value_parser = parse_timezone)]
     #[arg(allow_hyphen_values = true)]
-    timezone: Timezone,
+    timezone: Option<Timezone>,
     /// Field order of dates like 05/12/2026 in tables: dmy or mdy [default: detected from the first
     /// rows]
     #[arg(long, value_name = "ORDER", value_parser = parse_date_order)]
@@ -29,7 +29,7 @@ impl DateArgs {
             ..parsers::DecoderOptions::default()
         };
         let now = SystemClock::start().wall();
-        self.timezone.configure(&mut options, now);
+        self.timezone.clone().unwrap_or_default().configure(&mut options, now);
         match self.year {
             Some(year) => options.reference_year = year,
             None => clock::set_reference_date(&mut options, now),
@@ -59,7 +59,8 @@ mod tests {
         for (text, seconds) in
             [("Z", 0), ("+02:00", 7_200), ("-0530", -19_800), ("+2", 7_200), ("+14:00", 50_400)]
         {
-            let args = DateArgs { timezone: parse_timezone(text).unwrap(), ..DateArgs::default() };
+            let args =
+                DateArgs { timezone: Some(parse_timezone(text).unwrap()), ..DateArgs::default() };
             assert_eq!(args.options().utc_offset_seconds, seconds, "{text}");
         }
         for text in ["", "2", "+", "+25:00", "+02:60", "Mars/Olympus", "+é1", "+-2"] {

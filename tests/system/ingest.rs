@@ -174,7 +174,7 @@ fn local_times_use_the_zone_configured_for_their_source() {
     let mut stream =
         until("the syslog port is open", || TcpStream::connect(("127.0.0.1", syslog)).ok());
     stream.write_all(attack("198.51.100.3", 100).as_bytes()).unwrap();
-    // These envelopes carry the true time, 2026-01-05 18:00 UTC.
+    // Shipped at 18:00 UTC, these lines would also fit UTC-8, but their source has a zone.
     let enveloped =
         |n: u32| json!({ "time": 1_767_636_000 + n, "event": failure("198.51.100.5", n) });
     site.post(
@@ -183,7 +183,7 @@ fn local_times_use_the_zone_configured_for_their_source() {
         "",
         (0..100).map(|n| enveloped(n).to_string()).collect::<String>().as_bytes(),
     );
-    for (host, hour) in [(1, 15), (2, 8), (3, 7), (4, 6), (5, 18)] {
+    for (host, hour) in [(1, 15), (2, 8), (3, 7), (4, 6), (5, 15)] {
         let finding = site.findings(&format!("198.51.100.{host}")).remove(0).to_string();
         assert!(finding.contains(&format!("-01-05T{hour:02}:0")), "{hour}: {finding}");
     }

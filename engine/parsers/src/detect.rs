@@ -3,7 +3,7 @@
 
 use crate::error::Error;
 use crate::formats::wrapper::strip_colors;
-use crate::formats::{DecoderOptions, Format, Headers, ParseContext, declared};
+use crate::formats::{DecoderOptions, Format, Headers, ParseContext, declared, syslog};
 use crate::frame::{Frame, Framer, MAX_OPENING_BYTES, is_wrapper_part, split_octet_count, xml};
 use crate::record::Parsed;
 use domain::event::Position;
@@ -45,12 +45,28 @@ pub(crate) fn read(
     format: &mut Option<Format>,
     ctx: &mut ParseContext<'_>,
 ) -> Result<Parsed, Error> {
+    let parsed = read_in_any_format(record, format, ctx);
+    if let Err(Error::NoTime | Error::Unknown | Error::Syslog(_) | Error::Json(_)) = parsed
+        && let Some(dated) = syslog::read_undated(record, ctx)
+    {
+        *format = Some(Format::Syslog);
+        return dated;
+    }
+    parsed
+}
+
+#[inline]
+fn read_in_any_format(
+    record: &[u8],
+    format: &mut Option<Format>,
+    ctx: &mut ParseContext<'_>,
+) -> Result<Parsed, Error> {
     if record.first() == Some(&b'\x1b') {
         // The result cannot start with an escape, so this recurses only once.
         let text = String::from_utf8_lossy(record);
         let plain = strip_colors(&text);
         let plain = plain.trim_start_matches('\x1b');
-        return read(plain.as_bytes(), format, ctx);
+        return read_in_any_format(plain.as_bytes(), format, ctx);
     }
     // Fast path: a typical record starts with none of these bytes.
     let may_be_blank =

@@ -13,6 +13,8 @@ use std::str::FromStr;
 pub struct Timezone {
     name: String,
     rules: TimeZone,
+    /// Whether a user has named the zone, as opposed to the default of UTC.
+    is_configured: bool,
 }
 
 impl Timezone {
@@ -31,13 +33,14 @@ impl Timezone {
     /// the options; see [`parsers::TimeSettings`] for a decoder in another process.
     pub fn configure(&self, options: &mut DecoderOptions, now: Timestamp) {
         options.utc_offset_seconds = self.offset_at(now);
+        options.is_zone_configured = self.is_configured;
         options.zone = (!self.is_fixed()).then(|| ZoneRules { rules: self.rules.clone(), now });
     }
 }
 
 impl Default for Timezone {
     fn default() -> Self {
-        Self { name: "UTC".into(), rules: TimeZone::UTC }
+        Self { name: "UTC".into(), rules: TimeZone::UTC, is_configured: false }
     }
 }
 
@@ -52,7 +55,7 @@ impl FromStr for Timezone {
                  America/New_York (names need the tzdata package)"
             )
         })?;
-        Ok(Self { name: name.to_owned(), rules })
+        Ok(Self { name: name.to_owned(), rules, is_configured: true })
     }
 }
 

@@ -167,6 +167,7 @@ impl Upload {
             site: self.site.as_deref(),
             records,
             timezone,
+            is_live: false,
             durability,
             wants_scores: self.wants_scores,
         };

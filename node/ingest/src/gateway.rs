@@ -59,6 +59,8 @@ pub struct PushRequest<'a> {
     pub records: &'a [u8],
     /// The zone of timestamps that name none.
     pub timezone: &'a Timezone,
+    /// Whether the records are sent as they are written, so that their arrival can date them.
+    pub is_live: bool,
     pub durability: Durability,
     /// Whether the caller will ask the site's owner for the score of each event.
     pub wants_scores: bool,
@@ -241,7 +243,7 @@ impl Gateway {
         let (data, registers) = (self.data()?, &*self.registers()?);
         let headers = self.headers.load(registers, request.source, self.clock.now()).await?;
         let parsers = data.rules()?.parsers().clone();
-        let options = DecoderOptions { parsers, ..self.options(request.timezone) };
+        let options = DecoderOptions { parsers, ..self.options(&request) };
         let mut decoder = Decoder::for_sender(options, headers.clone());
         decoder.list_rejections();
         decoder.note_records();
@@ -286,11 +288,12 @@ impl Gateway {
         Ok(PushOutcome { start: start.clone(), end, counts, tally, examples })
     }
 
-    fn options(&self, timezone: &Timezone) -> DecoderOptions {
+    fn options(&self, request: &PushRequest<'_>) -> DecoderOptions {
         let now = self.clock.wall();
         let mut options =
             DecoderOptions { max_record_bytes: MAX_RECORD_BYTES, ..DecoderOptions::default() };
-        timezone.configure(&mut options, now);
+        request.timezone.configure(&mut options, now);
+        options.arrival = request.is_live.then_some(now);
         set_reference_date(&mut options, now);
         options
     }

@@ -196,8 +196,15 @@ impl Listener {
             }
             let Some(QueuedRecords { records, .. }) = &*batch else { return };
             let (site, durability) = (self.settings.site.as_deref(), Durability::Local);
-            let request =
-                PushRequest { source, site, records, timezone, durability, wants_scores: false };
+            let request = PushRequest {
+                source,
+                site,
+                records,
+                timezone,
+                is_live: false,
+                durability,
+                wants_scores: false,
+            };
             let outcome = self.gateway.append(request, position, &mut |_, _| ()).await;
             match outcome {
                 Ok(outcome) => (*batch, *position) = (None, outcome.end),

@@ -69,8 +69,15 @@ impl Sink<'_> {
     pub async fn analyze(self, records: &[u8], position: &IngestPosition) -> Result<(), String> {
         let (PollerDeps { gateway, source, timezone, .. }, site) = (self.deps, self.site);
         let durability = Durability::Region;
-        let request =
-            PushRequest { source, site, records, timezone, durability, wants_scores: false };
+        let request = PushRequest {
+            source,
+            site,
+            records,
+            timezone,
+            is_live: false,
+            durability,
+            wants_scores: false,
+        };
         let outcome = gateway.append(request, position, &mut |_, _| ()).await;
         outcome.map(drop).map_err(|error| format!("analysis is delayed: {error}"))
     }

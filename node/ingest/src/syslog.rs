@@ -267,6 +267,7 @@ impl Listener {
             site: self.settings.site.as_deref(),
             records,
             timezone,
+            is_live: true,
             durability: Durability::Local,
             wants_scores: false,
         };

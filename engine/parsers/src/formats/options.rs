@@ -24,6 +24,15 @@ pub struct DecoderOptions {
     /// because nodes on the previous release lack this field; see [`crate::TimeSettings`].
     #[serde(skip)]
     pub zone: Option<ZoneRules>,
+    /// Whether the user has named the zone, which is then never inferred from an envelope. It is
+    /// not serialized, because nodes on the previous release lack this field. They can tell any
+    /// zone but UTC from the offset.
+    #[serde(skip)]
+    pub is_zone_configured: bool,
+    /// The time at which the records arrived, if they are sent as they are written. It dates the
+    /// syslog messages that have no time.
+    #[serde(skip)]
+    pub arrival: Option<Timestamp>,
     /// The day and month order of dates in tables, or `None` to infer it from the first rows. It is
     /// not serialized, because nodes on the previous release lack this field.
     #[serde(skip)]
@@ -46,6 +55,8 @@ impl Default for DecoderOptions {
             not_after: None,
             utc_offset_seconds: 0,
             zone: None,
+            is_zone_configured: false,
+            arrival: None,
             date_order: None,
             parsers: Parsers::default(),
             format: None,

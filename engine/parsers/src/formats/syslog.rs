@@ -11,7 +11,7 @@ mod zone;
 
 pub(super) use timestamp::is_log_level;
 
-use super::{ParseContext, auditd};
+use super::{ParseContext, auditd, declared};
 use crate::auth_message::{self, AuthMessage};
 use crate::error::Error;
 use crate::formats::wrapper::{self, Envelope};
@@ -108,6 +108,37 @@ pub(crate) fn read_wrapped(text: &str, ctx: &mut ParseContext<'_>) -> Result<Par
     build_event(line, text, ctx)
 }
 
+/// Parses a message that has a priority but no time, as a relay would (RFC 3164, section 4.3.2).
+/// Returns `None` unless the time of its arrival is known.
+pub(crate) fn read_undated(
+    record: &[u8],
+    ctx: &mut ParseContext<'_>,
+) -> Option<Result<Parsed, Error>> {
+    let arrival = ctx.options.arrival?;
+    let text = String::from_utf8_lossy(record);
+    let (priority, rest) = priority(&text).filter(|_| timestamp::diagnose(&text).is_none())?;
+
+    ctx.declared.parser = None;
+    ctx.envelope.time = Some(arrival);
+    if let Some(parsed) = declared::read_line(&text, ctx) {
+        return Some(parsed);
+    }
+    if split(&text, ctx.options).is_ok() {
+        return Some(read_text(&text, ctx));
+    }
+
+    let (program, pid, message) = split_tag(rest);
+    let line = Line {
+        time: Some(arrival),
+        priority: Some(priority),
+        program,
+        pid,
+        message,
+        ..Line::default()
+    };
+    Some(build_event(line, &text, ctx))
+}
+
 fn read_text(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let mut line = split(text, ctx.options)?;
     if line.has_nil_time {
@@ -163,7 +194,13 @@ fn time_by_envelope(
     if read_in(HOUR)? == clock {
         return None;
     }
-    zone::align(clock, clock.plus_secs(-f64::from(options.utc_offset_seconds)), envelope)
+
+    let assumed = clock.plus_secs(-f64::from(options.utc_offset_seconds));
+    let aligned = zone::align(clock, assumed, envelope)?;
+    // In a backlog, some lines are a whole number of hours old by chance. With a configured zone,
+    // the envelope therefore supplies only the year.
+    let is_configured = options.is_zone_configured || options.utc_offset_seconds != 0;
+    (!is_configured || aligned == assumed).then_some(aligned)
 }
 
 fn build_event(line: Line<'_>, text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {

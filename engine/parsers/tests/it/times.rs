@@ -314,3 +314,27 @@ fn journal_message_may_have_no_break_spaces() {
     });
     assert_eq!(decode(&entry.to_string()).0[0].user.as_deref(), Some("root"));
 }
+
+#[test]
+fn envelope_never_overrides_a_configured_zone() {
+    // The line is shipped five hours and three seconds after it was written.
+    let record =
+        r#"{"@timestamp":"2026-12-14T14:00:03Z","message":"Dec 14 09:00:00 web1 cron[1]: run"}"#;
+    let utc = DecoderOptions { is_zone_configured: true, ..in_2026() };
+    let berlin = DecoderOptions { utc_offset_seconds: 3_600, ..in_2026() };
+
+    assert_eq!(times(record, utc), [1_797_238_800]);
+    assert_eq!(times(record, berlin), [1_797_238_800 - 3_600]);
+}
+
+#[test]
+fn live_message_without_a_time_is_dated_by_its_arrival() {
+    let messages = "<166>%ASA-4-106023: Deny tcp src a:192.0.2.1/4000 dst b:10.0.0.1/22 by x\n\
+                    <38>sshd[7]: Failed password for root from 192.0.2.1 port 4000 ssh2\n\
+                    <13>1 - web1 app - - - started\n\
+                    not syslog\n";
+    let arrival = Some(domain::Timestamp::from_micros(1_797_238_800_000_000));
+
+    assert_eq!(times(messages, DecoderOptions { arrival, ..in_2026() }), [1_797_238_800; 3]);
+    assert_eq!(times(messages, in_2026()), [0; 0]);
+}

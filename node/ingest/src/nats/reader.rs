@@ -157,6 +157,7 @@ impl Reader {
             site: self.settings.site.as_deref(),
             records,
             timezone,
+            is_live: false,
             durability: Durability::Region,
             wants_scores: false,
         };
