@@ -41,6 +41,7 @@ mod packets;
 mod parallel_decoding;
 mod parsers;
 mod ports;
+mod proxies;
 mod quality;
 mod reference;
 mod respond;

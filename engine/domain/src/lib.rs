@@ -18,6 +18,7 @@ pub mod exception;
 pub mod explanation;
 pub mod filing;
 pub mod findings;
+pub mod forwarding;
 pub mod hours;
 pub mod label;
 pub mod limits;

@@ -14,10 +14,14 @@ pub use types::{Attributes, Error, TableSummary};
 use assets::Assets;
 use domain::context::{self, Attribute, Party};
 use domain::event::Value;
-use domain::{Event, Host, Text, lock};
+use domain::{Event, Host, Text, forwarding, lock};
 use geo::GeoDatabase;
+use ipnet::IpNet;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
+
+/// The zone of the proxies whose forwarding headers are trusted.
+pub const PROXY_ZONE: &str = "proxy";
 
 enum Content {
     Geo(Box<GeoDatabase>),
@@ -100,6 +104,33 @@ impl ContextTables {
         let mut attributes = Attributes::new();
         self.assets.add_account(name, &mut attributes);
         attributes
+    }
+
+    /// Returns whether a table puts an address into the [`PROXY_ZONE`].
+    pub fn is_proxy(&self, host: &Host) -> bool {
+        let mut attributes = Attributes::new();
+        if let Host::Ip(address) = host {
+            self.assets.add_address(*address, &mut attributes);
+        }
+        let zone = attributes.get(&Attribute::Zone).and_then(Value::as_str);
+        zone.is_some_and(|zone| zone.eq_ignore_ascii_case(PROXY_ZONE))
+    }
+
+    /// Replaces the source of each request that a declared proxy or a host in `internal` has
+    /// relayed with its client. It must precede everything that reads the source.
+    pub fn follow_proxies(&self, events: &mut [Event], internal: &[IpNet]) {
+        // Parsers have already followed the private addresses.
+        if self.assets.is_empty() && internal.is_empty() {
+            return;
+        }
+
+        let is_internal = |host: &Host| match host {
+            Host::Ip(address) => internal.iter().any(|network| network.contains(address)),
+            Host::Name(_) => false,
+        };
+        for event in events {
+            forwarding::follow(event, |host| is_internal(host) || self.is_proxy(host));
+        }
     }
 
     /// Adds the context of their source, destination and account to newly parsed events.

@@ -20,6 +20,7 @@ events:
     map:
       time: {template: '{date}T{time}Z'}
       src_ip: {from: c-ip, extract: '^([^%]+)'}
+      forwarded_for: [X-Forwarded-For, cs(X-Forwarded-For), OriginalIP]
       dst_ip: [{from: s-ip, extract: '^([^%]+)'}, s-computername]
       dst_port: s-port
       user: cs-username
@@ -42,3 +43,7 @@ tests:
     expect: {method: TRACE, host: www.example.com, status_code: 405, response_body_len: 1200}
   - record: '2026-01-05 08:00:03 INFO GET /health took 3 ms on worker 4 of 8 in pool main'
     recognized: false
+  - record: |-
+      #Fields: date time c-ip cs-method cs-uri-stem sc-status X-Forwarded-For
+      2026-01-05 08:00:04 10.0.0.2 GET /a 200 192.0.2.1,+203.0.113.9:50000
+    expect: {src_ip: 203.0.113.9}

@@ -22,7 +22,8 @@ mask:
 map:
   time: [requestReceivedTimestamp, stageTimestamp, timestamp, metadata.creationTimestamp]
   uid: auditID
-  src_ip: sourceIPs
+  # Only the last address is that of the connection. The others come from headers.
+  forwarded_for: sourceIPs
   user: user.username
 add:
   # SigmaHQ's rules expect these three fields.
@@ -133,3 +134,5 @@ tests:
     expect: {class: generic}
   - record: {apiVersion: v1, kind: Event, reason: Pulled, lastTimestamp: '2026-01-05T08:00:00Z'}
     recognized: false
+  - record: {apiVersion: audit.k8s.io/v1, verb: get, requestReceivedTimestamp: '2026-01-05T08:00:00Z', sourceIPs: [192.0.2.1, 203.0.113.9, 10.0.0.2]}
+    expect: {src_ip: 203.0.113.9}

@@ -20,6 +20,8 @@ events:
       time: [time_iso8601, time_local, msec, StartUTC, start_time, time, ts, '@timestamp', timestamp]
       src_ip: [remote_addr, remote_ip, remoteIP, request.client_ip, request.remote_ip, request.remote_addr,
                ClientHost, downstream_remote_address]
+      forwarded_for: [http_x_forwarded_for, x_forwarded_for, x-forwarded-for, forwarded_for, xff,
+                      request.headers.X-Forwarded-For, request_X-Forwarded-For]
       user: [remote_user, user_id, ClientUsername]
       method: [request_method, method, request.method, RequestMethod, {from: request, extract: '^([A-Z]+) '}]
       host: [host, http_host, vhost, server_name, request.host, RequestHost, authority]
@@ -49,3 +51,5 @@ tests:
     expect: {src_ip: 198.51.100.20, uri: /, response_body_len: 99}
   - record: {time: '2026-01-05T08:00:04Z', remote_addr: 198.51.100.20, status: connected}
     recognized: false
+  - record: {time: '2026-01-05T08:00:05Z', remote_addr: 10.0.0.2, status: 200, uri: /, http_x_forwarded_for: '192.0.2.1, 203.0.113.9'}
+    expect: {src_ip: 203.0.113.9}

@@ -3,17 +3,19 @@ description: Access logs of nginx, Apache and other web servers in the common, c
 logsource: {product: web, service: access}
 reader: regex
 contains: ['] "']
+# X-Forwarded-For may precede the peer, or follow the user agent. A client chooses how it starts.
 patterns:
   # A valid request line.
-  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost)(?:, [^ ,]+)* - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4})\] "(?<request_method>[A-Z_-]+) (?<request_uri>(?:[^ "\\]|\\.)+) (?<server_protocol>HTTP/(?:1\.[01]|[23](?:\.0)?))" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>[0-9A-Fa-f.:, ]+)")?)?'
+  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?:"?(?<hops>(?:[^ ,"]+, )*(?:(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*)|[^ ,"]+,))"? )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost) - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4})\] "(?<request_method>[A-Z_-]+) (?<request_uri>(?:[^ "\\]|\\.)+) (?<server_protocol>HTTP/(?:1\.[01]|[23](?:\.0)?))" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>(?:(?:[^"\\]|\\.)*[, ])?(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*))")?)?'
   # Anything else that a client sent. It ends at the first quote that the server did not escape.
-  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost)(?:, [^ ,]+)* - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4})\] "(?<malformed_request>(?:[^"\\]|\\.)*|.*?)" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*))?'
+  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?:"?(?<hops>(?:[^ ,"]+, )*(?:(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*)|[^ ,"]+,))"? )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost) - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4})\] "(?<malformed_request>(?:[^"\\]|\\.)*|.*?)" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>(?:(?:[^"\\]|\\.)*[, ])?(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*))")?)?'
 absent: ['-', '""', '']
 events:
   - class: http
     map:
       time: time_local
       src_ip: remote_addr
+      forwarded_for: [hops, http_x_forwarded_for]
       dst_port: {from: vhost, extract: ':([0-9]+)$'}
       user: remote_user
       method: [request_method, {from: malformed_request, extract: '^([A-Z]+) '}]
@@ -40,3 +42,13 @@ tests:
     expect: {method: GET, uri: '/?q=a\" 200 1 b', status_code: 400}
   - record: 'Jan  5 08:00:05 web1 app[77]: [worker] "import" finished'
     recognized: false
+  - record: '10.0.0.2 - - [05/Jan/2026:08:00:06 +0000] "GET / HTTP/1.1" 200 1 "-" "curl" "x\x22, 192.0.2.1, 203.0.113.9"'
+    expect: {src_ip: 203.0.113.9, forwarding.peer: 10.0.0.2}
+  - record: '10.0.0.2 - - [05/Jan/2026:08:00:07 +0000] "\x16" 400 1 "-" "-" "203.0.113.9"'
+    expect: {src_ip: 203.0.113.9}
+  - record: '10.0.0.7 - - [05/Jan/2026:08:00:08 +0000] "GET / HTTP/1.1" 200 1 "-" "curl" "10.0.1.5:8080"'
+    expect: {src_ip: 10.0.0.7}
+  - record: 'www.example.com "192.0.2.1, 203.0.113.9" 10.0.0.2 - - [05/Jan/2026:08:00:09 +0000] "GET / HTTP/1.1" 200 1'
+    expect: {src_ip: 203.0.113.9, host: www.example.com}
+  - record: '192.0.2.1, 203.0.113.9 - - [05/Jan/2026:08:00:10 +0000] "GET / HTTP/1.1" 200 1'
+    expect: {src_ip: 203.0.113.9}

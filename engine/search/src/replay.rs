@@ -36,6 +36,7 @@ impl Replay {
         let tables = rules.context.current();
         // Without tables, the records of a test case may supply their own context.
         if !tables.is_empty() {
+            tables.follow_proxies(&mut batch.events, &[]);
             tables.enrich(&mut batch.events);
         }
         let batch = Arc::new(batch);

@@ -178,12 +178,17 @@ fn forecast_totals(counts: &BTreeMap<(i64, CounterKind), u64>) -> Vec<Outlook> {
 
 fn source_report(outcome: InputSummary, request: &RunRequest) -> SourceReport {
     let unrecognised = outcome.kinds.unsupported(&request.rules);
+
+    let mut problems = outcome.problems;
+    let tables = request.rules.context.current();
+    problems.extend(outcome.relays.warning(&tables, &request.internal_networks));
+
     let example = |(line, reason, excerpt)| QuarantineExample { line, reason, excerpt };
     SourceReport {
         name: outcome.name,
         format: outcome.format,
         counts: outcome.counts,
-        problems: outcome.problems,
+        problems,
         quarantined: outcome.quarantined.into_iter().map(example).collect(),
         received: outcome.received,
         quality: outcome.quality,

@@ -152,8 +152,13 @@ impl ShardDispatcher {
         }
         self.dispatched += 1;
         self.events += batch.events.len() as u64;
-        self.cross_shard.mark_internal(&mut batch, &self.networks.current());
-        rules.context.current().enrich(&mut batch.events);
+
+        let networks = self.networks.current();
+        let tables = rules.context.current();
+        tables.follow_proxies(&mut batch.events, networks.networks());
+        self.cross_shard.mark_internal(&mut batch, &networks);
+        tables.enrich(&mut batch.events);
+
         let weight: usize = batch.events.iter().map(weight).sum();
         let scale = if self.wait_for_models { FINITE_JOIN_FACTOR } else { 1 };
         let (first, mut context) = match &mut self.pending {

@@ -15,6 +15,7 @@ pub use resume::follow_position;
 pub use sorter::{ReverseStep, Sorter};
 
 use crate::recognition::UntypedCounts;
+use crate::relays::Relays;
 use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::follow::POLL_INTERVAL;
@@ -104,6 +105,7 @@ pub struct Input {
     /// Compares data quality with the start of the input, or with the position it resumed at.
     pub quality: QualityMonitor,
     pub kinds: UntypedCounts,
+    pub relays: Relays,
 }
 
 fn position_error(error: impl ToString) -> Error {
@@ -191,6 +193,7 @@ impl Input {
             consumed: 0,
             quality: QualityMonitor::default(),
             kinds: UntypedCounts::default(),
+            relays: Relays::default(),
         }
     }
 
@@ -396,6 +399,7 @@ impl Input {
         self.dispatched = Some((at, segment, earlier));
         self.quality.observe(&batch);
         self.kinds.observe(&batch);
+        self.relays.observe(&batch);
         Some(batch)
     }
 

@@ -14,6 +14,7 @@ pub mod parallel_decoding;
 pub mod reader;
 pub mod recognition;
 pub mod recorder;
+pub mod relays;
 pub mod rules;
 pub mod supervision_tree;
 #[cfg(feature = "testing")]

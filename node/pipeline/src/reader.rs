@@ -3,6 +3,7 @@
 use crate::dispatcher::ShardDispatcher;
 use crate::inputs::{Error, Input, InputPoll, reason};
 use crate::recognition::UntypedCounts;
+use crate::relays::Relays;
 use actors::detection::findings::Barrier;
 use actors::observe::Observed;
 use actors::ports::Clock;
@@ -68,6 +69,7 @@ pub struct InputSummary {
     /// The records of each class that were compared with the start of the input.
     pub quality_compared: BTreeMap<EventClass, u64>,
     pub kinds: UntypedCounts,
+    pub relays: Relays,
     /// The checkpoint from which `--follow` continues a file that was read whole.
     pub end: Option<(String, Vec<u8>)>,
 }
@@ -316,6 +318,7 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
         quality_dropped: input.quality.dropped_issues(),
         quality_compared: input.quality.compared(),
         kinds: input.kinds.clone(),
+        relays: input.relays.clone(),
         end: input.end_checkpoint(),
         problems,
         quarantined: samples.collect(),

@@ -54,6 +54,7 @@ pub fn train_bundle<'a>(
             let mut input = Input::open(id, location, options).map_err(input_error)?;
             while matches!(input.advance(false).await.map_err(input_error)?, InputPoll::Ready) {
                 let Some(mut batch) = input.take_batch() else { continue };
+                tables.follow_proxies(&mut batch.events, networks.networks());
                 cross_shard.mark_internal(&mut batch, networks);
                 tables.enrich(&mut batch.events);
                 if locations.len() == 1 {

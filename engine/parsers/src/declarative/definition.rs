@@ -17,6 +17,12 @@ const MAX_NAME_BYTES: usize = 64;
 /// The typed field that is set apart from the others, because it needs the time zone.
 pub(super) const TIME: &str = "time";
 
+/// The typed field that takes a whole list: the addresses through which a request was relayed.
+pub(super) const FORWARDED_FOR: &str = "forwarded_for";
+
+/// The typed fields that fill no slot of an event.
+const SPECIAL_FIELDS: [&str; 2] = [TIME, FORWARDED_FOR];
+
 pub(super) type ValueMap = BTreeMap<String, Expressions>;
 
 #[derive(Debug, Deserialize)]
@@ -238,9 +244,10 @@ impl Definition {
 /// Checks that each field belongs to one of the `classes`, and that its constants are valid there.
 fn validate_map(place: &str, map: &ValueMap, classes: &[Class]) -> Result<(), String> {
     let slots = || classes.iter().flat_map(|class| class.slots().map(move |slot| (*class, slot)));
-    for (name, value) in map.iter().filter(|(name, _)| *name != TIME) {
+    for (name, value) in map.iter().filter(|(name, _)| !SPECIAL_FIELDS.contains(&name.as_str())) {
         let Some((class, slot)) = slots().find(|(_, slot)| slot.0 == name) else {
-            let mut known: Vec<&str> = slots().map(|(_, slot)| slot.0).chain([TIME]).collect();
+            let mut known: Vec<&str> =
+                slots().map(|(_, slot)| slot.0).chain(SPECIAL_FIELDS).collect();
             known.sort_unstable();
             known.dedup();
             return Err(format!(

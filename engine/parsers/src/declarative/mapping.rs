@@ -1,7 +1,7 @@
 //! Turns a record's fields into an event, with all field names resolved when the parser loads.
 
 use super::condition::Conditions;
-use super::definition::{Definition, EventKind, LogSource, TIME, ValueMap};
+use super::definition::{Definition, EventKind, FORWARDED_FOR, LogSource, TIME, ValueMap};
 use super::slots::{Class, Draft, Slot};
 use super::transform::Mask;
 use super::value::{Expressions, TimeDefaults};
@@ -9,7 +9,7 @@ use crate::error::{Error, abbreviate};
 use crate::json::Fields;
 use crate::record::EventDraft;
 use crate::value::ValueExt;
-use domain::event::{PathTable, PathValues};
+use domain::event::{PathTable, PathValues, Value};
 use domain::{Host, Text, Timestamp};
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -40,6 +40,7 @@ pub(super) struct Kind {
     pub(super) service: String,
     pub(super) masks: Vec<Mask>,
     time: Option<SourceId>,
+    forwarded_for: Option<SourceId>,
     /// The typed fields that have a source, in the order in which they are filled.
     typed: Vec<(&'static Slot, SourceId)>,
     added: Vec<(Text, SourceId)>,
@@ -54,6 +55,14 @@ pub(crate) struct HeaderValues<'a> {
     pub(crate) time: Option<Timestamp>,
 }
 
+/// The result of mapping a record.
+pub(super) struct Mapped<'a> {
+    pub(super) kind: &'a Kind,
+    pub(super) event: EventDraft,
+    /// The addresses through which the request was relayed.
+    pub(super) hops: Option<Text>,
+}
+
 /// Moves the expressions of `map` to `sources`, and returns their indexes by field name.
 fn register(map: ValueMap, sources: &mut Vec<Expressions>) -> BTreeMap<Text, SourceId> {
     let mut push = |expressions| {
@@ -61,6 +70,13 @@ fn register(map: ValueMap, sources: &mut Vec<Expressions>) -> BTreeMap<Text, Sou
         sources.len() - 1
     };
     map.into_iter().map(|(name, expressions)| (name.into(), push(expressions))).collect()
+}
+
+fn join_list(value: Value) -> Option<Text> {
+    match value {
+        Value::List(_) => Some(value.texts().join(", ").into()),
+        single => single.into_text(),
+    }
 }
 
 impl Mapping {
@@ -82,6 +98,7 @@ impl Mapping {
                 service: service.or_else(|| defaults.service.clone()).unwrap_or_default(),
                 masks: mask,
                 time: source(TIME),
+                forwarded_for: source(FORWARDED_FOR),
                 typed: class.slots().filter_map(|slot| Some((slot, source(slot.0)?))).collect(),
                 replaced: added.keys().filter_map(|name| shared.get(name)).copied().collect(),
                 added: added.into_iter().collect(),
@@ -101,14 +118,18 @@ impl Mapping {
         header: HeaderValues<'_>,
         defaults: TimeDefaults,
         is_masked: &mut bool,
-    ) -> Result<(&Kind, EventDraft), Error> {
+    ) -> Result<Mapped<'_>, Error> {
         let mut values = self.paths.resolve(fields);
         let kind = self.kinds.iter().find(|it| it.when.hold(&values)).unwrap_or(&self.fallback);
         if !kind.masks.is_empty() {
             kind.masks.iter().for_each(|mask| *is_masked |= mask.apply(fields));
             values = self.paths.resolve(fields);
         }
-        Ok((kind, self.fill(kind, &values, header, defaults)?))
+
+        let event = self.fill(kind, &values, header, defaults)?;
+        let hops =
+            kind.forwarded_for.and_then(|source| self.sources[source].whole(&values, defaults));
+        Ok(Mapped { kind, event, hops: hops.and_then(join_list) })
     }
 
     fn fill(

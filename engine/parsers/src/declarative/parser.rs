@@ -1,7 +1,7 @@
 //! One parser: recognizes a record, reads its fields and builds its event.
 
 use super::definition::{Definition, ParserTest, Reader};
-use super::mapping::{HeaderValues, Mapping};
+use super::mapping::{HeaderValues, Mapped, Mapping};
 use super::path::NameFilter;
 use super::transform::{MASK, Mask};
 use super::value::TimeDefaults;
@@ -10,7 +10,7 @@ use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
 use domain::event::{PathTable, Value};
-use domain::{Text, Timestamp};
+use domain::{Text, Timestamp, forwarding};
 use memchr::memmem::Finder;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -279,8 +279,13 @@ impl Parser {
         let mut is_redacted = self.transform(&mut fields);
         let mapped = self.mapping.apply(&mut fields, header, defaults, &mut is_redacted);
         *redacted = is_redacted.then(|| json::to_vec(&fields));
-        let (kind, mut event) = mapped?;
+
+        let Mapped { kind, mut event, hops } = mapped?;
         event.add_missing_extras(fields);
-        event.finish(&kind.product, &kind.service)
+        let mut parsed = event.finish(&kind.product, &kind.service)?;
+        if let (Parsed::Event(event, _), Some(hops)) = (&mut parsed, hops) {
+            forwarding::attach(event, &hops);
+        }
+        Ok(parsed)
     }
 }
