@@ -15,6 +15,7 @@ mask: [responseElements.credentials.sessionToken]
 map:
   time: [eventTime, timestamp]
   uid: eventID
+  record_id: eventID
   # Calls through another service have that service's name here.
   src_ip: {from: sourceIPAddress, extract: '^([0-9.]+|[0-9a-fA-F]*:[0-9a-fA-F:.]+)$'}
   user:

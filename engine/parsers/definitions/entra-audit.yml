@@ -37,6 +37,7 @@ map:
     - initiatedBy.user.id
     - identity
   uid: [id, correlationId]
+  record_id: id
 add:
   # The parser microsoft-365 adds the same `entra` fields, so that one rule serves both logs.
   entra.property: targetResources.modifiedProperties.displayName

@@ -14,6 +14,7 @@ map:
   src_ip: {from: ipAddress, extract: '^([0-9a-fA-F]*[.:][0-9a-fA-F.:]+)$'}
   user: [{from: userPrincipalName, lowercase: true}, servicePrincipalDisplayName, userId]
   uid: id
+  record_id: [{template: '{id} {lastUpdatedDateTime}'}, id]
 events:
   # Alerts of Privileged Identity Management.
   - when: {riskEventType: ['*AlertIncident', '*AlertConfiguration']}

@@ -25,6 +25,7 @@ map:
       - protoPayload.authenticationInfo.principalEmail
     lowercase: true
   uid: insertId
+  record_id: insertId
 add:
   # The parser google-workspace adds the same names, most of which SigmaHQ's rules use.
   eventService: protoPayload.serviceName

@@ -10,6 +10,7 @@ match: {protoPayload.methodName: '*', protoPayload.serviceName: '*'}
 map:
   time: [timestamp, receiveTimestamp]
   uid: insertId
+  record_id: insertId
   # Calls from inside Google have a word such as `private` here.
   src_ip:
     from: protoPayload.requestMetadata.callerIp

@@ -21,6 +21,7 @@ map:
     - created_at
     - timestamp
   uid: _document_id
+  record_id: _document_id
   src_ip: actor_ip
   user: [actor, user]
 add:

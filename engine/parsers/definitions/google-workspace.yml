@@ -17,6 +17,7 @@ map:
     from: [events.parameters.affected_email_address, actor.email, actor.key, actor.profileId]
     lowercase: true
   uid: id.uniqueQualifier
+  record_id: id.uniqueQualifier
 add:
   # The parser gcp-admin-workspace adds the same names, most of which SigmaHQ's rules use.
   eventService: {template: '{id.applicationName}.googleapis.com'}

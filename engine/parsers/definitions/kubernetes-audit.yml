@@ -22,6 +22,7 @@ mask:
 map:
   time: [requestReceivedTimestamp, stageTimestamp, timestamp, metadata.creationTimestamp]
   uid: auditID
+  record_id: {template: '{auditID} {stage} {requestReceivedTimestamp}'}
   # Only the last address is that of the connection. The others come from headers.
   forwarded_for: sourceIPs
   user: user.username

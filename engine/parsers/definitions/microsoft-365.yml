@@ -29,6 +29,7 @@ map:
     extract: '^(\[?[0-9a-fA-F]*[.:][0-9a-fA-F.:\]]+)$'
   user: {from: UserId, lowercase: true}
   uid: [Id, OfficeId]
+  record_id: [Id, OfficeId]
 add:
   Workload: [Workload, OfficeWorkload]
   # Microsoft made the call. app@sharepoint does not count, because other applications share it.

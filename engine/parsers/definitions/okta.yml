@@ -23,6 +23,7 @@ map:
     - {from: actor.alternateId, lowercase: true}
     - actor.id
   uid: uuid
+  record_id: uuid
 events:
   # A sign-in writes several records: policy, each factor, session and SSO. Only the session is the
   # logon. Legacy mail clients and RADIUS start no session.

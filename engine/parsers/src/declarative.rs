@@ -17,7 +17,7 @@ mod value;
 pub use definition::{MAX_PARSER_BYTES, ParserTest};
 pub(crate) use mapping::HeaderValues;
 pub use parser::Parser;
-pub(crate) use parser::{Line, Record};
+pub(crate) use parser::{Line, Record, RecordDetails};
 pub(crate) use value::TimeDefaults;
 
 use crate::json::Fields;

@@ -9,6 +9,7 @@ pub(crate) mod ahead;
 pub(crate) mod alignment;
 pub(crate) mod notes;
 
+use crate::declarative::RecordDetails;
 use crate::detect::{read, trim_record};
 use crate::duplicates::RecentRecords;
 use crate::error::Error;
@@ -359,8 +360,9 @@ impl Decoder {
     fn begin_record(&mut self, position: Position) {
         self.counts.read += 1;
         self.counts.bytes += self.framer.position().offset - position.offset;
-        let declared = &mut self.declared;
-        (declared.parser, declared.redacted, declared.has_broken_json) = (None, None, false);
+        self.declared.parser = None;
+        self.declared.details = RecordDetails::default();
+        self.declared.has_broken_json = false;
     }
 
     fn decode_record(&mut self, position: Position, frame: Frame) {
@@ -387,7 +389,7 @@ impl Decoder {
                         Some(event.time)
                     });
                 }
-                (self.declared.redacted.as_deref().unwrap_or(record), parsed)
+                (self.declared.details.redacted.as_deref().unwrap_or(record), parsed)
             }
             Frame::TooLong { length, excerpt } => {
                 (excerpt.as_slice(), Err(Error::TooLong(*length)))
@@ -406,7 +408,9 @@ impl Decoder {
             Ok(_) if self.declared.has_broken_json && self.options.parsers.hides_part(record) => {
                 Err(Error::Foreign("valid JSON inside its envelope"))
             }
-            Ok(Parsed::Event(event, _)) => self.recent.admit(event).and(parsed),
+            Ok(Parsed::Event(event, _)) => {
+                self.recent.admit(event, self.declared.details.id).and(parsed)
+            }
             _ => parsed,
         };
         match parsed {

@@ -1,9 +1,9 @@
-//! Detects Windows records that a source delivers twice, as overlapping exports and restarted
+//! Detects records that a source delivers twice, as overlapping exports, cloud APIs and restarted
 //! collectors do. Counted twice, a few mistyped passwords look like guessing.
 
 use crate::error::Error;
 use domain::Event;
-use domain::event::Value;
+use domain::event::{Body, Value};
 use std::collections::HashSet;
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
@@ -11,7 +11,7 @@ use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 /// which takes about 2 MiB.
 const MIN_REMEMBERED: usize = 1 << 16;
 
-/// The fingerprints of a source's recent Windows records, in two generations.
+/// The fingerprints of a source's recent records, in two generations.
 #[derive(Debug, Default)]
 pub(crate) struct RecentRecords {
     current: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
@@ -19,9 +19,15 @@ pub(crate) struct RecentRecords {
 }
 
 impl RecentRecords {
-    /// Remembers `event`, and fails if it repeats a recent Windows record.
-    pub(crate) fn admit(&mut self, event: &Event) -> Result<(), Error> {
-        let Some(fingerprint) = fingerprint(event) else { return Ok(()) };
+    /// Remembers `event`, and fails if it repeats a recent record. `id` is a hash of the ID that
+    /// its parser has found.
+    pub(crate) fn admit(&mut self, event: &Event, id: Option<u64>) -> Result<(), Error> {
+        let fingerprint = match id {
+            Some(id) => Some(vendor_fingerprint(event, id)),
+            None => windows_fingerprint(event),
+        };
+        let Some(fingerprint) = fingerprint else { return Ok(()) };
+
         if self.previous.contains(&fingerprint) || !self.current.insert(fingerprint) {
             return Err(Error::Duplicate);
         }
@@ -32,8 +38,21 @@ impl RecentRecords {
     }
 }
 
+/// Returns a hash of the record's ID and of what happened. Entra ID gives the steps of a sign-in the
+/// same ID, and anonymized logs give it to unrelated records.
+fn vendor_fingerprint(event: &Event, id: u64) -> u64 {
+    let outcome = match &event.body {
+        Body::Authentication(logon) => Some(logon.outcome.name()),
+        _ => event.extra("api.operation").and_then(Value::as_str),
+    };
+
+    let mut hasher = DefaultHasher::new();
+    (id, event.time.millis(), &event.user, outcome).hash(&mut hasher);
+    hasher.finish()
+}
+
 /// Returns a hash of the record's identity, or `None` if it has no record ID or computer.
-fn fingerprint(event: &Event) -> Option<u64> {
+fn windows_fingerprint(event: &Event) -> Option<u64> {
     if event.origin.product != "windows" {
         return None;
     }
@@ -67,7 +86,7 @@ fn number(value: &Value) -> Option<i64> {
 mod tests {
     use super::*;
     use domain::Timestamp;
-    use domain::event::{Body, Origin};
+    use domain::event::Origin;
 
     #[test]
     fn memory_is_bounded_and_covers_recent_records() {
@@ -80,9 +99,9 @@ mod tests {
         };
         let mut recent = RecentRecords::default();
         let last = 2 * MIN_REMEMBERED + 5;
-        assert!((1..=last).all(|id| recent.admit(&event(id)).is_ok()));
+        assert!((1..=last).all(|id| recent.admit(&event(id), None).is_ok()));
         assert!(recent.current.len() + recent.previous.len() < 2 * MIN_REMEMBERED);
-        assert_eq!(recent.admit(&event(last - MIN_REMEMBERED)), Err(Error::Duplicate));
-        assert_eq!(recent.admit(&event(1)), Ok(()));
+        assert_eq!(recent.admit(&event(last - MIN_REMEMBERED), None), Err(Error::Duplicate));
+        assert_eq!(recent.admit(&event(1), None), Ok(()));
     }
 }

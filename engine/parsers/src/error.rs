@@ -67,8 +67,8 @@ pub enum Error {
          as XML or .evtx"
     )]
     Unnamed(u64),
-    /// The source has already delivered this Windows record.
-    #[error("duplicate of an earlier record with the same Computer, Channel, record ID and time")]
+    /// The source has already delivered this record.
+    #[error("duplicate of an earlier record with the same ID and time")]
     Duplicate,
     /// A parser's value does not fit the typed field.
     #[error("`{value}` is not a valid {field}")]

@@ -20,8 +20,11 @@ pub(super) const TIME: &str = "time";
 /// The typed field that takes a whole list: the addresses through which a request was relayed.
 pub(super) const FORWARDED_FOR: &str = "forwarded_for";
 
+/// The typed field by which a repeated delivery of a record is recognized.
+pub(super) const RECORD_ID: &str = "record_id";
+
 /// The typed fields that fill no slot of an event.
-const SPECIAL_FIELDS: [&str; 2] = [TIME, FORWARDED_FOR];
+const SPECIAL_FIELDS: [&str; 3] = [TIME, FORWARDED_FOR, RECORD_ID];
 
 pub(super) type ValueMap = BTreeMap<String, Expressions>;
 

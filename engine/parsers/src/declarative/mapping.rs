@@ -1,7 +1,10 @@
 //! Turns a record's fields into an event, with all field names resolved when the parser loads.
 
 use super::condition::Conditions;
-use super::definition::{Definition, EventKind, FORWARDED_FOR, LogSource, TIME, ValueMap};
+use super::definition::{
+    Definition, EventKind, FORWARDED_FOR, LogSource, RECORD_ID, TIME, ValueMap,
+};
+use super::path;
 use super::slots::{Class, Draft, Slot};
 use super::transform::Mask;
 use super::value::{Expressions, TimeDefaults};
@@ -9,6 +12,7 @@ use crate::error::{Error, abbreviate};
 use crate::json::Fields;
 use crate::record::EventDraft;
 use crate::value::ValueExt;
+use domain::entity::hash_bytes;
 use domain::event::{PathTable, PathValues, Value};
 use domain::{Host, Text, Timestamp};
 use std::collections::BTreeMap;
@@ -41,6 +45,7 @@ pub(super) struct Kind {
     pub(super) masks: Vec<Mask>,
     time: Option<SourceId>,
     forwarded_for: Option<SourceId>,
+    record_id: Option<SourceId>,
     /// The typed fields that have a source, in the order in which they are filled.
     typed: Vec<(&'static Slot, SourceId)>,
     added: Vec<(Text, SourceId)>,
@@ -61,6 +66,8 @@ pub(super) struct Mapped<'a> {
     pub(super) event: EventDraft,
     /// The addresses through which the request was relayed.
     pub(super) hops: Option<Text>,
+    /// A hash of the ID that the vendor gave the record.
+    pub(super) record_id: Option<u64>,
 }
 
 /// Moves the expressions of `map` to `sources`, and returns their indexes by field name.
@@ -99,6 +106,7 @@ impl Mapping {
                 masks: mask,
                 time: source(TIME),
                 forwarded_for: source(FORWARDED_FOR),
+                record_id: source(RECORD_ID),
                 typed: class.slots().filter_map(|slot| Some((slot, source(slot.0)?))).collect(),
                 replaced: added.keys().filter_map(|name| shared.get(name)).copied().collect(),
                 added: added.into_iter().collect(),
@@ -129,7 +137,9 @@ impl Mapping {
         let event = self.fill(kind, &values, header, defaults)?;
         let hops =
             kind.forwarded_for.and_then(|source| self.sources[source].whole(&values, defaults));
-        Ok(Mapped { kind, event, hops: hops.and_then(join_list) })
+        let id = kind.record_id.and_then(|source| self.sources[source].scalar(&values, defaults));
+        let record_id = id.and_then(|id| Some(hash_bytes(path::scalar(&id)?.as_bytes())));
+        Ok(Mapped { kind, event, hops: hops.and_then(join_list), record_id })
     }
 
     fn fill(

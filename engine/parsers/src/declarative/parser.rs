@@ -47,6 +47,15 @@ pub(crate) struct Record<'a> {
     pub(crate) header: HeaderValues<'a>,
 }
 
+/// What a parser learns about a record besides its event.
+#[derive(Debug, Default)]
+pub(crate) struct RecordDetails {
+    /// The replacement for the record, if fields were dropped or masked.
+    pub(crate) redacted: Option<Vec<u8>>,
+    /// A hash of the ID that the vendor gave the record.
+    pub(crate) id: Option<u64>,
+}
+
 /// The reason why a parser does not recognize a record.
 pub(crate) enum Mismatch<'a> {
     Contains,
@@ -267,20 +276,20 @@ impl Parser {
         }
     }
 
-    /// Builds the event of a record. If fields were dropped or masked, sets `redacted` to the text
-    /// that replaces the record.
+    /// Builds the event of a record, and sets its `details`.
     pub(crate) fn build(
         &self,
         record: Record<'_>,
         defaults: TimeDefaults,
-        redacted: &mut Option<Vec<u8>>,
+        details: &mut RecordDetails,
     ) -> Result<Parsed, Error> {
         let Record { mut fields, header } = record;
         let mut is_redacted = self.transform(&mut fields);
         let mapped = self.mapping.apply(&mut fields, header, defaults, &mut is_redacted);
-        *redacted = is_redacted.then(|| json::to_vec(&fields));
+        details.redacted = is_redacted.then(|| json::to_vec(&fields));
 
-        let Mapped { kind, mut event, hops } = mapped?;
+        let Mapped { kind, mut event, hops, record_id } = mapped?;
+        details.id = record_id;
         event.add_missing_extras(fields);
         let mut parsed = event.finish(&kind.product, &kind.service)?;
         if let (Parsed::Event(event, _), Some(hops)) = (&mut parsed, hops) {

@@ -6,6 +6,7 @@
 //! and the assumptions match. It parses all others itself, so the result is the same.
 
 use super::Decoder;
+use crate::declarative::RecordDetails;
 use crate::detect::{read, trim_record};
 use crate::formats::declared::ParserState;
 use crate::formats::syslog::history::HistoryUpdate;
@@ -60,7 +61,7 @@ struct PreparedRecord {
     format: Option<Format>,
     parsed: Parsed,
     parser: Option<Text>,
-    redacted: Option<Vec<u8>>,
+    details: RecordDetails,
     has_broken_json: bool,
     history: HistoryUpdate,
 }
@@ -103,7 +104,8 @@ impl Predecoder {
             if size > MAX_BYTES || !self.has_headers(&headers, layouts.as_ref()) {
                 break;
             }
-            let (parser, redacted) = (state.parser.take(), state.redacted.take());
+            let parser = state.parser.take();
+            let details = take(&mut state.details);
             let has_broken_json = take(&mut state.has_broken_json);
             if let Some(history) = take(&mut state.history).into_update()
                 && let Ok(parsed @ Parsed::Event(..)) = parsed
@@ -116,7 +118,7 @@ impl Predecoder {
                     format,
                     parsed,
                     parser,
-                    redacted,
+                    details,
                     has_broken_json,
                     history,
                 });
@@ -168,7 +170,8 @@ impl Decoder {
         }
         self.predecoded += 1;
         let state = &mut self.declared;
-        (state.parser, state.redacted) = (record.parser, record.redacted);
+        state.parser = record.parser;
+        state.details = record.details;
         state.has_broken_json = record.has_broken_json;
         state.history.apply(record.history);
         Some(record.parsed)

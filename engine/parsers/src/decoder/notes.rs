@@ -133,7 +133,7 @@ impl Decoder {
         let (raw, format) = (self.batch.raw(event), self.format?);
         let parser = self.declared.parser.as_deref();
         let is_added = self.options.parsers.added().iter().any(|it| Some(it.name()) == parser);
-        if is_added || self.declared.redacted.is_some() {
+        if is_added || self.declared.details.redacted.is_some() {
             return None;
         }
         let header = match (format, raw.first()?) {

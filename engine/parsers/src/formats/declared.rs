@@ -5,7 +5,7 @@
 use super::syslog::history::History;
 use super::{DecoderOptions, ParseContext, syslog};
 use crate::auth_message;
-use crate::declarative::{HeaderValues, Line, Parser, Record, TimeDefaults};
+use crate::declarative::{HeaderValues, Line, Parser, Record, RecordDetails, TimeDefaults};
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
@@ -23,8 +23,7 @@ const W3C_HEADER: &[u8] = b"#Fields:";
 pub(crate) struct ParserState {
     /// The parser that recognized the current record.
     pub(crate) parser: Option<Text>,
-    /// The replacement for the current record, if fields were dropped or masked.
-    pub(crate) redacted: Option<Vec<u8>>,
+    pub(crate) details: RecordDetails,
     /// Whether an envelope around the current record holds malformed JSON.
     pub(crate) has_broken_json: bool,
     pub(crate) history: History,
@@ -39,7 +38,7 @@ fn build(parser: &Parser, record: Record<'_>, ctx: &mut ParseContext<'_>) -> Res
     let DecoderOptions { utc_offset_seconds, reference_year: year, not_after, .. } = *ctx.options;
     ctx.declared.parser = Some(parser.name().into());
     let defaults = TimeDefaults { utc_offset_seconds, year, not_after };
-    parser.build(record, defaults, &mut ctx.declared.redacted)
+    parser.build(record, defaults, &mut ctx.declared.details)
 }
 
 /// Builds the event of a JSON record that `parser` recognizes.

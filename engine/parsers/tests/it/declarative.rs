@@ -297,3 +297,21 @@ fn damaged_records_of_built_in_parsers_are_accounted_for() {
         decode(decoder, &String::from_iter(chars));
     });
 }
+
+#[test]
+fn record_with_the_same_vendor_id_counts_once() {
+    let sign_in = |id: &str, code: u32| {
+        format!(
+            r#"{{"id":"{id}","createdDateTime":"2026-01-05T08:00:00Z","userPrincipalName":"ann","status":{{"errorCode":{code}}}}}"#
+        )
+    };
+    // The last record is a later step of the second sign-in.
+    let records =
+        [sign_in("a", 50_126), sign_in("b", 50_074), sign_in("a", 50_126), sign_in("b", 0)];
+    let decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+
+    let (events, rejected) = decode(decoder, &records.join("\n"));
+
+    assert_eq!(events.len(), 3);
+    assert!(matches!(&rejected[..], [reason] if reason.contains("duplicate")), "{rejected:?}");
+}
