@@ -5,6 +5,7 @@
 
 mod condition;
 mod definition;
+mod derivation;
 mod mapping;
 mod parser;
 mod path;
@@ -14,7 +15,7 @@ mod slots;
 mod transform;
 mod value;
 
-pub use definition::{MAX_PARSER_BYTES, ParserTest};
+pub use definition::{BUILT_IN_PARSERS, MAX_PARSER_BYTES, ParserTest};
 pub(crate) use mapping::HeaderValues;
 pub use parser::Parser;
 pub(crate) use parser::{Line, Record, RecordDetails};
@@ -22,17 +23,14 @@ pub(crate) use value::TimeDefaults;
 
 use crate::json::Fields;
 use aho_corasick::{AhoCorasick, MatchKind};
-use definition::Definition;
+use definition::{Definition, built_in_without_tests};
 use domain::Text;
 use path::NameFilter;
 use std::sync::{Arc, LazyLock};
 
-/// The names and the YAML of the built-in parsers, sorted by name.
-pub const BUILT_IN_PARSERS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/definitions.rs"));
-
 /// A test validates these, so that a run compiles only the patterns that it needs.
 static BUILT_IN: LazyLock<Group> = LazyLock::new(|| {
-    let parsed = BUILT_IN_PARSERS.iter().filter_map(|(_, yaml)| Definition::from_yaml(yaml).ok());
+    let parsed = built_in_without_tests().filter_map(|(_, yaml)| Definition::from_yaml(yaml).ok());
     Group::new(parsed.map(Parser::new).collect())
 });
 

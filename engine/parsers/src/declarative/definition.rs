@@ -12,6 +12,17 @@ use std::collections::BTreeMap;
 /// The maximum size of a parser's YAML: over ten times that of the largest built-in one.
 pub const MAX_PARSER_BYTES: usize = 256 << 10;
 
+/// The names and the YAML of the built-in parsers, sorted by name.
+pub const BUILT_IN_PARSERS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/definitions.rs"));
+
+/// Returns the built-in parsers up to their tests, which would double the time to load them.
+pub(super) fn built_in_without_tests() -> impl Iterator<Item = (&'static str, &'static str)> {
+    BUILT_IN_PARSERS.iter().map(|(name, yaml)| {
+        let end = memchr::memmem::find(yaml.as_bytes(), b"\ntests:").unwrap_or(yaml.len());
+        (*name, &yaml[..end])
+    })
+}
+
 const MAX_NAME_BYTES: usize = 64;
 
 /// The typed field that is set apart from the others, because it needs the time zone.
@@ -36,6 +47,8 @@ pub(super) struct Definition {
     pub(super) description: String,
     #[serde(default, rename = "references")]
     _references: Texts,
+    /// The built-in parser for the same log in another form.
+    extends: Option<String>,
     pub(super) logsource: LogSource,
     pub(super) reader: Reader,
     #[serde(default)]
@@ -63,6 +76,9 @@ pub(super) struct Definition {
     pub(super) mask: Vec<Mask>,
     #[serde(default)]
     pub(super) absent: Texts,
+    #[serde(default)]
+    pub(super) derive: ValueMap,
+    pub(super) strip_prefix: Option<String>,
     #[serde(default)]
     pub(super) map: ValueMap,
     #[serde(default)]
@@ -135,7 +151,30 @@ impl Definition {
         if yaml.len() > MAX_PARSER_BYTES {
             return Err(format!("the parser exceeds the limit of {MAX_PARSER_BYTES} bytes"));
         }
-        yaml_serde::from_str(yaml).map_err(|error| error.to_string())
+
+        let mut definition: Self = yaml_serde::from_str(yaml).map_err(|error| error.to_string())?;
+        if let Some(name) = &definition.extends {
+            let base = built_in_without_tests().find(|(other, _)| other == name);
+            let (_, base) =
+                base.ok_or(format!("`extends`: there is no built-in parser `{name}`"))?;
+            definition.inherit(Self::from_yaml(base)?);
+        }
+        Ok(definition)
+    }
+
+    /// Takes the meaning of the fields from `base`. This parser's own entries take precedence.
+    fn inherit(&mut self, base: Self) {
+        self.drop.0.extend(base.drop.0);
+        self.mask.extend(base.mask);
+        self.absent.0.extend(base.absent.0);
+        self.decode.0.extend(base.decode.0);
+        self.events.extend(base.events);
+
+        for (own, inherited) in [(&mut self.map, base.map), (&mut self.add, base.add)] {
+            for (name, value) in inherited {
+                own.entry(name).or_insert(value);
+            }
+        }
     }
 
     pub(super) fn validate(&self) -> Result<(), String> {
@@ -159,8 +198,11 @@ impl Definition {
 
     /// Returns the patterns of `extract`, and all others.
     fn all_patterns(&self) -> (Vec<&LazyRegex>, Vec<&LazyRegex>) {
-        let maps =
-            self.events.iter().flat_map(|it| [&it.map, &it.add]).chain([&self.map, &self.add]);
+        let maps = self.events.iter().flat_map(|it| [&it.map, &it.add]).chain([
+            &self.map,
+            &self.add,
+            &self.derive,
+        ]);
         let extractions: Vec<&LazyRegex> =
             maps.flat_map(ValueMap::values).flat_map(Expressions::patterns).collect();
         let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);

@@ -1,6 +1,7 @@
 //! One parser: recognizes a record, reads its fields and builds its event.
 
 use super::definition::{Definition, ParserTest, Reader};
+use super::derivation::Derivation;
 use super::mapping::{HeaderValues, Mapped, Mapping};
 use super::path::NameFilter;
 use super::transform::{MASK, Mask};
@@ -18,12 +19,13 @@ use std::fmt;
 /// A parser that is defined in YAML.
 #[derive(Debug)]
 pub struct Parser {
-    /// The settings other than those in `mapping`.
+    /// The settings other than those in `derivation` and `mapping`.
     definition: Definition,
     /// Searchers for the strings in `contains`.
     finders: Vec<Finder<'static>>,
     /// The fields that `match` reads.
     match_paths: PathTable,
+    derivation: Option<Derivation>,
     mapping: Mapping,
 }
 
@@ -99,7 +101,9 @@ impl Parser {
         let mut match_paths = PathTable::default();
         definition.conditions.bind(&mut match_paths);
         let finders = definition.contains.0.iter().map(|it| Finder::new(it).into_owned()).collect();
-        Self { mapping: Mapping::take_from(&mut definition), definition, finders, match_paths }
+        let derivation = Derivation::take_from(&mut definition);
+        let mapping = Mapping::take_from(&mut definition);
+        Self { definition, finders, match_paths, derivation, mapping }
     }
 
     pub fn name(&self) -> &str {
@@ -284,6 +288,10 @@ impl Parser {
         details: &mut RecordDetails,
     ) -> Result<Parsed, Error> {
         let Record { mut fields, header } = record;
+        // Deriving comes first, so that masks also cover the new names.
+        if let Some(derivation) = &self.derivation {
+            derivation.apply(&mut fields, defaults);
+        }
         let mut is_redacted = self.transform(&mut fields);
         let mapped = self.mapping.apply(&mut fields, header, defaults, &mut is_redacted);
         details.redacted = is_redacted.then(|| json::to_vec(&fields));

@@ -315,3 +315,17 @@ fn record_with_the_same_vendor_id_counts_once() {
     assert_eq!(events.len(), 3);
     assert!(matches!(&rejected[..], [reason] if reason.contains("duplicate")), "{rejected:?}");
 }
+
+#[test]
+fn extending_parser_gives_another_form_the_same_meaning() {
+    let yaml = "extends: aws-cloudtrail\nreader: kv\nmatch: {call: '*'}\nstrip_prefix: aws_\n\
+                derive: {eventName: call}";
+
+    let (event, _) = only_event(yaml, "call=StopLogging aws_eventTime=2026-01-05T08:00:00Z");
+
+    assert_eq!(event.time.secs(), 1_767_600_000);
+    assert_eq!(event.extra("api.operation").unwrap().as_str(), Some("StopLogging"));
+    let unknown = HEAD.to_owned() + &yaml.replace("aws-cloudtrail", "other");
+    let refusal = Parser::from_yaml(&unknown).unwrap_err();
+    assert!(refusal.contains("no built-in parser `other`"), "{refusal}");
+}
