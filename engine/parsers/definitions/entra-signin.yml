@@ -131,3 +131,7 @@ tests:
     expect: {class: api, user: deploy, api.status: success, time: '2026-01-05T08:00:00Z'}
   - record: {id: '7', userPrincipalName: ann@example.com, displayName: Ann}
     recognized: false
+  - record: |
+      TimeGenerated [UTC],OperationName,ResultType,AppId,IPAddress,UserPrincipalName
+      "1/5/2026, 8:00:00.120 PM",Sign-in activity,50126,a1,203.0.113.9,ann@corp.example
+    expect: {class: authentication, status: failure, time: '2026-01-05T20:00:00.12Z'}

@@ -46,7 +46,10 @@ struct Group {
 impl Group {
     fn new(mut parsers: Vec<Parser>) -> Self {
         // A reader that searches the line would otherwise find its format in a user agent.
-        parsers.sort_by_cached_key(|parser| (parser.searches_line(), parser.name().to_owned()));
+        // A parser for one product precedes one that takes every line of a format.
+        parsers.sort_by_cached_key(|parser| {
+            (parser.searches_line(), parser.takes_whole_format(), parser.name().to_owned())
+        });
         let all: Vec<_> =
             parsers.iter().filter(|it| it.reads_lines()).map(Parser::markers).collect();
         // This kind of match allows the SIMD search.

@@ -156,6 +156,11 @@ impl Parser {
         matches!(self.definition.reader, Reader::Kv | Reader::Cef | Reader::Leef)
     }
 
+    /// Returns whether the parser reads the CEF or LEEF of every product.
+    pub(super) fn takes_whole_format(&self) -> bool {
+        self.searches_line() && self.definition.conditions.is_empty()
+    }
+
     /// Returns whether a message is in the reader's format from its start. Without a program, the
     /// plain words of an unknown header may come first, but not the fields of another format.
     fn starts_message(&self, program: Option<&str>, message: &str) -> bool {

@@ -11,6 +11,7 @@ use crate::json::{self, Fields};
 use crate::record::Parsed;
 use crate::table::header::Header;
 use crate::table::{Table, text};
+use crate::time::dates::{self, DateOrder, ParsedDate};
 use domain::event::Value;
 use domain::{Body, Text};
 use std::sync::Arc;
@@ -124,9 +125,21 @@ pub(crate) fn read_row(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Resu
         return Some(Ok(Parsed::Comment));
     }
     let named = names.iter().zip(cells).filter(|(_, cell)| !cell.is_empty());
-    let fields =
-        named.map(|(name, cell)| (name.as_str().into(), Value::Text(cell.into()))).collect();
+    let fields = named.map(|(name, cell)| row_field(name, &cell, ctx.options)).collect();
     Some(read(parsers.for_row(names, &fields)?, fields, ctx))
+}
+
+/// Converts a cell to a field. Log Analytics marks the name of a time column, and writes the time
+/// in the browser's locale.
+fn row_field(name: &str, cell: &str, options: &DecoderOptions) -> (Text, Value) {
+    let Some(name) = name.strip_suffix(" [UTC]") else { return (name.into(), cell.into()) };
+
+    let by_clock = (cell.ends_with("AM") || cell.ends_with("PM")).then_some(DateOrder::MonthFirst);
+    let time = match dates::read(&cell.replace(',', ""), 0, options.date_order.or(by_clock)) {
+        Some(ParsedDate::At(time)) => jiff::Timestamp::from_microsecond(time.micros()).ok(),
+        _ => None,
+    };
+    (name.into(), time.map_or_else(|| cell.into(), |time| time.to_string().as_str().into()))
 }
 
 /// Returns why `parser` does not recognize a JSON record or a line, or `None` if it does.
