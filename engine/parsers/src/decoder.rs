@@ -21,6 +21,7 @@ use crate::frame::{Frame, Framer};
 use crate::quarantine::Quarantine;
 use crate::record::Parsed;
 use crate::sender::SenderHeaders;
+use crate::table::multiline::RowExtent;
 use crate::weight::weight;
 use ahead::PreparedRecords;
 use alignment::Alignment;
@@ -245,7 +246,7 @@ impl Decoder {
                     return Some(self.take_batch(before));
                 }
             }
-            let Some((position, frame)) = self.framer.next() else { break };
+            let Some((position, frame)) = self.next_frame() else { break };
             let events = self.batch.events.len();
             self.decode_record(position, frame);
             if self.batch.events.len() > events {
@@ -260,6 +261,22 @@ impl Decoder {
         let has_advanced = self.framer.position().offset != self.checkpoint.offset
             || self.counts != self.checkpoint.counts;
         (flush && has_advanced).then(|| self.take_batch(self.progress()))
+    }
+
+    /// Frames the next record. Only the header of a table tells where a quoted line break is valid.
+    #[inline]
+    fn next_frame(&mut self) -> Option<(Position, Frame)> {
+        if let (Some(Format::Csv), Some(header)) = (self.format, &self.headers.csv)
+            && self.framer.is_between_records()
+        {
+            let (ahead, at_end) = self.framer.unframed();
+            match header.table.row_extent(ahead, at_end) {
+                RowExtent::Lines(length) => return Some(self.framer.take_lines(length)),
+                RowExtent::Incomplete => return None,
+                RowExtent::Line => {}
+            }
+        }
+        self.framer.next()
     }
 
     /// Returns the next event with its raw record, for tools that inspect [`Self::parser`] after

@@ -225,6 +225,19 @@ impl Framer {
         }
     }
 
+    /// Returns whether no record has been framed or discarded in part.
+    pub(crate) const fn is_between_records(&self) -> bool {
+        self.document.is_none() && self.discard.is_none()
+    }
+
+    /// Like [`Self::next`], for a record of whole lines whose `length` the caller has determined.
+    pub(crate) fn take_lines(&mut self, length: usize) -> (Position, Frame) {
+        let position = self.position();
+        let end = self.head + length;
+        let lines = memchr_iter(b'\n', &self.buffer[self.head..end]).count() as u64 + 1;
+        (position, self.cut(end, (end + 1).min(self.buffer.len()), lines))
+    }
+
     /// Frames the next array element, or the text before the first one.
     ///
     /// Returns `Some(None)` if more input is needed, and `None` if this is not an array or the

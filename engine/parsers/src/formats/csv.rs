@@ -1,9 +1,7 @@
-//! Delimited tables with a header line and one row per line. [`crate::table`] detects the dialect.
+//! Delimited tables with a header line. [`crate::table`] detects the dialect.
 //!
 //! A table with both endpoints of a connection yields flows, with `label` and `detailed-label` as
-//! ground truth. Any other table yields generic events. An empty cell is an unset field. A quoted
-//! cell must not contain a line break, because one stray quote would then swallow the following
-//! rows.
+//! ground truth. Any other table yields generic events. An empty cell is an unset field.
 
 use crate::error::Error;
 use crate::number::parse_digits;

@@ -6,6 +6,7 @@
 
 pub(crate) mod cells;
 pub(crate) mod header;
+pub(crate) mod multiline;
 pub(crate) mod names;
 pub(crate) mod state;
 

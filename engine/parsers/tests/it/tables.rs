@@ -442,3 +442,35 @@ fn explicit_state_overrides_state_inferred_from_bytes() {
     let states: Vec<_> = events(table).iter().map(|event| flow(event).state).collect();
     assert_eq!(states, [ConnState::REJ, ConnState::S0]);
 }
+
+/// Returns the `note` of each row, and the lines of the quarantined ones.
+fn notes_in_chunks(table: &str, size: usize) -> (Vec<String>, Vec<u64>) {
+    let mut decoder = parsers::Decoder::new(domain::SourceId(0), Default::default());
+    let mut events = Vec::new();
+    for chunk in table.as_bytes().chunks(size) {
+        decoder.push(chunk);
+        events
+            .extend(std::iter::from_fn(|| decoder.next_batch(true)).flat_map(|batch| batch.events));
+    }
+    decoder.finish();
+    events.extend(std::iter::from_fn(|| decoder.next_batch(true)).flat_map(|batch| batch.events));
+
+    let note = |event: &domain::Event| event.extra("note").unwrap().as_str().unwrap().to_owned();
+    let rejected = decoder.quarantine().records.iter().map(|record| record.position.line);
+    (events.iter().map(note).collect(), rejected.collect())
+}
+
+#[test]
+fn quoted_cell_may_have_line_breaks_but_a_stray_quote_costs_one_row() {
+    let table = "time,user,note\n\
+                 1767600000,ann,\"one\n\n\"\"two\"\", three\nfour\"\r\n\
+                 1767600001,ben,\"stray\n\
+                 1767600002,cleo,plain\n\
+                 1767600003,dan,\"last\nrow\"";
+
+    for size in 1..=table.len() {
+        let (notes, rejected) = notes_in_chunks(table, size);
+        assert_eq!(notes, ["one\n\n\"two\", three\nfour", "plain", "last\nrow"], "{size}");
+        assert_eq!(rejected, [6], "{size}");
+    }
+}

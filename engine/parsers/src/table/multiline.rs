@@ -1,0 +1,64 @@
+//! Finds the end of a row whose quoted cells contain line breaks.
+
+use super::{Table, line};
+use memchr::{memchr, memchr_iter};
+
+/// The longest such row. Without a limit, one stray quote could hold back all later rows.
+const MAX_ROW_BYTES: usize = 256 << 10;
+
+/// The extent of the next row.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum RowExtent {
+    /// The row is one line, which may be malformed.
+    Line,
+    /// The row has several lines and this many bytes, without its final line break.
+    Lines(usize),
+    /// More input is needed.
+    Incomplete,
+}
+
+fn has_odd_quotes(line: &[u8]) -> bool {
+    memchr_iter(b'"', line).count() % 2 == 1
+}
+
+impl Table {
+    /// Returns the extent of the row at the start of `ahead`. Lines are joined only if they form
+    /// one valid row and none is a row by itself, so a stray quote costs only its own line.
+    #[inline]
+    pub(crate) fn row_extent(&self, ahead: &[u8], at_end: bool) -> RowExtent {
+        let window = &ahead[..ahead.len().min(MAX_ROW_BYTES)];
+        match memchr(b'\n', window) {
+            Some(end) if self.separator != b' ' && has_odd_quotes(&window[..end]) => {
+                self.find_closing_quote(window, end + 1, at_end)
+            }
+            _ => RowExtent::Line,
+        }
+    }
+
+    fn find_closing_quote(&self, window: &[u8], mut start: usize, at_end: bool) -> RowExtent {
+        let is_row = |bytes: &[u8]| matches!(self.row(&line(bytes)), Ok(Some(_)));
+        let is_cut = window.len() == MAX_ROW_BYTES;
+
+        while start < window.len() {
+            let end = match memchr(b'\n', &window[start..]) {
+                Some(length) => start + length,
+                None if at_end && !is_cut => window.len(),
+                None => break,
+            };
+
+            let next_line = &window[start..end];
+            if has_odd_quotes(next_line) {
+                return if is_row(&window[..end]) {
+                    RowExtent::Lines(end)
+                } else {
+                    RowExtent::Line
+                };
+            }
+            if memchr_iter(self.separator, next_line).count() + 1 == self.names.len() {
+                return RowExtent::Line;
+            }
+            start = end + 1;
+        }
+        if at_end || is_cut { RowExtent::Line } else { RowExtent::Incomplete }
+    }
+}
