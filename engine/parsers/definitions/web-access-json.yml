@@ -13,6 +13,8 @@ match:
   - {logger: 'http.log.access*', request.uri: '*'}
   - {ClientHost: '*', RequestPath: '*', DownstreamStatus: '*'}
   - {downstream_remote_address: '*', path: '*', response_code: '*'}
+  - {downstream_remote_address: '*', x-envoy-origin-path: '*', response_code: '*'}
+  - {remote_addr: '*', response_status: '*', request: '*'}
 absent: ['-']
 events:
   - class: http
@@ -24,7 +26,7 @@ events:
                       request.headers.X-Forwarded-For, request_X-Forwarded-For]
       user: [remote_user, user_id, ClientUsername]
       method: [request_method, method, request.method, RequestMethod, {from: request, extract: '^([A-Z]+) '}]
-      host: [host, http_host, vhost, server_name, request.host, RequestHost, authority]
+      host: [host, http_host, vhost, server_name, request.host, RequestHost, authority, ':authority']
       uri:
         - request_uri
         - request.uri
@@ -32,13 +34,20 @@ events:
         - {from: request, extract: '^[A-Z]+ +(.+?)(?: HTTP/[^ ]*)?$'}
         - {template: '{request}{query}'}
         - {template: '{uri}?{args}'}
+        - {template: '{uri}?{query_string}'}
+        - {template: '{uri}?{query}'}
+        - {template: '{path}?{request_query}'}
+        - {template: '{path}?{query_string}'}
+        - {template: '{path}?{query}'}
+        - {template: '{path}?{args}'}
         - uri
         - path
+        - x-envoy-origin-path
         - {from: request, extract: '^(/.*)'}
       referrer: [http_referer, http_referrer, referer, referrer, request.headers.Referer, request_Referer]
       user_agent: [http_user_agent, user_agent, userAgent, agent, request.headers.User-Agent,
-                   request_User-Agent]
-      status_code: [status, response, DownstreamStatus, response_code]
+                   request_User-Agent, user-agent]
+      status_code: [status, response, DownstreamStatus, response_code, response_status]
       response_body_len: [body_bytes_sent, bytes_sent, bytes, size, DownstreamContentSize]
 tests:
   - record: {time_iso8601: '2026-01-05T09:00:00+01:00', remote_addr: 198.51.100.20, remote_user: '', request: 'GET /shop?page=2 HTTP/1.1', status: '200', body_bytes_sent: '5120', http_referer: '', http_user_agent: curl/8.5.0}
@@ -53,3 +62,7 @@ tests:
     recognized: false
   - record: {time: '2026-01-05T08:00:05Z', remote_addr: 10.0.0.2, status: 200, uri: /, http_x_forwarded_for: '192.0.2.1, 203.0.113.9'}
     expect: {src_ip: 203.0.113.9}
+  - record: {time: '2026-01-05T08:00:06Z', remote_addr: 203.0.113.9, status: 200, path: /a.php, request_query: cmd=id}
+    expect: {uri: '/a.php?cmd=id'}
+  - record: {start_time: '2026-01-05T08:00:07Z', downstream_remote_address: '203.0.113.9:4000', response_code: 200, x-envoy-origin-path: /a, ':authority': www.example.com}
+    expect: {uri: /a, host: www.example.com}

@@ -6,9 +6,9 @@ contains: ['] "']
 # X-Forwarded-For may precede the peer, or follow the user agent. A client chooses how it starts.
 patterns:
   # A valid request line.
-  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?:"?(?<hops>(?:[^ ,"]+, )*(?:(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*)|[^ ,"]+,))"? )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost) - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4})\] "(?<request_method>[A-Z_-]+) (?<request_uri>(?:[^ "\\]|\\.)+) (?<server_protocol>HTTP/(?:1\.[01]|[23](?:\.0)?))" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>(?:(?:[^"\\]|\\.)*[, ])?(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*))")?)?'
+  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?:"?(?<hops>(?:[^ ,"]+, )*(?:(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*)|[^ ,"]+,))"? )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost) - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4}|[0-9]{4}-[0-9-]+T[0-9:.+Z-]+)\] "(?<request_method>[A-Z_-]+) (?<request_uri>(?:[^ "\\]|\\.)+) (?<server_protocol>HTTP/(?:1\.[01]|[23](?:\.0)?))" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>(?:(?:[^"\\]|\\.)*[, ])?(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*))")?)?'
   # Anything else that a client sent. It ends at the first quote that the server did not escape.
-  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?:"?(?<hops>(?:[^ ,"]+, )*(?:(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*)|[^ ,"]+,))"? )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost) - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4})\] "(?<malformed_request>(?:[^"\\]|\\.)*|.*?)" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>(?:(?:[^"\\]|\\.)*[, ])?(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*))")?)?'
+  - '^(?:[0-9-]{10}T[0-9:.]+Z )?(?:(?<vhost>[^ ]+) )??(?:"?(?<hops>(?:[^ ,"]+, )*(?:(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*)|[^ ,"]+,))"? )??(?<remote_addr>[0-9A-Za-z_-]+\.[0-9A-Za-z._-]+(?::[0-9]+)?|[0-9A-Fa-f]*:[0-9A-Fa-f.:]+|unix:|localhost) - (?<remote_user>.*?) \[(?<time_local>[0-9]{2}/[A-Za-z]{3}/[0-9:]+ [+-][0-9]{4}|[0-9]{4}-[0-9-]+T[0-9:.+Z-]+)\] "(?<malformed_request>(?:[^"\\]|\\.)*|.*?)" (?<status>[0-9]{3}|-) (?<body_bytes_sent>[0-9]+|-)(?: "(?<http_referer>(?:[^"\\]|\\.)*)" "(?<http_user_agent>(?:[^"\\]|\\.)*)"?(?: "(?<http_x_forwarded_for>(?:(?:[^"\\]|\\.)*[, ])?(?:[0-9]+\.[0-9.]+|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f.:]*))")?)?'
 absent: ['-', '""', '']
 events:
   - class: http
@@ -52,3 +52,5 @@ tests:
     expect: {src_ip: 203.0.113.9, host: www.example.com}
   - record: '192.0.2.1, 203.0.113.9 - - [05/Jan/2026:08:00:10 +0000] "GET / HTTP/1.1" 200 1'
     expect: {src_ip: 203.0.113.9}
+  - record: '203.0.113.9 - - [2026-01-05T09:00:11+01:00] "GET / HTTP/1.1" 200 1'
+    expect: {time: '2026-01-05T08:00:11Z'}
