@@ -338,6 +338,8 @@ fn authentication(
     let outcome = match t.count("status_id")? {
         Some(1) => AuthOutcome::Success,
         Some(2) => AuthOutcome::Failure,
+        None if t.peek_str("status").eq_ignore_ascii_case("success") => AuthOutcome::Success,
+        None if t.peek_str("status").eq_ignore_ascii_case("failure") => AuthOutcome::Failure,
         _ => AuthOutcome::Unknown,
     };
     let count = t.count("count")?.unwrap_or(1);

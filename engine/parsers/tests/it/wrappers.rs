@@ -446,3 +446,13 @@ fn dovecot_logon_is_read_from_its_own_log_file() {
 
     assert_eq!(failures(line), [("203.0.113.9".to_owned(), String::new(), 2)]);
 }
+
+#[test]
+fn ocsf_logon_may_have_its_status_only_as_text() {
+    let logon = json!({
+        "class_uid": 3002, "time": 1_797_238_800_000_u64, "activity_id": 1, "status": "Failure",
+        "metadata": {"version": "1.3.0"}, "src_endpoint": {"ip": "203.0.113.9"},
+    });
+
+    assert_eq!(failures(&logon.to_string()), [("203.0.113.9".to_owned(), String::new(), 1)]);
+}
