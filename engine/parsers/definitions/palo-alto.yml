@@ -4,31 +4,37 @@ references:
   - https://docs.paloaltonetworks.com/ngfw/administration/monitoring/use-syslog-for-monitoring/syslog-field-descriptions
 logsource: {product: paloalto, service: system}
 reader: columns
-contains: [',TRAFFIC,', ',THREAT,', ',GLOBALPROTECT,', ',SYSTEM,', ',CONFIG,']
+contains: [',TRAFFIC,', ',THREAT,', ',GLOBALPROTECT,', ',SYSTEM,', ',CONFIG,', ',USERID,', ',HIPMATCH,']
 layouts:
   - [lead, receive_time, serial, type=TRAFFIC, subtype, _, time_generated, src, dst, natsrc, natdst, rule,
      srcuser, dstuser, app, vsys, from, to, inbound_if, outbound_if, _, _, sessionid, repeatcnt, sport,
      dport, natsport, natdport, flags, proto, action, bytes, bytes_sent, bytes_received, packets, start,
-     elapsed, category, _, _, _, srcloc, dstloc, _, pkts_sent, pkts_received, session_end_reason, _, _,
-     _, _, _, device_name]
+     elapsed, category, _, _, _, srcloc, dstloc, _, pkts_sent, pkts_received, session_end_reason, _*5,
+     device_name, _*49, high_res_timestamp]
   - [lead, receive_time, serial, type=THREAT, subtype, _, time_generated, src, dst, natsrc, natdst, rule,
      srcuser, dstuser, app, vsys, from, to, inbound_if, outbound_if, _, _, sessionid, repeatcnt, sport,
      dport, natsport, natdport, flags, proto, action, misc, threatid, category, severity, direction, _,
      _, srcloc, dstloc, _, contenttype, _, filedigest, _, _, user_agent, filetype, xff, referer, _, _,
-     _, _, _, _, _, _, _, device_name, _, _, _, http_method, _, _, _, _, _, thr_category]
+     _, _, _, _, _, _, _, device_name, _, _, _, http_method, _*5, thr_category, _*37,
+     high_res_timestamp]
   - [lead, receive_time, serial, type=GLOBALPROTECT, subtype, _, time_generated, vsys, eventid, stage,
      auth_method, tunnel_type, srcuser, srcregion, machinename, public_ip, public_ipv6, private_ip,
      private_ipv6, hostid, _, client_ver, client_os, client_os_ver, repeatcnt, reason, error,
-     description, status, location, login_duration, connect_method, error_code, portal]
+     description, status, location, login_duration, connect_method, error_code, portal, _*2,
+     high_res_timestamp]
   - [lead, receive_time, serial, type=SYSTEM, subtype, _, time_generated, vsys, eventid, object, _, _,
-     module, severity, description, _, _, _, _, _, _, _, device_name]
+     module, severity, description, _*7, device_name, _*2, high_res_timestamp]
   - [lead, receive_time, serial, type=CONFIG, subtype, _, time_generated, admin_host, vsys, cmd, admin,
-     client, result, path]
+     client, result, path, _*11, high_res_timestamp]
+  - [lead, receive_time, serial, type=USERID, subtype, _, time_generated, vsys, src, srcuser]
+  - [lead, receive_time, serial, type=HIPMATCH, subtype, _, time_generated, srcuser, vsys, machinename,
+     os, src, matchname]
 # The first cell keeps text with commas in another log, such as a URL, from passing as a record.
 match: {lead: [0, 1, null], time_generated: '2*:*'}
 absent: [0.0.0.0]
 map:
-  time: time_generated
+  # Only this column has a UTC offset. It holds 1970 if an older firewall sent the record to Panorama.
+  time: [{from: high_res_timestamp, extract: '^(2[0-9-]{9}T.+)'}, time_generated]
   src_ip: src
   src_port: sport
   dst_ip: [dst, device_name]
@@ -141,3 +147,5 @@ tests:
     expect: {class: generic, status: null}
   - record: '1,2026/01/05 08:06:00,001100000001,THREAT,url,2561,2026/01/05 08:06:00,10.0.0.8,198.51.100.7,0.0.0.0,0.0.0.0,outbound,x-fwd-for: 10.0.0.23,,web-browsing,vsys1,trust,untrust,ethernet1/2,ethernet1/1,default,2026/01/05 08:06:00,8815,1,51002,80,0,0,0x2000,tcp,alert,"www.example.com/",(9999),news,informational'
     expect: {class: http, user: null}
+  - record: 'Jan  5 13:00:00 1,2026/01/05 13:00:00,001100000001,SYSTEM,general,2562,2026/01/05 13:00:00,,general,,0,0,general,low,started,7,0x0,0,0,0,0,,pa1,0,0,2026-01-05T13:00:00.000+05:00'
+    expect: {time: '2026-01-05T08:00:00Z', dst_ip: pa1}

@@ -146,6 +146,24 @@ fn is_name(text: &str, others: &[u8]) -> bool {
     (1..=MAX_NAME_BYTES).contains(&text.len()) && text.bytes().all(is_allowed)
 }
 
+/// Replaces each `_*N` in a layout with N skipped columns.
+fn expand_skips(layout: &[String]) -> Result<Vec<String>, String> {
+    const MAX_COLUMNS: usize = 256;
+
+    let mut columns = Vec::new();
+    for name in layout {
+        match name.strip_prefix("_*").and_then(|count| count.parse::<u16>().ok()) {
+            Some(count) => {
+                let length = columns.len() + usize::from(count);
+                require(length <= MAX_COLUMNS, "a layout cannot skip beyond column 256")?;
+                columns.resize(length, "_".to_owned());
+            }
+            None => columns.push(name.clone()),
+        }
+    }
+    Ok(columns)
+}
+
 impl Definition {
     pub(super) fn from_yaml(yaml: &str) -> Result<Self, String> {
         if yaml.len() > MAX_PARSER_BYTES {
@@ -153,6 +171,9 @@ impl Definition {
         }
 
         let mut definition: Self = yaml_serde::from_str(yaml).map_err(|error| error.to_string())?;
+        for layout in &mut definition.layouts {
+            *layout = expand_skips(layout)?;
+        }
         if let Some(name) = &definition.extends {
             let base = built_in_without_tests().find(|(other, _)| other == name);
             let (_, base) =
