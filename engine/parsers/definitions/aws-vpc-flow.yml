@@ -80,3 +80,7 @@ tests:
     expect: {class: flow, src_ip: 10.0.1.5, dst_port: 443, orig_ip_bytes: 900, vpc-id: vpc-0a1b}
   - record: 'Jan  5 08:00:00 web1 agent: attached eni-0a1b2c3d to the instance as its second device'
     recognized: false
+  - record: 2 111122223333 eni-0a1b2c3d 10.0.1.5 10.0.2.9 30080 16619 6 1 60 1767600000 1767600058 ACCEPT OK
+    expect: {conn_state: OTH}
+  - record: 2 111122223333 eni-0a1b2c3d 10.0.2.9 10.0.1.5 50000 8081 6 1 60 1767600000 1767600058 ACCEPT OK
+    expect: {conn_state: S0}

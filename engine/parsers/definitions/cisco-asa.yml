@@ -29,6 +29,25 @@ events:
       dst_ip: {from: text, extract: ' to [^: ]+:([^/ ]+)'}
       dst_port: {from: text, extract: ' to [^/ ]+/([0-9]+)'}
       action: {value: allow}
+  # A permitted attempt that nobody answered. The message does not say which side opened it, so the
+  # second side is the client only if it alone has a five-digit port.
+  - when: {message_id: 302014, text: 'Teardown TCP * bytes 0 SYN Timeout*'}
+    class: flow
+    map:
+      proto: {value: tcp}
+      src_ip:
+        - {from: text, extract: '/[0-9]{1,4}(?:[ (].*)? to [^: ]+:([^/ ]+)/[0-9]{5}'}
+        - {from: text, extract: ' for [^: ]+:([^/ ]+)'}
+      src_port:
+        - {from: text, extract: '/[0-9]{1,4}(?:[ (].*)? to [^/ ]+/([0-9]{5})'}
+        - {from: text, extract: ' for [^/ ]+/([0-9]+)'}
+      dst_ip:
+        - {from: text, extract: ' for [^: ]+:([^/ ]+)/[0-9]{1,4}(?:[ (].*)? to [^/ ]+/[0-9]{5}'}
+        - {from: text, extract: ' to [^: ]+:([^/ ]+)'}
+      dst_port:
+        - {from: text, extract: '/([0-9]{1,4})(?:[ (].*)? to [^/ ]+/[0-9]{5}'}
+        - {from: text, extract: ' to [^/ ]+/([0-9]+)'}
+      conn_state: {value: S0}
   - when: {message_id: [106010, 106014, 106023]}
     class: flow
     map:
@@ -137,3 +156,7 @@ tests:
     expect: {class: api, user: admin, src_ip: 10.0.0.23, api.operation: no logging, command: no logging enable}
   - record: 'Jan  5 08:00:05 web1 sshd[812]: Invalid user %ASA-6-302013: x from 203.0.113.9 port 4000'
     recognized: false
+  - record: 'Jan  5 08:00:30 asa1 %ASA-6-302014: Teardown TCP connection 7 for lan:10.0.0.66/40000 to srv:10.0.1.5/23 duration 0:00:30 bytes 0 SYN Timeout'
+    expect: {class: flow, src_ip: 10.0.0.66, dst_port: 23, conn_state: S0}
+  - record: 'Jan  5 08:00:31 asa1 %ASA-6-302014: Teardown TCP connection 8 for outside:198.51.100.7/443 to lan:10.0.0.23/50122 duration 0:00:30 bytes 0 SYN Timeout'
+    expect: {src_ip: 10.0.0.23, src_port: 50122, dst_ip: 198.51.100.7, dst_port: 443}

@@ -18,18 +18,20 @@ events:
       orig_ip_bytes: len
       # The verdict appears only in the prefix that the logging rule chose.
       action:
-        from: prefix
-        values:
-          '*block*': deny
-          '*drop*': deny
-          '*deny*': deny
-          '*denied*': deny
-          '*reject*': deny
-          '*-D]*': deny
-          '*allow*': allow
-          '*accept*': allow
-          '*audit*': allow
-          '*-A]*': allow
+        - from: [prefix, syslog.program]
+          values:
+            '*block*': deny
+            '*drop*': deny
+            '*deny*': deny
+            '*denied*': deny
+            '*reject*': deny
+            '*-D]*': deny
+            '*allow*': allow
+            '*accept*': allow
+            '*audit*': allow
+            '*-A]*': allow
+        # Without one, only a packet for the host itself is probably unwanted.
+        - {from: out, values: {'*': allow}}
       # Late packets of a closed connection are dropped too, but they are not attempts.
       conn_state: {from: flags, values: {'*ACK*': OTH, '*RST*': OTH}}
       tcp_flags: {from: flags, values: {'*ACK*SYN*': SA, '*SYN*': S, '*RST*': R, '*ACK*': A}}
@@ -44,3 +46,5 @@ tests:
     expect: {src_ip: 198.51.100.1, proto: ICMP, dst_port: null}
   - record: 'Jan  5 08:00:04 web1 sshd[812]: Invalid user IN=a OUT= SRC=192.0.2.1 DST=192.0.2.2 LEN=1 ID=1 PROTO=TCP from 203.0.113.9 port 4000'
     recognized: false
+  - record: 'Jan  5 08:00:05 gw kernel: NEW: IN=lan OUT=wan SRC=10.0.0.23 DST=198.51.100.7 LEN=60 TTL=63 ID=9 PROTO=TCP SPT=50000 DPT=443 WINDOW=501 RES=0x00 SYN URGP=0'
+    expect: {conn_state: OTH}

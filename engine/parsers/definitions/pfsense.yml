@@ -40,3 +40,7 @@ tests:
     expect: {src_ip: '2001:db8::9', dst_port: 50122, conn_state: OTH}
   - record: 'Jan  5 08:00:03 fw1 filterlog[4120]: 4,,,1000000103,igb0,match,block,in,4,0x0,,54,0,0,DF,1,icmp,84,203.0.113.9,192.0.2.1,request,77,164'
     expect: {proto: icmp, dst_port: null}
+  - record: 'Jan  5 08:00:04 fw1 filterlog[4120]: 4,,,1000000103,igb0,match,block,in,4,0x0,,54,0,0,DF,17,udp,70,198.51.100.7,192.0.2.1,443,40111,50'
+    expect: {conn_state: OTH}
+  - record: 'Jan  5 08:00:05 fw1 filterlog[4120]: 4,,,1000000103,igb0,match,block,in,4,0x0,,54,0,0,DF,17,udp,70,203.0.113.9,192.0.2.1,443,161,50'
+    expect: {conn_state: S0}

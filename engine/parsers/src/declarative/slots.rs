@@ -4,7 +4,9 @@ use crate::error::{Error, abbreviate};
 use crate::record::EventDraft;
 use crate::table::state::{self, StateHints};
 use crate::value::ValueExt;
-use domain::event::{AuthActivity, AuthOutcome, Authentication, Body, Flow, Protocol, Value};
+use domain::event::{
+    AuthActivity, AuthOutcome, Authentication, Body, ConnState, Flow, Protocol, Value,
+};
 use domain::{Host, Severity, Text};
 use serde::Deserialize;
 
@@ -250,14 +252,22 @@ impl Draft {
         set(self, value).ok_or_else(invalid)
     }
 
-    /// Derives the state of a flow that names none.
+    /// Derives the state of a flow that names none, and takes no reply for a failed attempt.
     pub(super) fn finish(mut self) -> EventDraft {
-        if let (Body::Flow(flow), false) = (&mut self.event.body, self.has_state) {
+        let Body::Flow(flow) = &mut self.event.body else { return self.event };
+
+        if !self.has_state {
             // A firewall logs the first packet of a connection that it allows, and not the reply.
             let is_first_packet = flow.orig_packets.is_none() && flow.resp_packets.is_none();
             if !(self.has_action && self.hints.denial.is_none() && is_first_packet) {
                 self.hints.apply(flow);
             }
+        }
+
+        if let (Some(src_port), Some(dst_port)) = (self.event.src_port, self.event.dst_port)
+            && self.hints.is_reply(flow, src_port, dst_port)
+        {
+            flow.state = ConnState::OTH;
         }
         self.event
     }

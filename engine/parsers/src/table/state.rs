@@ -80,6 +80,37 @@ impl StateHints {
         };
     }
 
+    /// Returns whether a seemingly failed attempt is a server's packet to its client: one that a
+    /// firewall blocked after the connection's state had expired, or one direction of a permitted
+    /// connection. The ports and the flags are the only evidence.
+    pub(crate) fn is_reply(&self, flow: &Flow, src_port: u16, dst_port: u16) -> bool {
+        const FIRST_CLIENT_PORT: u16 = 1_024;
+        /// Linux and the common scanners choose source ports from here on.
+        const FIRST_EPHEMERAL_PORT: u16 = 32_768;
+        const UDP_SERVICES: [u16; 4] = [53, 123, 443, 3_478];
+        const WEB_SERVICES: [u16; 2] = [80, 443];
+
+        if !flow.state.is_failed() || dst_port < FIRST_CLIENT_PORT {
+            return false;
+        }
+        let lacks_flags = self.flags.is_none();
+        match (flow.protocol, self.denial) {
+            (Protocol::Udp, Some(_)) => {
+                let is_empty = flow.orig_ip_bytes.is_some_and(|bytes| bytes <= UDP_HEADER_BYTES);
+                UDP_SERVICES.contains(&src_port) && !is_empty
+            }
+            // A scan from a web server's port must still show on the ports of services.
+            (Protocol::Tcp, Some(_)) => {
+                lacks_flags && WEB_SERVICES.contains(&src_port) && dst_port >= FIRST_EPHEMERAL_PORT
+            }
+            (Protocol::Tcp, None) => {
+                let is_one_way = flow.orig_packets.is_some() && flow.resp_packets.is_none();
+                lacks_flags && is_one_way && (1..FIRST_EPHEMERAL_PORT).contains(&src_port)
+            }
+            _ => false,
+        }
+    }
+
     /// Returns whether `flow` has only UDP datagrams without data, which scanners send.
     fn is_empty_datagram(&self, flow: &Flow) -> bool {
         let counts = flow.orig_packets.zip(flow.orig_ip_bytes).or(self.packets.zip(self.bytes));
