@@ -20,6 +20,10 @@ events:
       action:
         - from: [prefix, syslog.program]
           values:
+            # UniFi names the verdict by a letter, and then the rule in any words.
+            '*[*-D-*]*': deny
+            '*[*-R-*]*': deny
+            '*[*-A-*]*': allow
             '*block*': deny
             '*drop*': deny
             '*deny*': deny
