@@ -18,6 +18,8 @@ const END: &str = "#end";
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Column {
     Network,
+    /// The mask or prefix length of the row's network.
+    Mask,
     Host,
     Address,
     Account,
@@ -30,6 +32,7 @@ impl Column {
         let plain: String = title.chars().filter(|c| c.is_alphanumeric()).collect();
         match plain.to_lowercase().as_str() {
             "network" | "cidr" | "subnet" | "prefix" => Self::Network,
+            "mask" | "netmask" | "subnetmask" | "prefixlength" => Self::Mask,
             "host" | "hostname" | "fqdn" | "dnshostname" => Self::Host,
             "ip" | "address" | "ipaddress" | "ipv4address" | "ipv6address" => Self::Address,
             "account" | "user" | "username" | "samaccountname" | "userprincipalname" | "email" => {
@@ -49,7 +52,7 @@ impl Column {
             Self::Host | Self::Address => Some("host"),
             Self::Network => Some("network"),
             Self::Account => Some("account"),
-            Self::Value(_) | Self::Ignored => None,
+            Self::Mask | Self::Value(_) | Self::Ignored => None,
         }
     }
 }
@@ -64,6 +67,7 @@ fn parse_header(header: &StringRecord) -> Result<(&'static str, Vec<Column>), St
         .ok_or("the header needs a column named network, host, ip or account")?;
     let resolve = |column: Column| match column {
         Column::Value(Attribute::Name) if subject == "network" => Column::Value(Attribute::Network),
+        Column::Mask if subject != "network" => Column::Ignored,
         _ if column.subject().is_some_and(|other| other != subject) => Column::Ignored,
         _ => column,
     };
@@ -154,15 +158,21 @@ fn add_row(
     }
     let (mut asset, mut keys) = (Asset { line, ..Asset::default() }, Vec::new());
     let mut host_name = None;
+    let mask = columns.iter().position(|column| *column == Column::Mask);
+    let mask = mask.and_then(|index| record.get(index)).filter(|cell| !cell.is_empty());
     for (column, cell) in columns.iter().zip(record).filter(|(_, cell)| !cell.is_empty()) {
         let items = cell.split([' ', ',', ';', '\n']).filter(|item| !item.is_empty());
         match column {
-            Column::Ignored => {}
+            Column::Ignored | Column::Mask => {}
             Column::Value(attribute) => set_value(&mut asset, *attribute, cell)?,
             Column::Account => keys.push(Key::Account(lowercase(checked(cell)?))),
             Column::Network => {
                 for item in items {
-                    keys.push(Key::Network(parse_network(checked(item)?)?.trunc()));
+                    let mut network = parse_network(checked(item)?)?;
+                    if let Some(mask) = mask.filter(|_| !item.contains('/')) {
+                        network = apply_mask(network.addr(), checked(mask)?)?;
+                    }
+                    keys.push(Key::Network(network.trunc()));
                 }
             }
             Column::Host if matches!(Host::parse(cell), Host::Name(_)) && !cell.contains('/') => {
@@ -223,6 +233,15 @@ fn parse_network(text: &str) -> Result<IpNet, String> {
         .map_err(|_| format!("{text:?} is not an address or a network such as 10.1.0.0/16"))
 }
 
+/// Combines an address with a mask such as `255.255.0.0`, or a prefix length such as `16`.
+fn apply_mask(address: IpAddr, mask: &str) -> Result<IpNet, String> {
+    let network = match mask.trim_start_matches('/').parse() {
+        Ok(length) => IpNet::new(address, length).ok(),
+        Err(_) => mask.parse().ok().and_then(|mask| IpNet::with_netmask(address, mask).ok()),
+    };
+    network.ok_or_else(|| format!("{mask:?} is not a mask such as 255.255.0.0 or 16"))
+}
+
 /// Parses a host's address. Some inventories append the prefix length of its network.
 fn parse_address(text: &str) -> Result<IpAddr, String> {
     let network = parse_network(text)?;
@@ -242,6 +261,15 @@ mod tests {
         let tables = ContextTables::new(files.iter().map(|it| Table::parse(it.to_vec()).unwrap()));
         let attributes = tables.host(&Host::parse(host), is_local);
         attributes.values().map(|it| to_text(it).to_string()).collect::<Vec<_>>().join("|")
+    }
+
+    #[test]
+    fn network_takes_its_mask_from_another_column() {
+        let table = b"subnet,mask,zone\n10.1.0.0,255.255.0.0,dmz\n10.2.0.0,/16,lab\n";
+
+        assert_eq!(lookup(&[table], "10.1.0.5", false), "dmz");
+        assert_eq!(lookup(&[table], "10.2.9.9", false), "lab");
+        assert!(Table::parse(b"subnet,mask,zone\n10.1.0.0,255.0.255.0,dmz".to_vec()).is_err());
     }
 
     #[test]
