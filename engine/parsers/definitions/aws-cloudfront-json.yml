@@ -1,0 +1,31 @@
+name: aws-cloudfront-json
+description: Standard logs of Amazon CloudFront in JSON.
+references:
+  - https://docs.aws.amazon.com/AmazonCloudFront/latest/DeveloperGuide/standard-logs-reference.html
+logsource: {product: web, service: access}
+reader: json
+match: {x-edge-location: '*', c-ip: '*', cs-uri-stem: '*'}
+mask: [{field: cs(Cookie), pattern: '=[^;]+'}]
+absent: ['-', '000']
+events:
+  - class: http
+    map:
+      time: [{template: '{date}T{time}Z'}, timestamp]
+      src_ip: c-ip
+      src_port: c-port
+      method: cs-method
+      host: [x-host-header, cs(Host)]
+      uri: [{template: '{cs-uri-stem}?{cs-uri-query}'}, cs-uri-stem]
+      referrer: cs(Referer)
+      user_agent: cs(User-Agent)
+      status_code: sc-status
+      request_body_len: cs-bytes
+      response_body_len: sc-bytes
+      mime_type: {from: sc-content-type, extract: '^([^;]+)'}
+    add:
+      http_x_forwarded_for: x-forwarded-for
+tests:
+  - record: {date: '2026-01-05', time: '08:00:00', x-edge-location: FRA2-C1, c-ip: 198.51.100.20, cs-method: GET, cs-uri-stem: /shop, cs-uri-query: page=2, sc-status: '200', x-forwarded-for: 192.0.2.1}
+    expect: {class: http, time: '2026-01-05T08:00:00Z', src_ip: 198.51.100.20, uri: '/shop?page=2', status_code: 200, http_x_forwarded_for: 192.0.2.1}
+  - record: {date: '2026-01-05', time: '08:00:01', c-ip: 198.51.100.20, cs-uri-stem: /shop}
+    recognized: false
