@@ -1,0 +1,58 @@
+name: sophos-firewall
+description: Connections and logons of Sophos Firewall (XG, SFOS), in the legacy and central reporting formats.
+references:
+  - https://docs.sophos.com/nsg/sophos-firewall/20.0/syslog/index.html
+logsource: {product: sophos, service: firewall}
+reader: kv
+contains: [' log_component="']
+match: {log_id: '*', log_type: '*', log_component: '*'}
+absent: [N/A]
+map:
+  # Zone names such as IST are ambiguous, and are read as local time.
+  time:
+    - {template: '{date} {time} {timezone}00', format: '%Y-%m-%d %H:%M:%S %z'}
+    - {template: '{date} {time}'}
+    - timestamp
+  src_ip: src_ip
+  src_port: src_port
+  dst_ip: dst_ip
+  dst_port: dst_port
+  user: user_name
+events:
+  # A connection is logged again, with its counts, when it stops.
+  - when: [{connevent: [Start, Interim]}, {con_event: [Start, Interim]}]
+    class: generic
+  - when: {log_type: Firewall, log_subtype: Denied, src_ip: '*', dst_ip: '*'}
+    class: flow
+    map:
+      proto: protocol
+      # Invalid traffic is mostly late packets of an expired connection.
+      conn_state: {from: log_component, values: {Invalid Traffic: OTH, '*': S0}}
+  - when: {log_type: Firewall, log_subtype: Allowed, src_ip: '*', dst_ip: '*'}
+    class: flow
+    map:
+      proto: protocol
+      conn_state: [{from: [recv_pkts, packets_received], values: {0: OTH, '*': SF}}, {value: OTH}]
+      duration: duration
+      orig_pkts: [sent_pkts, packets_sent]
+      resp_pkts: {from: [recv_pkts, packets_received], extract: '^([1-9][0-9]*)$'}
+      orig_ip_bytes: [sent_bytes, bytes_sent]
+      resp_ip_bytes: [recv_bytes, bytes_received]
+  - when:
+      - {log_type: Event, log_subtype: Authentication, status: [Successful, Failed]}
+      - {log_type: Event, log_subtype: Admin, message: ['* failed to login *', '* logged in successfully *'], status: [Successful, Failed]}
+    class: authentication
+    map:
+      dst_ip: [syslog.host, device_id, device_serial_id]
+      service: {from: log_component, extract: '^(.+?)(?: Authentication)?$', lowercase: true}
+      activity: {template: '{status} {message}', values: {'Successful *logged out*': logoff}}
+      status: {from: status, values: {Successful: success, Failed: failure}}
+tests:
+  - record: '<30>device="SFW" date=2026-01-05 time=19:00:00 timezone="+11" log_id=010102600002 log_type="Firewall" log_component="Firewall Rule" log_subtype="Denied" status="Deny" src_ip=203.0.113.9 dst_ip=10.0.1.5 protocol="TCP" src_port=41000 dst_port=22 sent_pkts=0 recv_pkts=0'
+    expect: {class: flow, src_ip: 203.0.113.9, dst_port: 22, conn_state: S0, time: '2026-01-05T08:00:00Z'}
+  - record: 'Jan  5 09:00:01 fw1 device_name="SFW" timestamp="2026-01-05T09:00:01+0100" log_id="010101600001" log_type="Firewall" log_component="Firewall Rule" log_subtype="Allowed" duration=12 src_ip="10.0.0.23" dst_ip="198.51.100.7" protocol="TCP" src_port=51000 dst_port=443 packets_sent=14 packets_received=12 bytes_sent=2100 bytes_received=9400 con_event="Stop"'
+    expect: {class: flow, conn_state: SF, resp_ip_bytes: 9400, time: '2026-01-05T08:00:01Z'}
+  - record: 'device="SFW" date=2026-01-05 time=08:00:02 timezone="CET" device_id=X1 log_id=063110517711 log_type="Event" log_component="SSL VPN Authentication" log_subtype="Authentication" status="Failed" user_name="ann" src_ip=203.0.113.9'
+    expect: {class: authentication, status: failure, user: ann, src_ip: 203.0.113.9, service: ssl vpn}
+  - record: 'Jan  5 08:00:03 web1 sshd[812]: Invalid user log_id=1 log_type="Event" log_component="CLI" from 203.0.113.9'
+    recognized: false
