@@ -1,0 +1,60 @@
+name: sonicwall
+description: Connections and logons of SonicWall firewalls, in the default and enhanced syslog formats.
+references:
+  - https://github.com/elastic/integrations/tree/main/packages/sonicwall_firewall
+logsource: {product: sonicwall, service: firewall}
+reader: kv
+contains: [' pri=']
+match: {id: '*', sn: '*', fw: '*', pri: '*', m: '*'}
+map:
+  time: [{template: '{time} +0000', format: '%Y-%m-%d %H:%M:%S UTC %z'}, time]
+  # An endpoint is `address:port:interface:name`.
+  src_ip: [srcV6, {from: src, extract: '^([0-9.]+)'}]
+  src_port: {from: src, extract: '^[0-9.]*:([0-9]+)'}
+  dst_ip: [dstV6, {from: dst, extract: '^([0-9.]+)'}]
+  dst_port: {from: dst, extract: '^[0-9.]*:([0-9]+)'}
+  user: usr
+events:
+  # Logons come first, and failures before successes, in case a user name holds a second `m`.
+  - when: {m: [29, 31, 199, 235, 236, 237, 238, 1080, 30, 32, 33, 200, 243, 745, 24, 261, 262, 263, 264, 265, 520]}
+    class: authentication
+    map:
+      dst_ip: fw
+      service: {value: sonicos}
+      activity: {from: m, values: {24: logoff, '26*': logoff, 520: logoff}}
+      status:
+        - {from: m, extract: '^(30|32|33|200|243|745)$', values: {'*': failure}}
+        - {from: m, extract: '^(24|29|31|199|23[5-8]|26[1-5]|520|1080)$', values: {'*': success}}
+      invalid_user: {from: m, values: {33: true}}
+  # A connection is also logged when it opens (98).
+  - when: {m: 537, src: '*', dst: '*'}
+    class: flow
+    map:
+      proto: &proto
+        - {from: proto, extract: '^([^/]+)'}
+        - {from: msg, extract: '^(TCP|UDP|ICMP) '}
+      conn_state: [{from: rcvd, values: {0: OTH, '*': SF}}, {value: OTH}]
+      duration: {from: cdur, scale: 0.001}
+      orig_pkts: spkt
+      resp_pkts: {from: rpkt, extract: '^([1-9][0-9]*)$'}
+      orig_ip_bytes: sent
+      resp_ip_bytes: rcvd
+  # Packets that a rule or the country filter dropped.
+  - when: {m: [36, 37, 38, 173, 174, 175, 524, 1198, 1199, 1257], src: '*', dst: '*'}
+    class: flow
+    map:
+      proto: *proto
+      conn_state: [{from: note, extract: '^TCP Flag.*(ACK|RST|FIN)', values: {'*': OTH}}, {value: S0}]
+  # Resets and other packets outside a connection's state are not attempts.
+  - when: {m: [181, 708, 709, 712, 713, 760, 888, 889, 890, 891, 892], src: '*', dst: '*'}
+    class: flow
+    map: {proto: {value: tcp}, conn_state: {value: OTH}}
+tests:
+  - record: '<134>  id=firewall sn=00005E005301 time="2026-01-05 08:00:00 UTC" fw=192.0.2.1 pri=6 c=1024 m=537 msg="Connection Closed" n=7 src=10.0.0.23:51000:X0 dst=198.51.100.7:443:X1 proto=tcp/https sent=2100 rcvd=9400 spkt=14 rpkt=12 cdur=12000'
+    expect: {class: flow, src_ip: 10.0.0.23, dst_port: 443, conn_state: SF, resp_ip_bytes: 9400, time: '2026-01-05T08:00:00Z'}
+  - record: 'Jan  5 08:00:01 fw1 id=firewall sn=00005E005301 time="2026-01-05 08:00:01" fw=192.0.2.1 pri=5 c=64 m=36 msg="TCP connection dropped" n=8 srcV6=2001:db8::9 src=:41000:X1 dstV6=2001:db8:1::5 dst=:22:X0 proto=tcp/22'
+    expect: {class: flow, src_ip: '2001:db8::9', dst_port: 22, conn_state: S0}
+  - record: 'id=firewall sn=00005E005301 time="2026-01-05 08:00:02" fw=192.0.2.1 pri=6 c=16 m=33 msg="User login denied due to bad credentials" n=9 usr="ann" src=203.0.113.9::X1 dst=192.0.2.1:4433:X1'
+    expect: {class: authentication, status: failure, user: ann, src_ip: 203.0.113.9, invalid_user: true}
+  - record: 'Jan  5 08:00:03 web1 sshd[812]: Invalid user id=a sn=b fw=c pri=6 m=29 from 203.0.113.9'
+    recognized: false
