@@ -7,6 +7,7 @@ mod condition;
 mod definition;
 mod derivation;
 mod mapping;
+mod markers;
 mod parser;
 mod path;
 mod pattern;
@@ -25,51 +26,79 @@ use crate::json::Fields;
 use aho_corasick::{AhoCorasick, MatchKind};
 use definition::{Definition, built_in_without_tests};
 use domain::Text;
+use markers::{Markers, ParserSet};
 use path::NameFilter;
 use std::sync::{Arc, LazyLock};
 
 /// A test validates these, so that a run compiles only the patterns that it needs.
-static BUILT_IN: LazyLock<Group> = LazyLock::new(|| {
+static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
     let parsed = built_in_without_tests().filter_map(|(_, yaml)| Definition::from_yaml(yaml).ok());
-    Group::new(parsed.map(Parser::new).collect())
+    let parsers = in_order_of_trial(parsed.map(Parser::new).collect());
+
+    let line_readers = parsers.iter().enumerate().filter(|(_, parser)| parser.reads_lines());
+    let markers = Markers::new(line_readers.flat_map(|(index, parser)| {
+        parser.markers().into_iter().map(move |marker| (marker, index))
+    }));
+    BuiltIn { parsers, markers }
 });
 
-/// Parsers in the order in which they are tried.
+const _: () = assert!(BUILT_IN_PARSERS.len() <= ParserSet::CAPACITY);
+
+/// The built-in parsers. Each one that reads lines has markers, or its own tests would fail.
+struct BuiltIn {
+    parsers: Vec<Parser>,
+    markers: Markers,
+}
+
+/// The added parsers.
 #[derive(Debug)]
-struct Group {
+struct Added {
     parsers: Vec<Parser>,
     /// Finds the strings of which a line must contain one to be any parser's. `None` if any line
     /// may be.
     markers: Option<AhoCorasick>,
 }
 
-impl Group {
-    fn new(mut parsers: Vec<Parser>) -> Self {
-        // A reader that searches the line would otherwise find its format in a user agent.
-        // A parser for one product precedes one that takes every line of a format.
-        parsers.sort_by_cached_key(|parser| {
-            (parser.searches_line(), parser.takes_whole_format(), parser.name().to_owned())
-        });
+fn in_order_of_trial(mut parsers: Vec<Parser>) -> Vec<Parser> {
+    // A reader that searches the line would otherwise find its format in a user agent. A parser for
+    // one product precedes one that takes every line of a format.
+    parsers.sort_by_cached_key(|parser| {
+        (parser.searches_line(), parser.takes_whole_format(), parser.name().to_owned())
+    });
+    parsers
+}
+
+impl Added {
+    fn new(parsers: Vec<Parser>) -> Self {
+        let parsers = in_order_of_trial(parsers);
         let all: Vec<_> =
-            parsers.iter().filter(|it| it.reads_lines()).map(Parser::markers).collect();
+            parsers.iter().filter(|parser| parser.reads_lines()).map(Parser::markers).collect();
+
         // This kind of match allows the SIMD search.
         let build =
             || AhoCorasick::builder().match_kind(MatchKind::LeftmostFirst).build(all.concat());
-        let markers = all.iter().all(|it| !it.is_empty()).then(|| build().ok()).flatten();
+        let markers = all.iter().all(|own| !own.is_empty()).then(|| build().ok()).flatten();
         Self { parsers, markers }
     }
 
     fn may_read(&self, line: &str, program: Option<&str>) -> bool {
-        self.markers
-            .as_ref()
-            .is_none_or(|it| it.is_match(line) || program.is_some_and(|p| it.is_match(p)))
+        self.markers.as_ref().is_none_or(|markers| {
+            markers.is_match(line) || program.is_some_and(|name| markers.is_match(name))
+        })
     }
+}
+
+/// The parsers that may read one line.
+#[derive(Clone, Copy)]
+pub(crate) struct Candidates {
+    includes_added: bool,
+    built_in: ParserSet,
 }
 
 /// The built-in parsers and the added ones. It is cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct Parsers {
-    added: Option<Arc<Group>>,
+    added: Option<Arc<Added>>,
 }
 
 impl PartialEq for Parsers {
@@ -84,16 +113,16 @@ impl Parsers {
     /// Creates a set in which `added` precede the built-in parsers, and replace those of the same
     /// name.
     pub fn new(added: Vec<Parser>) -> Self {
-        Self { added: (!added.is_empty()).then(|| Arc::new(Group::new(added))) }
+        Self { added: (!added.is_empty()).then(|| Arc::new(Added::new(added))) }
     }
 
     pub fn added(&self) -> &[Parser] {
-        self.added.as_ref().map_or(&[], |group| &group.parsers)
+        self.added.as_ref().map_or(&[], |added| &added.parsers)
     }
 
     /// Returns the built-in parsers that no added one replaces.
     pub fn built_in(&self) -> impl Iterator<Item = &Parser> {
-        BUILT_IN.parsers.iter().filter(|it| self.added().iter().all(|own| own.name() != it.name()))
+        BUILT_IN.parsers.iter().filter(|parser| !self.replaces(parser))
     }
 
     /// Returns all parsers in the order in which they are tried.
@@ -132,14 +161,30 @@ impl Parsers {
         redacted != record
     }
 
-    /// Returns whether a line is worth offering to [`Self::read_line`].
-    pub(crate) fn may_read(&self, line: &str, program: Option<&str>) -> bool {
-        BUILT_IN.may_read(line, program) || self.added.iter().any(|it| it.may_read(line, program))
+    /// Returns the parsers to offer a line to, unless there are none.
+    pub(crate) fn candidates(&self, line: &str, program: Option<&str>) -> Option<Candidates> {
+        let includes_added = self.added.as_ref().is_some_and(|added| added.may_read(line, program));
+        let built_in = BUILT_IN.markers.select(std::iter::once(line).chain(program));
+        (includes_added || !built_in.is_empty()).then_some(Candidates { includes_added, built_in })
     }
 
-    pub(crate) fn read_line<'a>(&'a self, line: &Line<'a>) -> Option<(&'a Parser, Record<'a>)> {
-        let mut parsers = self.iter().filter(|parser| parser.reads_lines());
-        parsers.find_map(|parser| Some((parser, parser.read_line(line).ok()?)))
+    pub(crate) fn read_line<'a>(
+        &'a self,
+        line: &Line<'a>,
+        candidates: Candidates,
+    ) -> Option<(&'a Parser, Record<'a>)> {
+        let added = if candidates.includes_added { self.added() } else { &[] };
+        let built_in = candidates.built_in.indexes().map(|index| &BUILT_IN.parsers[index]);
+
+        added
+            .iter()
+            .filter(|parser| parser.reads_lines())
+            .chain(built_in.filter(|parser| !self.replaces(parser)))
+            .find_map(|parser| Some((parser, parser.read_line(line).ok()?)))
+    }
+
+    fn replaces(&self, built_in: &Parser) -> bool {
+        self.added().iter().any(|own| own.name() == built_in.name())
     }
 }
 

@@ -72,9 +72,8 @@ fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
 
 pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {
     let options = ctx.options;
-    if !options.parsers.may_read(text, ctx.envelope.program.as_deref()) {
-        return None;
-    }
+    let candidates = options.parsers.candidates(text, ctx.envelope.program.as_deref())?;
+
     let (mut line, envelope) = (split(text, options), ctx.envelope.clone());
     line.host = line.host.or(envelope.host.as_deref());
     line.program = line.program.or(envelope.program.as_deref());
@@ -83,7 +82,7 @@ pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result
     if let Some((_, message)) = repeated {
         line = Line { whole: message, messages: [Some(message), None], after_time: None, ..line };
     }
-    let (parser, record) = options.parsers.read_line(&line)?;
+    let (parser, record) = options.parsers.read_line(&line, candidates)?;
     let mut parsed = build(parser, record, ctx);
     if let (Some((times, _)), Ok(Parsed::Event(event, _))) = (repeated, &mut parsed)
         && let Body::Authentication(logon) = &mut event.body
