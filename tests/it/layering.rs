@@ -182,6 +182,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("linfa-logistic", &["fitting"], "logistic regression"),
     ("linfa-reduction", &["fitting"], "PCA, with a fixed seed"),
     ("rand_xoshiro", &["fitting"], "the seeded generator that k-means takes"),
+    ("percent-encoding", &["parsers"], "logs that encode a request's URI once more"),
     (
         "regex",
         &["search", "selection", "parsers", "response"],

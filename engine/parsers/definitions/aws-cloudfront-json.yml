@@ -15,9 +15,11 @@ events:
       src_port: c-port
       method: cs-method
       host: [x-host-header, cs(Host)]
-      uri: [{template: '{cs-uri-stem}?{cs-uri-query}'}, cs-uri-stem]
-      referrer: cs(Referer)
-      user_agent: cs(User-Agent)
+      uri:
+        - {template: '{cs-uri-stem}?{cs-uri-query}', url_decode: true}
+        - {from: cs-uri-stem, url_decode: true}
+      referrer: {from: cs(Referer), url_decode: true}
+      user_agent: {from: cs(User-Agent), url_decode: true}
       status_code: sc-status
       request_body_len: cs-bytes
       response_body_len: sc-bytes

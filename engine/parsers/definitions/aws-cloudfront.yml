@@ -18,9 +18,12 @@ events:
       src_port: c_port
       method: cs_method
       host: [x_host_header, cs_host]
-      uri: [{template: '{cs_uri_stem}?{cs_uri_query}'}, cs_uri_stem]
-      referrer: cs_referer
-      user_agent: cs_user_agent
+      # CloudFront encodes these once more than the client did.
+      uri:
+        - {template: '{cs_uri_stem}?{cs_uri_query}', url_decode: true}
+        - {from: cs_uri_stem, url_decode: true}
+      referrer: {from: cs_referer, url_decode: true}
+      user_agent: {from: cs_user_agent, url_decode: true}
       status_code: sc_status
       request_body_len: cs_bytes
       response_body_len: sc_bytes
@@ -30,7 +33,7 @@ events:
 tests:
   - record: "2026-01-05\t08:00:00\tFRA2-C1\t5120\t198.51.100.20\tGET\td0example.cloudfront.net\t/shop\t200\t-\tcurl/8.5.0\tpage=2\tsid=s3cret\tMiss\tAbC0==\twww.example.com\thttps\t90\t0.020\t192.0.2.1,192.0.2.2\t-\t-\tMiss\tHTTP/2.0\t-\t-\t50112\t0.020\tMiss\ttext/html\t4800\t-\t-"
     expect: {class: http, time: '2026-01-05T08:00:00Z', src_ip: 198.51.100.20, src_port: 50112, host: www.example.com, uri: '/shop?page=2', status_code: 200, http_x_forwarded_for: '192.0.2.1,192.0.2.2', cs_cookie: 'sid***'}
-  - record: "2026-01-05\t08:00:01\tFRA2-C1\t0\t2001:db8::20\tGET\td0example.cloudfront.net\t/a\t000\t-\t-\t-\t-\tError\tAbC1==\t-\thttp\t90\t0.001\t-"
-    expect: {uri: /a, status_code: null, http_x_forwarded_for: null}
+  - record: "2026-01-05\t08:00:01\tFRA2-C1\t0\t2001:db8::20\tGET\td0example.cloudfront.net\t/a%2520b\t000\t-\ta%20b\t-\t-\tError\tAbC1==\t-\thttp\t90\t0.001\t-"
+    expect: {uri: /a%20b, user_agent: a b, status_code: null, http_x_forwarded_for: null}
   - record: "2026-01-05\t08:00:02\tINFO\tpurged\td0example.cloudfront.net"
     recognized: false

@@ -7,9 +7,7 @@ logsource: {product: windows-dns, service: debug}
 reader: regex
 contains: [' PACKET ']
 patterns:
-  # Names are written as (3)www(7)example(3)com(0). With more than ten labels, `l1` takes the surplus,
-  # so the domain is still right.
-  - '^(?<stamp>[0-9./-]{8,10} [0-9:]{7,8}(?: [AaPp][Mm])?) [0-9A-F]+ PACKET +[0-9A-F]+ (?<transport>UDP|TCP) (?<direction>Snd|Rcv) (?<remote_ip>[0-9A-Fa-f.:]+)(?:%[0-9]+)? +(?<xid>[0-9a-f]{4}) (?:(?<response>R)| ) (?<opcode>[QNU?]) \[[0-9a-f]{4} [ATDR ]*? (?<result>[A-Z0-9]+)\] (?<qtype>[^ ]+) +(?<qname>\([0-9]+\)(?<l1>.+?)(?:\([0-9]+\)(?<l2>[^(]+))?(?:\([0-9]+\)(?<l3>[^(]+))?(?:\([0-9]+\)(?<l4>[^(]+))?(?:\([0-9]+\)(?<l5>[^(]+))?(?:\([0-9]+\)(?<l6>[^(]+))?(?:\([0-9]+\)(?<l7>[^(]+))?(?:\([0-9]+\)(?<l8>[^(]+))?(?:\([0-9]+\)(?<l9>[^(]+))?(?:\([0-9]+\)(?<l10>[^(]+))?\(0\)|.*?) *$'
+  - '^(?<stamp>[0-9./-]{8,10} [0-9:]{7,8}(?: [AaPp][Mm])?) [0-9A-F]+ PACKET +[0-9A-F]+ (?<transport>UDP|TCP) (?<direction>Snd|Rcv) (?<remote_ip>[0-9A-Fa-f.:]+)(?:%[0-9]+)? +(?<xid>[0-9a-f]{4}) (?:(?<response>R)| ) (?<opcode>[QNU?]) \[[0-9a-f]{4} [ATDR ]*? (?<result>[A-Z0-9]+)\] (?<qtype>[^ ]+) +(?<qname>.*?) *$'
 map:
   # The date follows the server's locale. Unpadded numbers with AM or PM are taken as the US format.
   time:
@@ -23,26 +21,15 @@ events:
     class: dns
     map:
       src_ip: remote_ip
-      query:
-        - {template: '{l1}.{l2}.{l3}.{l4}.{l5}.{l6}.{l7}.{l8}.{l9}.{l10}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}.{l4}.{l5}.{l6}.{l7}.{l8}.{l9}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}.{l4}.{l5}.{l6}.{l7}.{l8}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}.{l4}.{l5}.{l6}.{l7}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}.{l4}.{l5}.{l6}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}.{l4}.{l5}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}.{l4}', lowercase: true}
-        - {template: '{l1}.{l2}.{l3}', lowercase: true}
-        - {template: '{l1}.{l2}', lowercase: true}
-        - {from: l1, lowercase: true}
-        - {from: qname, values: {(0): .}}
-        - {from: qname, lowercase: true}
+      # A name is written as (3)www(7)example(3)com(0).
+      query: {from: qname, replace: ['\([0-9]+\)', .], extract: '^\.?(.+?)\.?$', lowercase: true}
       qtype_name: qtype
       rcode_name: result
 tests:
   - record: '1/5/2026 8:00:00 PM 0A10 PACKET  000001AA00BB0010 UDP Snd 10.0.0.23       1f2e R Q [8381   DR NXDOMAIN] A      (3)WWW(7)example(3)com(0)'
     expect: {class: dns, time: '2026-01-05T20:00:00Z', src_ip: 10.0.0.23, query: www.example.com, qtype_name: A, rcode_name: NXDOMAIN}
   - record: '05/01/2026 08:00:01 0A10 PACKET  000001AA00BB0020 TCP Snd 2001:db8::23    1f2f R Q [8085 A DR  NOERROR] TXT    (1)a(1)b(1)c(1)d(1)e(1)f(1)g(1)h(1)i(7)example(3)com(0)'
-    expect: {time: '2026-01-05T08:00:01Z', query: a(1)b.c.d.e.f.g.h.i.example.com, rcode_name: NOERROR}
+    expect: {time: '2026-01-05T08:00:01Z', query: a.b.c.d.e.f.g.h.i.example.com, rcode_name: NOERROR}
   - record: '05.01.2026 08:00:02 0A10 PACKET  000001AA00BB0030 UDP Rcv 192.0.2.53      3a4b R Q [8081   DR  NOERROR] A      (7)example(3)com(0)'
     expect: {class: generic, time: '2026-01-05T08:00:02Z', src_ip: null}
   - record: '1/5/2026 8:00:03 AM 0A10 PACKET dropped by the filter'

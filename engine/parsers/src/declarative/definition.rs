@@ -224,11 +224,15 @@ impl Definition {
             &self.add,
             &self.derive,
         ]);
-        let extractions: Vec<&LazyRegex> =
-            maps.flat_map(ValueMap::values).flat_map(Expressions::patterns).collect();
+        let values = maps.flat_map(ValueMap::values);
+        let extractions: Vec<&LazyRegex> = values.clone().flat_map(Expressions::patterns).collect();
+
         let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);
-        let others: Vec<&LazyRegex> =
-            self.patterns.iter().chain(masks.filter_map(Mask::pattern)).collect();
+        let others: Vec<&LazyRegex> = values
+            .flat_map(Expressions::replaced_patterns)
+            .chain(&self.patterns)
+            .chain(masks.filter_map(Mask::pattern))
+            .collect();
         (extractions, others)
     }
 

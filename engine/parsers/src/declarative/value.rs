@@ -7,6 +7,8 @@ use domain::Timestamp;
 use domain::event::{PathTable, PathValues, Value};
 use jiff::fmt::strtime;
 use jiff::tz::Offset;
+use percent_encoding::percent_decode_str;
+use regex::NoExpand;
 use serde::Deserialize;
 use std::borrow::Cow;
 use yaml_serde::{Mapping, Value as Yaml};
@@ -27,6 +29,9 @@ pub(super) struct Expressions(Vec<Expression>);
 #[derive(Debug)]
 struct Expression {
     source: Source,
+    /// A pattern, and the text that replaces each of its matches.
+    replace: Option<(LazyRegex, String)>,
+    url_decode: bool,
     extract: Option<LazyRegex>,
     /// A result of `None` makes the value missing.
     values: Vec<(Wildcard, Option<Value>)>,
@@ -50,6 +55,9 @@ struct ExpressionSpec {
     from: Option<Texts>,
     value: Option<Yaml>,
     template: Option<String>,
+    replace: Option<(LazyRegex, String)>,
+    #[serde(default)]
+    url_decode: bool,
     extract: Option<LazyRegex>,
     #[serde(default)]
     values: Mapping,
@@ -100,9 +108,7 @@ fn parse_template(template: &str) -> Result<Source, String> {
 
 impl Expression {
     fn new(spec: ExpressionSpec) -> Result<Self, String> {
-        let ExpressionSpec { from, value, template, extract, values, lowercase, scale, format } =
-            spec;
-        let source = match (from, value, template) {
+        let source = match (spec.from, spec.value, spec.template) {
             (Some(Texts(names)), None, None) => {
                 Source::Fields(names.into_iter().map(Path::from).collect())
             }
@@ -114,8 +120,15 @@ impl Expression {
             let result = Some(result).filter(|it| !it.is_null()).map(constant).transpose()?;
             Ok((Wildcard::from_yaml(pattern)?, result))
         };
-        let values = values.iter().map(entry).collect::<Result<_, String>>()?;
-        Ok(Self { source, extract, values, lowercase, scale, format })
+        let values = spec.values.iter().map(entry).collect::<Result<_, String>>()?;
+
+        // A longer text could multiply the size of a record.
+        if spec.replace.as_ref().is_some_and(|(_, text)| text.chars().count() > 1) {
+            return Err("the text of `replace` must be one character, or empty".into());
+        }
+
+        let ExpressionSpec { replace, url_decode, extract, lowercase, scale, format, .. } = spec;
+        Ok(Self { source, replace, url_decode, extract, values, lowercase, scale, format })
     }
 
     /// Returns the first result of `convert` for the values of the source.
@@ -138,6 +151,13 @@ impl Expression {
         mut value: Cow<'f, Value>,
         defaults: TimeDefaults,
     ) -> Option<Cow<'f, Value>> {
+        if let Some((pattern, replacement)) = &self.replace {
+            let text = path::scalar(&value)?;
+            value = owned_text(pattern.get().ok()?.replace_all(&text, NoExpand(replacement)));
+        }
+        if self.url_decode {
+            value = owned_text(percent_decode_str(&path::scalar(&value)?).decode_utf8_lossy());
+        }
         if let Some(pattern) = &self.extract {
             let text = path::scalar(&value)?;
             let groups = pattern.get().ok()?.captures(&text)?;
@@ -167,6 +187,8 @@ impl Expression {
     /// Returns the fields if they are taken as they are.
     fn plain_fields(&self) -> Option<&[Path]> {
         let converts = self.lowercase
+            || self.replace.is_some()
+            || self.url_decode
             || self.extract.is_some()
             || self.scale.is_some()
             || self.format.is_some();
@@ -269,7 +291,13 @@ impl Expressions {
         })
     }
 
+    /// Returns the patterns of `extract`.
     pub(super) fn patterns(&self) -> impl Iterator<Item = &LazyRegex> {
         self.0.iter().filter_map(|it| it.extract.as_ref())
+    }
+
+    /// Returns the patterns of `replace`.
+    pub(super) fn replaced_patterns(&self) -> impl Iterator<Item = &LazyRegex> {
+        self.0.iter().filter_map(|expression| Some(&expression.replace.as_ref()?.0))
     }
 }
