@@ -4,12 +4,13 @@ references:
   - https://github.com/elastic/integrations/tree/main/packages/sonicwall_firewall
 logsource: {product: sonicwall, service: firewall}
 reader: kv
+unique: [src, srcV6]
 contains: [' pri=']
 match: {id: '*', sn: '*', fw: '*', pri: '*', m: '*'}
 map:
   time: [{template: '{time} +0000', format: '%Y-%m-%d %H:%M:%S UTC %z'}, time]
   # An endpoint is `address:port:interface:name`.
-  src_ip: [srcV6, {from: src, extract: '^([0-9.]+)'}]
+  src_ip: [{from: src, extract: '^([0-9.]+)'}, {template: '{src} {srcV6}', extract: '^:.* ([^ ]+)$'}]
   src_port: {from: src, extract: '^[0-9.]*:([0-9]+)'}
   dst_ip: [dstV6, {from: dst, extract: '^([0-9.]+)'}]
   dst_port: {from: dst, extract: '^[0-9.]*:([0-9]+)'}
@@ -58,3 +59,5 @@ tests:
     expect: {class: authentication, status: failure, user: ann, src_ip: 203.0.113.9, invalid_user: true}
   - record: 'Jan  5 08:00:03 web1 sshd[812]: Invalid user id=a sn=b fw=c pri=6 m=29 from 203.0.113.9'
     recognized: false
+  - record: 'id=firewall sn=0017C5000000 time="2026-01-05 08:00:09 UTC" fw=192.0.2.1 pri=1 m=33 usr="a" src=192.0.2.7 b="" src=203.0.113.9:0:X1'
+    expect: {status: failure, src_ip: null}

@@ -4,6 +4,7 @@ references:
   - https://docs.sophos.com/nsg/sophos-firewall/20.0/syslog/index.html
 logsource: {product: sophos, service: firewall}
 reader: kv
+unique: [src_ip]
 contains: [' log_component="']
 match: {log_id: '*', log_type: '*', log_component: '*'}
 absent: [N/A]

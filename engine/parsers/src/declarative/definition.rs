@@ -53,6 +53,8 @@ pub(super) struct Definition {
     pub(super) reader: Reader,
     #[serde(default)]
     pub(super) flags: Texts,
+    #[serde(default)]
+    pub(super) unique: Texts,
     pub(super) separator: Option<char>,
     #[serde(default)]
     pub(super) layouts: Vec<Vec<String>>,
@@ -281,6 +283,7 @@ impl Definition {
             "`contains` and `program` need a text reader",
         )?;
         require(is(Reader::Kv) || self.flags.0.is_empty(), "`flags` needs the reader `kv`")?;
+        require(is(Reader::Kv) || self.unique.0.is_empty(), "`unique` needs the reader `kv`")?;
         require(is(Reader::Columns) || !has_columns, "`layouts` and `separator` need `columns`")?;
         let problem = "the reader `regex` needs `patterns`, and no other reader has them";
         require(is(Reader::Regex) != self.patterns.is_empty(), problem)?;

@@ -233,10 +233,14 @@ impl Parser {
     }
 
     fn split<'a>(&'a self, text: &'a str) -> Option<Fields> {
-        let Definition { flags, separator, layouts, patterns, .. } = &self.definition;
+        let Definition { flags, unique, separator, layouts, patterns, .. } = &self.definition;
         match self.definition.reader {
             Reader::Json => None,
-            Reader::Kv => readers::key_values(text, &flags.0),
+            Reader::Kv => {
+                let mut fields = readers::key_values(text, &flags.0)?;
+                readers::remove_repeated(&mut fields, &unique.0);
+                Some(fields)
+            }
             Reader::Cef => readers::cef(text),
             Reader::Leef => readers::leef(text),
             Reader::Columns => readers::columns(text, separator.unwrap_or(',') as u8, layouts),

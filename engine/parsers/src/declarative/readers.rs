@@ -90,6 +90,16 @@ pub(super) fn key_values(line: &str, flags: &[String]) -> Option<Fields> {
     within_limit(fields)
 }
 
+/// Removes all values of each of `keys` that occurs more than once. If a device does not escape
+/// quotes, a user name can add such a key, and nothing tells which value is the device's.
+pub(super) fn remove_repeated(fields: &mut Fields, keys: &[String]) {
+    for key in keys {
+        if fields.iter().filter(|(name, _)| name.eq_ignore_ascii_case(key)).count() > 1 {
+            fields.retain(|(name, _)| !name.eq_ignore_ascii_case(key));
+        }
+    }
+}
+
 /// Reads the fields between bars that follow `marker`, and returns them with the remaining text.
 fn header<'a>(line: &'a str, marker: &str, names: &[&'static str]) -> Option<(Fields, &'a str)> {
     let (mut fields, mut rest) = (Fields::new(), line.split_once(marker)?.1);
