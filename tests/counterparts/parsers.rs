@@ -19,7 +19,7 @@ fn community_rules_for_cloud_logs_work_unchanged() {
             .lines()
             .filter(|it| it.contains("rule") && !it.contains("recordings"))
             .collect();
-        let unsupported = ": cisco/duo, onelogin/onelogin.events";
+        let unsupported = ": onelogin/onelogin.events";
         assert!(matches!(about_rules[..], [it] if it.ends_with(unsupported)), "{warnings}");
         let report: Value = serde_json::from_slice(&output.stdout).unwrap();
         assert!(report["findings"].as_u64() > Some(0), "{source}");

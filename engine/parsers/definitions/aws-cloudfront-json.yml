@@ -24,10 +24,10 @@ events:
       request_body_len: cs-bytes
       response_body_len: sc-bytes
       mime_type: {from: sc-content-type, extract: '^([^;]+)'}
-    add:
-      http_x_forwarded_for: x-forwarded-for
+      forwarded_for: x-forwarded-for
+      record_id: x-edge-request-id
 tests:
   - record: {date: '2026-01-05', time: '08:00:00', x-edge-location: FRA2-C1, c-ip: 198.51.100.20, cs-method: GET, cs-uri-stem: /shop, cs-uri-query: page=2, sc-status: '200', x-forwarded-for: 192.0.2.1}
-    expect: {class: http, time: '2026-01-05T08:00:00Z', src_ip: 198.51.100.20, uri: '/shop?page=2', status_code: 200, http_x_forwarded_for: 192.0.2.1}
+    expect: {class: http, time: '2026-01-05T08:00:00Z', src_ip: 198.51.100.20, uri: '/shop?page=2', status_code: 200, forwarding.hops: 192.0.2.1}
   - record: {date: '2026-01-05', time: '08:00:01', c-ip: 198.51.100.20, cs-uri-stem: /shop}
     recognized: false

@@ -28,12 +28,12 @@ events:
       request_body_len: cs_bytes
       response_body_len: sc_bytes
       mime_type: {from: sc_content_type, extract: '^([^;]+)'}
-    add:
-      http_x_forwarded_for: x_forwarded_for
+      forwarded_for: {from: x_forwarded_for, replace: ['\\x20|%20', '']}
+      record_id: x_edge_request_id
 tests:
   - record: "2026-01-05\t08:00:00\tFRA2-C1\t5120\t198.51.100.20\tGET\td0example.cloudfront.net\t/shop\t200\t-\tcurl/8.5.0\tpage=2\tsid=s3cret\tMiss\tAbC0==\twww.example.com\thttps\t90\t0.020\t192.0.2.1,192.0.2.2\t-\t-\tMiss\tHTTP/2.0\t-\t-\t50112\t0.020\tMiss\ttext/html\t4800\t-\t-"
-    expect: {class: http, time: '2026-01-05T08:00:00Z', src_ip: 198.51.100.20, src_port: 50112, host: www.example.com, uri: '/shop?page=2', status_code: 200, http_x_forwarded_for: '192.0.2.1,192.0.2.2', cs_cookie: 'sid***'}
+    expect: {class: http, time: '2026-01-05T08:00:00Z', src_ip: 198.51.100.20, src_port: 50112, host: www.example.com, uri: '/shop?page=2', status_code: 200, forwarding.hops: '192.0.2.1,192.0.2.2', cs_cookie: 'sid***'}
   - record: "2026-01-05\t08:00:01\tFRA2-C1\t0\t2001:db8::20\tGET\td0example.cloudfront.net\t/a%2520b\t000\t-\ta%20b\t-\t-\tError\tAbC1==\t-\thttp\t90\t0.001\t-"
-    expect: {uri: /a%20b, user_agent: a b, status_code: null, http_x_forwarded_for: null}
+    expect: {uri: /a%20b, user_agent: a b, status_code: null, forwarding.hops: null}
   - record: "2026-01-05\t08:00:02\tINFO\tpurged\td0example.cloudfront.net"
     recognized: false

@@ -11,6 +11,7 @@ map:
   # Repeated activity updates a finding, which keeps its ID.
   time: [service.eventLastSeen, updatedAt, createdAt]
   uid: id
+  record_id: id
   signature: type
   classification: {from: type, extract: '^([^:]+)'}
   severity: &severity

@@ -24,11 +24,10 @@ events:
       status_code:
         - {from: responseCodeSent, extract: '^(4[0-9]{2})$'}
         - {from: action, values: {BLOCK: 403, CAPTCHA: 405, CHALLENGE: 403}}
-    add:
-      http_x_forwarded_for: httpRequest.headers.X-Forwarded-For
+      forwarded_for: httpRequest.headers.X-Forwarded-For
 tests:
   - record: {timestamp: 1767600000250, webaclId: shop, action: ALLOW, httpRequest: {clientIp: 198.51.100.20, httpMethod: GET, uri: /shop, args: page=2, headers: [{name: host, value: www.example.com}, {name: cookie, value: sid=s3cret}, {name: x-forwarded-for, value: '192.0.2.1, 192.0.2.2'}]}}
-    expect: {class: http, time: '2026-01-05T08:00:00.25Z', src_ip: 198.51.100.20, host: www.example.com, uri: '/shop?page=2', status_code: null, http_x_forwarded_for: '192.0.2.1, 192.0.2.2', httpRequest.headers.cookie: '***'}
+    expect: {class: http, time: '2026-01-05T08:00:00.25Z', src_ip: 198.51.100.20, host: www.example.com, uri: '/shop?page=2', status_code: null, forwarding.hops: '192.0.2.1, 192.0.2.2', httpRequest.headers.cookie: '***'}
   - record: {timestamp: 1767600001000, webaclId: shop, action: BLOCK, responseCodeSent: 200, httpRequest: {clientIp: 203.0.113.9, httpMethod: GET, uri: /.env, args: '', headers: []}}
     expect: {uri: /.env, status_code: 403}
   - record: {timestamp: 1767600002000, webaclId: shop, action: update}

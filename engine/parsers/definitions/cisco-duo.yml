@@ -17,6 +17,7 @@ map:
     extract: '^([1-9][0-9]*\.[0-9.:]+|\[?[0-9a-fA-F]+:[0-9a-fA-F:.\]]+)$'
   user: {from: [user.name, username], lowercase: true}
   uid: txid
+  record_id: txid
 events:
   # No `dst_ip`: a sign-in to a service is about its account.
   - when: [{event_type: authentication}, {event_type: null}]

@@ -34,13 +34,12 @@ events:
       request_body_len: ClientRequestBytes
       response_body_len: [EdgeResponseBodyBytes, EdgeResponseBytes]
       mime_type: {from: EdgeResponseContentType, extract: '^([^;]+)'}
-    add:
-      http_x_forwarded_for: RequestHeaders.x-forwarded-for
+      forwarded_for: RequestHeaders.x-forwarded-for
   - class: generic
     logsource: {product: cloudflare, service: firewall}
 tests:
   - record: {EdgeStartTimestamp: 1767600000250000000, ClientIP: 198.51.100.20, ClientRequestHost: www.example.com, ClientRequestMethod: GET, ClientRequestURI: '/shop?page=2', EdgeResponseStatus: 200, SecurityAction: '', RequestHeaders: {x-forwarded-for: 192.0.2.1}}
-    expect: {class: http, product: web, time: '2026-01-05T08:00:00.25Z', src_ip: 198.51.100.20, uri: '/shop?page=2', status_code: 200, http_x_forwarded_for: 192.0.2.1}
+    expect: {class: http, product: web, time: '2026-01-05T08:00:00.25Z', src_ip: 198.51.100.20, uri: '/shop?page=2', status_code: 200, forwarding.hops: 192.0.2.1}
   - record: {Datetime: '2026-01-05T08:00:01Z', Action: jschallenge, MatchIndex: 0, ClientIP: 203.0.113.9, ClientRequestPath: /a, ClientRequestQuery: '?b=1', EdgeResponseStatus: 503}
     expect: {class: http, uri: '/a?b=1', status_code: 403}
   - record: {Datetime: '2026-01-05T08:00:01Z', Action: log, MatchIndex: 1, ClientIP: 203.0.113.9, ClientRequestPath: /a}

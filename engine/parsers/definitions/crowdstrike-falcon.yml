@@ -15,6 +15,7 @@ map:
   time: [metadata.eventCreationTime, timestamp, created_timestamp]
   # `DetectId` is left out, because the behaviors of one detection share it.
   uid: [CompositeId, composite_id]
+  record_id: [CompositeId, composite_id]
   signature: [DetectName, display_name, Name, IncidentType, Technique, metadata.eventType, type]
   signature_id: [PatternId, pattern_id]
   classification: Tactic

@@ -45,6 +45,7 @@ events:
     class: flow
     map:
       proto: *proto
+      action: {value: deny}
       conn_state: [{from: note, extract: '^TCP Flag.*(ACK|RST|FIN)', values: {'*': OTH}}, {value: S0}]
   # Resets and other packets outside a connection's state are not attempts.
   - when: {m: [181, 708, 709, 712, 713, 760, 888, 889, 890, 891, 892], src: '*', dst: '*'}

@@ -27,6 +27,7 @@ events:
     class: flow
     map:
       proto: protocol
+      action: {value: deny}
       # Invalid traffic is mostly late packets of an expired connection.
       conn_state: {from: log_component, values: {Invalid Traffic: OTH, '*': S0}}
   - when: {log_type: Firewall, log_subtype: Allowed, src_ip: '*', dst_ip: '*'}

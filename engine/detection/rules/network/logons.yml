@@ -22,6 +22,10 @@ detection:
       - cisco
       - mikrotik
       - pfsense
+      - checkpoint
+      - meraki
+      - sonicwall
+      - sophos
     status: failure
   condition: selection
 falsepositives:
