@@ -494,11 +494,45 @@ fn severity(key: &IncidentKey, findings: &[&Finding]) -> Severity {
     if significant.len() > 1 || (max <= Severity::Low && crowded) { raise(max) } else { max }
 }
 
+/// Merges the groups of a host that logs spell differently, as `WS1` and `ws1.corp.example`. The
+/// earliest one keeps its key. If several domains have a host of that name, none is merged.
+fn join_spellings(groups: &mut [FindingGroup<'_>]) {
+    let mut namesakes = BTreeMap::<Text, Vec<(usize, Option<Text>)>>::new();
+    for (index, group) in groups.iter().enumerate() {
+        let IncidentKey::Internal(Entity::Host(Host::Name(name))) = &group.key else { continue };
+        let name = name.to_ascii_lowercase();
+        let (short, domain) = match name.split_once('.') {
+            Some((short, domain)) => (short.into(), Some(domain.into())),
+            None => (name.clone(), None),
+        };
+        namesakes.entry(short).or_default().push((index, domain));
+    }
+
+    for members in namesakes.values().filter(|members| members.len() > 1) {
+        let domains: BTreeSet<_> =
+            members.iter().filter_map(|(_, domain)| domain.as_ref()).collect();
+        let indices = members.iter().map(|(index, _)| *index);
+        let start = |index: &usize| groups[*index].findings.iter().map(|own| own.first_seen).min();
+        let Some(first) = indices.clone().min_by_key(start).filter(|_| domains.len() <= 1) else {
+            continue;
+        };
+
+        for index in indices.filter(|index| *index != first) {
+            let findings = std::mem::take(&mut groups[index].findings);
+            groups[first].findings.extend(findings);
+        }
+    }
+}
+
 /// Moves the findings of an address to the group of the host that had the address at the time.
 fn join_hosts<'a>(mut groups: Vec<FindingGroup<'a>>, filings: &Filings) -> Vec<FindingGroup<'a>> {
     fn host<'g>(group: &'g FindingGroup<'_>) -> Option<&'g Host> {
         if let IncidentKey::Internal(Entity::Host(host)) = &group.key { Some(host) } else { None }
     }
+
+    join_spellings(&mut groups);
+    groups.retain(|group| !group.findings.is_empty());
+
     let named = groups.iter().enumerate();
     let indices: BTreeMap<Text, usize> =
         named.filter_map(|(index, group)| Some((short_name(host(group)?)?, index))).collect();

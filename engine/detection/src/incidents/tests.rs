@@ -93,6 +93,17 @@ fn self_reported(actor: &str, class: FindingClass, severity: Severity) -> Findin
 }
 
 #[test]
+fn spellings_of_a_host_are_one_incident_unless_their_domains_differ() {
+    let count = |hosts: &[&str]| {
+        let alert = |host: &&str| self_reported(host, FindingClass::Signature, Severity::High);
+        group(&hosts.iter().map(alert).collect::<Vec<_>>(), &Filings::new()).len()
+    };
+
+    assert_eq!(count(&["WS1", "ws1.corp.example", "WS1.corp.example"]), 1);
+    assert_eq!(count(&["ws1.corp.example", "ws1.lab.example"]), 2);
+}
+
+#[test]
 fn host_and_network_findings_join_by_name() {
     use FindingClass::{CommandAndControl, CredentialTheft, Discovery, Execution, Persistence};
     let host = "ws1.corp.example.com";
