@@ -27,8 +27,8 @@ fn batch(sender: u8, number: u64) -> Vec<String> {
     let current = (0..40).map(|n| logon(1_800 + number * 40 + n));
     let late = (0..10).map(logon);
     let malformed = (0..3).map(|n| format!("unreadable line {n}"));
-    let mail = "Jan  5 10:30:00 mx1 postfix/smtpd[9]: connect from unknown[192.0.2.5]".to_owned();
-    let other = [mail.clone(), format!("{} {}", logon(1_800), "x".repeat(600_000)), mail];
+    let ldap = "Jan  5 10:30:00 ldap1 slapd[9]: conn=1000 fd=12 closed".to_owned();
+    let other = [ldap.clone(), format!("{} {}", logon(1_800), "x".repeat(600_000)), ldap];
     current.chain(malformed).chain(other).chain(late).collect()
 }
 
@@ -91,7 +91,7 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
         let has_warning =
             |text| warnings.lines().any(|it| it.contains(source) && it.contains(text));
         assert!(
-            ["malformed", "oversized", "linux smtpd"].into_iter().all(has_warning),
+            ["malformed", "oversized", "linux slapd"].into_iter().all(has_warning),
             "{warnings}"
         );
     }

@@ -16,9 +16,9 @@ fn logons(address: &str, count: u32) -> String {
 }
 
 const UNSUPPORTED: &str = "\
-Jan  5 10:00:00 fw1 charon[12]: 05[IKE] sending DPD request
-Jan  5 10:00:01 mx1 postfix/qmgr[9]: 4F9D195432C: removed
-Jan  5 10:00:02 mx1 dovecot: imap(ana): Logged out in=80 out=900
+Jan  5 10:00:00 fw1 pluto[12]: sending a keepalive
+Jan  5 10:00:01 mx1 sendmail[9]: queue run finished
+Jan  5 10:00:02 mx1 cyrus: mailbox of ana closed
 ";
 
 #[test]
@@ -33,9 +33,26 @@ fn syslog_of_unsupported_programs_is_not_reported_as_clean() {
     // Unsupported records are also reported when they are a minority.
     std::fs::write(dir.join("mixed.log"), logons("192.0.2.1", 9) + UNSUPPORTED).unwrap();
     let summary = text(&run(dir, &["detect", "--no-state", "mixed.log"]).stdout);
-    for program in ["charon", "qmgr", "dovecot"] {
+    for program in ["pluto", "sendmail", "cyrus"] {
         assert!(summary.contains(program), "{summary}");
     }
+}
+
+#[test]
+fn housekeeping_of_supported_programs_is_not_reported() {
+    let log = "Jan  5 10:00:00 fw1 charon[12]: 05[IKE] sending DPD request\n\
+               Jan  5 10:00:01 mx1 postfix/qmgr[9]: 4F9D195432C: removed\n\
+               Jan  5 10:00:02 mx1 dovecot: imap(ana): Logged out in=80 out=900\n\
+               {\"timestamp\":\"2026-01-05T10:00:03+0000\",\
+               \"event_type\":\"stats\",\"stats\":{\"uptime\":8}}\n";
+    let directory = tempfile::tempdir().unwrap();
+    std::fs::write(directory.path().join("mixed.log"), log).unwrap();
+
+    let output = run(directory.path(), &["detect", "--no-state", "--json", "mixed.log"]);
+
+    assert!(output.status.success(), "{output:?}");
+    let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(summary["sources"][0]["unrecognised"], serde_json::json!([]));
 }
 
 #[test]

@@ -17,7 +17,18 @@ const NAME_CHARS: usize = 80;
 
 /// Linux programs for which the decoder has a parser. Their untyped records are those that the
 /// parser found irrelevant, such as a closed connection.
-const PARSED_PROGRAMS: [&str; 7] = ["auditd", "cron", "crond", "login", "sshd", "su", "sudo"];
+#[rustfmt::skip]
+const PARSED_PROGRAMS: &[&str] = &[
+    "auditd", "cron", "crond", "dropbear", "login", "sshd", "su", "sudo",
+    // Dovecot
+    "dovecot", "imap-login", "pop3-login", "submission-login", "managesieve-login", "auth-worker",
+    // Postfix
+    "anvil", "bounce", "cleanup", "lmtp", "local", "master", "pickup", "pipe", "postfix-script",
+    "postscreen", "qmgr", "scache", "smtp", "smtpd", "tlsmgr", "trivial-rewrite", "virtual",
+];
+
+/// Products whose parsers read a format that any program may use, and so know nothing about it.
+const GENERAL_PRODUCTS: [&str; 2] = ["cef", "leef"];
 
 /// Prefixes of programs that write to every host's syslog and are irrelevant to security. They are
 /// counted without a warning, which would otherwise never clear.
@@ -81,7 +92,14 @@ fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
         let origin = Origin::new(product, service);
         rules.routed_count(&Event::new(Timestamp::default(), origin, Body::Generic))
     };
+    let has_parser = || {
+        let mut parsers = rules.parsers().built_in();
+        parsers.any(|parser| parser.log_sources().contains(&(product, service)))
+    };
+
     match product {
+        "suricata" => true,
+        _ if !GENERAL_PRODUCTS.contains(&product) && has_parser() => true,
         // Keyword rules see every syslog line. That does not make a firewall's log analyzed.
         "linux" => PARSED_PROGRAMS.contains(&service) || routed(service) > routed(""),
         _ => routed(service) > 0,
