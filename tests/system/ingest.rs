@@ -191,14 +191,24 @@ fn local_times_use_the_zone_configured_for_their_source() {
 }
 
 #[test]
-fn rate_limited_sender_is_counted_and_named() {
+fn fast_sender_is_delayed_and_only_then_refused_and_named() {
     let site = Site::start();
-    let (headers, line) = (format!("{}\r\n", site.shipper), failure("192.0.2.1", 0));
-    // Requests with an unknown time zone fail at once, so they drain the bucket on any machine.
-    let send =
-        || post(site.cluster.port + 1, "/api/v1/logs?timezone=Mars", &headers, line.as_bytes());
-    until("the rate limit applies", || (0..300).find(|_| send().is_some_and(|it| it.0 == 429)));
-    assert_eq!(site.metric(1, "watchfire_losses_total{kind=\"api_rate_limited\"}"), 1);
+    let headers = format!("{}\r\n", site.shipper);
+    // Empty requests are answered at once, so they drain the bucket on any machine.
+    let send = || post(site.cluster.port + 1, LOGS, &headers, b"");
+    let is_refused = || send().is_some_and(|(status, ..)| status == 429);
+
+    // One request after another is only slowed down.
+    assert!(!(0..400).any(|_| is_refused()));
+
+    let refused = until("concurrent requests exceed the longest delay", || {
+        let refused = std::thread::scope(|scope| {
+            let requests: Vec<_> = (0..600).map(|_| scope.spawn(is_refused)).collect();
+            requests.into_iter().map(|request| u64::from(request.join().unwrap())).sum::<u64>()
+        });
+        (refused > 0).then_some(refused)
+    });
+    assert_eq!(site.metric(1, "watchfire_losses_total{kind=\"api_rate_limited\"}"), refused);
     let warnings = warnings(site.cluster.dir());
     assert!(warnings.contains("(api_rate_limited)"), "{warnings}");
     assert!(warnings.contains("http:shipper: a request was refused: too many"), "{warnings}");

@@ -6,7 +6,7 @@ use super::auth_schemes::normalize_authorization;
 use super::body::read_body;
 use super::health::is_probe;
 use super::idempotency::CacheLookup;
-use super::limits::{MAX_BODY_BYTES, MAX_FILE_BYTES, MAX_UNAUTHENTICATED_BYTES};
+use super::limits::{MAX_BODY_BYTES, MAX_FILE_BYTES, MAX_INGEST_DELAY, MAX_UNAUTHENTICATED_BYTES};
 use super::problem::Problem;
 use super::server::AuthenticatedFlag;
 use super::{ApiState, tokens};
@@ -108,12 +108,11 @@ pub async fn authorize(
     let caller = guard.state.authenticate(request.headers())?;
     request.extensions().get::<AuthenticatedFlag>().inspect(|connection| connection.set());
     let is_ingest = permission == Permission::Write(Resource::Events);
-    guard.state.rate_limiter.acquire(&caller.name).inspect_err(|problem| {
-        // Some shippers drop such a batch, so the operator needs to know which sender it was.
-        if let Some(uploads) = guard.state.uploads.as_ref().filter(|_| is_ingest) {
-            uploads.record_refusal(&caller, problem);
-        }
-    })?;
+    if is_ingest {
+        guard.pace_sender(&caller).await?;
+    } else {
+        guard.state.rate_limiter.acquire(&caller.name)?;
+    }
     require_permission(&caller, permission)?;
     guard.state.check_tenant_scope(permission)?;
     if guard.state.is_pseudonymous(caller.role) && !path.as_deref().is_some_and(shows_no_names) {
@@ -188,6 +187,23 @@ pub(super) fn require_permission(
 }
 
 impl Guard {
+    /// Delays a sender of logs that exceeds the rate limit. Only one with hundreds of concurrent
+    /// requests is refused.
+    async fn pace_sender(&self, caller: &AuthenticatedCaller) -> Result<(), Problem> {
+        let reserved = self.state.rate_limiter.reserve(&caller.name, MAX_INGEST_DELAY);
+        let delay = reserved.inspect_err(|problem| {
+            // Some shippers drop such a batch, so the operator needs to know which sender it was.
+            if let Some(uploads) = &self.state.uploads {
+                uploads.record_refusal(caller, problem);
+            }
+        })?;
+
+        if !delay.is_zero() {
+            tokio::time::sleep(delay).await;
+        }
+        Ok(())
+    }
+
     /// Adds `x-detached` if the response reflects only this region.
     fn mark_detached(&self, mut response: Response) -> Response {
         if self.state.control.is_detached() {

@@ -42,6 +42,10 @@ pub const REQUESTS_PER_SECOND: f64 = 50.0;
 
 pub const REQUEST_BURST: f64 = 200.0;
 
+/// The time for which a request with logs waits for the rate limit, because some shippers drop a
+/// refused batch. It is half of the shortest timeout that is usual among them.
+pub const MAX_INGEST_DELAY: Duration = Duration::from_secs(5);
+
 /// The number of rate-limit buckets above which full ones are dropped. It exceeds the maximum
 /// number of users and keys.
 pub const MAX_CALLERS: usize = 4_096;

@@ -26,6 +26,12 @@ impl RateLimiter {
 
     /// Takes one token from the bucket of `key`, or returns 429 if it is empty.
     pub fn acquire(&self, key: &str) -> Result<(), Problem> {
+        self.reserve(key, Duration::ZERO).map(drop)
+    }
+
+    /// Takes the next token of `key`, and returns the time until it may be used. Returns 429 if
+    /// that exceeds `max_delay`.
+    pub fn reserve(&self, key: &str, max_delay: Duration) -> Result<Duration, Problem> {
         let now = self.clock.now();
         let refilled = |(tokens, updated_at): (f64, Duration)| {
             (tokens + now.saturating_sub(updated_at).as_secs_f64() * self.per_second)
@@ -36,15 +42,17 @@ impl RateLimiter {
             buckets.retain(|_, bucket| refilled(*bucket) < self.burst);
         }
         let tokens = buckets.get(key).map_or(self.burst, |bucket| refilled(*bucket));
-        if tokens < 1.0 {
-            let seconds = ((1.0 - tokens) / self.per_second).ceil().max(1.0) as u32;
+        let delay = (1.0 - tokens).max(0.0) / self.per_second;
+        if delay > max_delay.as_secs_f64() {
+            let seconds = delay.ceil().max(1.0) as u32;
             let detail = format!("too many requests; retry in {seconds} s");
             return Err(
                 Problem::new(StatusCode::TOO_MANY_REQUESTS, detail).with_retry_after(seconds)
             );
         }
+
         buckets.insert(key.into(), (tokens - 1.0, now));
-        Ok(())
+        Ok(Duration::from_secs_f64(delay))
     }
 }
 
