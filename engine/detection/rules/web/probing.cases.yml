@@ -41,6 +41,8 @@
   quiet:
     - - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /.git/config HTTP/1.1" 200 512'
       - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /.env HTTP/1.1" 200 512'
+    - - '203.0.113.9 - - [05/Jan/2026:08:00:00 +0000] "GET /.env HTTP/1.1" 301 162'
+      - '203.0.113.9 - - [05/Jan/2026:08:00:01 +0000] "GET /.env HTTP/1.1" 200 512'
 
 - rule: 'Web content scan: many missing pages from one source'
   fires:

@@ -58,8 +58,6 @@ logsource:
 detection:
   selection:
     status_code:
-      - 301
-      - 302
       - 400
       - 401
       - 403
