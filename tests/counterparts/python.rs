@@ -31,6 +31,7 @@ macro_rules! python_tests {
 
 python_tests! {
     shipper_protocols,
+    syslog_shippers,
     nats_authentication,
     kafka_and_s3,
     notification_channels,
