@@ -145,6 +145,12 @@ impl Tail<'_> {
                 let advice = "it must be valid and allow reading";
                 Err(Failure::Fatal(anyhow!("{url} refused the API key ({status}): {advice}")))
             }
+            Err(HandshakeError::Failure(tungstenite::Error::Http(response)))
+                if matches!(response.status().as_u16(), 400 | 426) =>
+            {
+                let advice = "a proxy must pass on the headers of a WebSocket upgrade";
+                Err(lost(anyhow!("{}: {advice}", response.status())))
+            }
             Err(error) => Err(lost(anyhow!("{error}"))),
         }
     }

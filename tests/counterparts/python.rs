@@ -32,6 +32,7 @@ macro_rules! python_tests {
 python_tests! {
     shipper_protocols,
     syslog_shippers,
+    reverse_proxy,
     nats_authentication,
     kafka_and_s3,
     notification_channels,

@@ -48,6 +48,12 @@ pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: 
     for (name, value) in HEADERS {
         response.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }
+
+    // nginx would hold a stream's events back until its buffer is full.
+    if response.headers().get(header::CONTENT_TYPE).is_some_and(|kind| kind == "text/event-stream")
+    {
+        response.headers_mut().insert("x-accel-buffering", HeaderValue::from_static("no"));
+    }
     response
 }
 
