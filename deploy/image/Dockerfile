@@ -1,4 +1,5 @@
-# Contains only the binary and its shared libraries. The adjacent `build` script creates rootfs.
+# Contains only the binary, its shared libraries, root certificates and time zones. The adjacent
+# `build` script creates rootfs.
 FROM scratch
 COPY --chown=10001:10001 rootfs/ /
 USER 10001:10001

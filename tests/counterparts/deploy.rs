@@ -1,6 +1,6 @@
 //! Tests that the image's root file system runs, both on its own and as configured for Compose.
 
-use crate::support::command::{ChildGuard, run_for_stdout, watchfire};
+use crate::support::command::{ChildGuard, run_for_stdout, text, watchfire};
 use crate::support::ports::reserve_ports;
 use crate::support::wait::until;
 use std::fs;
@@ -30,6 +30,25 @@ fn image_is_self_contained() {
     let init = run(&["ca", "init", "demo", "--folder", "/data"]).unwrap();
     assert!(init.status.success(), "{}", String::from_utf8_lossy(&init.stderr));
     assert!(image.join("rootfs/data/ca.pem").exists());
+
+    fs::write(image.join("rootfs/data/a.log"), "2026-01-05 09:00:00 web1 cron[7]: run\n").unwrap();
+    let zoned = run(&["parsers", "explain", "/data/a.log", "--timezone", "Europe/Berlin"]).unwrap();
+    assert!(text(&zoned.stdout).contains("2026-01-05T08:00:00"), "{zoned:?}");
+
+    // Without any roots, a client says that no CA is trusted, and not that the issuer is unknown.
+    let address = format!("127.0.0.1:{}", reserve_ports());
+    let mut server = Command::new("openssl");
+    server.args(["s_server", "-quiet", "-www", "-accept", &address]);
+    server.args(["-cert", "eu-1.pem", "-key", "eu-1.key"]).current_dir(image.join("rootfs/data"));
+    run(&["ca", "issue", "eu-1", "--region", "eu", "--folder", "/data"]).unwrap();
+    let _server = ChildGuard(server.spawn().unwrap());
+    until("the server listens", || std::net::TcpStream::connect(&address).ok());
+
+    let mut tail = Command::new("unshare");
+    tail.args(inside).arg(image.join("rootfs")).args(["/bin/watchfire", "tail", "--url"]);
+    tail.arg(format!("https://{address}")).env_clear().env("WATCHFIRE_API_KEY", "any");
+    let refused = tail.output().unwrap();
+    assert!(text(&refused.stderr).contains("UnknownIssuer"), "{refused:?}");
 }
 
 /// Emulates a service in compose.yaml without Docker: mounts its directories and volumes, then runs
