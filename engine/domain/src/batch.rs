@@ -64,7 +64,7 @@ pub struct IntakeCounts {
     pub read: u64,
     pub events: u64,
     pub quarantined: u64,
-    /// Header, comment and blank lines.
+    /// Header, comment and blank lines, and repeated records.
     pub comments: u64,
     pub bytes: u64,
 }

@@ -29,7 +29,7 @@ map:
     - servicePrincipalId
     - userId
   uid: [id, correlationId]
-  record_id: [{template: '{id} {status.errorCode}'}, {template: '{id} {resultType}'}]
+  record_id: [{template: '{id} {status.errorCode}'}, {template: '{id} {resultType}'}, id]
 add:
   ResultType: [status.errorCode, {from: resultType, values: {Success: 0}}, resultType]
   ResultDescription: [resultDescription, status.failureReason]

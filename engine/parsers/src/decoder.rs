@@ -79,6 +79,7 @@ struct Progress {
     offset: u64,
     line: u64,
     counts: IntakeCounts,
+    repeats: u64,
     coverage: FieldCoverage,
     format: Option<Format>,
 }
@@ -107,7 +108,10 @@ pub struct Decoder {
     /// Not checkpointed, so a resumed decoder starts from the configured year and offset.
     clock: LocalClock,
     /// Too large to checkpoint, so a duplicate of a record before a resume is not noticed.
-    recent: RecentRecords,
+    /// Absent in a decoder that [explains each record](Self::next_event).
+    recent: Option<RecentRecords>,
+    repeats: u64,
+    repeats_at_checkpoint: u64,
     declared: ParserState,
     /// The last parser that yielded an event, and the number of events from all parsers.
     last_parser: Option<(Text, u64)>,
@@ -155,7 +159,9 @@ impl Decoder {
             notes: None,
             alignment: None,
             clock: LocalClock::new(&options),
-            recent: RecentRecords::default(),
+            recent: Some(RecentRecords::default()),
+            repeats: 0,
+            repeats_at_checkpoint: 0,
             declared: ParserState::default(),
             last_parser: None,
             counts: checkpoint.counts,
@@ -192,6 +198,12 @@ impl Decoder {
     /// Returns the line and the error of each record that was rejected since the last call.
     pub fn take_rejections(&mut self) -> Vec<(u64, Error)> {
         self.rejections.as_mut().map(std::mem::take).unwrap_or_default()
+    }
+
+    /// Returns the number of rejected records, repeats included, after the last batch returned.
+    pub const fn rejections_after_checkpoint(&self) -> u64 {
+        let quarantined = self.counts.quarantined - self.checkpoint.counts.quarantined;
+        quarantined + self.repeats - self.repeats_at_checkpoint
     }
 
     /// Sets the handling of dates without a year from the next record on. See [`DecoderOptions`].
@@ -280,9 +292,10 @@ impl Decoder {
     }
 
     /// Returns the next event with its raw record, for tools that inspect [`Self::parser`] after
-    /// each. Do not mix it with [`Self::next_batch`].
+    /// each. It also returns repeated records. Do not mix it with [`Self::next_batch`].
     pub fn next_event(&mut self) -> Option<(Event, Vec<u8>)> {
         self.options.batch_events = 1;
+        self.recent = None;
         let mut batch = self.next_batch(false)?;
         Some((batch.events.pop()?, batch.bytes))
     }
@@ -304,6 +317,11 @@ impl Decoder {
     /// Returns the counts of all records decoded so far, which always balance.
     pub const fn counts(&self) -> IntakeCounts {
         self.counts
+    }
+
+    /// Returns the number of repeated records that were skipped since this decoder was created.
+    pub const fn repeats(&self) -> u64 {
+        self.repeats
     }
 
     /// Returns the format of the last recognized record.
@@ -344,6 +362,7 @@ impl Decoder {
             offset: position.offset,
             line: position.line - 1,
             counts: self.counts,
+            repeats: self.repeats,
             coverage: self.coverage,
             format: self.format,
         }
@@ -360,6 +379,7 @@ impl Decoder {
             // Only header lines change these, and a header line is never deferred.
             headers: self.headers.clone(),
         };
+        self.repeats_at_checkpoint = at.repeats;
         self.close_settings();
         let next = EventBatch {
             source: self.source,
@@ -425,9 +445,10 @@ impl Decoder {
             Ok(_) if self.declared.has_broken_json && self.options.parsers.hides_part(record) => {
                 Err(Error::Foreign("valid JSON inside its envelope"))
             }
-            Ok(Parsed::Event(event, _)) => {
-                self.recent.admit(event, self.declared.details.id).and(parsed)
-            }
+            Ok(Parsed::Event(event, _)) => match &mut self.recent {
+                Some(recent) => recent.admit(event, self.declared.details.id).and(parsed),
+                None => parsed,
+            },
             _ => parsed,
         };
         match parsed {
@@ -452,12 +473,20 @@ impl Decoder {
     }
 
     fn reject(&mut self, position: Position, reason: Error, mut raw: Vec<u8>) {
-        self.counts.quarantined += 1;
         if self.declared.parser.is_none() {
             let last = self.last_parser.as_ref().map(|(name, _)| name.as_str());
             self.options.parsers.redact_unrecognized(&mut raw, last);
         }
-        self.quarantine.add(position, &reason, &raw);
+
+        // Cloud logs routinely repeat a fifth of their records, which is no sign of damage.
+        if reason == Error::Duplicate {
+            self.counts.comments += 1;
+            self.repeats += 1;
+        } else {
+            self.counts.quarantined += 1;
+            self.quarantine.add(position, &reason, &raw);
+        }
+
         if let Some(taker) = &mut self.notes {
             taker.reject(position.offset..self.framer.position().offset, &reason, raw);
         }

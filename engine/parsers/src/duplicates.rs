@@ -2,7 +2,9 @@
 //! collectors do. Counted twice, a few mistyped passwords look like guessing.
 
 use crate::error::Error;
+use crate::weight::weight;
 use domain::Event;
+use domain::entity::hash_bytes;
 use domain::event::{Body, Value};
 use std::collections::HashSet;
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
@@ -38,17 +40,25 @@ impl RecentRecords {
     }
 }
 
-/// Returns a hash of the record's ID and of what happened. Entra ID gives the steps of a sign-in the
-/// same ID, and anonymized logs give it to unrelated records.
+/// Returns a hash of the record's ID and of what happened. An ID alone is not enough: Entra ID
+/// gives one to all steps of a sign-in, and Microsoft 365 to the parts and updates of a record.
 fn vendor_fingerprint(event: &Event, id: u64) -> u64 {
-    let outcome = match &event.body {
-        Body::Authentication(logon) => Some(logon.outcome.name()),
-        _ => event.extra("api.operation").and_then(Value::as_str),
-    };
-
     let mut hasher = DefaultHasher::new();
-    (id, event.time.millis(), &event.user, outcome).hash(&mut hasher);
+    (id, event.time.millis(), &event.user).hash(&mut hasher);
+
+    match &event.body {
+        // A later download has updated the risk of a sign-in.
+        Body::Authentication(logon) => logon.outcome.name().hash(&mut hasher),
+        _ => {
+            (event.extra("api.operation").and_then(Value::as_str), weight(event)).hash(&mut hasher)
+        }
+    }
     hasher.finish()
+}
+
+/// Returns the hash of a vendor's ID, unless it is a placeholder such as `<id>` or all zeros.
+pub(crate) fn hash_record_id(id: &str) -> Option<u64> {
+    id.bytes().any(|byte| matches!(byte, b'1'..=b'9')).then(|| hash_bytes(id.as_bytes()))
 }
 
 /// Returns a hash of the record's identity, or `None` if it has no record ID or computer.

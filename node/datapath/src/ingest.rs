@@ -141,8 +141,7 @@ impl Decoded {
     /// Counts the records of the batches. The sender repeats those behind the last batch.
     fn tally(&self, rules: &RuleSet) -> Tally {
         let (mut tally, mut kinds, mut events) = (Tally::default(), UntypedCounts::default(), 0);
-        let counts = self.decoder.counts();
-        let behind = counts.quarantined - self.decoder.checkpoint().counts.quarantined;
+        let behind = self.decoder.rejections_after_checkpoint();
         for (_, error) in &self.rejections[..self.rejections.len() - behind as usize] {
             tally.reject(error.into(), 1, || error.to_string());
         }

@@ -298,6 +298,10 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
     }
     let (counts, mut problems) = (input.counts(), input.problems.clone());
     problems.extend(input.sorter.as_ref().and_then(|s| s.problem(late, counts.events)));
+    if decoder.repeats() > 0 {
+        let records = text::plural(decoder.repeats(), "record", "records");
+        problems.push(format!("skipped {records} with the ID of an earlier one"));
+    }
     // Report a file that is not a log, such as a licence, once instead of per record.
     if decoder.format().is_none() && counts.events == 0 && counts.quarantined > 0 {
         let reasons = decoder.quarantine().reasons();

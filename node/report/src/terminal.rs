@@ -136,12 +136,9 @@ fn sources(page: &mut TextPage, r: &RunReport) {
                 format!("; first on line {}: {}", number(q.line), visible(&q.reason))
             });
             let (count, total) = (number(c.quarantined), plural(c.read, "record", "records"));
-            let duplicate = parsers::Error::Duplicate.to_string();
-            let is_repeated = s.quarantined.iter().any(|it| it.reason == duplicate);
-            let cause = if is_repeated { "repeated or malformed" } else { "malformed" };
             page.note(
                 "Source",
-                &format!("{name}: {count} of {total} quarantined as {cause}{first}"),
+                &format!("{name}: {count} of {total} quarantined as malformed{first}"),
             );
         }
         if !c.is_balanced() {

@@ -8,11 +8,11 @@ use super::path;
 use super::slots::{Class, Draft, Slot};
 use super::transform::Mask;
 use super::value::{Expressions, TimeDefaults};
+use crate::duplicates::hash_record_id;
 use crate::error::{Error, abbreviate};
 use crate::json::Fields;
 use crate::record::EventDraft;
 use crate::value::ValueExt;
-use domain::entity::hash_bytes;
 use domain::event::{PathTable, PathValues, Value};
 use domain::{Host, Text, Timestamp};
 use std::collections::BTreeMap;
@@ -138,7 +138,7 @@ impl Mapping {
         let hops =
             kind.forwarded_for.and_then(|source| self.sources[source].whole(&values, defaults));
         let id = kind.record_id.and_then(|source| self.sources[source].scalar(&values, defaults));
-        let record_id = id.and_then(|id| Some(hash_bytes(path::scalar(&id)?.as_bytes())));
+        let record_id = id.and_then(|id| hash_record_id(&path::scalar(&id)?));
         Ok(Mapped { kind, event, hops: hops.and_then(join_list), record_id })
     }
 

@@ -298,22 +298,46 @@ fn damaged_records_of_built_in_parsers_are_accounted_for() {
     });
 }
 
+/// Returns the number of events and of skipped repeats.
+fn count_repeats(records: &[serde_json::Value]) -> (u64, u64) {
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+    for record in records {
+        decoder.push(format!("{record}\n").as_bytes());
+    }
+    decoder.finish();
+    while decoder.next_batch(true).is_some() {}
+
+    assert!(decoder.counts().is_balanced());
+    assert_eq!(decoder.counts().quarantined, 0);
+    (decoder.counts().events, decoder.repeats())
+}
+
 #[test]
 fn record_with_the_same_vendor_id_counts_once() {
     let sign_in = |id: &str, code: u32| {
-        format!(
-            r#"{{"id":"{id}","createdDateTime":"2026-01-05T08:00:00Z","userPrincipalName":"ann","status":{{"errorCode":{code}}}}}"#
-        )
+        serde_json::json!({
+            "id": id, "createdDateTime": "2026-01-05T08:00:00Z", "userPrincipalName": "ann",
+            "status": {"errorCode": code},
+        })
     };
-    // The last record is a later step of the second sign-in.
-    let records =
-        [sign_in("a", 50_126), sign_in("b", 50_074), sign_in("a", 50_126), sign_in("b", 0)];
-    let decoder = Decoder::new(SourceId(0), DecoderOptions::default());
 
-    let (events, rejected) = decode(decoder, &records.join("\n"));
+    assert_eq!(count_repeats(&[sign_in("a1", 50_126), sign_in("a1", 50_126)]), (1, 1));
+    assert_eq!(count_repeats(&[sign_in("a1", 50_126), sign_in("a2", 50_126)]), (2, 0));
+    assert_eq!(count_repeats(&[sign_in("a1", 50_074), sign_in("a1", 0)]), (2, 0));
+}
 
-    assert_eq!(events.len(), 3);
-    assert!(matches!(&rejected[..], [reason] if reason.contains("duplicate")), "{rejected:?}");
+#[test]
+fn parts_of_a_record_and_anonymized_records_are_no_repeats() {
+    let call = |id: &str, names: &str| {
+        serde_json::json!({
+            "eventID": id, "eventTime": "2026-01-05T08:00:00Z", "eventSource": "s3.amazonaws.com",
+            "eventName": "DeleteObjects", "names": names,
+        })
+    };
+
+    assert_eq!(count_repeats(&[call("a1", "1"), call("a1", "1")]), (1, 1));
+    assert_eq!(count_repeats(&[call("a1", "1"), call("a1", &"2,".repeat(40))]), (2, 0));
+    assert_eq!(count_repeats(&[call("<id>", "1"), call("<id>", "1")]), (2, 0));
 }
 
 #[test]

@@ -158,10 +158,11 @@ pub(super) fn sources(r: &RunReport) -> Markup {
     html! {
         section #sources aria-labelledby="sources-h" {
             h2 #sources-h { "Sources" }
-            p.sub { "Every record is accounted for: read = events + quarantined + comments." }
+            p.sub { "Every record is accounted for: read = events + quarantined + skipped. "
+                "Comments, headers and repeated records are skipped." }
             div.scroll { table {
                 (table_head(&[Left("Source"), Left("Format"), Right("Size"), Right("Read"),
-                    Right("Events"), Right("Quarantined"), Right("Comments")]))
+                    Right("Events"), Right("Quarantined"), Right("Skipped")]))
                 tbody { @for s in &r.sources { tr {
                     th scope="row" { code { (t(&s.name)) } }
                     td { (t(&s.format)) }
