@@ -10,10 +10,12 @@ match:
   # An EventBridge event, and an element of the output of `aws cloudtrail lookup-events`.
   - {detail-type: '*via CloudTrail', detail.eventName: '*'}
   - {CloudTrailEvent: '*', EventId: '*'}
+  - {eventType: AwsCloudTrailInsight, insightDetails: '*'}
+  - {digestEndTime: '*', digestS3Bucket: '*'}
 lift: [detail, CloudTrailEvent]
 mask: [responseElements.credentials.sessionToken]
 map:
-  time: [eventTime, timestamp]
+  time: [eventTime, timestamp, digestEndTime]
   uid: eventID
   record_id: eventID
   # Calls through another service have that service's name here.
@@ -30,6 +32,9 @@ map:
     - userIdentity.accountId
     - userIdentity.principalId
 events:
+  # A bucket also holds insights and digests, which describe no call.
+  - when: {eventName: null}
+    class: generic
   - when: {eventName: ConsoleLogin}
     class: authentication
     map:
@@ -169,3 +174,5 @@ tests:
       {eventTime: '2026-01-05T08:00:00Z', eventSource: kms.amazonaws.com, eventName: Decrypt,
        userIdentity: {userName: ann, invokedBy: signin.amazonaws.com}}
     expect: {provider_call: null}
+  - record: {digestEndTime: '2026-01-05T08:00:00Z', digestS3Bucket: trail, logFiles: []}
+    expect: {class: generic, time: '2026-01-05T08:00:00Z'}
