@@ -33,7 +33,10 @@ fn cli_triages_and_merges_in_a_cluster() {
         assert!(assigned.status.success(), "{assigned:?}");
         assert!(text(&assigned.stderr).contains("is not a user"), "{assigned:?}");
     }
-    assert_eq!(cli.change(&format!("set {id} --assignee operator"))["assignees"][0], "operator");
+    // A handover replaces only the assignments that its node has seen.
+    cluster.settle();
+    let incident = cli.change(&format!("set {id} --assignee operator"));
+    assert_eq!(incident["assignees"], json!(["operator"]));
 
     cluster.settle();
     for node in [0, 2] {
