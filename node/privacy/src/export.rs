@@ -6,6 +6,7 @@ use detection::features::state::{StateKind, profile_keys};
 use domain::{Example, FindingId, Timestamp};
 use erasure::{Erasures, Subject};
 use incidents::Record;
+use parsers::{Parser, Parsers};
 use search::format_time;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -25,9 +26,9 @@ pub fn subject(
     name: &str,
     observed: &BTreeSet<String>,
 ) -> std::result::Result<Subject, &'static str> {
-    let (name, parsers) = (name.trim(), parsers::Parsers::default());
-    let sources = parsers.iter().flat_map(parsers::Parser::log_sources);
-    let products: BTreeSet<&str> = sources.map(|(product, _)| product).collect();
+    let name = name.trim();
+    let parsers = Parsers::default();
+    let products = products_with_profiles(&parsers);
     let lower = name.to_lowercase();
     let mut letters = lower.chars();
     let capitalized =
@@ -37,6 +38,19 @@ pub fn subject(
     let common = spellings.iter().flat_map(|it| profile_keys(it, []));
     let by_product = spellings.iter().flat_map(|it| profile_keys(it, products.iter().copied()));
     Ok(Subject::new(name)?.with_profiles(common.chain(by_product)))
+}
+
+/// Returns the products at which an account can have a profile: those that log API calls or
+/// sign-ins. A subject has room for few keys, so none are spent on the others.
+fn products_with_profiles(parsers: &Parsers) -> BTreeSet<&str> {
+    let logs_accounts = |parser: &&Parser| {
+        let classes = parser.classes();
+        classes.contains("api") || classes.contains("authentication")
+    };
+    let sources = parsers.iter().filter(logs_accounts).flat_map(Parser::log_sources);
+
+    // Logons in a host's own log belong to the profile of the host.
+    sources.map(|(product, _)| product).filter(|product| *product != "linux").collect()
 }
 
 /// The findings that an erasure would affect.
@@ -217,5 +231,16 @@ impl NodeData {
                 })
             }))
         })?)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn usual_spellings_of_a_name_fit_into_a_subject() {
+        let subject = subject("Ann.Lee", &BTreeSet::new()).unwrap();
+        assert!(!subject.is_full(), "{} keys", subject.profiles.len());
     }
 }
