@@ -29,7 +29,7 @@ events:
       dst_ip: {from: text, extract: ' to [^: ]+:([^/ ]+)'}
       dst_port: {from: text, extract: ' to [^/ ]+/([0-9]+)'}
       action: {value: allow}
-  # A permitted attempt that nobody answered. The message does not say which side opened it, so the
+  # A permitted but unanswered attempt. The message does not say which side opened it, so the
   # second side is the client only if it alone has a five-digit port.
   - when: {message_id: 302014, text: 'Teardown TCP * bytes 0 SYN Timeout*'}
     class: flow

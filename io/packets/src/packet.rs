@@ -50,7 +50,7 @@ struct Fragment {
     is_first: bool,
 }
 
-/// What the first fragment of a datagram reveals about the later ones.
+/// Header fields of a datagram's first fragment, which later fragments lack.
 #[derive(Clone, Copy, Default)]
 struct FirstFragment {
     src_port: u16,

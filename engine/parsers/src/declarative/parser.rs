@@ -49,7 +49,7 @@ pub(crate) struct Record<'a> {
     pub(crate) header: HeaderValues<'a>,
 }
 
-/// What a parser learns about a record besides its event.
+/// Metadata that a parser extracts from a record in addition to its event.
 #[derive(Debug, Default)]
 pub(crate) struct RecordDetails {
     /// The replacement for the record, if fields were dropped or masked.
