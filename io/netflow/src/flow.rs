@@ -36,6 +36,8 @@ pub(crate) struct Traffic {
     pub packets: Option<u64>,
     pub bytes: Option<u64>,
     pub flags: Option<u8>,
+    /// Whether an earlier record has counted other packets of this direction.
+    pub is_continued: bool,
 }
 
 impl Traffic {
@@ -43,8 +45,8 @@ impl Traffic {
         self.flags.is_some_and(|flags| flags & flag != 0)
     }
 
-    fn is_seen(self) -> bool {
-        self.packets.or(self.bytes).is_some_and(|count| count > 0)
+    pub fn is_seen(self) -> bool {
+        self.is_continued || self.packets.or(self.bytes).is_some_and(|count| count > 0)
     }
 
     /// Returns whether the packets are too large to be only headers, or `None` if that is unknown.
@@ -156,6 +158,8 @@ impl FlowRecord {
         let Self { sent, received, .. } = *self;
         match (sent.has_payload(), received.has_payload()) {
             (Some(true), Some(true)) => "SF",
+            // The last packets of a long connection are as small as an attempt.
+            _ if sent.is_continued || received.is_continued => "OTH",
             _ if self.is_lone_packet() && sent.bytes > Some(BARE_HEADER_BYTES) => "S0",
             (Some(false), Some(false)) if sent.packets == Some(1) && self.sampling_rate == 1 => {
                 if received.is_seen() {

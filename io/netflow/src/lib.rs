@@ -3,9 +3,12 @@
 //! Counts are multiplied by the sampling rate, and the two directions of a connection are merged if
 //! they arrive together. Sockets are left to `ingest`. Start reading at [`Collector`].
 
+mod connections;
 mod exporters;
+mod fields;
 mod flow;
 mod record;
+mod wire;
 
 pub use exporters::Losses;
 

@@ -172,6 +172,74 @@ fn sampled_acknowledgement_is_not_a_probe() {
     assert_flow(&collect(2, &flow), &json!({ "history": null }));
 }
 
+/// Returns a v9 message with an event of one connection through a Cisco ASA.
+fn asa(event: u64, second: u64, bytes: Option<u64>) -> Vec<u8> {
+    let time = (u64::from(NOW) + second) * 1_000;
+    let mut fields = attempt()[..5].to_vec();
+    fields.extend([(148, 4, 77), (233, 1, event), (33_002, 2, 0), (323, 8, time)]);
+    fields.extend(bytes.into_iter().flat_map(|bytes| [(231, 4, bytes), (232, 4, 0)]));
+    message(9, &sets(9, false, &fields))
+}
+
+#[test]
+fn asa_connection_counts_its_bytes_once() {
+    let created = || asa(1, 1, None);
+    let updated = |second, bytes| asa(5, second, Some(bytes));
+    let deleted = |second, bytes| asa(2, second, Some(bytes));
+
+    for (datagrams, expected) in [
+        (vec![deleted(0, 7), created(), updated(2, 80), deleted(2, 80)], json!([7, 80])),
+        (vec![deleted(2, 80), updated(2, 80)], json!([80])),
+        (vec![updated(60, 500), updated(70, 80), deleted(70, 580)], json!([500, 80])),
+        (vec![created()], json!([null])),
+    ] {
+        let flows = collect(0, &datagrams);
+        let bytes: Value = flows.iter().map(|flow| flow["orig_ip_bytes"].clone()).collect();
+        assert_eq!(bytes, expected);
+    }
+}
+
+#[test]
+fn identifier_of_an_echo_reply_is_not_its_type() {
+    let reply = [(8, 4, 1), (12, 4, 2), (4, 1, 1), (7, 2, 0), (11, 2, 18_061), (176, 1, 0)];
+    let flows = collect(0, &[message(9, &sets(9, false, &reply))]);
+    assert_flow(&flows, &json!({ "id.orig_p": 0, "id.resp_p": 0 }));
+}
+
+#[test]
+fn query_that_an_earlier_record_counted_is_still_answered() {
+    let direction = |src, dst, new_packets| {
+        let counters = [(4, 1, 17), (2, 4, new_packets), (86, 4, 1)];
+        message(10, &sets(10, false, &[&tcp(src, dst, 0, 0)[..4], &counters].concat()))
+    };
+    let flows = collect(0, &[direction(CLIENT, SERVER, 0), direction(SERVER, CLIENT, 1)]);
+    assert_flow(&flows, &json!({ "conn_state": "SF", "id.resp_p": 80 }));
+}
+
+#[test]
+fn zeros_after_the_last_set_are_padding() {
+    for version in [9, 10] {
+        let mut datagram = message(version, &sets(version, false, &attempt()));
+        datagram.resize(1_400, 0);
+        assert_flow(&collect(0, &[datagram]), &json!({ "id.resp_p": 80 }));
+    }
+}
+
+#[test]
+fn variable_length_fields_may_be_empty_in_both_versions() {
+    for (version, template_set) in [(9, 0), (10, 2)] {
+        let template = set(template_set, &words(&[256, 3, 82, u16::MAX, 8, 4, 12, 4]));
+        let names: [&[u8]; 4] = [b"\x00", b"\x04eth0", b"\xff\x00\x00", b"\xff\x00\x02lo"];
+        let records = names.map(|name| [name, &[10, 0, 0, 9, 10, 0, 0, 1]].concat());
+        let datagram = message(version, &[template, set(256, &records.concat())].concat());
+
+        let flows = collect(0, &[datagram]);
+
+        let sources: Vec<&Value> = flows.iter().map(|flow| &flow["id.orig_h"]).collect();
+        assert_eq!(sources, ["10.0.0.9"; 4]);
+    }
+}
+
 #[test]
 fn unusable_records_are_counted() {
     let none = Losses::default();
@@ -207,9 +275,9 @@ fn exporters_and_templates_are_bounded() {
     }
     assert_eq!(collector.exporters.size(), (MAX_EXPORTERS, MAX_EXPORTERS));
     for port in 0..200 {
-        collector.receive(sender(port), &templates(200));
+        collector.receive(sender(port), &templates(300));
     }
-    assert_eq!(collector.exporters.size(), (128, MAX_TEMPLATES));
+    assert_eq!(collector.exporters.size(), (64, MAX_TEMPLATES));
 }
 
 /// Returns a valid message with arbitrary values in the fields that are read.
