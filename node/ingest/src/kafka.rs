@@ -3,15 +3,16 @@
 //! Each partition is a stream of the ledger. Its offsets are stored in the cluster instead of a
 //! consumer group, because only there can they be committed together with the findings.
 
+mod batches;
+
 pub use crate::adapters::kafka::KafkaConfig;
 
-use crate::adapters::kafka::{KafkaMessage, StartOffset, Topic};
+use crate::adapters::kafka::{PartitionError, StartOffset, Topic};
 use crate::gateway::{Gateway, IngestPosition};
 use crate::poller::{self, PolledSource, PollerDeps, Sink};
-use crate::protocols::push_payload;
 use actors::service::Service;
 use actors::supervise::member_names;
-use futures_util::future::try_join_all;
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,8 +24,11 @@ const IDLE_WAIT: Duration = Duration::from_millis(500);
 
 const IDLE_PAUSE: Duration = Duration::from_millis(100);
 
-/// The interval at which the topic is opened again, to find new partitions.
+/// The interval at which the topic is opened again, to find new partitions and credentials.
 const REOPEN_INTERVAL: Duration = Duration::from_secs(300);
+
+/// The time after which a failing partition raises a warning. A change of leader takes less.
+const GRACE_PERIOD: Duration = Duration::from_secs(10);
 
 /// The progress in one partition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,7 +43,7 @@ struct Cursor {
 
 /// Returns one actor per topic.
 pub fn services(gateway: &Arc<Gateway>, topics: &[KafkaConfig]) -> Vec<Service> {
-    let names = member_names("source", topics.iter().map(|it| it.name().to_owned()));
+    let names = member_names("source", topics.iter().map(|topic| topic.name().to_owned()));
     let service = |(name, config): (String, KafkaConfig)| {
         let deps = PollerDeps {
             gateway: Arc::clone(gateway),
@@ -47,95 +51,186 @@ pub fn services(gateway: &Arc<Gateway>, topics: &[KafkaConfig]) -> Vec<Service> 
             site: config.site.clone(),
             timezone: config.timezone.clone(),
         };
-        poller::service(name, deps, move || Reader { config: config.clone(), open: None })
+        poller::service(name, deps, move || Reader { config: config.clone(), session: None })
     };
     names.into_iter().zip(topics.iter().cloned()).map(service).collect()
 }
 
+type Cursors = BTreeMap<i32, Cursor>;
+
+/// The partitions that could not be read in one round.
+type Failures = BTreeMap<i32, PartitionError>;
+
 struct Reader {
     config: KafkaConfig,
-    open: Option<Connection>,
-}
-
-struct Connection {
-    topic: Topic,
-    reopen_at: Instant,
-    /// Whether the last round found nothing. Otherwise an idle partition must not delay the others.
-    is_idle: bool,
+    session: Option<Session>,
 }
 
 impl PolledSource for Reader {
-    type Checkpoint = BTreeMap<i32, Cursor>;
+    type Checkpoint = Cursors;
 
-    async fn poll(
-        &mut self,
-        cursors: &mut Self::Checkpoint,
-        sink: Sink<'_>,
-    ) -> Result<Duration, String> {
-        // The connection is put back only if the round succeeds.
-        let mut open = match self.open.take().filter(|it| Instant::now() < it.reopen_at) {
-            Some(open) => open,
-            None => {
-                let topic = Topic::open(&self.config).await?;
-                Connection { topic, reopen_at: Instant::now() + REOPEN_INTERVAL, is_idle: false }
-            }
+    async fn poll(&mut self, cursors: &mut Cursors, sink: Sink<'_>) -> Result<Duration, String> {
+        // The session is put back only if the round succeeds.
+        let mut session = match self.session.take() {
+            Some(session) if Instant::now() < session.reopen_at => session,
+            _ => Session::new(Topic::new(&self.config)?),
         };
-        let topic = &open.topic;
-        let new: Vec<i32> = topic.partitions().filter(|id| !cursors.contains_key(id)).collect();
-        // A partition that was added later holds only unread messages.
+        session.topic.refresh().await?;
+
+        // The start of a stream is stored before any of its records is analyzed, so new partitions
+        // are read from the next round on.
+        let (known, new): (Vec<i32>, Vec<i32>) =
+            session.topic.partitions().partition(|id| cursors.contains_key(id));
+        // A partition that appears later may hold messages from after the first start.
         let start = if cursors.is_empty() { self.config.start } else { StartOffset::Earliest };
-        let offsets = try_join_all(new.iter().map(|id| topic.offset(*id, start))).await?;
-        let starts = offsets.into_iter().map(|next| Cursor { next, generation: 0, bytes: 0 });
-        cursors.extend(new.iter().copied().zip(starts));
-        // The start of a stream is stored before any of its records is analyzed.
-        if new.is_empty() {
-            let wait = if open.is_idle { IDLE_WAIT } else { Duration::ZERO };
-            let fetches = topic.partitions().map(|id| topic.fetch(id, cursors[&id].next, wait));
-            let fetched = try_join_all(fetches.collect::<Vec<_>>()).await?;
-            open.is_idle = fetched.iter().flatten().all(Vec::is_empty);
-            for (id, messages) in topic.partitions().zip(fetched) {
-                let cursor = match messages {
-                    Some(messages) => analyze(id, cursors[&id], &messages, sink).await?,
-                    None => jump(topic, id, cursors[&id], sink).await?,
-                };
-                cursors.insert(id, cursor);
-            }
-        }
-        // A broker does not hold a request that it can answer with a transaction marker.
-        let pause = if open.is_idle { IDLE_PAUSE } else { Duration::ZERO };
-        self.open = Some(open);
+
+        let mut failures = session.add_cursors(&new, start, cursors).await;
+        failures.extend(session.read(known, cursors, sink).await?);
+        session.report(&failures, sink)?;
+
+        // A broker does not hold a request that fails for one of its partitions.
+        let pause = if session.is_idle { IDLE_PAUSE } else { Duration::ZERO };
+        self.session = Some(session);
         Ok(pause)
     }
 }
 
+struct Session {
+    topic: Topic,
+    reopen_at: Instant,
+    /// Whether the last round found nothing. Otherwise an idle broker must not delay the others.
+    is_idle: bool,
+    /// The time at which each partition last advanced.
+    advanced_at: BTreeMap<i32, Instant>,
+    /// The time of the next warning, while any partition fails.
+    warn_at: Option<Instant>,
+}
+
+impl Session {
+    fn new(topic: Topic) -> Self {
+        Self {
+            topic,
+            reopen_at: Instant::now() + REOPEN_INTERVAL,
+            is_idle: false,
+            advanced_at: BTreeMap::new(),
+            warn_at: None,
+        }
+    }
+
+    async fn add_cursors(
+        &mut self,
+        partitions: &[i32],
+        start: StartOffset,
+        cursors: &mut Cursors,
+    ) -> Failures {
+        let mut failures = Failures::new();
+        for (id, offset) in self.topic.offsets(partitions, start).await {
+            match offset {
+                Ok(next) => _ = cursors.insert(id, Cursor { next, generation: 0, bytes: 0 }),
+                Err(error) => _ = failures.insert(id, error),
+            }
+        }
+        failures
+    }
+
+    /// Fetches and analyzes the next messages of the partitions. Fails only if the analysis does.
+    async fn read(
+        &mut self,
+        mut partitions: Vec<i32>,
+        cursors: &mut Cursors,
+        sink: Sink<'_>,
+    ) -> Result<Failures, String> {
+        // Otherwise a busy partition would starve those behind it whose batches are large.
+        partitions.sort_by_key(|id| self.advanced_at.get(id).copied());
+        let wait = if self.is_idle { IDLE_WAIT } else { Duration::ZERO };
+        let responses = self.topic.fetch(&partitions, |id| cursors[&id].next, wait).await;
+
+        let mut failures = Failures::new();
+        let mut out_of_range = Vec::new();
+        self.is_idle = true;
+        for (id, response) in responses {
+            match response {
+                Ok(batches) if batches.is_empty() => {}
+                Ok(batches) => {
+                    let cursor = analyze(id, cursors[&id], batches, sink).await?;
+                    if cursors.insert(id, cursor) != Some(cursor) {
+                        self.advanced_at.insert(id, Instant::now());
+                        self.is_idle = false;
+                    }
+                }
+                Err(PartitionError::OffsetOutOfRange) => out_of_range.push(id),
+                Err(error) => _ = failures.insert(id, error),
+            }
+        }
+
+        for (id, earliest) in self.topic.offsets(&out_of_range, StartOffset::Earliest).await {
+            match earliest {
+                Ok(earliest) => _ = cursors.insert(id, jump(id, cursors[&id], earliest, sink)),
+                Err(error) => _ = failures.insert(id, error),
+            }
+        }
+        Ok(failures)
+    }
+
+    /// Warns about partitions that keep failing. Fails if all do, so that another node can try.
+    fn report(&mut self, failures: &Failures, sink: Sink<'_>) -> Result<(), String> {
+        let Some((id, error)) = failures.first_key_value() else {
+            self.warn_at = None;
+            return Ok(());
+        };
+
+        let failed = failures.len();
+        let total = self.topic.partitions().count();
+        if failed == total {
+            return Err(format!("partition {id}: {error}"));
+        }
+
+        let now = Instant::now();
+        if now >= *self.warn_at.get_or_insert(now + GRACE_PERIOD) {
+            sink.report(&format!(
+                "cannot read {failed} of {total} partitions, which will resume where they stopped \
+                 (partition {id}: {error})"
+            ));
+            self.warn_at = None;
+        }
+        Ok(())
+    }
+}
+
+/// Analyzes the batches that were fetched at `cursor`, and returns the cursor after them.
 async fn analyze(
     partition: i32,
     cursor: Cursor,
-    messages: &[KafkaMessage],
+    response: Bytes,
     sink: Sink<'_>,
 ) -> Result<Cursor, String> {
-    let Some((last, _)) = messages.last() else { return Ok(cursor) };
-    let mut records = Vec::new();
-    messages.iter().for_each(|(_, value)| push_payload(&mut records, value));
-    let stream = format!("{}/{partition}#{}", sink.deps.source, cursor.generation);
-    sink.analyze(&records, &IngestPosition { stream, offset: cursor.bytes }).await?;
-    Ok(Cursor { next: last + 1, bytes: cursor.bytes + records.len() as u64, ..cursor })
+    let decoding = tokio::task::spawn_blocking(move || batches::read(response, cursor.next));
+    let messages = decoding.await.map_err(|error| error.to_string())?;
+
+    if !messages.lines.is_empty() {
+        let stream = format!("{}/{partition}#{}", sink.deps.source, cursor.generation);
+        sink.analyze(&messages.lines, &IngestPosition { stream, offset: cursor.bytes }).await?;
+    }
+    for (offsets, error) in &messages.skipped {
+        sink.report(&format!(
+            "skipped offsets {} to {} of partition {partition}, because {error}",
+            offsets.start,
+            offsets.end - 1
+        ));
+    }
+
+    let bytes = cursor.bytes + messages.lines.len() as u64;
+    Ok(Cursor { next: messages.next, bytes, ..cursor })
 }
 
 /// Continues at the earliest message of a partition that no longer has the next offset.
-async fn jump(
-    topic: &Topic,
-    partition: i32,
-    cursor: Cursor,
-    sink: Sink<'_>,
-) -> Result<Cursor, String> {
-    let next = topic.offset(partition, StartOffset::Earliest).await?;
-    sink.report(&match next - cursor.next {
+fn jump(partition: i32, cursor: Cursor, earliest: i64, sink: Sink<'_>) -> Cursor {
+    sink.report(&match earliest.saturating_sub(cursor.next) {
         missed @ 1.. => format!(
             "{missed} messages of partition {partition} expired before they were read; raise the \
              topic's retention"
         ),
         _ => format!("partition {partition} was recreated or truncated; reading it from its start"),
     });
-    Ok(Cursor { next, generation: cursor.generation + 1, bytes: 0 })
+    Cursor { next: earliest, generation: cursor.generation + 1, bytes: 0 }
 }
