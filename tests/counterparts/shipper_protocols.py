@@ -14,6 +14,7 @@ import elasticsearch
 import elasticsearch.helpers
 import yaml
 from google.protobuf.json_format import ParseDict
+from google.rpc.status_pb2 import Status
 from harness import HERE, cleared, failures, require, until
 from opentelemetry.exporter.otlp.proto.http.log_exporter import OTLPLogExporter
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import ExportLogsServiceRequest
@@ -108,6 +109,10 @@ def run(cluster):
     provider.get_logger("shipped").emit(body=json.dumps(cleared("otlp1")))
     provider.shutdown()
     assert cluster.request("POST", "/v1/logs", b"\xff")[0] == 400
+    status, _, refusal = cluster.request("POST", "/v1/logs", b"\xff", {"Content-Type": "application/x-protobuf"})
+    assert status == 400 and "invalid OTLP" in Status.FromString(refusal).message
+    status, _, refusal = cluster.request("POST", "/v1/logs", {}, key="wrong")
+    assert status == 401 and ParseDict(refusal, Status(), ignore_unknown_fields=True).message
 
     for source in ["127.0.0.1", "127.0.0.2"]:
         with socket.socket(type=socket.SOCK_DGRAM) as sender:

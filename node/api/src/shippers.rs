@@ -55,6 +55,7 @@ pub async fn adapt(api: SharedState, request: Request, next: Next) -> Response {
         Some(_) if request.uri().path().starts_with("/services/collector") => {
             splunk::adapt(request, next).await
         }
+        Some(_) if request.uri().path() == "/v1/logs" => otlp::adapt(request, next).await,
         Some(_) if elastic::is_from_client(&request) => elastic::adapt(&api, request, next).await,
         _ => next.run(request).await,
     }

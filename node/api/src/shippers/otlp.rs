@@ -1,12 +1,52 @@
 //! OpenTelemetry's log export over HTTP (OTLP).
 
-use crate::problem::Problem;
+use crate::limits::MAX_BODY_BYTES;
+use crate::problem::{PROBLEM_MEDIA_TYPE, Problem};
 use crate::upload::{Upload, too_many_records};
-use axum::http::HeaderMap;
-use axum::http::header::CONTENT_TYPE;
-use axum::response::IntoResponse;
+use axum::body::to_bytes;
+use axum::extract::Request;
+use axum::http::header::{CONTENT_LENGTH, CONTENT_TYPE};
+use axum::http::{HeaderMap, HeaderValue};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
 use datapath::message::Durability;
 use ingest::protocols::otlp::{self, Encoding};
+use serde_json::Value;
+
+const JSON: &str = "application/json";
+const PROTOBUF: &str = "application/x-protobuf";
+
+fn has_type(headers: &HeaderMap, media_type: &str) -> bool {
+    headers
+        .get(CONTENT_TYPE)
+        .is_some_and(|value| value.as_bytes().starts_with(media_type.as_bytes()))
+}
+
+/// Turns a refusal into the `Status` message that OTLP requires. In JSON, it keeps the members of
+/// the problem, which OTLP clients ignore.
+pub async fn adapt(request: Request, next: Next) -> Response {
+    let declared = [JSON, PROTOBUF].into_iter().find(|kind| has_type(request.headers(), kind));
+    let response = next.run(request).await;
+    let Some(kind) = declared.filter(|_| has_type(response.headers(), PROBLEM_MEDIA_TYPE)) else {
+        return response;
+    };
+
+    let (mut head, body) = response.into_parts();
+    // The body is a problem that this process has just written.
+    let body = to_bytes(body, MAX_BODY_BYTES).await.unwrap_or_default();
+    let mut problem: Value = serde_json::from_slice(&body).unwrap_or_default();
+    let message = problem["detail"].as_str().unwrap_or_default().to_owned();
+
+    let status = if kind == JSON {
+        problem["message"] = message.into();
+        problem.to_string().into_bytes()
+    } else {
+        otlp::status(message)
+    };
+    head.headers.remove(CONTENT_LENGTH);
+    head.headers.insert(CONTENT_TYPE, HeaderValue::from_static(kind));
+    Response::from_parts(head, status.into())
+}
 
 /// Ingest logs (OTLP)
 ///
@@ -25,10 +65,9 @@ pub async fn export_logs(
     headers: HeaderMap,
     mut upload: Upload,
 ) -> Result<impl IntoResponse, Problem> {
-    let declared = headers.get(CONTENT_TYPE).map_or(&[][..], |kind| kind.as_bytes());
-    let (encoding, kind) = match declared.starts_with(b"application/json") {
-        true => (Encoding::Json, "application/json"),
-        false => (Encoding::Protobuf, "application/x-protobuf"),
+    let (encoding, kind) = match has_type(&headers, JSON) {
+        true => (Encoding::Json, JSON),
+        false => (Encoding::Protobuf, PROTOBUF),
     };
     let convert = move |body: &[u8]| match otlp::to_lines(body, encoding) {
         Ok(lines) => Ok((lines, ())),

@@ -1,6 +1,7 @@
 //! The bodies of OpenTelemetry's log export over HTTP (OTLP), in Protobuf or JSON.
 
 mod budget;
+mod json;
 
 use super::{TooManyRecords, check_json, join_lines};
 use opentelemetry_proto::tonic::collector::logs::v1::{
@@ -76,14 +77,19 @@ impl RequestOutline {
     }
 }
 
-fn decode<T>(body: &[u8], encoding: Encoding) -> Result<T, Error>
+/// Decodes a message, whose JSON form is `J`.
+fn decode<T, J>(body: &[u8], encoding: Encoding) -> Result<T, Error>
 where
-    T: prost::Message + DeserializeOwned + Default,
+    T: prost::Message + Default + From<J>,
+    J: DeserializeOwned,
 {
-    match encoding {
-        Encoding::Protobuf => T::decode(body).map_err(|it| Error::Invalid(it.to_string())),
-        Encoding::Json => serde_json::from_slice(body).map_err(|it| Error::Invalid(it.to_string())),
-    }
+    let decoded = match encoding {
+        Encoding::Protobuf => T::decode(body).map_err(|error| error.to_string()),
+        Encoding::Json => {
+            serde_json::from_slice(body).map(T::from).map_err(|error| error.to_string())
+        }
+    };
+    decoded.map_err(Error::Invalid)
 }
 
 /// Converts an export request to JSON lines, one envelope for each log record.
@@ -92,10 +98,10 @@ pub fn to_lines(body: &[u8], encoding: Encoding) -> Result<Vec<u8>, Error> {
         Encoding::Protobuf => budget::check(body)?,
         Encoding::Json => check_json(body)?,
     }
-    if decode::<RequestOutline>(body, encoding)?.len() > MAX_RECORDS {
+    if decode::<RequestOutline, RequestOutline>(body, encoding)?.len() > MAX_RECORDS {
         return Err(TooManyRecords.into());
     }
-    let request: ExportLogsServiceRequest = decode(body, encoding)?;
+    let request = decode::<ExportLogsServiceRequest, json::Request>(body, encoding)?;
     let lines = request.resource_logs.into_iter().flat_map(|logs| {
         let resource = to_object(logs.resource.map(|it| it.attributes).unwrap_or_default());
         let records = logs.scope_logs.into_iter().flat_map(|scope| scope.log_records);
@@ -167,6 +173,18 @@ pub fn response(rejected: Option<(u64, String)>, encoding: Encoding) -> Vec<u8> 
     }
 }
 
+/// A `google.rpc.Status`. OTLP does not use its code.
+#[derive(prost::Message)]
+struct Status {
+    #[prost(string, tag = "2")]
+    message: String,
+}
+
+/// Encodes the body of a refusal in Protobuf.
+pub fn status(message: String) -> Vec<u8> {
+    Status { message }.encode_to_vec()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -190,6 +208,23 @@ mod tests {
         ];
         assert_eq!(lines.collect::<Vec<Value>>(), expected);
         assert!(to_lines(b"\xff", Encoding::Protobuf).is_err());
+    }
+
+    #[test]
+    fn json_may_omit_empty_members_and_quote_numbers() {
+        let attributes = json!([
+            { "key": "list", "value": { "arrayValue": {} } },
+            { "key": "map", "value": { "kvlistValue": {} } },
+            { "key": "ratio", "value": { "doubleValue": "NaN" } },
+            { "value": { "bytesValue": "YQ==" } },
+        ]);
+        let records = json!([{ "attributes": attributes }]);
+        let request = json!({ "resourceLogs": [{ "scopeLogs": [{ "logRecords": records }] }] });
+
+        let line = to_lines(request.to_string().as_bytes(), Encoding::Json).unwrap();
+
+        let envelope: Value = serde_json::from_slice(&line).unwrap();
+        assert_eq!(envelope["event"], json!({ "list": [], "map": {}, "ratio": null, "": "a" }));
     }
 
     #[test]
