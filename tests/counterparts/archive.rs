@@ -62,6 +62,8 @@ if sys.argv[2] == "create":
     s3.create_bucket(Bucket="logs")
     sys.exit()
 [stored] = s3.list_objects_v2(Bucket="logs", Prefix="site/eu-1/")["Contents"]
+# A bucket with Object Lock requires the checksum.
+assert "ChecksumSHA256" in s3.get_object(Bucket="logs", Key=stored["Key"], ChecksumMode="ENABLED")
 s3.download_file("logs", stored["Key"], "copy.parquet")
 print(duckdb.sql("""SELECT count(*), min(epoch(time))::BIGINT, min(site), min(src_ip),
     min(src_port), min("user"), count(dst_port), bool_and(raw LIKE '%Failed password%')

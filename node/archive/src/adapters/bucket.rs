@@ -2,7 +2,7 @@
 
 use crate::config::BucketConfig;
 use futures_util::StreamExt as _;
-use object_store::aws::{AmazonS3, AmazonS3Builder};
+use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
 use object_store::client::{
     HttpClient, HttpConnector, HttpError, HttpErrorKind, HttpRequest, HttpResponse, HttpService,
 };
@@ -54,6 +54,8 @@ impl Bucket {
             .with_region(config.region.as_deref().unwrap_or("us-east-1"))
             .with_access_key_id(variable("AWS_ACCESS_KEY_ID")?)
             .with_secret_access_key(variable("AWS_SECRET_ACCESS_KEY")?)
+            // A bucket with Object Lock refuses an upload without a checksum.
+            .with_checksum_algorithm(Checksum::SHA256)
             // The caller retries, and reports the failure meanwhile.
             .with_retry(RetryConfig { max_retries: 0, ..RetryConfig::default() })
             .with_http_connector(Client(host::http::ClientOptions::new(REQUEST_TIMEOUT).build()?));
