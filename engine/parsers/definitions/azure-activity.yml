@@ -56,8 +56,9 @@ events:
       api.status:
         - from: [resultSignature, ActivitySubstatusValue, subStatus.value]
           values: {'*Forbidden': denied, '*Unauthorized': denied}
+        # An operation that has only begun has no status. A later record gives its result.
         - from: [ActivityStatusValue, status.value, resultType]
-          values: {'Fail*': failure, '*': success}
+          values: {'Fail*': failure, 'Cancel*': failure, 'Start*': null, 'Accept*': null, 'In*Progress': null, '*': success}
 tests:
   - record:
       time: '2026-01-05T08:00:00Z'
@@ -82,5 +83,7 @@ tests:
       ActivityStatusValue: Failure
       Caller: ann@example.com
     expect: {user: ann@example.com, api.status: failure, log: activitylogs}
+  - record: {time: '2026-01-05T08:00:00Z', category: Delete, operationName: Microsoft.KeyVault/vaults/delete, resultType: Start}
+    expect: {class: api, api.status: null}
   - record: {time: '2026-01-05T08:00:00Z', operationName: GetBlob, category: StorageRead}
     recognized: false

@@ -4,10 +4,12 @@
   - {OperationNameValue: Microsoft.Authorization/elevateAccess/action, ActivityStatusValue: Success,
      Caller: ann@example.com}
   quiet:
+  - {OperationNameValue: Microsoft.Authorization/elevateAccess/action, ActivityStatusValue: Start,
+     Caller: ann@example.com}
   - {OperationNameValue: Microsoft.Authorization/elevateAccess/action, ActivityStatusValue: Failure,
      Caller: ann@example.com}
 
-- rule: 'Azure: Owner or access administrator role assigned'
+- rule: 'Azure: request to assign the Owner or access administrator role'
   fires:
   - {OperationNameValue: Microsoft.Authorization/roleAssignments/write, ActivityStatusValue: Start,
      Caller: ann@example.com, Properties: {requestbody: 8e3af657-a8ff-443c-a75c-2fe8c4bcb635}}
@@ -73,7 +75,7 @@
   - {OperationNameValue: Microsoft.Network/azureFirewalls/delete, ActivityStatusValue: Failure,
      Caller: ann@example.com}
 
-- rule: 'Azure: remote administration port opened to the internet'
+- rule: 'Azure: request to open a remote administration port to the internet'
   fires:
   - {OperationNameValue: Microsoft.Network/networkSecurityGroups/securityRules/write,
      ActivityStatusValue: Start, Caller: ann@example.com, Properties: {requestbody:

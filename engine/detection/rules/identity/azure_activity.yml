@@ -22,11 +22,12 @@ falsepositives:
   - Recovery of an orphaned subscription
 level: high
 ---
-title: 'Azure: Owner or access administrator role assigned'
+title: 'Azure: request to assign the Owner or access administrator role'
 id: 3d68fd0c-ade1-54e6-bf1a-d166f7d06a29
 status: test
 description: >
-  A principal received a role that can grant any other access in its scope.
+  A principal is to receive a role that can grant any other access in its scope. A later record with
+  the same correlation ID says whether the request succeeded.
 author: Watchfire
 date: 2026-12-28
 tags:
@@ -38,12 +39,13 @@ logsource:
 detection:
   selection:
     api.operation: Microsoft.Authorization/roleAssignments/write
-    api.status: success
     properties.requestbody|contains:
       - 8e3af657-a8ff-443c-a75c-2fe8c4bcb635
       - 18d7d88d-d35e-4fb5-a5c3-7773c20a72d9
       - f58310d9-a9f6-439a-9e8d-f62e7b41a168
-  condition: selection
+  filter_failed: # the body is in the record of the start, which has no status yet
+    api.status: [failure, denied]
+  condition: selection and not filter_failed
 falsepositives:
   - A new subscription or administrator
 level: medium
@@ -235,11 +237,12 @@ falsepositives:
   - Removal of an environment
 level: low
 ---
-title: 'Azure: remote administration port opened to the internet'
+title: 'Azure: request to open a remote administration port to the internet'
 id: 8d55a5d2-9505-5c09-9fd3-7d99bfc3b0a6
 status: test
 description: >
-  A network security rule allows SSH, RDP, WinRM or all ports from any address.
+  A network security rule is to allow SSH, RDP, WinRM or all ports from any address. A later record
+  with the same correlation ID says whether the request succeeded.
 author: Watchfire
 date: 2026-12-28
 tags:
@@ -251,13 +254,14 @@ logsource:
 detection:
   selection:
     api.operation: Microsoft.Network/networkSecurityGroups/securityRules/write
-    api.status: success
     properties.requestbody|re|all:
       - '"sourceAddressPrefix":\s*"(\*|0\.0\.0\.0/0|Internet)"'
       - '"destinationPortRange":\s*"(\*|22|3389|598[56])"'
       - '"access":\s*"Allow"'
       - '"direction":\s*"Inbound"'
-  condition: selection
+  filter_failed: # the body is in the record of the start, which has no status yet
+    api.status: [failure, denied]
+  condition: selection and not filter_failed
 falsepositives:
   - Test machines
 level: medium
