@@ -13,6 +13,7 @@ mask: [httpRequest.headers.Authorization, httpRequest.headers.Cookie, httpReques
 events:
   - class: http
     map:
+      record_id: httpRequest.requestId
       time: timestamp
       src_ip: httpRequest.clientIp
       method: httpRequest.httpMethod

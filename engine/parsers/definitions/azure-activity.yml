@@ -31,6 +31,7 @@ map:
       - identity.claims.http://schemas.microsoft.com/identity/claims/objectidentifier
       - identity.claims.appid
   uid: correlationId
+  record_id: eventDataId
 add:
   # The names of SigmaHQ's rules.
   operationName: &operation [OperationNameValue, operationName.value, operationName]

@@ -13,6 +13,7 @@ map:
   time: [EdgeStartTimestamp, Datetime]
   src_ip: ClientIP
   src_port: ClientSrcPort
+  record_id: [{template: '{RayID} {MatchIndex}'}, RayID]
 events:
   # A request has one firewall event per matching rule. The last rule has the index 0.
   - when: {MatchIndex: [0, null]}

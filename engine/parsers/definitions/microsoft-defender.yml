@@ -16,6 +16,8 @@ map:
   # Triage updates an alert, but only new activity changes this time.
   time: [lastActivityDateTime, lastEventTime, createdDateTime, alertCreationTime, Timestamp, time]
   uid: [AlertId, id]
+  # The rows of the streaming API share their `AlertId`.
+  record_id: id
   signature: title
   signature_id: detectorId
   classification: [{from: Categories, extract: '(\w+)'}, {from: category, extract: '^([^-]+)$'}]

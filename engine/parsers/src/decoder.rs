@@ -107,7 +107,7 @@ pub struct Decoder {
     alignment: Option<Alignment>,
     /// Not checkpointed, so a resumed decoder starts from the configured year and offset.
     clock: LocalClock,
-    /// Too large to checkpoint, so a duplicate of a record before a resume is not noticed.
+    /// Not checkpointed. The pipeline finds the repeats that span decoders.
     /// Absent in a decoder that [explains each record](Self::next_event).
     recent: Option<RecentRecords>,
     repeats: u64,
@@ -445,10 +445,11 @@ impl Decoder {
             Ok(_) if self.declared.has_broken_json && self.options.parsers.hides_part(record) => {
                 Err(Error::Foreign("valid JSON inside its envelope"))
             }
-            Ok(Parsed::Event(event, _)) => match &mut self.recent {
-                Some(recent) => recent.admit(event, self.declared.details.id).and(parsed),
-                None => parsed,
-            },
+            Ok(Parsed::Event(event, _))
+                if self.recent.as_mut().is_some_and(|recent| !recent.insert(event)) =>
+            {
+                Err(Error::Duplicate)
+            }
             _ => parsed,
         };
         match parsed {

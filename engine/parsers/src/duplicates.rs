@@ -1,7 +1,6 @@
 //! Detects records that a source delivers twice, as overlapping exports, cloud APIs and restarted
 //! collectors do. Counted twice, a few mistyped passwords look like guessing.
 
-use crate::error::Error;
 use crate::weight::weight;
 use domain::Event;
 use domain::entity::hash_bytes;
@@ -9,40 +8,63 @@ use domain::event::{Body, Value};
 use std::collections::HashSet;
 use std::hash::{BuildHasherDefault, DefaultHasher, Hash, Hasher};
 
-/// The number of most recent records that are always remembered. Up to twice as many are stored,
+/// The field in which a parser stores the ID that the vendor gave a record.
+pub(crate) const VENDOR_ID: &str = "vendor.record_id";
+
+/// The untyped fields by which [`RecentRecords`] recognizes a logon.
+pub const RECORD_ID_FIELDS: [&str; 7] =
+    [VENDOR_ID, "EventRecordID", "RecordNumber", "Computer", "Hostname", "ComputerName", "Channel"];
+
+/// The number of most recent records that a pool always remembers. Up to twice as many are stored,
 /// which takes about 2 MiB.
 const MIN_REMEMBERED: usize = 1 << 16;
 
-/// The fingerprints of a source's recent records, in two generations.
+/// Each product has its own pool, so that a busy log does not displace the records of a quiet one.
+/// Further products share the last pool.
+const MAX_POOLS: usize = 16;
+
+/// The fingerprints of a product's recent records, in two generations.
 #[derive(Debug, Default)]
-pub(crate) struct RecentRecords {
+struct Pool {
+    product: u64,
     current: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
     previous: HashSet<u64, BuildHasherDefault<DefaultHasher>>,
 }
 
-impl RecentRecords {
-    /// Remembers `event`, and fails if it repeats a recent record. `id` is a hash of the ID that
-    /// its parser has found.
-    pub(crate) fn admit(&mut self, event: &Event, id: Option<u64>) -> Result<(), Error> {
-        let fingerprint = match id {
-            Some(id) => Some(vendor_fingerprint(event, id)),
-            None => windows_fingerprint(event),
-        };
-        let Some(fingerprint) = fingerprint else { return Ok(()) };
+/// The recent records that have an ID.
+#[derive(Debug, Default)]
+pub struct RecentRecords {
+    pools: Vec<Pool>,
+}
 
-        if self.previous.contains(&fingerprint) || !self.current.insert(fingerprint) {
-            return Err(Error::Duplicate);
+impl RecentRecords {
+    /// Remembers an event as it was parsed. Returns false if it repeats a recent record.
+    pub fn insert(&mut self, event: &Event) -> bool {
+        let fingerprint = windows_fingerprint(event).or_else(|| vendor_fingerprint(event));
+        let Some(fingerprint) = fingerprint else { return true };
+
+        let pool = self.pool(hash_bytes(event.origin.product.as_bytes()));
+        let is_new = !pool.previous.contains(&fingerprint) && pool.current.insert(fingerprint);
+        if pool.current.len() >= MIN_REMEMBERED {
+            pool.previous = std::mem::take(&mut pool.current);
         }
-        if self.current.len() >= MIN_REMEMBERED {
-            self.previous = std::mem::take(&mut self.current);
+        is_new
+    }
+
+    fn pool(&mut self, product: u64) -> &mut Pool {
+        let known = self.pools.iter().position(|pool| pool.product == product);
+        if known.is_none() && self.pools.len() < MAX_POOLS {
+            self.pools.push(Pool { product, ..Pool::default() });
         }
-        Ok(())
+        let index = known.unwrap_or(self.pools.len() - 1);
+        &mut self.pools[index]
     }
 }
 
 /// Returns a hash of the record's ID and of what happened. An ID alone is not enough: Entra ID
 /// gives one to all steps of a sign-in, and Microsoft 365 to the parts and updates of a record.
-fn vendor_fingerprint(event: &Event, id: u64) -> u64 {
+fn vendor_fingerprint(event: &Event) -> Option<u64> {
+    let id = event.extra(VENDOR_ID)?.as_str()?;
     let mut hasher = DefaultHasher::new();
     (id, event.time.millis(), &event.user).hash(&mut hasher);
 
@@ -50,15 +72,18 @@ fn vendor_fingerprint(event: &Event, id: u64) -> u64 {
         // A later download has updated the risk of a sign-in.
         Body::Authentication(logon) => logon.outcome.name().hash(&mut hasher),
         _ => {
-            (event.extra("api.operation").and_then(Value::as_str), weight(event)).hash(&mut hasher)
+            let operation = event.extra("api.operation").and_then(Value::as_str);
+            // The raw record depends on its indentation and envelope.
+            let size = weight(event) - event.raw.len as usize;
+            (operation, size).hash(&mut hasher);
         }
     }
-    hasher.finish()
+    Some(hasher.finish())
 }
 
-/// Returns the hash of a vendor's ID, unless it is a placeholder such as `<id>` or all zeros.
-pub(crate) fn hash_record_id(id: &str) -> Option<u64> {
-    id.bytes().any(|byte| matches!(byte, b'1'..=b'9')).then(|| hash_bytes(id.as_bytes()))
+/// Returns whether an ID is a placeholder, such as `<id>` or all zeros.
+pub(crate) fn is_placeholder(id: &str) -> bool {
+    !id.bytes().any(|byte| matches!(byte, b'1'..=b'9'))
 }
 
 /// Returns a hash of the record's identity, or `None` if it has no record ID or computer.
@@ -107,11 +132,18 @@ mod tests {
             ],
             ..Event::new(Timestamp::from_micros(0), Origin::new("windows", "system"), Body::Generic)
         };
+        let sign_in = Event {
+            extra: vec![(VENDOR_ID.into(), "a1".into())],
+            ..Event::new(Timestamp::from_micros(0), Origin::new("okta", "okta"), Body::Generic)
+        };
         let mut recent = RecentRecords::default();
         let last = 2 * MIN_REMEMBERED + 5;
-        assert!((1..=last).all(|id| recent.admit(&event(id), None).is_ok()));
-        assert!(recent.current.len() + recent.previous.len() < 2 * MIN_REMEMBERED);
-        assert_eq!(recent.admit(&event(last - MIN_REMEMBERED), None), Err(Error::Duplicate));
-        assert_eq!(recent.admit(&event(1), None), Ok(()));
+
+        assert!(recent.insert(&sign_in));
+        assert!((1..=last).all(|id| recent.insert(&event(id))));
+
+        assert!(!recent.insert(&event(last - MIN_REMEMBERED)));
+        assert!(recent.insert(&event(1)), "old records are forgotten");
+        assert!(!recent.insert(&sign_in), "another product does not displace it");
     }
 }

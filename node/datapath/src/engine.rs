@@ -34,11 +34,13 @@ use coordination::features::Feature;
 use domain::{EventBatch, SiteId, SourceId, SourceNames, Text};
 use entity_state::LoadedState;
 use load::LoadMeter;
+use parsers::RecentRecords;
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
 use sources::{SourceState, SourceTable};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
@@ -72,6 +74,8 @@ pub struct Engine {
     requests: mpsc::Sender<AnalyzeRequest>,
     pub directory: Directory,
     pub clock: Arc<dyn Clock>,
+    /// The number of events that were skipped because they repeat a record of another request.
+    pub repeats: Arc<AtomicU64>,
 }
 
 #[derive(Clone)]
@@ -113,12 +117,15 @@ impl Engine {
         let mut dispatcher =
             ShardDispatcher::new(shards, findings, models, rules, networks, false, clock.clone());
         dispatcher.cross_shard = detection::features::CrossShardState::within(deps.pipeline.memory);
+        let repeats = Arc::default();
         let dispatch_loop = DispatchLoop {
             dispatcher,
             names: deps.pipeline.sources.clone(),
             load: LoadMeter::new(deps.capacity, clock.now()),
             deps,
             sources: SourceTable::new(MAX_TRACKED_SOURCES),
+            recent: BTreeMap::new(),
+            repeats: Arc::clone(&repeats),
             jobs: 0,
             live_until: Duration::ZERO,
             erased: 0,
@@ -128,7 +135,8 @@ impl Engine {
             requested: BTreeSet::new(),
             owned: BTreeMap::new(),
         };
-        (Self { requests, directory: actors.directory.clone(), clock }, dispatch_loop.run(jobs))
+        let engine = Self { requests, directory: actors.directory.clone(), clock, repeats };
+        (engine, dispatch_loop.run(jobs))
     }
 
     pub fn queue_gauge(&self) -> impl Fn(&ChildContext) + Send + Sync + use<> {
@@ -175,6 +183,10 @@ struct DispatchLoop {
     dispatcher: ShardDispatcher,
     names: SourceNames,
     sources: SourceTable,
+    /// The records that each site has dispatched. Remembering them any earlier would make the retry
+    /// of a refused request look like a repeat.
+    recent: BTreeMap<SiteId, RecentRecords>,
+    repeats: Arc<AtomicU64>,
     jobs: u64,
     /// The sources of dispatched jobs that await a barrier. While the disk is busy, several jobs
     /// share one (group commit). They never share a source, so their counts are independent.
@@ -265,7 +277,7 @@ impl DispatchLoop {
             let range =
                 batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
             let (copies, slices) =
-                self.remove_duplicates((&source, range), durability, &mut batches, slices)?;
+                self.remove_duplicates(site, (&source, range), durability, &mut batches, slices)?;
             let (reply, done) = oneshot::channel();
             pending.push(done);
             if batches.is_empty() {

@@ -11,6 +11,7 @@ use flow::tree::LifecycleStatus;
 use monitor::health::{BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus};
 use monitor::{Backlog, Metrics, Reporter};
 use pipeline::supervision_tree::is_required;
+use std::sync::atomic::Ordering;
 
 const DETACHED: &str = "this region is detached from the quorum: it keeps analyzing its own logs, \
     but notifications, responses and changes wait, and findings merge when the link returns";
@@ -102,6 +103,9 @@ impl Reporter for DataPath {
         let counts = running.directory().read::<FindingsStatus>("node/detection/threats");
         let counts = counts.map(|(status, _)| *status).unwrap_or_default();
         out.one(("events_total", "counter", "Events analyzed."), counts.events as f64);
+        let repeats = running.ingest.local.engine.repeats.load(Ordering::Relaxed);
+        let help = "Events skipped because an earlier request delivered the same record.";
+        out.one(("events_repeated_total", "counter", help), repeats as f64);
         let help = "Events classified as malicious.";
         out.one(("attacks_total", "counter", help), counts.flagged as f64);
         let help = "Whether the node's region is cut off from the quorum and continues on its own.";

@@ -23,7 +23,7 @@ use host::{
     ByteSource, DatagramStats, FollowCheckpoint, Follower, InputLocation, Segment, Step,
     UdpReceiver,
 };
-use parsers::{Checkpoint, DecodedChunk, Decoder, DecoderOptions};
+use parsers::{Checkpoint, DecodedChunk, Decoder, DecoderOptions, RecentRecords};
 use quality::QualityMonitor;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -106,6 +106,8 @@ pub struct Input {
     pub quality: QualityMonitor,
     pub kinds: UntypedCounts,
     pub relays: Relays,
+    /// The decoded events that repeated those of another input or segment.
+    repeats: u64,
 }
 
 fn position_error(error: impl ToString) -> Error {
@@ -194,6 +196,7 @@ impl Input {
             quality: QualityMonitor::default(),
             kinds: UntypedCounts::default(),
             relays: Relays::default(),
+            repeats: 0,
         }
     }
 
@@ -403,6 +406,21 @@ impl Input {
         Some(batch)
     }
 
+    /// Like [`Self::take_batch`], without the events that repeat `recent` records.
+    pub fn take_new_events(&mut self, recent: &mut RecentRecords) -> Option<EventBatch> {
+        let events = &mut self.ready.as_mut()?.batch.events;
+        let decoded = events.len();
+        events.retain(|event| recent.insert(event));
+        self.repeats += (decoded - events.len()) as u64;
+
+        self.take_batch()
+    }
+
+    /// Returns the number of records that were skipped as repeats.
+    pub const fn repeats(&self) -> u64 {
+        self.repeats + self.decoder.repeats()
+    }
+
     /// Returns the encoded position after the last dispatched batch, if any.
     pub fn position(&self) -> Result<Option<Vec<u8>>, Error> {
         let Some((at, segment, earlier)) = &self.dispatched else { return Ok(None) };
@@ -416,6 +434,8 @@ impl Input {
     pub fn counts(&self) -> IntakeCounts {
         let mut counts = self.earlier;
         counts.add(&self.decoder.counts());
+        counts.events -= self.repeats;
+        counts.comments += self.repeats;
         counts
     }
 

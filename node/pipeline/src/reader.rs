@@ -12,6 +12,7 @@ use domain::{EventClass, IntakeCounts};
 use flow::reorder::MAX_REORDER_BYTES;
 use host::DatagramStats;
 use host::follow::POLL_INTERVAL;
+use parsers::RecentRecords;
 use quality::QualityIssue;
 use serde::Serialize;
 use std::collections::{BTreeMap, VecDeque};
@@ -83,6 +84,7 @@ pub struct InputReader {
     waiting: VecDeque<InputOpener>,
     finished: Vec<InputSummary>,
     finished_bytes: u64,
+    recent: RecentRecords,
     dispatcher: ShardDispatcher,
     clock: Arc<dyn Clock>,
     observed: Observed<ReadProgress>,
@@ -107,6 +109,7 @@ impl InputReader {
             waiting: inputs.into(),
             finished: Vec::new(),
             finished_bytes: 0,
+            recent: RecentRecords::default(),
             dispatcher,
             clock,
             observed,
@@ -128,7 +131,7 @@ impl InputReader {
                 };
                 match choice {
                     NextStep::Input(index) => {
-                        if let Some(batch) = self.inputs[index].take_batch()
+                        if let Some(batch) = self.inputs[index].take_new_events(&mut self.recent)
                             && !batch.events.is_empty()
                         {
                             self.dispatcher.dispatch(batch).await;
@@ -298,8 +301,8 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
     }
     let (counts, mut problems) = (input.counts(), input.problems.clone());
     problems.extend(input.sorter.as_ref().and_then(|s| s.problem(late, counts.events)));
-    if decoder.repeats() > 0 {
-        let records = text::plural(decoder.repeats(), "record", "records");
+    if input.repeats() > 0 {
+        let records = text::plural(input.repeats(), "record", "records");
         problems.push(format!("skipped {records} with the ID of an earlier one"));
     }
     // Report a file that is not a log, such as a licence, once instead of per record.

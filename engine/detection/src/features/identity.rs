@@ -13,6 +13,7 @@ use crate::window_fields::{WindowField as W, WindowValues};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::{Body, Event, SiteId, SourceId};
+use parsers::{RECORD_ID_FIELDS, RecentRecords};
 use serde::{Deserialize, Serialize};
 
 /// Accounts and logon sources whose sites are known: as many as have windows.
@@ -63,11 +64,14 @@ const ACCOUNT_PROFILE: [W; 6] = [
 ];
 
 /// Returns the fields of a logon that the identity site needs, or `None` for other events. The raw
-/// record and all untyped fields but the location and the reporter stay at their site.
+/// record and all untyped fields but its ID, location and reporter stay at their site.
 pub fn logon_copy(event: &Event) -> Option<Event> {
     let Body::Authentication(_) = event.body else { return None };
     let is_needed = |name: &str| {
-        is_location_field(name) || HOST_FIELDS.contains(&name) || REPORT_FIELDS.contains(&name)
+        is_location_field(name)
+            || HOST_FIELDS.contains(&name)
+            || REPORT_FIELDS.contains(&name)
+            || RECORD_ID_FIELDS.contains(&name)
     };
     Some(Event {
         src: event.src.clone(),
@@ -117,6 +121,7 @@ pub struct IdentityState {
     /// The offset up to which each log's logons are recorded, by site.
     positions: StateTable<u64>,
     results: StateTable<GlobalWindows>,
+    recent: RecentRecords,
 }
 
 impl Default for IdentityState {
@@ -134,6 +139,7 @@ impl IdentityState {
             presences: StateTable::new(memory.scale(MAX_PRESENCES)),
             positions: StateTable::new(MAX_LOGS),
             results: StateTable::new(MAX_RETAINED_RESULTS),
+            recent: RecentRecords::default(),
         }
     }
 }
@@ -157,6 +163,10 @@ impl IdentityState {
         if self.positions.peek(stream).is_some_and(|end| offset < *end) {
             return self.results.get(key).cloned().unwrap_or_default();
         }
+        if !self.recent.insert(logon) {
+            return GlobalWindows::default();
+        }
+
         let source = SourceId((log % SOURCE_IDS) as u32);
         let values = self.windows.observe_event(source, logon).window;
         let mut fields = Vec::new();

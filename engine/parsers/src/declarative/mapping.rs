@@ -4,11 +4,10 @@ use super::condition::Conditions;
 use super::definition::{
     Definition, EventKind, FORWARDED_FOR, LogSource, RECORD_ID, TIME, ValueMap,
 };
-use super::path;
 use super::slots::{Class, Draft, Slot};
 use super::transform::Mask;
 use super::value::{Expressions, TimeDefaults};
-use crate::duplicates::hash_record_id;
+use crate::duplicates::is_placeholder;
 use crate::error::{Error, abbreviate};
 use crate::json::Fields;
 use crate::record::EventDraft;
@@ -66,8 +65,8 @@ pub(super) struct Mapped<'a> {
     pub(super) event: EventDraft,
     /// The addresses through which the request was relayed.
     pub(super) hops: Option<Text>,
-    /// A hash of the ID that the vendor gave the record.
-    pub(super) record_id: Option<u64>,
+    /// The ID that the vendor gave the record.
+    pub(super) record_id: Option<Text>,
 }
 
 /// Moves the expressions of `map` to `sources`, and returns their indexes by field name.
@@ -138,7 +137,7 @@ impl Mapping {
         let hops =
             kind.forwarded_for.and_then(|source| self.sources[source].whole(&values, defaults));
         let id = kind.record_id.and_then(|source| self.sources[source].scalar(&values, defaults));
-        let record_id = id.and_then(|id| hash_record_id(&path::scalar(&id)?));
+        let record_id = id.and_then(|id| id.text()).filter(|id| !is_placeholder(id));
         Ok(Mapped { kind, event, hops: hops.and_then(join_list), record_id })
     }
 

@@ -7,6 +7,7 @@ use super::path::NameFilter;
 use super::transform::{MASK, Mask};
 use super::value::TimeDefaults;
 use super::{readers, transform};
+use crate::duplicates::VENDOR_ID;
 use crate::error::Error;
 use crate::json::{self, Fields};
 use crate::record::Parsed;
@@ -54,8 +55,6 @@ pub(crate) struct Record<'a> {
 pub(crate) struct RecordDetails {
     /// The replacement for the record, if fields were dropped or masked.
     pub(crate) redacted: Option<Vec<u8>>,
-    /// A hash of the ID that the vendor gave the record.
-    pub(crate) id: Option<u64>,
 }
 
 /// The reason why a parser does not recognize a record.
@@ -306,7 +305,9 @@ impl Parser {
         details.redacted = is_redacted.then(|| json::to_vec(&fields));
 
         let Mapped { kind, mut event, hops, record_id } = mapped?;
-        details.id = record_id;
+        if let Some(id) = record_id {
+            event.add_extra(VENDOR_ID, id.as_str().into());
+        }
         event.add_missing_extras(fields);
         let mut parsed = event.finish(&kind.product, &kind.service)?;
         if let (Parsed::Event(event, _), Some(hops)) = (&mut parsed, hops) {

@@ -13,7 +13,7 @@ pub enum RejectReason {
     /// It is a Zeek row, and no matching header has been received.
     MissingHeader,
     Truncated,
-    /// It is part of a retried request that was already acknowledged, or a repeated Windows record.
+    /// It is part of a retried request that was already acknowledged, or it repeats a record.
     Duplicate,
     /// It was parsed, but no parser or rule is specific to the program that wrote it.
     Unsupported,

@@ -1,10 +1,13 @@
-//! Deduplicates events that a sender retries after a lost response.
+//! Deduplicates events that a sender retries after a lost response, and records that a source
+//! delivers twice.
 
 use super::{DispatchLoop, Error};
+use crate::inspection::SCORED_SUFFIX;
 use crate::message::{Durability, OwnerBatch, VerdictCopies};
 use domain::entity::Entity;
-use domain::{FindingClass, FindingId, Text};
+use domain::{FindingClass, FindingId, SiteId, Text};
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::Ordering;
 
 impl DispatchLoop {
     /// Returns the offset up to which a source's events were dispatched for a slice.
@@ -32,10 +35,11 @@ impl DispatchLoop {
         Ok(false)
     }
 
-    /// Removes events that were already analyzed. Returns their ledger entries and findings for
-    /// replication, because the retry may be due to a replication failure.
+    /// Removes events that were already analyzed. Returns the ledger entries and findings of the
+    /// retried ones for replication, because the retry may be due to a replication failure.
     pub(super) fn remove_duplicates(
         &mut self,
+        site: SiteId,
         (source, (from, to)): (&Text, (u64, u64)),
         durability: Durability,
         batches: &mut Vec<OwnerBatch>,
@@ -47,7 +51,12 @@ impl DispatchLoop {
             let stored = self.deps.ledger.end(slice, source)?;
             before.insert(slice, stored.max(self.dispatched_offset(source, slice)));
         }
-        let (mut retried, mut entity_hours) = (BTreeSet::new(), BTreeSet::new());
+
+        let recent = self.recent.entry(site).or_default();
+        // A caller who asks for scores gets one for each record, however often it was sent.
+        let keeps_repeats = source.ends_with(SCORED_SUFFIX);
+        let mut retried = BTreeSet::new();
+        let mut entity_hours = BTreeSet::new();
         let mut remaining = Vec::with_capacity(batches.len());
         let mut remaining_slices = Vec::with_capacity(batches.len());
         for (mut batch, slices) in std::mem::take(batches).into_iter().zip(slices) {
@@ -55,8 +64,13 @@ impl DispatchLoop {
             batch.events.retain(|event| {
                 let slice = all.next().unwrap_or_default();
                 if before.get(&slice).is_none_or(|end| event.position.offset >= *end) {
-                    new.push(slice);
-                    return true;
+                    let is_kept = recent.insert(event) || keeps_repeats;
+                    if is_kept {
+                        new.push(slice);
+                    } else {
+                        self.repeats.fetch_add(1, Ordering::Relaxed);
+                    }
+                    return is_kept;
                 }
                 retried.insert(slice);
                 if durability > Durability::Local {
