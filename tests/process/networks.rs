@@ -213,3 +213,24 @@ fn long_connection_is_reported_unless_it_is_tls() {
         assert_eq!(detect(&log(1, 0.0, |_| fields.clone()), &[]).len(), incidents, "{fields}");
     }
 }
+
+#[test]
+fn scanner_that_rotates_through_an_ipv6_network_is_one_scan() {
+    let connections = |state: &str, target: fn(u32) -> (u32, u32)| {
+        log(140, 0.5, |n| {
+            let (host, port) = target(n);
+            json!({
+                "id.orig_h": format!("2001:db8:7:7::{}", n % 17 + 1), "proto": "tcp",
+                "id.resp_h": format!("2001:db8:1::{host}"), "id.resp_p": port, "conn_state": state,
+            })
+        })
+    };
+    let internal = ["--internal-networks", "2001:db8:1::/48"];
+
+    assert_eq!(detect(&connections("REJ", |n| (5, n + 1)), &[]).len(), 1);
+    assert_eq!(detect(&connections("S0", |n| (n + 1, 443)), &internal).len(), 1);
+
+    // These may be the clients of an office whose network was not declared.
+    assert_eq!(detect(&connections("SF", |n| (5, n + 1)), &[]), [""; 0]);
+    assert_eq!(detect(&connections("S0", |n| (n + 1, 443)), &[]), [""; 0]);
+}

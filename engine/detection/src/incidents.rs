@@ -28,6 +28,7 @@ mod cascade;
 mod escalation;
 mod extent;
 mod intrusions;
+mod network_sweeps;
 mod recommendations;
 pub mod subjects;
 mod targets;
@@ -51,6 +52,7 @@ use domain::entity::Entity;
 use domain::limits::{MAX_FINDING_INDICATORS, REPLICATED_INDICATORS};
 use domain::terms::TermKind;
 use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text, Timestamp};
+use ipnet::IpNet;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use targets::replicated_targets;
@@ -303,6 +305,7 @@ struct GroupingContext<'a> {
     internal: BTreeSet<&'a Entity>,
     /// External entities that get their own incident.
     sweepers: BTreeSet<Entity>,
+    sweeping_networks: BTreeSet<IpNet>,
     /// The first and last times of the floods of each target.
     floods: BTreeMap<Host, Vec<(Timestamp, Timestamp)>>,
     filings: &'a Filings,
@@ -390,7 +393,10 @@ fn incident_key(
     };
     if context.escalations.background.contains(finding) {
         let week = background::week(finding.first_seen);
-        return IncidentKey::Background { target: context.victim(primary), week };
+        let is_sweep = network_sweeps::scanner_network(primary)
+            .is_some_and(|network| context.sweeping_networks.contains(&network));
+        let target = context.victim(primary).filter(|_| !is_sweep);
+        return IncidentKey::Background { target, week };
     }
 
     let family = ClassFamily::from_class(primary.class);
@@ -440,8 +446,14 @@ fn assign<'a>(
         is_internal(e) || ts.iter().any(|t| is_self_reported(t) || is_filed(t))
     };
     let internal = by_entity.iter().filter(has_internal_entity).map(|(e, _)| *e).collect();
-    let (sweepers, floods) = (sweepers(&by_entity, &internal), BTreeMap::new());
-    let mut context = GroupingContext { internal, sweepers, floods, filings, escalations };
+    let mut context = GroupingContext {
+        sweepers: sweepers(&by_entity, &internal),
+        sweeping_networks: network_sweeps::find(findings, &internal),
+        floods: BTreeMap::new(),
+        internal,
+        filings,
+        escalations,
+    };
     for finding in findings {
         let Some(target) = floods::finding_target(finding) else { continue };
         context.floods.entry(target).or_default().push((finding.first_seen, finding.last_seen));

@@ -279,6 +279,11 @@ impl Default for WindowValues {
 }
 
 impl WindowValues {
+    /// Sets a field, unless it has a higher value.
+    pub fn raise(&mut self, field: WindowField, value: f32) {
+        self.set(field, value.max(self.get(field)));
+    }
+
     pub const fn get(&self, field: WindowField) -> f32 {
         self.values[field as usize]
     }

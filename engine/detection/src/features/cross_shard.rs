@@ -7,6 +7,7 @@
 mod attempts;
 mod checkpoint;
 pub(super) mod floods;
+mod ipv6_probes;
 mod known_values;
 mod lateness;
 mod logon_history;
@@ -81,7 +82,7 @@ pub struct EventContext {
     pub late: bool,
     /// The tenant that the state created by this event is charged to.
     pub tenant: u8,
-    /// The `dst.*`, `auth.*`, `api.*` and population fields. All others are 0.
+    /// The `dst.*`, `auth.*`, `api.*` and population fields, and the probes of an IPv6 network.
     pub window: WindowValues,
 }
 
@@ -229,6 +230,7 @@ impl CrossShardState {
             self.update_principal(event, &call, owner, window);
         } else if let Body::Flow(flow) = &event.body {
             self.update_floods((event, flow), owner, window);
+            self.update_ipv6_probes(event, flow, owner, window);
         } else if let Some(logon) = DomainLogon::of(event) {
             self.update_domain_client(event, logon, owner, window);
         }

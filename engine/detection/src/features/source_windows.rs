@@ -77,8 +77,8 @@ pub fn update_flow(s: &mut SourceState, event: &Event, flow: &Flow, w: &mut Wind
     w.set(W::SrcPorts1m, s.ports.estimate());
     w.set(W::SrcFailed1m, s.failed.total());
     w.set(W::SrcFailedRatio1m, s.failed.total() / flows.max(1.0));
-    w.set(W::SrcHosts10m, s.hosts_long.estimate());
-    w.set(W::SrcFailed10m, s.failed_long.total());
+    w.raise(W::SrcHosts10m, s.hosts_long.estimate());
+    w.raise(W::SrcFailed10m, s.failed_long.total());
     w.set(W::SrcBytesOut1h, s.compact.bytes_out.current());
     w.set(W::SrcBytesOutBaseline, s.compact.bytes_out.baseline());
     w.set(W::AdminHosts1h, s.admin.estimate());

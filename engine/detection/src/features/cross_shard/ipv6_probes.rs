@@ -1,0 +1,48 @@
+//! Counts the failed connections of an external IPv6 /64 together, because one scanner can use any
+//! of its addresses. Successful connections stay apart, since a /64 may also hold a whole office.
+
+use super::{CrossShardState, DESTINATIONS, network_hash};
+use crate::features::source_state::TEN_MINUTES;
+use crate::window_fields::{WindowField as W, WindowValues};
+use domain::entropy::mix64;
+use domain::event::Flow;
+use domain::{Endpoint, Event, Host};
+use std::net::IpAddr;
+
+/// Arbitrary salt for the entries in which `failed` holds what a network has probed.
+const PROBES: u64 = 0x7072_6f62;
+
+impl CrossShardState {
+    /// Sets the scan fields to the counts of the source's network. The shard raises them to those
+    /// of the address itself.
+    pub(super) fn update_ipv6_probes(
+        &mut self,
+        event: &Event,
+        flow: &Flow,
+        owner: u64,
+        window: &mut WindowValues,
+    ) {
+        let Some(src @ Endpoint { host: Host::Ip(IpAddr::V6(_)), .. }) = &event.src else { return };
+        let Some(dst) = &event.dst else { return };
+        if !flow.is_failed() || event.is_src_internal() || window.is_flood_surge() {
+            return;
+        }
+
+        let network = mix64(network_hash(event, src) ^ PROBES);
+        let mut count_distinct = |key: u64, target: u64| {
+            let probed =
+                &mut DESTINATIONS.touch(&mut self.destinations, (key, owner), event).failed;
+            probed.record(event.time, TEN_MINUTES, target);
+            probed.estimate()
+        };
+
+        let host = dst.host.hash64();
+        let ports = count_distinct(mix64(network ^ host), dst.port.unwrap_or(0).into());
+        // The clients of an undeclared office network also fail to reach many servers.
+        let hosts = if event.is_dst_internal() { count_distinct(network, host) } else { 0.0 };
+
+        window.set(W::SrcPortsOnHost10m, ports);
+        window.set(W::SrcHosts10m, hosts);
+        window.set(W::SrcFailed10m, ports.max(hosts));
+    }
+}
