@@ -47,6 +47,7 @@ mod reference;
 mod respond;
 mod rules;
 mod search;
+mod sign_ins;
 mod suppression;
 mod terminal_escapes;
 mod unanalyzed;

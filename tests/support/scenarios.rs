@@ -21,5 +21,6 @@ pub mod packets;
 pub mod parsers;
 pub mod reference;
 pub mod search;
+pub mod sign_ins;
 pub mod usability;
 pub mod windows;

@@ -368,6 +368,15 @@ impl AccountState {
         }
     }
 
+    /// Returns the location of the previous logon that had one.
+    pub(super) fn location(&self) -> Option<GeoPoint> {
+        self.location.map(|(location, _)| location)
+    }
+
+    pub(super) const fn forget_location(&mut self) {
+        self.location = None;
+    }
+
     /// Returns the km/h since the previous logon, or 0 if a location is missing or unchanged.
     fn travel_speed(&mut self, event: &Event) -> f32 {
         let Some(here) = geo::location(event) else { return 0.0 };

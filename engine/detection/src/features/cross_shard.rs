@@ -7,6 +7,7 @@
 mod attempts;
 mod checkpoint;
 pub(super) mod floods;
+mod gateways;
 mod ipv6_probes;
 mod known_values;
 mod lateness;

@@ -2,6 +2,7 @@
 
 use domain::Event;
 use domain::context::{self, NamedValue};
+use domain::entropy::mix64;
 use domain::event::Value;
 use serde::{Deserialize, Serialize};
 
@@ -24,6 +25,9 @@ const COUNTRY: [&str; 3] = [
 /// Mean radius of the Earth.
 const EARTH_RADIUS_KM: f64 = 6_371.0;
 
+/// The side of an area: about 300 km, within which GeoIP places are unreliable.
+const AREA_DEGREES: f64 = 3.0;
+
 /// A geographic point, in degrees.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct GeoPoint {
@@ -40,6 +44,16 @@ impl GeoPoint {
     /// Validates a point received from another node.
     pub fn is_valid(&self) -> bool {
         Self::new(self.latitude, self.longitude).is_some()
+    }
+
+    pub fn hash64(&self) -> u64 {
+        mix64(mix64(self.latitude.to_bits()) ^ self.longitude.to_bits())
+    }
+
+    /// Returns a hash of the square on the map that contains the point.
+    pub fn area(&self) -> u64 {
+        let index = |degrees: f64| (degrees / AREA_DEGREES).floor();
+        Self { latitude: index(self.latitude), longitude: index(self.longitude) }.hash64()
     }
 
     /// Returns the great-circle distance in kilometres (haversine formula).

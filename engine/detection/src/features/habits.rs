@@ -18,6 +18,9 @@ const RETENTION_HOURS: i32 = 30 * 24;
 /// Maximum values per account: all hours and weekdays, and twice as many others, in about 1 KB.
 const MAX_VALUES: usize = 96;
 
+/// The arbitrary key of the value that records any logon with a location.
+const ANY_AREA: u32 = 0x6172_6561;
+
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct HabitValue {
     key: u32,
@@ -70,6 +73,25 @@ impl Habits {
             self.learn(key, hour);
         }
         is_new && self.values.iter().any(|it| it.key == any && it.days > 0)
+    }
+
+    /// Records a logon from an area of the map.
+    pub(super) fn add_area(&mut self, area: u64, time: Timestamp) {
+        for key in [ANY_AREA, area as u32] {
+            self.learn(key, time.hour() as i32);
+        }
+    }
+
+    /// Returns whether the account has logged on from known places on two earlier days, but never
+    /// from this area before today.
+    pub(super) fn is_unfamiliar(&self, area: u64, time: Timestamp) -> bool {
+        let find = |key: u32| self.values.iter().find(|value| value.key == key);
+        let is_from_earlier_day = |value: &HabitValue| {
+            value.days > 0 || (time.hour() as i32).saturating_sub(value.hour) > DAY_HOURS
+        };
+
+        let has_history = find(ANY_AREA).is_some_and(|value| value.days >= 2);
+        has_history && !find(area as u32).is_some_and(is_from_earlier_day)
     }
 
     fn learn(&mut self, key: u32, hour: i32) {

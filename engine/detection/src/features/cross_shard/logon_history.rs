@@ -25,6 +25,9 @@ const MIN_LEGITIMATE_SHARE: f32 = 0.8;
 /// and those of the device that had the address before.
 const MAX_DEVICE_MEMBERS: f32 = 6.0;
 
+/// The accounts that log on from an address from which it counts as a gateway.
+const MIN_GATEWAY_MEMBERS: f32 = 10.0;
+
 /// The unexplained members after which a first logon may be an early hit of a spray.
 const MIN_EARLY_FAILURES: f32 = 2.0;
 
@@ -78,6 +81,8 @@ pub(super) struct Summary {
     pub own_failures: f32,
     /// Whether the record's member is one of a few that have logged on.
     pub is_own_device: bool,
+    /// Whether many members have logged on, and few have only failed.
+    pub is_gateway: bool,
     pub first_logon: Option<FirstLogon>,
     /// The failures that this logon explains as typos.
     pub typos: i64,
@@ -168,6 +173,7 @@ impl LogonHistory {
             early_logons: f32::from(now.early_logons) + f32::from(before.early_logons),
             is_own_device: succeeded <= MAX_DEVICE_MEMBERS
                 && member.is_some_and(|member| self.has_succeeded(member)),
+            is_gateway: succeeded >= MIN_GATEWAY_MEMBERS && legitimate >= MIN_LEGITIMATE_SHARE,
             own_failures: self.failures_of(member) as f32,
             ..Summary::default()
         }

@@ -12,7 +12,7 @@ use crate::features::timelines::{Timelines, WINDOW_SKEW};
 use crate::window_fields::{WindowField as W, WindowValues};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
-use domain::event::{AuthOutcome, Authentication};
+use domain::event::{AuthActivity, AuthOutcome, Authentication};
 use domain::{Event, SourceId};
 
 const ACCOUNTS: Timelines<AccountState> =
@@ -84,11 +84,18 @@ impl CrossShardState {
         ACCOUNTS
             .touch(&mut self.accounts, (key, owner), event)
             .count(event, auth, failures, window);
+
+        let mut row = rows::FeatureRow::default();
+        rows::identity(event, auth, &mut row);
+        let is_new_session =
+            auth.outcome == AuthOutcome::Success && auth.activity == AuthActivity::Logon && !late;
+        if is_new_session && let [habits_key @ 1..=u64::MAX, ..] = row.categories[..] {
+            self.explain_move(event, key, habits_key, owner);
+        }
+
         // All timelines share one profile, because every usual host would look new to an empty one.
         let state = self.accounts.touch_by(key, owner);
         state.observe(event, auth, late, self.novelty.touch_by(SITE, owner), window);
-        let mut row = rows::FeatureRow::default();
-        rows::identity(event, auth, &mut row);
         if let [account @ 1..=u64::MAX, ref values @ ..] = row.categories[..] {
             let is_low_risk = RiskLevel::from_risk(state.risk(event.time)) == RiskLevel::Low;
             let trains = is_low_risk && !late && auth.outcome == AuthOutcome::Success;
@@ -141,6 +148,10 @@ impl CrossShardState {
         if auth.outcome != AuthOutcome::Success {
             return;
         }
+        if history.is_gateway {
+            self.add_gateway(event, owner);
+        }
+
         let account = event.user.as_ref().map(|user| hash_bytes(user.as_bytes()));
         // On a shared machine, other users' failures do not count against this account.
         let own = window.get(W::AuthFailuresUser10m).min(history.own_failures);
