@@ -19,6 +19,7 @@ use host::clock::{Clock, SystemClock};
 use monitor::health::{DependencyKind, HealthDetails};
 use monitor::{Metrics, Reporter};
 use pipeline::recognition::is_routine;
+use pipeline::relays::Relays;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -79,6 +80,9 @@ struct SourceCounters {
     logged_errors: BTreeMap<String, Duration>,
     /// For a listener or stream: whether it is open, or the reason why not.
     connection: Option<Result<(), String>>,
+    /// The web requests of the period that ends at `relays_until`.
+    relays: Relays,
+    relays_until: Duration,
 }
 
 impl SourceCounters {
@@ -205,6 +209,24 @@ impl IngestStats {
         for (program, count) in &tally.unsupported {
             bounded_entry(&mut counters.programs, program, MAX_PROGRAMS).add(*count, "", now);
         }
+
+        if now >= counters.relays_until {
+            counters.relays = Relays::default();
+            counters.relays_until = now + WARNING_TIME;
+        }
+        counters.relays.add(&tally.relays);
+    }
+
+    /// Returns what `check` has to say about the recent web requests of each source.
+    pub fn relay_warnings(&self, check: impl Fn(&Relays) -> Option<String>) -> Vec<String> {
+        let now = self.clock.now();
+        lock(&self.sources)
+            .iter()
+            .filter(|(_, counters)| now < counters.relays_until)
+            .filter_map(|(source, counters)| {
+                Some(format!("source {}: {}", visible(source), check(&counters.relays)?))
+            })
+            .collect()
     }
 
     /// Counts records that were rejected before they reached a decoder.

@@ -148,6 +148,7 @@ impl Decoded {
         for (batch, _) in &self.batches {
             kinds.observe(batch);
             tally.arrivals.observe(batch);
+            tally.relays.observe(batch);
             events += batch.events.len() as u64;
         }
         tally.set_events(events, &kinds, rules);

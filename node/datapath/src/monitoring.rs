@@ -88,14 +88,24 @@ impl RunningState {
 
 impl Reporter for DataPath {
     fn warnings(&self) -> Vec<String> {
-        let disabled = self.running.get().map(|it| it.pipeline.disabled_models.current());
-        let names: Vec<_> =
-            disabled.iter().flat_map(|it| it.iter().map(|kind| kind.name())).collect();
-        let warning =
-            || format!("models are turned off: {}; see `watchfire cluster ml`", names.join(", "));
-        let is_detached = self.running.get().is_some_and(|it| it.ingest.view.is_detached());
-        let detached = is_detached.then(|| DETACHED.to_owned());
-        detached.into_iter().chain((!names.is_empty()).then(warning)).collect()
+        let Some(running) = self.running.get() else { return Vec::new() };
+        let mut warnings = Vec::new();
+
+        if running.ingest.view.is_detached() {
+            warnings.push(DETACHED.to_owned());
+        }
+
+        let disabled = running.pipeline.disabled_models.current();
+        let names: Vec<&str> = disabled.iter().map(|kind| kind.name()).collect();
+        if !names.is_empty() {
+            let names = names.join(", ");
+            warnings.push(format!("models are turned off: {names}; see `watchfire cluster ml`"));
+        }
+
+        let tables = running.pipeline.rules.current().context.current();
+        let networks = running.pipeline.internal_networks.current();
+        warnings.extend(self.stats.relay_warnings(|relays| relays.warning(&tables, &networks)));
+        warnings
     }
 
     fn metrics(&self, out: &mut Metrics) {

@@ -261,6 +261,7 @@ impl Gateway {
                 for (batch, _) in &batches {
                     kinds.observe(batch);
                     tally.arrivals.observe(batch);
+                    tally.relays.observe(batch);
                 }
                 let notes = &decoder.take_notes().shifted(start.offset);
                 if analyzes {

@@ -32,6 +32,14 @@ impl Relays {
         }
     }
 
+    pub fn add(&mut self, other: &Self) {
+        self.requests += other.requests;
+        self.relayed += other.relayed;
+
+        let room = MAX_EXAMPLES - self.examples.len();
+        self.examples.extend(other.examples.iter().take(room).cloned());
+    }
+
     /// Returns a warning if most requests were relayed, and most of their relays are not trusted.
     pub fn warning(&self, tables: &ContextTables, internal: &InternalNetworks) -> Option<String> {
         let is_unknown = |relay: &&Host| !tables.is_proxy(relay) && !internal.contains(relay);

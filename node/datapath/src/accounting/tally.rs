@@ -3,6 +3,7 @@
 use super::Arrivals;
 use detection::rules::RuleSet;
 use pipeline::recognition::UntypedCounts;
+use pipeline::relays::Relays;
 use std::collections::BTreeMap;
 
 /// The reason a record was not analyzed.
@@ -82,6 +83,7 @@ pub struct Tally {
     /// The [`RejectReason::Unsupported`] records by program, most frequent first.
     pub unsupported: Vec<(String, u64)>,
     pub arrivals: Arrivals,
+    pub relays: Relays,
 }
 
 impl Tally {
