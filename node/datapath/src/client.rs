@@ -73,6 +73,8 @@ pub struct IngestClient<'a> {
     nodes: Vec<String>,
     /// Without one, each node directs the records to the site of its region.
     site: Option<SiteChoice>,
+    /// Whether the user has named the time zone of the logs, which they all share.
+    is_zone_configured: bool,
     durability: Durability,
     timeout: Duration,
     /// Expires when no log has made progress for too long.
@@ -90,9 +92,17 @@ impl<'a> IngestClient<'a> {
         durability: Durability,
         timeout: Duration,
     ) -> Self {
-        let reason = "no node has responded yet".into();
-        let (site, deadline) = (None, None);
-        Self { transport, nodes, site, durability, timeout, deadline, reason, fallback: (0, 0) }
+        Self {
+            transport,
+            nodes,
+            site: None,
+            is_zone_configured: false,
+            durability,
+            timeout,
+            deadline: None,
+            reason: "no node has responded yet".into(),
+            fallback: (0, 0),
+        }
     }
 
     /// Sets the nodes to send to, and the site. Only a cluster that supports sites accepts one.
@@ -194,6 +204,8 @@ impl<'a> IngestClient<'a> {
         logs: &mut [&mut LogBuffer],
     ) -> Result<Vec<(usize, AppendResult)>, Error> {
         let now = SystemClock::start().wall();
+        self.is_zone_configured = logs.iter().any(|log| log.is_zone_configured());
+
         if let Some(site) = &mut self.site {
             let repeating = logs.iter().filter(|log| log.is_repeating());
             site.sorted_until =
@@ -314,7 +326,17 @@ impl<'a> IngestClient<'a> {
             }
             None => body,
         };
-        call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT).await
+        let send = |body| call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT);
+
+        if self.is_zone_configured {
+            let marked = encode(&DataRequest::InConfiguredZone, &body);
+            let response = send(marked.map_err(|error| error.to_string())?).await?;
+            // An older node refuses the mark, but takes the request without it.
+            if !matches!(response, DataResponse::Refused(_)) {
+                return Ok(response);
+            }
+        }
+        send(body).await
     }
 
     async fn append(&self, body: Vec<u8>) -> AppendResult {

@@ -17,13 +17,23 @@ use tokio::sync::oneshot;
 
 /// Decodes a request, with the site that it is directed to and its payload.
 fn decode(bytes: &[u8]) -> Result<(Option<SiteChoice>, DataRequest, &[u8]), message::Error> {
-    Ok(match message::decode(bytes)? {
-        (DataRequest::ForSite(site), inner) => {
-            let (request, payload) = message::decode(inner)?;
-            (Some(site), request, payload)
-        }
-        (request, payload) => (None, request, payload),
-    })
+    let (mut request, mut payload) = message::decode(bytes)?;
+
+    let is_zone_configured = matches!(request, DataRequest::InConfiguredZone);
+    if is_zone_configured {
+        (request, payload) = message::decode(payload)?;
+    }
+
+    let mut site = None;
+    if let DataRequest::ForSite(choice) = request {
+        site = Some(choice);
+        (request, payload) = message::decode(payload)?;
+    }
+
+    for options in request.options_mut() {
+        options.is_zone_configured = is_zone_configured;
+    }
+    Ok((site, request, payload))
 }
 
 impl DataPath {
@@ -83,6 +93,7 @@ impl RunningState {
         let local = &self.ingest.local;
         match request {
             DataRequest::ForSite(_)
+            | DataRequest::InConfiguredZone
             | DataRequest::Append { .. }
             | DataRequest::MultiAppend { .. }
             | DataRequest::SortedAppend { .. }

@@ -181,6 +181,25 @@ pub enum DataRequest {
         after: Option<(u8, u64)>,
         since: (u64, u64),
     },
+    /// Says that the user has named the time zone of the records in the payload's request. Its
+    /// options cannot tell a configured UTC from the default. Nodes of 0.2.0 reject it.
+    InConfiguredZone,
+}
+
+impl DataRequest {
+    /// Returns the decoder options of each log in the request.
+    pub fn options_mut(&mut self) -> Vec<&mut parsers::DecoderOptions> {
+        match self {
+            Self::Append { options, .. } => vec![options],
+            Self::MultiAppend { pieces, .. } => {
+                pieces.iter_mut().map(|section| &mut section.options).collect()
+            }
+            Self::SortedAppend { pieces, .. } => {
+                pieces.iter_mut().map(|(section, _)| &mut section.options).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
 }
 
 /// The site that a sender has chosen for its records.

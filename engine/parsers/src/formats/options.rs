@@ -25,8 +25,7 @@ pub struct DecoderOptions {
     #[serde(skip)]
     pub zone: Option<ZoneRules>,
     /// Whether the user has named the zone, which is then never inferred from an envelope. It is
-    /// not serialized, because nodes on the previous release lack this field. They can tell any
-    /// zone but UTC from the offset.
+    /// not serialized, because nodes on the previous release lack this field.
     #[serde(skip)]
     pub is_zone_configured: bool,
     /// The time at which the records arrived, if they are sent as they are written. It dates the

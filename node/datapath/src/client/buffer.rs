@@ -170,6 +170,10 @@ impl LogBuffer {
         self.next_settings().map_or_else(|| self.options.clone(), |it| it.options(&self.options))
     }
 
+    pub const fn is_zone_configured(&self) -> bool {
+        self.options.is_zone_configured
+    }
+
     /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
     pub fn push(&mut self, bytes: &[u8]) {
         let mut rest = bytes;
