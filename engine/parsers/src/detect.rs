@@ -32,7 +32,7 @@ pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
 /// array wrapper such as `{"Records":[`, or an XML tag around events.
 fn is_blank(record: &[u8]) -> bool {
     match record.trim_ascii() {
-        b"" | b"[" | b"]" | b"]," | b"]}" | b"}" => true,
+        b"" | b"[" | b"]" | b"]," | b"]}" | b"}" | b"}," => true,
         [b'{', .., b'['] if record.len() <= 64 => true,
         other => is_wrapper_part(other) || xml::is_filler(other),
     }

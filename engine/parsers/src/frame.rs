@@ -6,6 +6,7 @@
 
 mod audit;
 mod elements;
+mod flow_tuples;
 mod joined;
 pub(crate) mod xml;
 
@@ -14,7 +15,8 @@ pub(crate) use joined::split_octet_count;
 
 use domain::event::Position;
 use domain::limits::QUARANTINE_EXCERPT_BYTES;
-use elements::{ElementScanner, Opening, closing, opening};
+use elements::{ElementScanner, Opening, closing, opening, trailing_metadata};
+use flow_tuples::NoPart;
 use memchr::{memchr, memchr_iter};
 use xml::Boundary;
 
@@ -173,7 +175,8 @@ impl Framer {
             return self.finish_discard(position);
         }
         if self.document.is_none()
-            && let Some(found) = self.next_element().or_else(|| self.next_xml())
+            && let Some(found) =
+                self.next_flow_tuple().or_else(|| self.next_element()).or_else(|| self.next_xml())
         {
             return found.map(|frame| (position, frame));
         }
@@ -263,6 +266,14 @@ impl Framer {
                 _ => {}
             }
         }
+        match (first == b' ').then(|| trailing_metadata(bytes)).flatten() {
+            Some(Some(length)) => {
+                let lines = memchr_iter(b'\n', &bytes[..length]).count() as u64;
+                return Some(Some(self.cut(self.head, self.head + length, lines)));
+            }
+            Some(None) if !at_end => return Some(None),
+            _ => {}
+        }
         if matches!(first, b']' | b'}')
             && let Some(end) = closing(bytes).map(|length| self.head + length)
         {
@@ -303,6 +314,24 @@ impl Framer {
         let lines = bytes[..found.next].iter().filter(|b| **b == b'\n').count() as u64;
         let (end, next) = (self.head + found.end, self.head + found.next);
         Some(Some(self.cut(end, next, lines)))
+    }
+
+    /// Frames the next flow of an Azure flow log. The JSON before one becomes a blank record.
+    /// Returns the same as `next_element`.
+    fn next_flow_tuple(&mut self) -> Option<Option<Frame>> {
+        let (bytes, at_end) = self.unframed();
+        if !matches!(bytes, [b'{' | b'[' | b'"' | 0xef, ..]) {
+            return None;
+        }
+
+        let part = match flow_tuples::next_part(bytes, at_end) {
+            Ok(part) => part,
+            Err(NoPart::Incomplete) => return Some(None),
+            Err(NoPart::OtherText) => return None,
+        };
+        let lines = memchr_iter(b'\n', &bytes[..part.next]).count() as u64;
+        self.array = ArrayMode::No;
+        Some(Some(self.cut(self.head + part.tuple_length, self.head + part.next, lines)))
     }
 
     /// Frames the next XML event, or a tag around events. Returns the same as `next_element`.

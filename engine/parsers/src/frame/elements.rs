@@ -32,12 +32,20 @@ const PAGE_KEYS: [&[u8]; 13] = [
     b"searchedLogStreams",
 ];
 
+/// The members that CrowdStrike puts before its `resources`, and Duo before its `response`.
+const STATUS_KEYS: [&[u8]; 3] = [b"meta", b"errors", b"stat"];
+
 /// The members of a message from a CloudWatch Logs subscription, besides its `logEvents`.
 const SUBSCRIPTION_KEYS: [&[u8]; 6] =
     [b"messageType", b"owner", b"logGroup", b"logStream", b"subscriptionFilters", b"policyLevel"];
 
 fn is_wrapper_key(key: &[u8]) -> bool {
     PAGE_KEYS.contains(&key) || SUBSCRIPTION_KEYS.contains(&key)
+}
+
+/// Returns whether a member can follow the records of a wrapper.
+fn is_trailing_key(key: &[u8]) -> bool {
+    is_wrapper_key(key) || STATUS_KEYS.contains(&key)
 }
 
 /// The maximum number of bytes before the first element. A link to the next page may be among them.
@@ -88,6 +96,9 @@ impl<'a> Tokens<'a> {
         let mut is_page = false;
         while self.accept(b'"')? {
             let key = self.until(b'"')?;
+            if STATUS_KEYS.contains(&key) || matches!(key, b"response" | b"authlogs") {
+                return self.api_response(key);
+            }
             let is_container = CONTAINER_KEYS.contains(&key);
             if !(is_container || is_wrapper_key(key)) || !self.accept(b':')? {
                 break;
@@ -106,6 +117,37 @@ impl<'a> Tokens<'a> {
             }
             is_page |= PAGE_KEYS.contains(&key);
             at_start &= is_page;
+        }
+        Some(false)
+    }
+
+    /// Consumes a response of CrowdStrike's or Duo's API, from its first `key` up to the bracket of
+    /// its records. These names are common in ordinary records, so each needs its context.
+    fn api_response(&mut self, mut key: &'a [u8]) -> Option<bool> {
+        let mut has_status = false;
+        while self.accept(b':')? {
+            let first = self.peek()?;
+            let is_skipped = match (key, first) {
+                (b"authlogs", _) => return self.accept(b'['),
+                (b"resources" | b"response", b'[') if has_status => return self.accept(b'['),
+                (b"response", _) => self.accept(b'{')?,
+                (b"meta", b'{') => {
+                    let meta = &self.bytes[self.at..];
+                    let length = ElementScanner::default().find(meta, true)?.end;
+                    has_status = memchr::memmem::find(&meta[..length], b"\"query_time\"").is_some();
+                    self.at += length;
+                    self.accept(b',')?
+                }
+                (b"stat" | b"errors", _) => {
+                    has_status |= key == b"stat";
+                    self.skip_value()?
+                }
+                _ => false,
+            };
+            if !is_skipped || !self.accept(b'"')? {
+                break;
+            }
+            key = self.until(b'"')?;
         }
         Some(false)
     }
@@ -155,6 +197,25 @@ pub(super) fn closing(bytes: &[u8]) -> Option<usize> {
     line.windows(2).position(|pair| matches!(pair, [b']' | b'}', b'[' | b'{'])).map(|at| at + 1)
 }
 
+/// Returns the length of the `metadata` that follows the records in an indented page of Duo's API,
+/// if `bytes` start with it. Returns `Some(None)` if its end has not arrived.
+pub(super) fn trailing_metadata(bytes: &[u8]) -> Option<Option<usize>> {
+    const START: &[u8] = b"\"metadata\": {";
+
+    let indent = bytes.iter().take_while(|byte| **byte == b' ').count();
+    if !bytes[indent..].starts_with(START) {
+        return None;
+    }
+
+    let visible = &bytes[..bytes.len().min(MAX_OPENING_BYTES)];
+    match ElementScanner::default().find(visible, true) {
+        Some(object) => {
+            memchr::memmem::find(&bytes[..object.end], b"\"next_offset\"").map(|_| Some(object.end))
+        }
+        None => (bytes.len() < MAX_OPENING_BYTES).then_some(None),
+    }
+}
+
 /// Returns whether `text` is the part of a wrapper before or after its records.
 pub(crate) fn is_wrapper_part(text: &[u8]) -> bool {
     let mut tokens = Tokens { bytes: text, at: 0 };
@@ -166,7 +227,7 @@ pub(crate) fn is_wrapper_part(text: &[u8]) -> bool {
             return Some(is_wrapper && (rest.clone().eq(b"]}") || rest.count() == 0));
         }
         let _ = tokens.accept(b']')? && tokens.accept(b',')?;
-        Some(tokens.accept(b'"')? && is_wrapper_key(tokens.until(b'"')?))
+        Some(tokens.accept(b'"')? && is_trailing_key(tokens.until(b'"')?))
     };
     check().unwrap_or(false)
 }

@@ -8,6 +8,7 @@
 )]
 
 mod declarative;
+mod documents;
 mod golden;
 mod properties;
 mod real_data;

@@ -1,0 +1,178 @@
+//! Frames the flow logs of Azure, which nest thousands of flows in one JSON record.
+//!
+//! Each flow is a string of comma-separated values, a *tuple*, and becomes a record of its own. The
+//! JSON between the tuples is skipped. No state is needed, so reading can resume at any tuple, and
+//! the size of the enclosing record does not matter.
+
+/// The members that the logs of virtual networks and network security groups have, and those of an
+/// envelope for Splunk. Text with any other member is never skipped, so an attacker cannot hide a
+/// record of another log by putting these names into it.
+#[rustfmt::skip]
+const MEMBERS: [&[u8]; 25] = [
+    b"records", b"time", b"category", b"operationName", b"macAddress", b"flows", b"rule",
+    b"flowTuples",
+    b"flowLogVersion", b"flowLogGUID", b"flowLogResourceID", b"targetResourceID", b"flowRecords",
+    b"aclID", b"flowGroups",
+    b"systemId", b"resourceId", b"properties", b"Version", b"mac",
+    b"event", b"host", b"index", b"source", b"sourcetype",
+];
+
+/// The most bytes between two tuples or records. A record's metadata takes less than a kilobyte.
+const MAX_GAP_BYTES: usize = 16 << 10;
+
+/// Tuples are nine levels deep in a file.
+const MAX_DEPTH: usize = 12;
+
+/// The commas in a tuple of the first version.
+const MIN_COMMAS: usize = 7;
+
+/// The digits of a tuple's time in seconds.
+const MIN_TIME_DIGITS: usize = 10;
+
+/// The part of a flow log at the start of some bytes.
+pub(super) struct Part {
+    /// The length of the tuple with its quotes, or zero for the JSON before a tuple.
+    pub tuple_length: usize,
+    /// The offset of the next part.
+    pub next: usize,
+}
+
+/// The reason why no part was found.
+pub(super) enum NoPart {
+    OtherText,
+    Incomplete,
+}
+
+/// Finds the next part. `at_end` means that no more input will arrive.
+pub(super) fn next_part(bytes: &[u8], at_end: bool) -> Result<Part, NoPart> {
+    let mut scanner = Scanner {
+        bytes: &bytes[..bytes.len().min(MAX_GAP_BYTES)],
+        at: 0,
+        is_complete: at_end || bytes.len() >= MAX_GAP_BYTES,
+    };
+
+    let mut tuple_length = 0;
+    if scanner.peek()? == b'"' {
+        require(is_tuple(scanner.string()?))?;
+        tuple_length = scanner.at;
+        scanner.skip_closing()?;
+    } else {
+        scanner.skip_opening()?;
+    }
+    Ok(Part { tuple_length, next: scanner.at })
+}
+
+const fn require(condition: bool) -> Result<(), NoPart> {
+    if condition { Ok(()) } else { Err(NoPart::OtherText) }
+}
+
+fn is_tuple(text: &[u8]) -> bool {
+    let has_direction = || matches!(text.split(|byte| *byte == b',').nth(6), Some(b"I" | b"O"));
+
+    text.iter().take_while(|byte| byte.is_ascii_digit()).count() >= MIN_TIME_DIGITS
+        && memchr::memchr_iter(b',', text).count() >= MIN_COMMAS
+        && has_direction()
+}
+
+struct Scanner<'a> {
+    bytes: &'a [u8],
+    at: usize,
+    /// Whether more input cannot change the result.
+    is_complete: bool,
+}
+
+impl<'a> Scanner<'a> {
+    const fn exhausted(&self) -> NoPart {
+        if self.is_complete { NoPart::OtherText } else { NoPart::Incomplete }
+    }
+
+    fn peek(&self) -> Result<u8, NoPart> {
+        self.bytes.get(self.at).copied().ok_or(self.exhausted())
+    }
+
+    fn skip_while(&mut self, is_skipped: impl Fn(u8) -> bool) -> Result<(), NoPart> {
+        while is_skipped(self.peek()?) {
+            self.at += 1;
+        }
+        Ok(())
+    }
+
+    /// Consumes a string. Those of a flow log contain no quotes.
+    fn string(&mut self) -> Result<&'a [u8], NoPart> {
+        let rest = &self.bytes[self.at + 1..];
+        let length = memchr::memchr2(b'"', b'\n', rest).ok_or(self.exhausted())?;
+        require(rest[length] == b'"')?;
+        self.at += length + 2;
+        Ok(&rest[..length])
+    }
+
+    /// Consumes the value of the member `name`, unless it is an object or array.
+    fn skip_member(&mut self, name: &[u8]) -> Result<(), NoPart> {
+        require(MEMBERS.contains(&name))?;
+        self.skip_while(|byte| matches!(byte, b':' | b' '))?;
+        match self.peek()? {
+            b'"' => self.string().map(drop),
+            _ => self.skip_while(|byte| byte.is_ascii_alphanumeric() || byte == b'.'),
+        }
+    }
+
+    /// Consumes the JSON up to the first tuple, or a whole object that has none.
+    fn skip_opening(&mut self) -> Result<(), NoPart> {
+        self.skip_while(|byte| b"\xef\xbb\xbf".contains(&byte))?;
+        require(matches!(self.peek()?, b'{' | b'['))?;
+
+        let mut depth = 0;
+        let mut has_flows = false;
+        let mut has_rules = false;
+        loop {
+            match self.peek()? {
+                b'"' => {
+                    let start = self.at;
+                    let text = self.string()?;
+                    if has_flows && is_tuple(text) {
+                        self.at = start;
+                        return Ok(());
+                    }
+                    self.skip_member(text)?;
+                    has_flows |= text.starts_with(b"flow");
+                    has_rules |=
+                        matches!(text, b"rule" | b"mac" | b"aclID" | b"Version" | b"flowRecords");
+                    continue;
+                }
+                b'{' | b'[' if depth < MAX_DEPTH => depth += 1,
+                b'}' if has_flows && has_rules => return self.skip_closing(),
+                b'}' | b']' if depth > 1 => depth -= 1,
+                byte => require(byte == b',' || byte.is_ascii_whitespace())?,
+            }
+            self.at += 1;
+        }
+    }
+
+    /// Consumes the JSON up to the next tuple or object, or up to the end of a line of JSON.
+    fn skip_closing(&mut self) -> Result<(), NoPart> {
+        let mut is_indented = false;
+        loop {
+            let start = self.at;
+            let step = self.peek().and_then(|byte| match byte {
+                b'"' => self.string().and_then(|name| self.skip_member(name)),
+                _ => {
+                    self.at += 1;
+                    require(matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace())
+                }
+            });
+            if let Err(NoPart::OtherText) = step {
+                self.at = start;
+                return Ok(());
+            }
+            step?;
+
+            // In a followed file, the last tuple must not wait for the next record.
+            if self.bytes[start] == b'\n' && !std::mem::replace(&mut is_indented, true) {
+                let line = self.bytes[..start].trim_ascii_end();
+                if line.ends_with(b"}}") || line.ends_with(b"]}") {
+                    return Ok(());
+                }
+            }
+        }
+    }
+}
