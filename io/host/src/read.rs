@@ -320,7 +320,7 @@ mod tests {
             Ok(_) => String::new(),
         };
         assert!(reason(gzip(b"PAR1")).contains("Parquet"));
-        assert!(reason(gzip(&gzip(b"text"))).contains("twice"));
+        assert!(reason(gzip(&gzip(&gzip(b"text")))).contains("repeatedly"));
         assert!(reason(b"\x04\x22\x4d\x18 rest".to_vec()).contains("decompress it first"));
     }
 

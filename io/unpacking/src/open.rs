@@ -98,7 +98,7 @@ impl Unpacked {
             pending_error.take().map_or(Ok(()), Err)?;
         }
         source = source.or_error(pending_error);
-        let nesting = Nesting { compressed: false, archives: 0 };
+        let nesting = Nesting { compressions: 0, archives: 0 };
         let (packing, text) = unpack(head, source, nesting, &diagnostics)?;
         Ok(Self { text, packing, diagnostics })
     }
@@ -133,7 +133,7 @@ impl Read for Unpacked {
 /// The containers that enclose a stream.
 #[derive(Clone, Copy)]
 pub(crate) struct Nesting {
-    compressed: bool,
+    compressions: u8,
     archives: u8,
 }
 
@@ -183,7 +183,7 @@ fn unpack(
             }
             let (packed, diagnostics) =
                 (Box::new(Cursor::new(head).chain(source)), diagnostics.clone());
-            let nesting = Nesting { compressed: false, archives: nesting.archives + 1 };
+            let nesting = Nesting { compressions: 0, archives: nesting.archives + 1 };
             if packing == Packing::Zip {
                 Box::new(Members::new(Zip::new(packed), nesting, diagnostics))
             } else {
@@ -191,12 +191,15 @@ fn unpack(
             }
         }
         Packing::Gzip | Packing::Zstd | Packing::Bzip2 | Packing::Xz => {
-            if nesting.compressed {
-                return Err(Error::Unsupported("compressed twice: decompress it once first"));
+            // Firehose can compress the messages of CloudWatch Logs, which are already in gzip.
+            let max_outer_layers = u8::from(packing == Packing::Gzip);
+            if nesting.compressions > max_outer_layers {
+                return Err(Error::Unsupported("compressed repeatedly: decompress it first"));
             }
             let packed = Cursor::new(head).chain(source);
             let inner = Source::Stream(Box::new(Decompressor::new(packing, Box::new(packed))));
-            open(inner, Nesting { compressed: true, ..nesting }, diagnostics)?.1
+            open(inner, Nesting { compressions: nesting.compressions + 1, ..nesting }, diagnostics)?
+                .1
         }
     };
     Ok((packing, text))

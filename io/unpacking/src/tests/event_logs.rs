@@ -249,5 +249,5 @@ fn truncated_gzip_yields_available_records() {
     let read = unpack(packed[..packed.len() - 6].to_vec()).unwrap();
     assert_eq!(String::from_utf8(read.text).unwrap(), line("alice"));
     assert!(read.error.is_some());
-    assert!(rejection(gzip(&packed)).contains("twice"));
+    assert!(rejection(gzip(&gzip(&packed))).contains("repeatedly"));
 }

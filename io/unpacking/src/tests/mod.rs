@@ -228,7 +228,9 @@ fn deep_nesting_and_office_documents_are_rejected() {
     assert_eq!(text(twice.clone()), b"text\n");
     let read = unpack(pack(&twice)).unwrap();
     assert!(read.text.is_empty() && read.problems[0].contains("nested too deeply"), "{read:?}");
-    assert!(rejection(gzip(&gzip(b"text"))).contains("twice"));
+    let compressed_twice = gzip(&gzip(b"text\n"));
+    assert!(rejection(gzip(&compressed_twice)).contains("repeatedly"));
+    assert_eq!(text(compressed_twice), b"text\n");
     let sheet = zip(&[("[Content_Types].xml", b"<Types/>", ZipMethod::Deflated)]);
     assert!(rejection(sheet).contains("CSV"));
 }
