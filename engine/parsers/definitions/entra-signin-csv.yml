@@ -17,7 +17,10 @@ derive:
   resourceDisplayName: Resource
   ipAddress: IP address
   clientAppUsed: Client app
-  resultType: [Sign-in error code, {from: Status, values: {Success: 0}}]
+  # A table tool may have saved the code as `50126.0`.
+  resultType:
+    - {from: [Sign-in error code, Sign in error code], extract: '^ *([0-9]+)'}
+    - {from: Status, values: {Success: 0}}
   resultDescription: Failure reason
   location.countryOrRegion: {from: Location, extract: '(?:^|, )([A-Z]{2})$'}
 tests:
@@ -29,3 +32,7 @@ tests:
       "Date (UTC)","Request ID","Username","IP address","Location","Status","Sign-in error code"
       "2026-01-05T08:00:01Z","r2","ann@corp.example","203.0.113.9","Graz, Styria, AT","Success",""
     expect: {status: success, source.geo.country_iso_code: AT}
+  - record: |
+      Date (UTC),Username,Status,Sign-in error code
+      2026-01-05T08:00:00Z,ann@corp.example,Failure,50126.0
+    expect: {status: failure}

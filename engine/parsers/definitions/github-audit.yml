@@ -15,10 +15,11 @@ match:
   - {action: '*.*', business: '*', created_at: '*'}
 map:
   time:
-    - '@timestamp'
     # Data warehouses export the time as text in UTC, without an offset.
     - {template: '{created_at}Z', extract: '^([0-9-]{10} [0-9:.]+Z)$'}
     - created_at
+    # An envelope also supplies this field.
+    - '@timestamp'
     - timestamp
   uid: _document_id
   record_id: _document_id

@@ -42,6 +42,8 @@ pub(crate) struct Line<'a> {
     pub(crate) host: Option<&'a str>,
     pub(crate) program: Option<&'a str>,
     pub(crate) time: Option<Timestamp>,
+    /// Whether the time is that of an envelope, which must not replace a time in the record.
+    pub(crate) is_enveloped: bool,
 }
 
 /// The fields of a recognized record, with what its header or envelope adds.
@@ -218,11 +220,13 @@ impl Parser {
         let readings = messages.chain(hostless).filter(|_| is_anchored).chain([whole]);
 
         let mut mismatch = Mismatch::Reader;
-        for (text, Line { host, program, time, .. }) in readings {
+        for (text, Line { host, program, time, is_enveloped, .. }) in readings {
             let Some(mut fields) = self.split(text) else { continue };
             let named = [("syslog.host", host), ("syslog.program", program)].into_iter();
             fields.extend(named.filter_map(|(name, it)| Some((name.into(), Value::from(it?)))));
-            fields.extend(time.map(|time| ("syslog.time".into(), Value::Int(time.micros()))));
+            let header_time = time.filter(|_| !is_enveloped);
+            fields
+                .extend(header_time.map(|time| ("syslog.time".into(), Value::Int(time.micros()))));
             match self.check_fields(&fields) {
                 Ok(()) => return Ok(Record { fields, header: HeaderValues { host, time } }),
                 Err(reason) => mismatch = reason,

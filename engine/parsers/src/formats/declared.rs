@@ -67,14 +67,35 @@ fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
             && !syslog::is_log_level(name)
     };
     let (messages, host) = ([Some(header.message), tagged], Some(header.host).filter(is_host));
-    Line { whole, messages, after_time, host, program, time: header.time }
+    Line {
+        whole,
+        messages,
+        after_time,
+        host,
+        program,
+        time: header.time,
+        is_enveloped: header.is_envelope,
+    }
 }
 
 pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {
     let options = ctx.options;
     let candidates = options.parsers.candidates(text, ctx.envelope.program.as_deref())?;
 
-    let (mut line, envelope) = (split(text, options), ctx.envelope.clone());
+    // Spaces at the end are usually padding, but a pattern may expect them before an empty field.
+    let trimmed = text.trim_end_matches(' ');
+    if trimmed.len() < text.len()
+        && let Some(parsed) = read_line(trimmed, ctx)
+    {
+        return Some(parsed);
+    }
+
+    let mut line = split(text, options);
+    // Such a line comes back without its header, unless an added parser reads all of it.
+    let candidates = if line.is_enveloped { candidates.only_added() } else { candidates };
+
+    let envelope = ctx.envelope.clone();
+    line.is_enveloped |= line.time.is_none();
     line.host = line.host.or(envelope.host.as_deref());
     line.program = line.program.or(envelope.program.as_deref());
     line.time = line.time.or(envelope.time);

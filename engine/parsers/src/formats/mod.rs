@@ -161,8 +161,10 @@ impl Format {
                 Some(layouts) => layouts.read(record, &mut ctx.headers.zeek),
                 None => zeek_tsv::read(record, &mut ctx.headers.zeek),
             },
-            Self::Csv => declared::read_row(record, ctx)
-                .unwrap_or_else(|| csv::read(record, &mut ctx.headers.csv, ctx.options)),
+            Self::Csv => declared::read_row(record, ctx).unwrap_or_else(|| {
+                let row = csv::read(record, &mut ctx.headers.csv, ctx.options)?;
+                wrapper::unwrap_row(row, ctx)
+            }),
             Self::Syslog => syslog::read(record, ctx),
             Self::Auditd if !record.starts_with(b"{") => auditd::read(record, ctx),
             Self::Windows if windows::sniffs_xml(record) => windows::read_xml(record),

@@ -32,8 +32,8 @@ pub(super) struct Line<'a> {
     message_id: Option<&'a str>,
     data: Vec<(Text, Value)>,
     pub(super) message: &'a str,
-    /// Whether a container runtime wrote the header.
-    from_container: bool,
+    /// Whether a container runtime or an export wrote the header, around a whole record.
+    pub(super) is_envelope: bool,
     /// Whether the timestamp is the RFC 5424 nil value.
     has_nil_time: bool,
 }
@@ -150,7 +150,7 @@ fn read_text(text: &str, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     }
     let inner = line.message.trim_start();
     let may_be_record = inner.starts_with(['{', '@', '<']) || inner.contains('\t');
-    if line.from_container || may_be_record {
+    if line.is_envelope || may_be_record {
         let named = |text: &str| (!matches!(text, "" | "-")).then(|| Text::from(text));
         let envelope = Envelope {
             time: line.time,
@@ -322,7 +322,8 @@ fn split_relayed<'a>(
 ) -> Result<Line<'a>, Error> {
     let (pri, rest) = priority(text).map_or((None, text), |(number, rest)| (Some(number), rest));
     if let (Some(_), Some(rest)) = (pri, rest.strip_prefix("1 ")) {
-        return split_rfc5424(rest, pri, options);
+        let line = split_rfc5424(rest, pri, options)?;
+        return Ok(shipped_line(&line, options, relays).unwrap_or(line));
     }
     // A relay may forward a message without a time and host.
     let (time, rest) = timestamp::split(rest, options).ok_or(Error::Syslog("missing timestamp"))?;
@@ -339,11 +340,15 @@ fn split_relayed<'a>(
         return Ok(Line { priority: inner.priority.or(pri), ..inner });
     }
 
+    if is_exported_record(text, rest, options) {
+        return Ok(Line { time, message: rest, is_envelope: true, ..Line::default() });
+    }
+
     let (host, rest) = split_host(rest).ok_or(Error::Syslog("missing hostname"))?;
     if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
         // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
         match part {
-            "F" => return Ok(Line { time, message, from_container: true, ..Line::default() }),
+            "F" => return Ok(Line { time, message, is_envelope: true, ..Line::default() }),
             "P" => {
                 return Err(Error::Syslog("fragment of a line that the container runtime split"));
             }
@@ -360,15 +365,31 @@ fn split_relayed<'a>(
     }
     let (host, rest) = split_origin_host(host, rest);
     let (program, pid, message) = split_tag(rest);
-    // A shipper that reads a file may put its own tag between two headers.
-    if relays > 0
-        && may_start_with_header(message)
-        && let Ok(inner) = split_relayed(message, options, relays - 1)
-        && inner.pid.is_some()
-    {
-        return Ok(Line { priority: inner.priority.or(pri), ..inner });
+    let line = Line { time, priority: pri, host, program, pid, message, ..Line::default() };
+    Ok(shipped_line(&line, options, relays).unwrap_or(line))
+}
+
+/// Returns the line of a file that a shipper has sent under its own header and tag.
+fn shipped_line<'a>(outer: &Line<'a>, options: &DecoderOptions, relays: u8) -> Option<Line<'a>> {
+    if relays == 0 || !may_start_with_header(outer.message) {
+        return None;
     }
-    Ok(Line { time, priority: pri, host, program, pid, message, ..Line::default() })
+    let inner = split_relayed(outer.message, options, relays - 1).ok()?;
+    inner.pid.is_some().then(|| Line { priority: inner.priority.or(outer.priority), ..inner })
+}
+
+/// Returns whether `line` starts with the time that an export of CloudWatch Logs writes, such as
+/// `2026-01-05T08:00:00.000Z`, and its `rest` cannot continue a syslog header.
+fn is_exported_record(line: &str, rest: &str, options: &DecoderOptions) -> bool {
+    if !matches!(line.as_bytes().get(19..25), Some([b'.', _, _, _, b'Z', b' '])) {
+        return false;
+    }
+    let is_no_host = |word: &str| {
+        word.contains(['=', '|', ',', '<', '\t'])
+            || ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"].contains(&word)
+    };
+    split_host(rest).is_none_or(|(word, _)| is_no_host(word))
+        || timestamp::split(rest, options).is_some()
 }
 
 /// Splits off the host, which is empty if the line has none.

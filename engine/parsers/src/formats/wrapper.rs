@@ -13,7 +13,7 @@ use crate::json::{self, Fields};
 use crate::record::Parsed;
 use crate::value::ValueExt;
 use domain::event::Value;
-use domain::{Text, Timestamp};
+use domain::{Body, Text, Timestamp};
 use std::borrow::Cow;
 
 /// The maximum number of nested envelopes. A relayed syslog line in a shipper's record in a
@@ -72,13 +72,14 @@ impl Envelope {
 }
 
 /// The members that may hold a whole record as text, most specific first.
-const TEXT_KEYS: [&str; 9] = [
+const TEXT_KEYS: [&str; 10] = [
     "event.original",
     "_raw",
     "full_log",
     "log",
     "MESSAGE",
     "message",
+    "@message",
     "short_message",
     "line",
     "event",
@@ -166,6 +167,27 @@ pub(crate) fn read_enveloped(
         }
     }
     None
+}
+
+/// Replaces a row in an export of Splunk or CloudWatch Logs with the record in its cell.
+pub(crate) fn unwrap_row(row: Parsed, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
+    const COLUMNS: [&str; 3] = ["_raw", "message", "@message"];
+
+    let Parsed::Event(event, _) = &row else { return Ok(row) };
+    if event.body != Body::Generic {
+        return Ok(row);
+    }
+    let Some(text) = COLUMNS.iter().find_map(|name| event.extra(name)?.as_str()) else {
+        return Ok(row);
+    };
+
+    let envelope = Envelope { depth: 1, time: Some(event.time), ..Envelope::default() };
+    match read(text, envelope, ctx) {
+        // Unknown JSON says no more than the row with its other columns.
+        Some(Ok(Parsed::Event(inner, _))) if inner.origin.product == "json" => Ok(row),
+        Some(parsed) => parsed,
+        None => Ok(row),
+    }
 }
 
 /// Returns the record in an EventBridge event, or in the output of Wazuh or its cloud modules.

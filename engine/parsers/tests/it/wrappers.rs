@@ -101,6 +101,39 @@ fn wrapped_record_yields_same_event_as_plain() {
     }
 }
 
+fn exported_table(header: &str, record: &str) -> String {
+    format!("{header}\n{AT},\"{}\"\n", record.replace('"', "\"\""))
+}
+
+#[test]
+fn every_built_in_parser_reads_its_records_in_any_export() {
+    let exports: [Wrap; 7] = [
+        subscription_message,
+        |record| format!("2026-12-14T09:00:09.123Z {record}"),
+        |record| format!("{AT} stdout F {record}"),
+        |record| json!([{ "@timestamp": AT, "@message": record }]).to_string(),
+        |record| exported_table("timestamp,message", record),
+        |record| exported_table("_time,_raw", record),
+        |record| format!("{record}  "),
+    ];
+
+    let mut misread = Vec::new();
+    for (_, yaml) in parsers::BUILT_IN_PARSERS {
+        let parser = parsers::Parser::from_yaml(yaml).unwrap();
+        let record = &parser.tests()[0].record;
+        let record = record.as_str().map_or_else(|| record.to_string(), str::to_owned);
+        // A table needs its header.
+        if record.contains('\n') {
+            continue;
+        }
+
+        let events = |log: &str| read(log).0.iter().map(core_fields).collect::<Vec<_>>();
+        let forms = exports.iter().map(|export| export(&record));
+        misread.extend(forms.filter(|form| events(form) != events(&record)));
+    }
+    assert!(misread.is_empty(), "{misread:#?}");
+}
+
 fn failures(log: &str) -> Vec<(String, String, u32)> {
     let body = |event: &Event| match &event.body {
         Body::Authentication(a) if a.outcome == AuthOutcome::Failure => {
@@ -125,6 +158,7 @@ fn logon_is_parsed_under_any_syslog_header() {
         "Dec 14 09:00:00 relay1 Dec 14 08:59:59 web1 sshd[77]: ",
         "Dec 14 09:00:00 relay1 auth: Dec 14 08:59:59 web1 sshd[77]: ",
         "<38>1 2026-12-14T09:00:00Z web1 sshd 77 - - ",
+        "<38>1 2026-12-14T09:00:00Z relay1 auth - - - Dec 14 08:59:59 web1 sshd[77]: ",
         "2026-12-14T09:00:00.1+00:00 relay1 2026-12-14T08:59:59Z web1 sshd-session[77]: ",
     ] {
         assert_eq!(failures(&format!("{head}{message}")), expected, "{head}");
