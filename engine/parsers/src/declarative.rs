@@ -24,7 +24,6 @@ pub(crate) use value::TimeDefaults;
 
 use crate::json::Fields;
 use aho_corasick::{AhoCorasick, MatchKind};
-use definition::{Definition, built_in_without_tests};
 use domain::Text;
 use markers::{Markers, ParserSet};
 use path::NameFilter;
@@ -32,8 +31,8 @@ use std::sync::{Arc, LazyLock};
 
 /// A test validates these, so that a run compiles only the patterns that it needs.
 static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
-    let parsed = built_in_without_tests().filter_map(|(_, yaml)| Definition::from_yaml(yaml).ok());
-    let parsers = in_order_of_trial(parsed.map(Parser::new).collect());
+    let parsers = BUILT_IN_PARSERS.iter().filter_map(|(_, yaml)| Parser::built_in(yaml));
+    let parsers = in_order_of_trial(parsers.collect());
 
     let line_readers = parsers.iter().enumerate().filter(|(_, parser)| parser.reads_lines());
     let markers = Markers::new(line_readers.flat_map(|(index, parser)| {
@@ -93,6 +92,12 @@ impl Added {
 pub(crate) struct Candidates {
     includes_added: bool,
     built_in: ParserSet,
+}
+
+impl Candidates {
+    pub(crate) fn only_added(self) -> Self {
+        Self { built_in: ParserSet::default(), ..self }
+    }
 }
 
 /// The built-in parsers and the added ones. It is cheap to clone.

@@ -97,11 +97,12 @@ fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
         parsers.any(|parser| parser.log_sources().contains(&(product, service)))
     };
 
-    match product {
+    let is_known = match product {
         "suricata" => true,
-        _ if !GENERAL_PRODUCTS.contains(&product) && has_parser() => true,
         // Keyword rules see every syslog line. That does not make a firewall's log analyzed.
         "linux" => PARSED_PROGRAMS.contains(&service) || routed(service) > routed(""),
         _ => routed(service) > 0,
-    }
+    };
+    // This comes last, because it loads every built-in parser.
+    is_known || !GENERAL_PRODUCTS.contains(&product) && has_parser()
 }

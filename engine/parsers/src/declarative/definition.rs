@@ -15,12 +15,11 @@ pub const MAX_PARSER_BYTES: usize = 256 << 10;
 /// The names and the YAML of the built-in parsers, sorted by name.
 pub const BUILT_IN_PARSERS: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/definitions.rs"));
 
-/// Returns the built-in parsers up to their tests, which would double the time to load them.
-pub(super) fn built_in_without_tests() -> impl Iterator<Item = (&'static str, &'static str)> {
-    BUILT_IN_PARSERS.iter().map(|(name, yaml)| {
-        let end = memchr::memmem::find(yaml.as_bytes(), b"\ntests:").unwrap_or(yaml.len());
-        (*name, &yaml[..end])
-    })
+/// Returns the YAML of a built-in parser up to the first of these top-level keys.
+fn before_keys<'a>(yaml: &'a str, keys: &[&str]) -> &'a str {
+    let mut line_ends = memchr::memchr_iter(b'\n', yaml.as_bytes());
+    let end = line_ends.find(|end| keys.iter().any(|key| yaml[end + 1..].starts_with(key)));
+    &yaml[..end.unwrap_or(yaml.len())]
 }
 
 const MAX_NAME_BYTES: usize = 64;
@@ -171,16 +170,31 @@ impl Definition {
         if yaml.len() > MAX_PARSER_BYTES {
             return Err(format!("the parser exceeds the limit of {MAX_PARSER_BYTES} bytes"));
         }
+        Self::parse(yaml, Self::built_in)
+    }
 
+    /// Parses a built-in parser without its tests, which would double the time.
+    pub(super) fn built_in(yaml: &str) -> Result<Self, String> {
+        Self::parse(before_keys(yaml, &["tests:"]), Self::built_in)
+    }
+
+    /// Parses the settings of a built-in parser that precede its mapping.
+    pub(super) fn built_in_without_mapping(yaml: &str) -> Result<Self, String> {
+        let settings = before_keys(yaml, &["map:", "add:", "events:", "tests:"]);
+        Self::parse(settings, Self::built_in_without_mapping)
+    }
+
+    fn parse(yaml: &str, parse_base: fn(&str) -> Result<Self, String>) -> Result<Self, String> {
         let mut definition: Self = yaml_serde::from_str(yaml).map_err(|error| error.to_string())?;
         for layout in &mut definition.layouts {
             *layout = expand_skips(layout)?;
         }
+
         if let Some(name) = &definition.extends {
-            let base = built_in_without_tests().find(|(other, _)| other == name);
+            let base = BUILT_IN_PARSERS.iter().find(|(other, _)| other == name);
             let (_, base) =
                 base.ok_or(format!("`extends`: there is no built-in parser `{name}`"))?;
-            definition.inherit(Self::from_yaml(base)?);
+            definition.inherit(parse_base(base)?);
         }
         Ok(definition)
     }
@@ -336,4 +350,22 @@ fn validate_map(place: &str, map: &ValueMap, classes: &[Class]) -> Result<(), St
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn settings_of_built_in_parsers_precede_their_mapping() {
+        for (name, yaml) in BUILT_IN_PARSERS {
+            let mut whole = Definition::built_in(yaml).unwrap();
+            whole.map.clear();
+            whole.add.clear();
+            whole.events.clear();
+
+            let settings = Definition::built_in_without_mapping(yaml).unwrap();
+            assert_eq!(format!("{settings:?}"), format!("{whole:?}"), "{name}");
+        }
+    }
 }

@@ -16,6 +16,7 @@ use domain::{Text, Timestamp, forwarding};
 use memchr::memmem::Finder;
 use std::collections::BTreeSet;
 use std::fmt;
+use std::sync::OnceLock;
 
 /// A parser that is defined in YAML.
 #[derive(Debug)]
@@ -27,7 +28,9 @@ pub struct Parser {
     /// The fields that `match` reads.
     match_paths: PathTable,
     derivation: Option<Derivation>,
-    mapping: Mapping,
+    mapping: OnceLock<Mapping>,
+    /// The text of a built-in parser. A run uses few of them, so their mappings load on demand.
+    built_in_yaml: &'static str,
 }
 
 /// A line of text, with the data of its syslog header or envelope.
@@ -98,13 +101,26 @@ impl Parser {
     }
 
     /// Resolves the field names of a valid definition to indexes.
-    pub(super) fn new(mut definition: Definition) -> Self {
+    fn new(mut definition: Definition) -> Self {
         let mut match_paths = PathTable::default();
         definition.conditions.bind(&mut match_paths);
         let finders = definition.contains.0.iter().map(|it| Finder::new(it).into_owned()).collect();
         let derivation = Derivation::take_from(&mut definition);
-        let mapping = Mapping::take_from(&mut definition);
-        Self { definition, finders, match_paths, derivation, mapping }
+        let mapping = Mapping::take_from(&mut definition).into();
+        Self { definition, finders, match_paths, derivation, mapping, built_in_yaml: "" }
+    }
+
+    pub(super) fn built_in(yaml: &'static str) -> Option<Self> {
+        let settings = Definition::built_in_without_mapping(yaml).ok()?;
+        Some(Self { mapping: OnceLock::new(), built_in_yaml: yaml, ..Self::new(settings) })
+    }
+
+    #[expect(clippy::expect_used, reason = "a test parses every built-in parser")]
+    fn mapping(&self) -> &Mapping {
+        self.mapping.get_or_init(|| {
+            let definition = Definition::built_in(self.built_in_yaml);
+            Mapping::take_from(&mut definition.expect("a valid built-in parser"))
+        })
     }
 
     pub fn name(&self) -> &str {
@@ -121,13 +137,13 @@ impl Parser {
 
     /// Returns the products and services of the parser's events.
     pub fn log_sources(&self) -> BTreeSet<(&str, &str)> {
-        let kinds = self.mapping.kinds.iter().chain([&self.mapping.fallback]);
+        let kinds = self.mapping().kinds.iter().chain([&self.mapping().fallback]);
         kinds.map(|kind| (&*kind.product, &*kind.service)).collect()
     }
 
     /// Returns the names of the classes in `events`.
     pub fn classes(&self) -> BTreeSet<&'static str> {
-        self.mapping.kinds.iter().map(|kind| kind.class.name()).collect()
+        self.mapping().kinds.iter().map(|kind| kind.class.name()).collect()
     }
 
     pub(crate) fn is_json(&self) -> bool {
@@ -269,7 +285,7 @@ impl Parser {
     /// hidden field.
     pub(super) fn redact_text(&self, record: &mut Vec<u8>) {
         let masks =
-            self.mapping.kinds.iter().flat_map(|kind| &kind.masks).chain(&self.definition.mask);
+            self.mapping().kinds.iter().flat_map(|kind| &kind.masks).chain(&self.definition.mask);
         let (parts, whole): (Vec<&Mask>, Vec<&Mask>) = masks.partition(|it| it.pattern().is_some());
         for pattern in parts.iter().filter_map(|mask| mask.pattern()?.get().ok()) {
             let text = String::from_utf8_lossy(record);
@@ -305,7 +321,7 @@ impl Parser {
             derivation.apply(&mut fields, defaults);
         }
         let mut is_redacted = self.transform(&mut fields);
-        let mapped = self.mapping.apply(&mut fields, header, defaults, &mut is_redacted);
+        let mapped = self.mapping().apply(&mut fields, header, defaults, &mut is_redacted);
         details.redacted = is_redacted.then(|| json::to_vec(&fields));
 
         let Mapped { kind, mut event, hops, record_id } = mapped?;

@@ -37,6 +37,13 @@ const LANGUAGES: [&str; 19] = [
 
 /// Returns the number of a month from its full or abbreviated name.
 pub(crate) fn parse(name: &str) -> Option<i8> {
+    // Every line of a web server's log has one of these.
+    const ENGLISH: [&str; 12] =
+        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+    if let Some((month, _)) = (1..=12).zip(ENGLISH).find(|(_, english)| *english == name) {
+        return Some(month);
+    }
+
     let name = name.strip_suffix('.').unwrap_or(name);
     // Chinese, Japanese and Korean number the months.
     if let Some(number) = name.strip_suffix(['月', '월']) {
