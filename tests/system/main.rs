@@ -42,6 +42,7 @@ mod invitations;
 mod kills;
 mod learning;
 mod limits;
+mod log_forms;
 mod logons;
 mod long_fields;
 mod membership;
