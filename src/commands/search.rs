@@ -55,6 +55,9 @@ pub struct Arguments {
     /// Output format
     #[arg(long, value_enum, default_value_t = Format::Text)]
     output: Format,
+    /// List all fields of each event in JSON output
+    #[arg(long)]
+    all_fields: bool,
     /// Print the filter as a Sigma rule with this title, instead of searching
     #[arg(long, value_name = "TITLE")]
     as_rule: Option<String>,
@@ -94,6 +97,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         limit: Some(wanted.min(PAGE)),
         oldest_first: arguments.oldest_first,
         timeout_secs: Some(arguments.range.timeout),
+        all_fields: arguments.all_fields,
         ..SearchRequest::default()
     };
     let search = Search::new(&request, host::clock::wall())?;

@@ -44,7 +44,7 @@ pub mod schema;
 pub mod scorers;
 pub mod shadow;
 mod simd;
-mod summary;
+pub mod summary;
 pub mod tally;
 pub mod tokens;
 pub mod window_fields;

@@ -97,6 +97,14 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
     }
 }
 
+/// Returns whether the summary of an event says more than which log it is from.
+pub fn is_described(event: &Event) -> bool {
+    !matches!(event.body, Body::Generic)
+        || event.process().is_some()
+        || event.api_call().is_some()
+        || event.extra("EventID").is_some()
+}
+
 /// Returns the command that sudo was asked to run, as the end of a summary.
 fn sudo_command(event: &Event) -> Option<String> {
     let command = event.extra("COMMAND")?.as_str()?;

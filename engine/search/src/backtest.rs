@@ -1,8 +1,9 @@
 //! Counts the hits that a rule or an indicator list would have had on archived events.
 
 use crate::error::QueryError;
+use crate::event::FoundEvent;
 use crate::replay::Replay;
-use crate::response::{FoundEvent, Gap};
+use crate::response::Gap;
 use crate::row::{Restorer, StoredRow};
 use crate::time::{TimeRange, format_time};
 use detection::rules::{EventView, RuleSet};
@@ -191,7 +192,7 @@ impl Backtest {
         let entity = event.actor().with_text(str::to_owned);
         self.counts.iter_mut().zip([day, entity, title]).for_each(|(all, it)| all.add(it, event));
         if self.report.examples.len() < MAX_EXAMPLES {
-            self.report.examples.push(FoundEvent::new(row.clone(), &mut Restorer::default()));
+            self.report.examples.push(FoundEvent::new(row.clone(), event));
         }
     }
 

@@ -10,7 +10,9 @@ mod backtest;
 mod collector;
 mod coverage;
 mod error;
+mod event;
 mod filter;
+mod json_only;
 mod query;
 mod replay;
 mod response;
@@ -21,10 +23,11 @@ pub use backtest::{Backtest, BacktestReport, BacktestRequest, BacktestSubject, H
 pub use collector::{Collector, Goal, Rank};
 pub use coverage::{Coverage, source_key};
 pub use error::QueryError;
+pub use event::FoundEvent;
 pub use filter::{Filter, Operand, Predicate};
 pub use query::{Query, quote};
 pub use replay::Replay;
-pub use response::{FoundEvent, Gap, Search, SearchRequest, SearchResponse, Table};
+pub use response::{Gap, Search, SearchRequest, SearchResponse, Table};
 pub use row::{
     IRREGULAR, KEYS, Key, Restorer, Row, StoredRow, UNPARSED, field_text, unparsed_event,
 };

@@ -2,14 +2,13 @@
 
 use crate::collector::{Collector, Goal, Rank};
 use crate::error::QueryError;
+use crate::event::{FoundEvent, all_fields};
 use crate::filter::Filter;
 use crate::query::{Query, Stage};
-use crate::row::{KEYS, Restorer, StoredRow, field_text};
+use crate::row::{KEYS, Restorer, StoredRow};
 use crate::time::{TimeRange, format_time};
-use detection::rules::{EventView, WindowValues};
-use domain::Timestamp;
+use domain::{Event, Timestamp};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 const DEFAULT_LIMIT: usize = 100;
@@ -38,6 +37,9 @@ pub struct SearchRequest {
     /// Whether to add a timeline and the most frequent values of the key fields.
     pub summary: bool,
     pub timeout_secs: Option<u64>,
+    /// Whether each event lists all of its fields.
+    #[serde(with = "crate::json_only")]
+    pub all_fields: bool,
 }
 
 /// Records that an answer lacks.
@@ -67,36 +69,6 @@ impl std::fmt::Display for Gap {
             (Some(from), None) => write!(f, "{node}, since {from}: {reason}"),
             (None, Some(to)) => write!(f, "{node}, until {to}: {reason}"),
             (Some(from), Some(to)) => write!(f, "{node}, {from} to {to}: {reason}"),
-        }
-    }
-}
-
-/// A matching event.
-#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
-pub struct FoundEvent {
-    pub time: String,
-    pub site: String,
-    pub source: String,
-    pub offset: u64,
-    /// The key fields that the event has.
-    pub fields: BTreeMap<String, String>,
-    pub raw: String,
-}
-
-impl FoundEvent {
-    pub fn new(row: StoredRow, restorer: &mut Restorer) -> Self {
-        let (event, windows) = (restorer.restore_row(&row), WindowValues::default());
-        let view = EventView::new(&event, &windows, &[]);
-        let fields = KEYS.iter().map(|key| (key.column.to_owned(), field_text(&view, key.field)));
-        let fields = fields.filter(|(_, value)| !value.is_empty()).collect();
-        let StoredRow { time, site, source, offset, raw, .. } = row;
-        Self {
-            time: format_time(time),
-            site: site.into(),
-            source: source.into(),
-            offset,
-            fields,
-            raw,
         }
     }
 }
@@ -136,6 +108,7 @@ pub struct Search {
     pub goal: Goal,
     /// The time to which ages refer, which is that of the first page.
     now: Timestamp,
+    lists_all_fields: bool,
 }
 
 impl Search {
@@ -169,10 +142,42 @@ impl Search {
             _ => {}
         }
 
-        Ok(Self { filter: Filter::compile(&query)?, query, goal, now })
+        Ok(Self {
+            filter: Filter::compile(&query)?,
+            query,
+            goal,
+            now,
+            lists_all_fields: request.all_fields,
+        })
     }
 
-    pub fn respond(&self, mut found: Collector, missing: Vec<Gap>) -> SearchResponse {
+    /// Returns a response that has only these events. `enrich` adds their context.
+    pub fn present(
+        &self,
+        rows: impl Iterator<Item = StoredRow>,
+        enrich: &dyn Fn(&mut [Event]),
+    ) -> SearchResponse {
+        let mut response = SearchResponse::default();
+        let mut restorer = Restorer::default();
+        for row in rows {
+            let mut event = restorer.restore_row(&row);
+            enrich(std::slice::from_mut(&mut event));
+
+            let mut found = FoundEvent::new(row, &event);
+            if self.lists_all_fields {
+                found.all_fields = all_fields(&event);
+            }
+            response.events.push(found);
+        }
+        response
+    }
+
+    pub fn respond(
+        &self,
+        mut found: Collector,
+        missing: Vec<Gap>,
+        enrich: &dyn Fn(&mut [Event]),
+    ) -> SearchResponse {
         let goal = &self.goal;
         found.shrink(goal);
         let mut tables = Vec::from_iter((0..goal.groupings.len()).map(|index| {
@@ -203,15 +208,10 @@ impl Search {
             format!("{time}_{source}_{offset}_{}", self.now.micros())
         });
         let interval_secs = goal.timeline.map(|_| found.interval(goal));
-        let mut restorer = Restorer::default();
         SearchResponse {
             matched: found.matched,
             searched: found.searched,
-            events: found
-                .events
-                .into_values()
-                .map(|it| FoundEvent::new(it, &mut restorer))
-                .collect(),
+            events: self.present(found.events.into_values(), enrich).events,
             next,
             table,
             interval_secs,
@@ -261,10 +261,13 @@ impl SearchResponse {
             None => {
                 let row = |it: &FoundEvent| {
                     let keys = KEYS.map(|key| it.fields.get(key.column).map_or("", |it| it));
-                    line([&[&*it.time, &it.site, &it.source][..], &keys, &[&it.raw]].concat())
+                    line(
+                        [&[&*it.time, &it.site, &it.source][..], &keys, &[&it.raw, &it.summary]]
+                            .concat(),
+                    )
                 };
                 let keys = KEYS.map(|key| key.column);
-                let header = [&["time", "site", "source"][..], &keys, &["raw"]].concat();
+                let header = [&["time", "site", "source"][..], &keys, &["raw", "summary"]].concat();
                 (header, self.events.iter().map(row).collect())
             }
         };

@@ -28,8 +28,8 @@ pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
 /// Search the archived events
 ///
 /// The body has `query`, and optionally `since`, `until`, `site`, `limit`, `oldest_first`, `after`,
-/// `summary` and `timeout_secs`. With `Accept: text/csv`, the response is a table, and the header
-/// `x-missing` counts the gaps.
+/// `summary`, `all_fields` and `timeout_secs`. With `Accept: text/csv`, the response is a table,
+/// and the header `x-missing` counts the gaps.
 #[utoipa::path(
     post,
     path = "/api/v1/search",

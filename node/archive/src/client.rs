@@ -20,7 +20,16 @@ pub async fn search(
     address: &str,
     request: &SearchRequest,
 ) -> Result<SearchResponse, Error> {
-    match run(transport, address, Job::Search(request.clone())).await? {
+    let job = Job::ExtendedSearch { request: request.clone(), all_fields: request.all_fields };
+    let response = match run(transport, address, job).await {
+        Err(Error::Unsupported(_)) => run(transport, address, Job::Search(request.clone())).await?,
+        result => result?,
+    };
+
+    match response {
+        ArchiveResponse::Document { bytes, .. } => {
+            serde_json::from_slice(&bytes).map_err(Error::malformed)
+        }
         ArchiveResponse::Search(response) => Ok(*response),
         _ => Err(Error::unexpected(&"to a search")),
     }
@@ -99,9 +108,16 @@ pub(crate) async fn run(
     let id = host::entropy::random();
     let mut may_time_out = !matches!(job, Job::Scan(_));
     let mut request = ArchiveRequest::Start(id, job);
+    let mut document = Vec::new();
     loop {
         match rpc::call::<Archive>(transport, address, &request, CALL_TIMEOUT).await {
             Ok(ArchiveResponse::Pending) => {}
+            Ok(ArchiveResponse::Document { bytes, has_more }) => {
+                document.extend(bytes);
+                if !has_more {
+                    return Ok(ArchiveResponse::Document { bytes: document, has_more });
+                }
+            }
             // Without a quorum, the job runs but its audit entry holds up the response.
             Err(Error::Transport(error)) if may_time_out && error.may_have_arrived() => {}
             Err(Error::OutcomeUnknown(_)) if may_time_out => {}

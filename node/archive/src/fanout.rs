@@ -92,7 +92,8 @@ impl Archive {
         {
             return Err(format!("there is no site {site}; see `watchfire site list`"));
         }
-        spawn_blocking(move || search.respond(found, plan.missing))
+        let tables = self.deps.rules.current().context.current();
+        spawn_blocking(move || search.respond(found, plan.missing, &|events| tables.enrich(events)))
             .await
             .map_err(|it| it.to_string())
     }

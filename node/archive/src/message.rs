@@ -63,6 +63,11 @@ pub enum Job {
         id: String,
         holder: String,
     },
+    /// A search whose result is an [`ArchiveResponse::Document`] with the response in JSON.
+    ExtendedSearch {
+        request: SearchRequest,
+        all_fields: bool,
+    },
 }
 
 /// One node's part of a search.
@@ -109,6 +114,11 @@ pub enum ArchiveResponse {
     Inventory(Page),
     Losses(Losses),
     Records(u64),
+    /// An encoded result of any size. It travels in parts, one for each poll.
+    Document {
+        bytes: Vec<u8>,
+        has_more: bool,
+    },
 }
 
 macro_rules! binary_message {

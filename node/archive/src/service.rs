@@ -7,11 +7,11 @@ use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
 use cluster::transport::{Caller, Permission};
 use domain::lock;
-use search::{BacktestSubject, TimeRange};
+use search::{BacktestSubject, SearchRequest, TimeRange};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::task::JoinHandle;
+use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 
 /// The time for which a request waits for its job.
@@ -120,6 +120,10 @@ impl Archive {
         Box::pin(async move {
             Ok(match job {
                 Job::Search(it) => ArchiveResponse::Search(self.search(&it).await?.into()),
+                Job::ExtendedSearch { request, all_fields } => {
+                    let response = self.search(&SearchRequest { all_fields, ..request }).await?;
+                    document(move || serde_json::to_vec(&response)).await?
+                }
                 Job::Backtest(it) => ArchiveResponse::Backtest(self.backtest(it).await?.into()),
                 Job::Copy { id, holder } => {
                     self.fetch_copy(id, &holder).await?;
@@ -134,11 +138,21 @@ impl Archive {
     }
 
     async fn poll(&self, id: u64, mut job: RunningJob) -> Result<ArchiveResponse> {
-        if let Ok(result) = timeout(POLL_TIME, &mut job.0).await {
-            return result.map_err(|error| error.to_string())?;
+        let Ok(result) = timeout(POLL_TIME, &mut job.0).await else {
+            lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
+            return Ok(ArchiveResponse::Pending);
+        };
+
+        match result.map_err(|error| error.to_string())?? {
+            ArchiveResponse::Document { mut bytes, .. } if bytes.len() > PART_BYTES => {
+                let part = bytes.drain(..PART_BYTES).collect();
+                let rest = ArchiveResponse::Document { bytes, has_more: false };
+                let job = RunningJob(tokio::spawn(async { Ok(rest) }));
+                lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
+                Ok(ArchiveResponse::Document { bytes: part, has_more: true })
+            }
+            response => Ok(response),
         }
-        lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
-        Ok(ArchiveResponse::Pending)
     }
 
     pub(crate) fn check_open(&self) -> Result<()> {
@@ -173,6 +187,15 @@ impl Archive {
     }
 }
 
+/// Encodes a result on a blocking thread, because it may have tens of megabytes.
+async fn document<E: ToString>(
+    encode: impl FnOnce() -> std::result::Result<Vec<u8>, E> + Send + 'static,
+) -> Result<ArchiveResponse> {
+    let encoding = spawn_blocking(|| encode().map_err(|error| error.to_string()));
+    let bytes = encoding.await.map_err(|error| error.to_string())??;
+    Ok(ArchiveResponse::Document { bytes, has_more: false })
+}
+
 impl rpc::Service for Archive {
     const NAME: &'static str = "archive";
     type Request = ArchiveRequest;
@@ -194,7 +217,9 @@ impl rpc::Service for Archive {
         }
         let ArchiveRequest::Start(_, job) = request else { return None };
         let (action, since, until) = match job {
-            Job::Search(it) => (format!("Search {}", it.query), &it.since, &it.until),
+            Job::Search(it) | Job::ExtendedSearch { request: it, .. } => {
+                (format!("Search {}", it.query), &it.since, &it.until)
+            }
             Job::Backtest(it) => match &it.subject {
                 BacktestSubject::Rules { ids, .. } => {
                     (format!("Backtest rule {}", ids.join(", ")), &it.since, &it.until)
@@ -217,7 +242,7 @@ impl rpc::Service for Archive {
     ) -> BoxFuture<'_, std::result::Result<ArchiveResponse, Error>> {
         let is_audited = matches!(
             request,
-            ArchiveRequest::Start(_, Job::Search(_) | Job::Backtest(_))
+            ArchiveRequest::Start(_, Job::Search(_) | Job::ExtendedSearch { .. } | Job::Backtest(_))
                 | ArchiveRequest::Poll(_)
                 | ArchiveRequest::Export { .. }
                 // Only an export reveals a segment's ID, which is partly random.

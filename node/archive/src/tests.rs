@@ -121,7 +121,8 @@ fn ages_mean_the_same_on_every_page() {
     let (first, mut found) =
         (search::Search::new(&request, NOW).unwrap(), search::Collector::default());
     (0..2).for_each(|offset| found.add_event(&first.goal, (0, 0, offset), StoredRow::default()));
-    let request = search::SearchRequest { after: first.respond(found, vec![]).next, ..request };
+    let request =
+        search::SearchRequest { after: first.respond(found, vec![], &|_| ()).next, ..request };
     let second = search::Search::new(&request, NOW.plus_secs(60.0)).unwrap();
     assert_eq!((second.goal.range, second.goal.after), (first.goal.range, Some((0, 0, 0))));
 }

@@ -50,6 +50,9 @@ impl FileSearch<'_> {
     }
 }
 
+/// Adds nothing, because the events of files were enriched as they were read.
+const fn keep_context(_: &mut [Event]) {}
+
 pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Printer) -> Result<()> {
     let (logs, problems) = paths::require_logs(&arguments.logs, false, false, "search")?;
     let options = arguments.dates.options_with(arguments.parsers.load(None)?);
@@ -90,7 +93,9 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
             if let Some(pending) = &mut state.pending {
                 match &mut sorter {
                     Some(sorter) => pending.drain(..).try_for_each(|row| sorter.add(&row))?,
-                    None => progress.suspend(|| printer.rows(pending.drain(..)))?,
+                    None => progress.suspend(|| {
+                        printer.page(search.present(pending.drain(..), &keep_context))
+                    })?,
                 }
             }
         }
@@ -98,7 +103,7 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     }
     progress.finish_and_clear();
     if let Some(sorter) = sorter {
-        sorter.finish(|rows| printer.rows(rows.into_iter()))?;
+        sorter.finish(|rows| printer.page(search.present(rows.into_iter(), &keep_context)))?;
     }
-    printer.page(search.respond(state.found, missing))
+    printer.page(search.respond(state.found, missing, &keep_context))
 }

@@ -3,16 +3,16 @@
 use crate::prompt::{Output, print, print_json};
 use anyhow::Result;
 use clap::ValueEnum;
-use search::{
-    BacktestReport, FoundEvent, Gap, HitCount, Restorer, SearchResponse, StoredRow, Table,
-};
+use search::{BacktestReport, FoundEvent, Gap, HitCount, SearchResponse, Table};
 use serde_json::{Map, Value, json};
 use text::{number, plural, visible, visible_record};
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// Human-readable text
+    /// One line that summarizes each event
     Text,
+    /// The time and the original record of each event
+    Raw,
     /// One JSON document, as in the API
     Json,
     /// One JSON object per event or row
@@ -35,20 +35,17 @@ impl Printer {
         Self { format, all: SearchResponse::default(), printed: 0, has_header: false }
     }
 
-    pub fn rows(&mut self, rows: impl Iterator<Item = StoredRow>) -> Result<()> {
-        let mut restorer = Restorer::default();
-        let events = rows.map(|row| FoundEvent::new(row, &mut restorer)).collect();
-        self.page(SearchResponse { events, ..SearchResponse::default() })
-    }
-
     pub fn page(&mut self, mut page: SearchResponse) -> Result<()> {
         self.printed += page.events.len() as u64;
-        let line = |event: &FoundEvent| format!("{}  {}\n", event.time, visible_record(&event.raw));
+        let line = |event: &FoundEvent| {
+            let text = if self.format == Format::Raw { &event.raw } else { event.headline() };
+            format!("{}  {}\n", event.time, visible_record(text))
+        };
         print(&match (self.format, &page.table) {
             (Format::Json, _) => String::new(),
             (Format::Csv, _) => page.to_csv(!std::mem::replace(&mut self.has_header, true)),
-            (Format::Text, Some(table)) => format_table(table),
-            (Format::Text, None) => page.events.iter().map(line).collect(),
+            (Format::Text | Format::Raw, Some(table)) => format_table(table),
+            (Format::Text | Format::Raw, None) => page.events.iter().map(line).collect(),
             (Format::Ndjson, Some(table)) => {
                 table.rows.iter().map(|it| json_row(table, it)).collect()
             }

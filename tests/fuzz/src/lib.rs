@@ -102,7 +102,7 @@ pub fn query(input: &[u8]) {
 
     if let Ok(search) = Search::new(&request, NOW) {
         search.filter.matches(&EventView::new(&EVENTS[0], &WindowValues::default(), RECORD));
-        search.respond(Collector::default(), Vec::new());
+        search.respond(Collector::default(), Vec::new(), &|_| ());
         let _ = search.query.to_rule("Saved search", "low");
     }
 }

@@ -1,0 +1,140 @@
+//! An event as a search presents it: with a summary, and with its fields by name.
+
+use crate::row::{KEYS, StoredRow, field_text};
+use crate::time::format_time;
+use detection::lineage::Lineage;
+use detection::rules::{EventValue, EventView, Field, TypedField, WindowValues};
+use detection::summary::{is_described, summarize};
+use domain::Event;
+use domain::event::Value;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use utoipa::ToSchema;
+
+/// The length of a summary that quotes its record.
+const MAX_QUOTED_CHARS: usize = 400;
+
+/// Each nested field repeats the names of its parents, so their number and length need a limit.
+const MAX_FIELDS: usize = 1_000;
+const MAX_NAME_BYTES: usize = 256;
+
+/// The typed fields that only restate another.
+const REDUNDANT_FIELDS: [TypedField; 6] = [
+    TypedField::ClassUid,
+    TypedField::Time,
+    TypedField::UriStem,
+    TypedField::UriQuery,
+    TypedField::SrcInternal,
+    TypedField::DstInternal,
+];
+
+type Fields = BTreeMap<String, Vec<String>>;
+
+/// A matching event.
+#[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
+pub struct FoundEvent {
+    pub time: String,
+    pub site: String,
+    pub source: String,
+    pub offset: u64,
+    /// The key fields that the event has.
+    pub fields: BTreeMap<String, String>,
+    pub raw: String,
+    /// What happened, in one line. It is empty in the examples of a backtest.
+    #[serde(default, with = "crate::json_only")]
+    pub summary: String,
+    /// The values of up to 1,000 fields, if the request asked for them.
+    #[serde(default, with = "crate::json_only")]
+    pub all_fields: BTreeMap<String, Vec<String>>,
+}
+
+impl FoundEvent {
+    /// `event` is the event that was restored from `row`.
+    pub(crate) fn new(row: StoredRow, event: &Event) -> Self {
+        let windows = WindowValues::default();
+        let view = EventView::new(event, &windows, row.raw.as_bytes());
+        let keys = KEYS.iter().map(|key| (key.column.to_owned(), field_text(&view, key.field)));
+
+        Self {
+            fields: keys.filter(|(_, value)| !value.is_empty()).collect(),
+            summary: summary(&view),
+            all_fields: Fields::new(),
+            time: format_time(row.time),
+            site: row.site.into(),
+            source: row.source.into(),
+            offset: row.offset,
+            raw: row.raw,
+        }
+    }
+
+    /// Returns the summary, or the record if an older node has sent none.
+    pub fn headline(&self) -> &str {
+        if self.summary.is_empty() { &self.raw } else { &self.summary }
+    }
+}
+
+/// Summarizes an event. A record whose meaning is unknown is quoted instead.
+pub(crate) fn summary(view: &EventView<'_>) -> String {
+    if is_described(view.event()) {
+        return summarize(view.event(), &Lineage::default());
+    }
+    let words: Vec<&str> = view.raw_text().split_whitespace().take(MAX_QUOTED_CHARS).collect();
+    text::truncate(&words.join(" "), MAX_QUOTED_CHARS).to_string()
+}
+
+/// Returns an event's fields under the names that a query uses. A list has several values.
+pub(crate) fn all_fields(event: &Event) -> Fields {
+    let mut fields = Fields::new();
+    for (name, value) in &event.extra {
+        if event.origin.product == "windows" {
+            flatten(&name.replace(' ', ""), value, &mut fields);
+        } else {
+            flatten(name, value, &mut fields);
+        }
+    }
+
+    // Without its untyped fields, the event cannot answer for a typed field with one of them.
+    let typed_part = Event { extra: Vec::new(), ..event.clone() };
+    let windows = WindowValues::default();
+    let view = EventView::new(&typed_part, &windows, &[]);
+    for &(field, name) in TypedField::CANONICAL {
+        let is_shadowed = Field::parse(name) == Field::RawFirst(field) && fields.contains_key(name);
+        if is_shadowed || REDUNDANT_FIELDS.contains(&field) {
+            continue;
+        }
+        let values = match view.value(Field::Typed(field), name) {
+            None => continue,
+            Some(EventValue::Array(values)) => values,
+            Some(value) => vec![value],
+        };
+        let texts = values.iter().filter_map(|value| Some(value.as_str()?.into_owned()));
+        let name = if field == TypedField::HttpHost { "http_host" } else { name };
+        fields.insert(name.to_owned(), texts.collect());
+    }
+
+    fields.retain(|_, values| {
+        values.retain(|value| !value.is_empty());
+        !values.is_empty()
+    });
+    fields
+}
+
+fn flatten(name: &str, value: &Value, fields: &mut Fields) {
+    if name.len() > MAX_NAME_BYTES || fields.len() >= MAX_FIELDS {
+        return;
+    }
+    let mut add = |text: String| fields.entry(name.to_owned()).or_default().push(text);
+    match value {
+        Value::Null => {}
+        Value::Bool(flag) => add(flag.to_string()),
+        Value::Int(number) => add(number.to_string()),
+        Value::Float(number) => add(number.to_string()),
+        Value::Text(text) => add(text.to_string()),
+        Value::List(items) => items.iter().for_each(|item| flatten(name, item, fields)),
+        Value::Map(members) => {
+            for (key, member) in members {
+                flatten(&format!("{name}.{key}"), member, fields);
+            }
+        }
+    }
+}
