@@ -1,6 +1,7 @@
 //! `watchfire search`: searches a cluster's archive, or log files.
 
 mod files;
+mod layout;
 pub mod output;
 mod sorting;
 
@@ -12,28 +13,27 @@ use admin::ClusterClient;
 use anyhow::{Result, ensure};
 use clap::Args;
 use output::{Format, Printer};
-use search::{Search, SearchRequest};
+use search::{DEFAULT_EVENTS, MAX_EVENTS, Query, Search, SearchRequest};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// The events that are requested at once.
-const PAGE: usize = 5_000;
-
 const AFTER_HELP: &str = "\
-A filter has terms such as user:ann, Image:*\\cmd.exe, src_ip:10.0.0.0/8, dst_port:[1 TO 1024] and
-\"any text\", joined by AND, OR and NOT. `host` is the source or the destination. After a bar, one
-of `count`, `count by FIELD`, `top N FIELD`, `rare N FIELD` and `timeline INTERVAL` may follow.
+A filter has terms such as user:ann, EventID=4688, Image:*\\cmd.exe, src_ip:10.0.0.0/8, duration>60,
+uri=~\"regex\" and \"any text\", joined by AND, OR and NOT. `host` is the source or the destination.
+Commands follow, each after a bar: table, sort, head, stats, where, count, top, rare and timeline.
 
 Examples:
   watchfire search 'host:10.20.32.16 AND NOT dst_port:(53 OR 123) | count by dst_ip' --since 24h
   watchfire search 'user:ann status:failure' /var/log/auth.log
+  watchfire search 'EventID=4688 | sort time | table time, Computer, CommandLine' Security.evtx
+  watchfire search '* | stats sum(orig_bytes) as sent by src_ip | sort -sent | head 5' conn.log
   watchfire search 'domain:*.example.net' --all --output csv > events.csv
   watchfire search 'dst_port:4444' --as-rule 'Connection to port 4444' > rule.yml";
 
 #[derive(Args)]
 #[command(after_help = AFTER_HELP)]
 pub struct Arguments {
-    /// A filter and an optional aggregation
+    /// A filter and optional commands
     query: String,
     /// Logs to search, as for `detect` [default: the cluster's archive]
     #[arg(value_name = "LOG")]
@@ -43,9 +43,9 @@ pub struct Arguments {
     /// Only the events of this site
     #[arg(long, conflicts_with = "logs")]
     site: Option<String>,
-    /// Number of events to print
-    #[arg(long, value_name = "N", default_value_t = 100)]
-    limit: usize,
+    /// Number of events to print [default: 100, or that of `head`]
+    #[arg(long, value_name = "N")]
+    limit: Option<usize>,
     /// Print all matching events; without --oldest-first, those of files come in file order
     #[arg(long, conflicts_with = "limit")]
     all: bool,
@@ -88,13 +88,15 @@ pub struct RangeArgs {
 pub const DEFAULT_TIMEOUT_SECS: u64 = 300;
 
 pub fn run(arguments: &Arguments) -> Result<()> {
-    let wanted = if arguments.all { usize::MAX } else { arguments.limit };
+    let head = Query::parse(&arguments.query)?.head();
+    let limit = arguments.limit.or(head).unwrap_or(DEFAULT_EVENTS);
+    let wanted = if arguments.all { usize::MAX } else { limit };
     let request = SearchRequest {
         query: arguments.query.clone(),
         since: arguments.range.since.clone(),
         until: arguments.range.until.clone(),
         site: arguments.site.clone(),
-        limit: Some(wanted.min(PAGE)),
+        limit: Some(wanted.min(MAX_EVENTS)),
         oldest_first: arguments.oldest_first,
         timeout_secs: Some(arguments.range.timeout),
         all_fields: arguments.all_fields,
@@ -118,10 +120,10 @@ pub fn run(arguments: &Arguments) -> Result<()> {
             &mut printer,
         ))?;
     } else {
-        ensure!(arguments.limit <= PAGE, "for more than {PAGE} events of files, use --all");
+        ensure!(limit <= MAX_EVENTS, "for more than {MAX_EVENTS} events of files, use --all");
         files::search(arguments, &search, &mut printer)?;
     }
-    printer.finish()
+    printer.finish(&search.query)
 }
 
 /// Shows a spinner while `work` runs.
@@ -142,7 +144,7 @@ async fn search_cluster(
     loop {
         let page = with_spinner(cluster.search(&request)).await?;
         wanted -= page.events.len();
-        (request.after, request.limit) = (page.next.clone(), Some(wanted.min(PAGE)));
+        (request.after, request.limit) = (page.next.clone(), Some(wanted.min(MAX_EVENTS)));
         printer.page(page)?;
         if request.after.is_none() || wanted == 0 {
             return Ok(());

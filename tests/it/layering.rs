@@ -193,7 +193,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["response"],
         "the schema of CACAO; hashing alone calls the getrandom in its graph",
     ),
-    ("strsim", &["response"], "properties that may be misspelt"),
+    ("strsim", &["response", "search"], "names that may be misspelled"),
     ("rsigma-parser", &["detection"], "Sigma's YAML"),
     ("libyaml-rs", &["budgets"], "measures YAML before it is loaded"),
     ("regex-syntax", &["detection", "budgets"], "what a regular expression needs, to ask it less"),

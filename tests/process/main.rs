@@ -24,6 +24,7 @@ mod finding_forecast;
 mod first_seen;
 mod floods;
 mod forecast;
+mod hunting;
 mod incident_pages;
 mod incidents;
 mod indicators;

@@ -1,13 +1,19 @@
 //! Accumulates the matches of a search in bounded memory.
 
+pub(crate) mod extension;
+pub(crate) mod ranking;
+
 use crate::coverage::source_key;
 use crate::row::{StoredRow, field_text};
 use crate::time::TimeRange;
+use crate::value::column_value;
 use detection::rules::EventView;
 use domain::Timestamp;
+use extension::{CollectorExtension, GoalExtension, Match};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
+use std::convert::Infallible;
 
 /// The size of the events in one result, and of its groups. Together they fit into a frame.
 const MAX_EVENT_BYTES: usize = 2 << 20;
@@ -47,11 +53,13 @@ pub struct Goal {
     pub is_rare: bool,
     /// The timeline's interval in seconds. `Some(None)` adapts it to the matches.
     pub timeline: Option<Option<i64>>,
+    #[serde(skip)]
+    pub extension: GoalExtension,
 }
 
 impl Goal {
     /// Returns the goal of the oldest `limit` matches, without any counts.
-    pub const fn page(range: TimeRange, limit: usize) -> Self {
+    pub fn page(range: TimeRange, limit: usize) -> Self {
         Self {
             range,
             site: None,
@@ -62,6 +70,7 @@ impl Goal {
             groupings: Vec::new(),
             is_rare: false,
             timeline: None,
+            extension: GoalExtension::default(),
         }
     }
 
@@ -96,6 +105,8 @@ pub struct Collector {
     coarseness: usize,
     /// Whether a limit left groups or intervals out.
     pub(crate) is_truncated: bool,
+    #[serde(skip)]
+    pub extension: CollectorExtension,
 }
 
 fn group_weight(values: &[String]) -> usize {
@@ -184,7 +195,7 @@ impl Collector {
         goal: &Goal,
         view: &EventView<'_>,
         source: &str,
-        row: impl FnOnce() -> StoredRow,
+        row: impl Fn() -> StoredRow,
     ) {
         let event = view.event();
         self.matched += 1;
@@ -194,16 +205,25 @@ impl Collector {
         if goal.timeline.is_some() {
             self.add_interval(goal, event.time.secs(), 1);
         }
+
+        let source = source_key(b"", source.as_bytes());
+        let offset = event.position.offset;
         if self.wants_range(goal, TimeRange::at(event.time)) {
-            let source = source_key(b"", source.as_bytes());
-            self.add_event(goal, goal.rank(event.time, source, event.position.offset), row());
+            self.add_event(goal, goal.rank(event.time, source, offset), row());
         }
+
+        let fields = goal.groupings.iter().flatten().chain(goal.extension.fields());
+        self.extension.census.observe(view, fields);
+        let read = |field: &str| column_value(view, field);
+        let found = Match { time: event.time, source, offset, read: &read };
+        let Ok(()) = self.extension.add(goal, &found, || Ok::<_, Infallible>(row()));
     }
 
     pub fn merge(&mut self, goal: &Goal, other: Self) {
         self.matched += other.matched;
         self.searched += other.searched;
         self.is_truncated |= other.is_truncated;
+        self.extension.merge(&goal.extension, other.extension);
         if let Some(end) = other.cutoff {
             while self.events.last_key_value().is_some_and(|(rank, _)| *rank >= end) {
                 self.drop_last();

@@ -79,7 +79,7 @@ pub(crate) fn summary(view: &EventView<'_>) -> String {
         return summarize(view.event(), &Lineage::default());
     }
     let words: Vec<&str> = view.raw_text().split_whitespace().take(MAX_QUOTED_CHARS).collect();
-    text::truncate(&words.join(" "), MAX_QUOTED_CHARS).to_string()
+    text::truncate(&words.join(" "), MAX_QUOTED_CHARS)
 }
 
 /// Returns an event's fields under the names that a query uses. A list has several values.

@@ -1,6 +1,6 @@
 //! Searches over events: the query language, the rows of the archive, results and backtests.
 //!
-//! A [`Query`] is a filter and an optional aggregation. Each term of the filter becomes a Sigma
+//! A [`Query`] is a filter and a pipeline of commands. Each term of the filter becomes a Sigma
 //! selection, which the rule engine evaluates, so a search and the rule saved from it agree. A
 //! [`Collector`] accumulates the matches of one thread or node, and collectors merge.
 //!
@@ -9,26 +9,34 @@
 mod backtest;
 mod collector;
 mod coverage;
+mod csv;
 mod error;
 mod event;
-mod filter;
+mod hints;
 mod json_only;
+mod plan;
 mod query;
 mod replay;
 mod response;
 mod row;
+mod stats;
 mod time;
+mod value;
 
 pub use backtest::{Backtest, BacktestReport, BacktestRequest, BacktestSubject, HitCount};
+pub use collector::extension::{CollectorExtension, GoalExtension, Match};
 pub use collector::{Collector, Goal, Rank};
 pub use coverage::{Coverage, source_key};
 pub use error::QueryError;
 pub use event::FoundEvent;
-pub use filter::{Filter, Operand, Predicate};
-pub use query::{Query, quote};
+pub use hints::FieldCensus;
+pub use plan::Search;
+pub use query::filter::{Filter, Operand, Predicate};
+pub use query::{Column, Query, is_plain_field, quote};
 pub use replay::Replay;
-pub use response::{Gap, Search, SearchRequest, SearchResponse, Table};
+pub use response::{DEFAULT_EVENTS, Gap, MAX_EVENTS, SearchRequest, SearchResponse, Table};
 pub use row::{
     IRREGULAR, KEYS, Key, Restorer, Row, StoredRow, UNPARSED, field_text, unparsed_event,
 };
 pub use time::{TimeRange, format_time, parse_duration};
+pub use value::{SUMMARY, TIME, cell_text, column_value};

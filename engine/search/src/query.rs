@@ -1,19 +1,53 @@
 //! The syntax tree of a query, and its translation to Sigma.
 
+mod commands;
+mod comparison;
+mod fields;
+pub(crate) mod filter;
 mod parser;
+mod steps;
+
+pub use fields::is_plain_field;
 
 use crate::error::QueryError;
+use crate::stats::Stats;
+use crate::value::Direction;
 use serde_json::Value;
 use std::fmt::Write as _;
+use steps::Step;
 
 /// A parsed query.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 pub struct Query {
     pub(crate) terms: Vec<Term>,
     pub(crate) condition: Condition,
-    pub(crate) stage: Option<Stage>,
-    /// The text before the stage.
+    pub(crate) pipeline: Pipeline,
+    /// The names in terms such as `id=7`, which may be text rather than a comparison.
+    pub(crate) optional_fields: Vec<String>,
+    has_comparisons: bool,
+    /// The text before the first bar.
     filter: String,
+}
+
+/// The commands after the filter.
+#[derive(Debug, Default)]
+pub(crate) struct Pipeline {
+    /// The order and the number of events, if there is no aggregation.
+    pub order: Vec<(String, Direction)>,
+    pub head: Option<usize>,
+    pub stage: Option<Stage>,
+    /// The commands after the aggregation.
+    pub steps: Vec<Step>,
+    /// The columns of the result. A plain list of events has none.
+    pub columns: Vec<Column>,
+}
+
+/// A column of a query's result.
+#[derive(Clone, Debug)]
+pub struct Column {
+    pub name: String,
+    /// The field whose values it shows, unless it is computed.
+    pub field: Option<String>,
 }
 
 /// A test of one field: an entry of a Sigma selection.
@@ -47,6 +81,7 @@ pub(crate) enum Stage {
     },
     /// With the interval in seconds, if one was given.
     Timeline(Option<i64>),
+    Stats(Stats),
 }
 
 impl Query {
@@ -54,9 +89,42 @@ impl Query {
         parser::parse(text)
     }
 
-    /// Returns the text of the filter, without the aggregation.
+    /// Returns the text of the filter, without the commands.
     pub fn filter(&self) -> &str {
         &self.filter
+    }
+
+    pub fn columns(&self) -> &[Column] {
+        &self.pipeline.columns
+    }
+
+    pub const fn is_aggregation(&self) -> bool {
+        self.pipeline.stage.is_some()
+    }
+
+    /// Returns the number of events that `head` asks for.
+    pub const fn head(&self) -> Option<usize> {
+        self.pipeline.head
+    }
+
+    /// Returns how many of the matching events the complete result lists.
+    pub fn selected(&self, matched: u64) -> u64 {
+        match self.head() {
+            _ if self.is_aggregation() => 0,
+            Some(head) => matched.min(head as u64),
+            None => matched,
+        }
+    }
+
+    /// Returns whether the query has syntax that release 0.2.0 refuses or misreads.
+    pub fn is_extended(&self) -> bool {
+        let Pipeline { order, head, stage, steps, columns } = &self.pipeline;
+        let has_new_commands = match stage {
+            None => !order.is_empty() || head.is_some() || !columns.is_empty(),
+            Some(Stage::Stats(_)) => true,
+            Some(_) => !steps.is_empty(),
+        };
+        self.has_comparisons || has_new_commands
     }
 
     pub const fn matches_all(&self) -> bool {
@@ -167,6 +235,9 @@ mod tests {
             ("f:* NOT g:* NOT g:1", true),
             ("\"/A B\" g*a", true),
             ("http://a", false),
+            ("f=5 f==5 f = 5 f!=6 f>4 f <= 5 f=(4 OR 5)", true),
+            ("f!=5 OR g!=5 OR f>5", false),
+            (r#"f=~"^[4-6]$" raw_record=~"^get /(a|z)\s""#, true),
         ] {
             assert_eq!(matches(query, Field::Int(5)), expected, "{query}");
         }
@@ -184,12 +255,21 @@ mod tests {
             ("f:>x", "needs numbers"),
             ("f:10.0.0.0/33", "invalid network"),
             ("window.src.age:1", "backtest"),
-            ("src_ip=10.0.0.1", "write field:value"),
+            ("dst_port>x", "needs numbers"),
             ("a -dst_port:22", "use NOT"),
             ("port:22,80", "is a number"),
             ("f:[9 TO 1]", "is empty"),
-            ("f:/a.c/", "use wildcards"),
-            ("a | sum f", "invalid aggregation"),
+            ("f:/a.c/", r#"f=~"a.c""#),
+            ("a | sum f", "unknown command"),
+            ("a | stats median(f)", "unknown function"),
+            ("a | stats sum", "needs a field"),
+            ("a | stats count by f | where n > 1", "the columns are f, count"),
+            ("a | stats count, dc(f) as count", "two columns"),
+            ("a | top f | count", "at most one aggregation"),
+            ("a | head 5 | count", "directly after the filter"),
+            ("a | head 5 | sort f", "before `head`"),
+            ("a | head 10001", "at most 10000"),
+            ("a | where f > 1", "in the filter"),
             ("a | top host", "one of src_ip, dst_ip"),
             (&"(".repeat(100), "nested"),
         ] {
@@ -208,7 +288,7 @@ mod tests {
         }
 
         #[test]
-        fn any_text_is_a_query_or_an_error(text in r#"(f:|NOT | OR |[a1*()|"\\\[\] >é]){0,12}"#) {
+        fn any_text_is_a_query_or_an_error(text in r#"(f:|NOT | OR |[a1=!*()|"\\\[\] >é]){0,12}"#) {
             if let Ok(query) = Query::parse(&text) {
                 prop_assert!(Filter::compile(&query).is_ok(), "{text}");
             }

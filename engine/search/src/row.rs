@@ -23,6 +23,18 @@ pub struct Key {
     pub is_number: bool,
 }
 
+impl Key {
+    /// Converts a cell of this column to the value that the parsed event has.
+    pub fn value(&self, cell: &[u8]) -> serde_json::Value {
+        let text = String::from_utf8_lossy(cell);
+        match text.parse::<u16>() {
+            Ok(port) if self.is_number => port.into(),
+            _ if text.is_empty() => serde_json::Value::Null,
+            _ => text.into(),
+        }
+    }
+}
+
 const fn key(name: &'static str) -> Key {
     Key { column: name, field: name, is_number: false }
 }

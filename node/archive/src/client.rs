@@ -1,10 +1,12 @@
 //! Runs searches and backtests through one node, which asks the others, and downloads segments.
 
 use crate::Archive;
-use crate::message::{ArchiveRequest, ArchiveResponse, Job};
+use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Job, Scan, decode_scanned};
 use cluster::rpc::{self, Error};
 use cluster::transport::Transport;
-use search::{BacktestReport, BacktestRequest, SearchRequest, SearchResponse, TimeRange};
+use search::{
+    BacktestReport, BacktestRequest, Collector, Query, SearchRequest, SearchResponse, TimeRange,
+};
 use std::time::Duration;
 
 pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(4);
@@ -20,9 +22,12 @@ pub async fn search(
     address: &str,
     request: &SearchRequest,
 ) -> Result<SearchResponse, Error> {
+    let is_extended = || Query::parse(&request.query).is_ok_and(|query| query.is_extended());
     let job = Job::ExtendedSearch { request: request.clone(), all_fields: request.all_fields };
     let response = match run(transport, address, job).await {
-        Err(Error::Unsupported(_)) => run(transport, address, Job::Search(request.clone())).await?,
+        Err(Error::Unsupported(_)) if !is_extended() => {
+            run(transport, address, Job::Search(request.clone())).await?
+        }
         result => result?,
     };
 
@@ -32,6 +37,27 @@ pub async fn search(
         }
         ArchiveResponse::Search(response) => Ok(*response),
         _ => Err(Error::unexpected(&"to a search")),
+    }
+}
+
+/// Runs another node's part of a search. An older node takes part if it understands the query.
+pub(crate) async fn scan(
+    transport: &Transport,
+    address: &str,
+    scan: Scan,
+) -> Result<(Collector, Gaps), Error> {
+    let job = Job::ExtendedScan(Box::new(scan.clone()), scan.goal.extension.clone());
+    let response = match run(transport, address, job).await {
+        Err(Error::Unsupported(_)) if !scan.goal.extension.is_required => {
+            run(transport, address, Job::Scan(Box::new(scan))).await?
+        }
+        result => result?,
+    };
+
+    match response {
+        ArchiveResponse::Document { bytes, .. } => decode_scanned(&bytes),
+        ArchiveResponse::Scanned(found, gaps) => Ok((*found, gaps)),
+        _ => Err(Error::unexpected(&"to a scan")),
     }
 }
 
@@ -106,7 +132,7 @@ pub(crate) async fn run(
     job: Job,
 ) -> Result<ArchiveResponse, Error> {
     let id = host::entropy::random();
-    let mut may_time_out = !matches!(job, Job::Scan(_));
+    let mut may_time_out = !matches!(job, Job::Scan(_) | Job::ExtendedScan(..));
     let mut request = ArchiveRequest::Start(id, job);
     let mut document = Vec::new();
     loop {

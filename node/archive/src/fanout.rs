@@ -1,7 +1,7 @@
 //! Distributes a search over the nodes, and runs this node's part of it.
 
 use crate::client::{self, CALL_TIMEOUT};
-use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Job, Scan, Selection, Task};
+use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Scan, Selection, Task};
 use crate::scan::{Scanner, Selector};
 use crate::segment::SegmentInfo;
 use crate::{Archive, Member};
@@ -214,11 +214,7 @@ impl Archive {
             if member.name == self.deps.name {
                 return self.scan(scan).await;
             }
-            let job = Job::Scan(Box::new(scan));
-            match client::run(&self.deps.transport, &member.address, job).await.map_err(describe)? {
-                ArchiveResponse::Scanned(found, gaps) => Ok((found, gaps)),
-                _ => Err("it sent an unexpected response".into()),
-            }
+            client::scan(&self.deps.transport, &member.address, scan).await.map_err(describe)
         };
         let (results, mut all) = (join_all(plan.parts.iter().map(run)).await, Collector::default());
         for ((member, tasks), result) in plan.parts.iter().zip(results) {

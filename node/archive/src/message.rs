@@ -6,8 +6,8 @@ use crate::segment::SegmentInfo;
 use cluster::rpc::{Error, Message};
 use domain::codec;
 use search::{
-    BacktestReport, BacktestRequest, BacktestSubject, Collector, Coverage, Goal, SearchRequest,
-    SearchResponse, TimeRange,
+    BacktestReport, BacktestRequest, BacktestSubject, Collector, Coverage, Goal, GoalExtension,
+    SearchRequest, SearchResponse, TimeRange,
 };
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -68,10 +68,12 @@ pub enum Job {
         request: SearchRequest,
         all_fields: bool,
     },
+    /// A scan whose result is an [`ArchiveResponse::Document`] from [`encode_scanned`].
+    ExtendedScan(Box<Scan>, GoalExtension),
 }
 
 /// One node's part of a search.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Scan {
     pub selection: Selection,
     pub goal: Goal,
@@ -103,7 +105,7 @@ pub enum ArchiveResponse {
     Accepted,
     Search(Box<SearchResponse>),
     Backtest(Box<BacktestReport>),
-    Scanned(Collector, Gaps),
+    Scanned(Box<Collector>, Gaps),
     Segments {
         segments: Vec<SegmentInfo>,
         gaps: Gaps,
@@ -119,6 +121,18 @@ pub enum ArchiveResponse {
         bytes: Vec<u8>,
         has_more: bool,
     },
+}
+
+/// Encodes the result of a scan together with the collector's extension.
+pub(crate) fn encode_scanned(found: &Collector, gaps: &Gaps) -> Result<Vec<u8>, Error> {
+    codec::encode_varint(VERSION, &(found, &found.extension, gaps)).map_err(Error::malformed)
+}
+
+pub(crate) fn decode_scanned(bytes: &[u8]) -> Result<(Collector, Gaps), Error> {
+    let (mut found, extension, gaps): (Collector, _, _) =
+        codec::decode_varint(VERSION, bytes).map_err(Error::malformed)?;
+    found.extension = extension;
+    Ok((found, gaps))
 }
 
 macro_rules! binary_message {

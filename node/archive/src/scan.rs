@@ -7,9 +7,10 @@ use crate::segment::{EVENT, RAW, SCHEMA, SITE, SOURCE};
 use detection::rules::{EventView, RuleSet, WindowValues};
 use parquet::file::reader::FileReader;
 use search::{
-    Collector, Coverage, Filter, Goal, IRREGULAR, KEYS, Operand, Predicate, Restorer, field_text,
-    source_key,
+    Collector, Coverage, Filter, Goal, IRREGULAR, KEYS, Key, Match, Operand, Predicate, Restorer,
+    TIME, column_value, field_text, format_time, source_key,
 };
+use serde_json::Value;
 use std::collections::HashMap;
 
 /// Selects the matching events.
@@ -73,6 +74,7 @@ impl<'a> Scanner<'a> {
             }
             if !rows.is_empty() {
                 self.count(&group, &rows)?;
+                self.collect_fields(&group, &rows)?;
                 self.collect_page(&group, rows)?;
             }
         }
@@ -105,7 +107,9 @@ impl<'a> Scanner<'a> {
             Selector::Filter(filter) if filter.predicates.is_empty() => return Ok(rows),
             Selector::Filter(filter) => filter,
             Selector::Events(matches) => {
-                return try_retain(rows, |row| self.with_event(group, row, |view| matches(view)));
+                return try_retain(rows, |row| {
+                    self.with_event(group, row, |view, _| matches(view))
+                });
             }
         };
         let by_key = |predicate: &Predicate| match predicate.operand {
@@ -131,7 +135,12 @@ impl<'a> Scanner<'a> {
                 predicate if predicate.operand == Operand::Raw => Some(predicate.matches_text(raw)),
                 _ => known(index, row),
             };
-            let parsed = || self.with_event(group, row, |view| filter.matches(view));
+            let parsed = || {
+                self.with_event(group, row, |view, found| {
+                    found.extension.census.observe(view, filter.event_fields());
+                    filter.matches(view)
+                })
+            };
             filter.evaluate(with_raw).map_or_else(parsed, Ok)
         })?;
         Ok(rows)
@@ -141,14 +150,14 @@ impl<'a> Scanner<'a> {
         &mut self,
         group: &Group<'_>,
         row: usize,
-        read: impl FnOnce(&EventView<'_>) -> T,
+        read: impl FnOnce(&EventView<'_>, &mut Collector) -> T,
     ) -> Result<T> {
         (self.check)()?;
         let cell = |position| group.column(position).map(|column| column.get(row));
         let raw = cell(RAW)?;
         let mut event = [self.restorer.restore(group.time(row)?, raw, cell(SCHEMA)?, cell(EVENT)?)];
         self.rules.context.current().enrich(&mut event);
-        Ok(read(&EventView::new(&event[0], &WindowValues::default(), raw)))
+        Ok(read(&EventView::new(&event[0], &WindowValues::default(), raw), &mut self.found))
     }
 
     fn count(&mut self, group: &Group<'_>, rows: &[usize]) -> Result<()> {
@@ -161,26 +170,57 @@ impl<'a> Scanner<'a> {
             }
         }
         for (grouping, fields) in self.goal.groupings.iter().enumerate() {
-            let keys = fields.iter().map(|name| KEYS.iter().position(|key| key.field == name));
-            let columns = keys.collect::<Option<Vec<usize>>>().unwrap_or_default();
-            let columns =
-                columns.into_iter().map(|it| group.key(it)).collect::<Result<Vec<_>>>()?;
-            let is_regular = |value: &[u8]| value != IRREGULAR.as_bytes();
-            if columns.is_empty()
-                || columns.iter().any(|it| !it.values.iter().all(|it| is_regular(it.data())))
-            {
+            let Some(columns) = key_columns(group, fields)? else {
                 for row in rows {
-                    let read = |view: &EventView<'_>| {
+                    let read = |view: &EventView<'_>, found: &mut Collector| {
+                        found.extension.census.observe(view, fields);
                         fields.iter().map(|it| field_text(view, it)).collect()
                     };
                     let values = self.with_event(group, *row, read)?;
                     self.found.add_group(grouping, values, 1);
                 }
                 continue;
-            }
+            };
+
+            let columns: Vec<&Column> = columns.into_iter().map(|(_, column)| column).collect();
             for (row, count) in count_values(&columns, rows) {
                 let values = columns.iter().map(|it| String::from_utf8_lossy(it.get(row)).into());
                 self.found.add_group(grouping, values.collect(), count);
+            }
+        }
+        Ok(())
+    }
+
+    /// Passes the matches to `stats` or `sort`, without parsing them if the key columns suffice.
+    fn collect_fields(&mut self, group: &Group<'_>, rows: &[usize]) -> Result<()> {
+        let goal = self.goal;
+        if !goal.extension.needs_matches() {
+            return Ok(());
+        }
+        let fields: Vec<&String> = goal.extension.fields().filter(|name| *name != TIME).collect();
+        let columns = key_columns(group, &fields)?;
+        let mut source_of = source_keys(group)?;
+        let offsets = group.offsets()?;
+
+        for &row in rows {
+            let time = group.time(row)?;
+            let source = source_of(row);
+            let offset = offsets[row].cast_unsigned();
+            let add = |found: &mut Collector, read: &dyn Fn(&str) -> Value| {
+                found.extension.add(goal, &Match { time, source, offset, read }, || group.row(row))
+            };
+
+            if let Some(columns) = &columns {
+                let read = |name: &str| match columns.iter().find(|(key, _)| key.field == name) {
+                    Some((key, column)) => key.value(column.get(row)),
+                    None => format_time(time).into(),
+                };
+                add(&mut self.found, &read)?;
+            } else {
+                self.with_event(group, row, |view, found| {
+                    found.extension.census.observe(view, fields.iter().copied());
+                    add(found, &|name| column_value(view, name))
+                })??;
             }
         }
         Ok(())
@@ -202,6 +242,25 @@ impl<'a> Scanner<'a> {
         }
         Ok(())
     }
+}
+
+/// Returns the key column of each field, or `None` unless they hold all values of those fields.
+fn key_columns<'g>(
+    group: &'g Group<'_>,
+    fields: &[impl AsRef<str>],
+) -> Result<Option<Vec<(Key, &'g Column)>>> {
+    let mut columns = Vec::new();
+    for field in fields {
+        let Some(index) = KEYS.iter().position(|key| key.field == field.as_ref()) else {
+            return Ok(None);
+        };
+        let column = group.key(index)?;
+        if column.values.iter().any(|value| value.data() == IRREGULAR.as_bytes()) {
+            return Ok(None);
+        }
+        columns.push((KEYS[index], column));
+    }
+    Ok(Some(columns))
 }
 
 fn try_retain(rows: Vec<usize>, mut keep: impl FnMut(usize) -> Result<bool>) -> Result<Vec<usize>> {

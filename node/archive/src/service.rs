@@ -2,7 +2,7 @@
 
 use crate::Archive;
 use crate::catalog::{Catalog, Entry};
-use crate::message::{ArchiveRequest, ArchiveResponse, Job};
+use crate::message::{ArchiveRequest, ArchiveResponse, Job, encode_scanned};
 use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
 use cluster::transport::{Caller, Permission};
@@ -103,7 +103,7 @@ impl Archive {
         if lock(&self.jobs.0).len() >= MAX_JOBS {
             return Err("too many searches are running on this node; retry later".into());
         }
-        let is_internal = matches!(job, Job::Scan(_) | Job::Copy { .. });
+        let is_internal = matches!(job, Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. });
         if !is_internal {
             let quota = self.deps.view.quotas().map(|it| it.searches_per_hour);
             lock(&self.searches).admit(quota, self.deps.clock.now())?;
@@ -131,7 +131,12 @@ impl Archive {
                 }
                 Job::Scan(scan) => {
                     let (found, gaps) = self.scan(*scan).await?;
-                    ArchiveResponse::Scanned(found, gaps)
+                    ArchiveResponse::Scanned(found.into(), gaps)
+                }
+                Job::ExtendedScan(mut scan, extension) => {
+                    scan.goal.extension = extension;
+                    let (found, gaps) = self.scan(*scan).await?;
+                    document(move || encode_scanned(&found, &gaps)).await?
                 }
             })
         })
@@ -228,7 +233,7 @@ impl rpc::Service for Archive {
                     (format!("Backtest list {list}"), &it.since, &it.until)
                 }
             },
-            Job::Scan(_) | Job::Copy { .. } => return None,
+            Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. } => return None,
         };
         let bounds = [("since", since), ("until", until)].into_iter();
         let bounds = bounds.filter_map(|(name, it)| Some(format!(" {name} {}", it.as_ref()?)));

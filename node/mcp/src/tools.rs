@@ -78,7 +78,8 @@ pub(crate) const TOOLS: &[Tool] = &[
                 "query!",
                 "string",
                 "A Lucene-style filter with wildcards, networks and ranges, optionally followed by \
-                 `| count by FIELD`, `| top 10 FIELD`, `| rare FIELD` or `| timeline 1h`. Fields \
+                 `| count by FIELD`, `| top 10 FIELD`, `| rare FIELD`, `| timeline 1h`, or \
+                 `stats`, `where`, `sort`, `head` and `table` as in SPL. Fields \
                  include host, user, domain, src_ip, dst_ip, dst_port, class and the log's own. \
                  Example: host:10.0.0.5 AND NOT dst_port:(53 OR 123) | count by dst_ip",
             ),

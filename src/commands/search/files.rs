@@ -21,6 +21,11 @@ struct FileSearch<'a> {
 }
 
 impl FileSearch<'_> {
+    fn print(&mut self, rows: Vec<StoredRow>, printer: &mut Printer) -> Result<()> {
+        let census = &mut self.found.extension.census;
+        printer.page(self.search.present(rows.into_iter(), census, &keep_context))
+    }
+
     fn add(&mut self, source: &str, event: &Event, raw: &[u8]) {
         let (goal, windows) = (&self.search.goal, WindowValues::default());
         if !goal.range.contains(event.time) {
@@ -29,7 +34,16 @@ impl FileSearch<'_> {
         self.found.searched += 1;
         let raw = String::from_utf8_lossy(raw);
         let view = EventView::new(event, &windows, raw.as_bytes());
-        if !self.search.filter.matches(&view) {
+        let filter = &self.search.filter;
+
+        // These are the events that a node would parse, so both give the same hints.
+        let census = &mut self.found.extension.census;
+        let is_any_unseen = filter.event_fields().any(|field| !census.has_seen(field));
+        if is_any_unseen && filter.needs_event_fields(&view) {
+            census.observe(&view, filter.event_fields());
+        }
+
+        if !filter.matches(&view) {
             return;
         }
         let row = || StoredRow {
@@ -62,7 +76,8 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     let gap = |(name, reason): (String, String)| Gap::new(&name, TimeRange::ALL, reason);
     let mut missing: Vec<Gap> = problems.into_iter().map(gap).collect();
     let pending = (arguments.all && search.goal.limit > 0).then(Vec::new);
-    let mut sorter = (pending.is_some() && arguments.oldest_first).then(Sorter::new).transpose()?;
+    let mut sorter =
+        (pending.is_some() && search.goal.is_oldest_first).then(Sorter::new).transpose()?;
     let (mut state, now) =
         (FileSearch { search, found: Collector::default(), pending }, host::clock::wall());
     let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
@@ -90,12 +105,10 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
                     state.add(&name, &event, &record.raw);
                 }
             }
-            if let Some(pending) = &mut state.pending {
+            if let Some(rows) = state.pending.as_mut().map(std::mem::take) {
                 match &mut sorter {
-                    Some(sorter) => pending.drain(..).try_for_each(|row| sorter.add(&row))?,
-                    None => progress.suspend(|| {
-                        printer.page(search.present(pending.drain(..), &keep_context))
-                    })?,
+                    Some(sorter) => rows.iter().try_for_each(|row| sorter.add(row))?,
+                    None => progress.suspend(|| state.print(rows, printer))?,
                 }
             }
         }
@@ -103,7 +116,7 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
     }
     progress.finish_and_clear();
     if let Some(sorter) = sorter {
-        sorter.finish(|rows| printer.page(search.present(rows.into_iter(), &keep_context)))?;
+        sorter.finish(|rows| state.print(rows, printer))?;
     }
     printer.page(search.respond(state.found, missing, &keep_context))
 }

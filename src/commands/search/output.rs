@@ -1,9 +1,10 @@
 //! Prints the results of searches and backtests. Totals and gaps go to standard error.
 
+use super::layout::Layout;
 use crate::prompt::{Output, print, print_json};
 use anyhow::Result;
 use clap::ValueEnum;
-use search::{BacktestReport, FoundEvent, Gap, HitCount, SearchResponse, Table};
+use search::{BacktestReport, FoundEvent, Gap, HitCount, Query, SearchResponse, Table};
 use serde_json::{Map, Value, json};
 use text::{number, plural, visible, visible_record};
 
@@ -28,42 +29,58 @@ pub struct Printer {
     all: SearchResponse,
     printed: u64,
     has_header: bool,
+    /// The first page of rows decides the widths of all.
+    layout: Option<Layout>,
 }
 
 impl Printer {
     pub fn new(format: Format) -> Self {
-        Self { format, all: SearchResponse::default(), printed: 0, has_header: false }
+        Self { format, all: SearchResponse::default(), printed: 0, has_header: false, layout: None }
     }
 
     pub fn page(&mut self, mut page: SearchResponse) -> Result<()> {
         self.printed += page.events.len() as u64;
-        let line = |event: &FoundEvent| {
-            let text = if self.format == Format::Raw { &event.raw } else { event.headline() };
-            format!("{}  {}\n", event.time, visible_record(text))
-        };
-        print(&match (self.format, &page.table) {
-            (Format::Json, _) => String::new(),
-            (Format::Csv, _) => page.to_csv(!std::mem::replace(&mut self.has_header, true)),
-            (Format::Text | Format::Raw, Some(table)) => format_table(table),
-            (Format::Text | Format::Raw, None) => page.events.iter().map(line).collect(),
-            (Format::Ndjson, Some(table)) => {
-                table.rows.iter().map(|it| json_row(table, it)).collect()
-            }
-            (Format::Ndjson, None) => {
-                page.events.iter().map(|it| format!("{}\n", json!(it))).collect()
-            }
-        })?;
-        page.events.retain(|_| self.format == Format::Json);
+        if self.format != Format::Json {
+            let text = match self.format {
+                Format::Csv => page.to_csv(!self.has_header),
+                Format::Ndjson => json_lines(&page),
+                _ => self.text(&page),
+            };
+            print(&text)?;
+            self.has_header |= !text.is_empty();
+            page.events.clear();
+            page.rows.clear();
+        }
         self.all.append(page);
         Ok(())
     }
 
-    pub fn finish(self) -> Result<()> {
-        let SearchResponse { matched, searched, table, approximate, missing, .. } = &self.all;
+    fn text(&mut self, page: &SearchResponse) -> String {
+        if let Some(table) = &page.table {
+            return format_table(table);
+        }
+        if !page.rows.is_empty() {
+            let layout = self.layout.get_or_insert_with(|| Layout::new(&page.columns, &page.rows));
+            let header = (!self.has_header).then(|| layout.header(&page.columns));
+            return header.into_iter().chain(page.rows.iter().map(|row| layout.row(row))).collect();
+        }
+
+        let line = |event: &FoundEvent| {
+            let text = if self.format == Format::Raw { &event.raw } else { event.headline() };
+            format!("{}  {}\n", event.time, visible_record(text))
+        };
+        page.events.iter().map(line).collect()
+    }
+
+    pub fn finish(self, query: &Query) -> Result<()> {
+        let SearchResponse { matched, searched, approximate, missing, hints, .. } = &self.all;
         let mut total =
             format!("{} of {} matched", number(*matched), plural(*searched, "record", "records"));
-        if table.is_none() && self.printed < *matched {
-            total += &format!("; {} shown, use --limit or --all for more", number(self.printed));
+        if self.printed < query.selected(*matched) {
+            total += &format!("; {} shown", number(self.printed));
+            if hints.is_empty() {
+                total += ", use --limit or --all for more";
+            }
         }
         match self.format {
             Format::Json => print_json(&json!(self.all))?,
@@ -71,6 +88,9 @@ impl Printer {
         }
         if *approximate {
             eprintln!("watchfire: too many distinct values: some counts are too low or left out");
+        }
+        for hint in hints {
+            eprintln!("watchfire: {}", visible(hint));
         }
         print_gaps(missing);
         Ok(())
@@ -81,6 +101,21 @@ fn print_gaps(missing: &[Gap]) {
     missing
         .iter()
         .for_each(|gap| eprintln!("watchfire: not searched: {}", visible(&gap.to_string())));
+}
+
+fn json_lines(page: &SearchResponse) -> String {
+    if let Some(table) = &page.table {
+        return table.rows.iter().map(|row| json_row(table, row)).collect();
+    }
+    if page.columns.is_empty() {
+        return page.events.iter().map(|event| format!("{}\n", json!(event))).collect();
+    }
+
+    let line = |row: &Vec<Value>| {
+        let members = page.columns.iter().cloned().zip(row.iter().cloned());
+        format!("{}\n", Value::Object(members.collect()))
+    };
+    page.rows.iter().map(line).collect()
 }
 
 fn json_row(table: &Table, (values, count): &(Vec<String>, u64)) -> String {

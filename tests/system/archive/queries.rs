@@ -9,6 +9,16 @@ use crate::support::wait::until;
 use serde_json::Value;
 use std::path::Path;
 
+const PIPELINES: [&str; 6] = [
+    "* | stats count, dc(dst_ip), max(dst_port), earliest(src_port), latest(time) by src_ip",
+    "dst_port!=53 | stats sum(orig_bytes) as sent, avg(duration) by src_ip | where sent > 0",
+    "log=~\"^(conn|http)$\" | sort -orig_bytes, uid | head 20 | table time, uid, summary",
+    "* | sort time | head 300 | table time",
+    "origbytes>5 | stats count",
+    // This result is larger than one message.
+    "* | stats count, min(raw_record) by raw_record",
+];
+
 /// Returns the parts of a result that do not depend on where the records are.
 fn essence(found: &Value) -> (Value, Value, Vec<String>) {
     let event = |it: &Value| format!("{} {} {}", it["time"], it["raw"], it["fields"]);
@@ -32,6 +42,15 @@ fn assert_equal_results(dir: &Path, seed: u64) {
             usize::from(expected["matched"] != 0 && expected["matched"] != expected["searched"]);
     }
     assert!(selective >= 4, "only {selective} queries were selective");
+
+    for query in PIPELINES {
+        let expected = search(dir, query, &[&LOGS[..], &["--year", "2026"]].concat());
+        let found = complete_search(dir, query, &[]);
+        assert_ne!(items(&expected["rows"]).count(), 0, "{query}");
+        for key in ["matched", "columns", "rows", "hints", "approximate"] {
+            assert!(found[key] == expected[key], "{key} of {query}");
+        }
+    }
 }
 
 #[test]

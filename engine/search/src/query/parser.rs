@@ -1,29 +1,18 @@
-//! A recursive descent parser for queries.
+//! A recursive descent parser for the filters of queries.
 
-use super::{Condition, Query, QueryError, Stage, Term};
-use crate::time::parse_duration;
-use detection::rules::{Field, RAW_RECORD};
+use super::fields::{check_field, expand_shorthand, is_built_in, is_field_name};
+use super::{Column, Condition, Query, QueryError, Term};
+use detection::rules::RAW_RECORD;
 use serde_json::Value;
 use std::net::IpAddr;
 
 const MAX_QUERY_BYTES: usize = 16 << 10;
 const MAX_TERMS: usize = 512;
 const MAX_DEPTH: usize = 16;
-const MAX_GROUP_FIELDS: usize = 4;
-const DEFAULT_TOP: usize = 10;
 
-/// Names that stand for any of several fields. In a rule, `host` is the host of an HTTP request.
-const SHORTHANDS: [(&str, &[&str]); 5] = [
-    ("host", &["src_ip", "dst_ip"]),
-    ("port", &["src_port", "dst_port"]),
-    ("domain", &["query", "server_name", "http.hostname"]),
-    ("account", &["user"]),
-    ("http_host", &["http.hostname"]),
-];
+pub(super) type Result<T> = std::result::Result<T, QueryError>;
 
-type Result<T> = std::result::Result<T, QueryError>;
-
-fn invalid<T>(reason: impl Into<String>) -> Result<T> {
+pub(super) fn invalid<T>(reason: impl Into<String>) -> Result<T> {
     Err(QueryError(reason.into()))
 }
 
@@ -31,7 +20,7 @@ pub(super) fn parse(text: &str) -> Result<Query> {
     if text.len() > MAX_QUERY_BYTES {
         return invalid(format!("shorten the query to {} KiB", MAX_QUERY_BYTES >> 10));
     }
-    let mut parser = Parser { rest: text, terms: Vec::new(), depth: 0 };
+    let mut parser = Parser { rest: text, ..Parser::default() };
     let first = text.split('|').next().unwrap_or_default().trim();
     let condition = match first {
         "" | "*" => {
@@ -41,32 +30,40 @@ pub(super) fn parse(text: &str) -> Result<Query> {
         _ => parser.any(None)?,
     };
     let filter = text[..text.len() - parser.rest.len()].trim().to_owned();
-    let stage = match (parser.accept("|"), parser.rest.trim()) {
-        (true, stage) => Some(parse_stage(stage)?),
-        (false, "") => None,
-        (false, _) => return invalid("a closing parenthesis has no opening one"),
-    };
-    Ok(Query { terms: parser.terms, condition, stage, filter })
+    let pipeline = parser.pipeline()?;
+    if !parser.rest.trim().is_empty() {
+        return invalid("a closing parenthesis has no opening one");
+    }
+
+    let Parser { terms, optional_fields, has_comparisons, .. } = parser;
+    Ok(Query { terms, condition, pipeline, optional_fields, has_comparisons, filter })
 }
 
 pub(super) fn is_operator(word: &str) -> bool {
     ["and", "or", "not"].iter().any(|operator| operator.eq_ignore_ascii_case(word))
 }
 
-struct Parser<'a> {
-    rest: &'a str,
-    terms: Vec<Term>,
-    depth: usize,
+#[derive(Default)]
+pub(super) struct Parser<'a> {
+    pub rest: &'a str,
+    pub terms: Vec<Term>,
+    pub depth: usize,
+    pub optional_fields: Vec<String>,
+    pub has_comparisons: bool,
+    pub regex_count: usize,
+    /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
+    pub columns: Vec<Column>,
+    pub tested_columns: Vec<usize>,
 }
 
 impl<'a> Parser<'a> {
-    fn accept(&mut self, token: &str) -> bool {
+    pub fn accept(&mut self, token: &str) -> bool {
         let rest = self.rest.trim_start().strip_prefix(token);
         self.rest = rest.unwrap_or(self.rest);
         rest.is_some()
     }
 
-    fn peek_word(&self) -> &'a str {
+    pub fn peek_word(&self) -> &'a str {
         let is_end = |c: char| c.is_whitespace() || matches!(c, '(' | ')' | '|' | '"');
         self.rest.trim_start().split(is_end).next().unwrap_or_default()
     }
@@ -77,7 +74,7 @@ impl<'a> Parser<'a> {
     }
 
     /// `field` is set inside `field:( )`.
-    fn any(&mut self, field: Option<&str>) -> Result<Condition> {
+    pub fn any(&mut self, field: Option<&str>) -> Result<Condition> {
         let mut parts = vec![self.all(field)?];
         while self.accept_word("or") {
             parts.push(self.all(field)?);
@@ -97,7 +94,7 @@ impl<'a> Parser<'a> {
         }
     }
 
-    fn operand(&mut self, field: Option<&str>) -> Result<Condition> {
+    pub fn operand(&mut self, field: Option<&str>) -> Result<Condition> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
             return invalid(format!("the query is nested more than {MAX_DEPTH} deep"));
@@ -112,8 +109,12 @@ impl<'a> Parser<'a> {
             inner
         } else if let Some(field) = field {
             self.value(field)?
+        } else if !self.columns.is_empty() {
+            self.column_test()?
         } else if let Some(field) = self.field_name() {
             self.operand(Some(field))?
+        } else if let Some(comparison) = self.comparison()? {
+            comparison
         } else {
             self.word()?
         };
@@ -132,7 +133,7 @@ impl<'a> Parser<'a> {
     }
 
     /// Consumes a word or a quoted text, and returns it as a Sigma string.
-    fn pattern(&mut self) -> Result<String> {
+    pub fn pattern(&mut self) -> Result<String> {
         if !self.accept("\"") {
             return match self.peek_word() {
                 word if !word.is_empty() && !is_operator(word) && self.accept(word) => {
@@ -156,10 +157,14 @@ impl<'a> Parser<'a> {
         Ok(pattern)
     }
 
-    /// Parses text that may be anywhere in the record, also with the escapes of JSON.
     fn word(&mut self) -> Result<Condition> {
         check_word(self.peek_word())?;
-        let plain = self.pattern()?;
+        let pattern = self.pattern()?;
+        self.text(pattern)
+    }
+
+    /// Requires text anywhere in the record, also with the escapes of JSON.
+    pub fn text(&mut self, plain: String) -> Result<Condition> {
         let mut escaped = String::new();
         let mut chars = plain.chars().peekable();
         while let Some(c) = chars.next() {
@@ -234,9 +239,9 @@ impl<'a> Parser<'a> {
     }
 
     /// Requires all `tests` of any field that `name` stands for.
-    fn fields(&mut self, name: &str, tests: &[(&'static str, Value)]) -> Result<Condition> {
+    pub fn fields(&mut self, name: &str, tests: &[(&'static str, Value)]) -> Result<Condition> {
         let own = [name];
-        let fields = SHORTHANDS.iter().find(|it| it.0 == name).map_or(&own[..], |it| it.1);
+        let fields = expand_shorthand(name).unwrap_or(&own);
         let mut any = Vec::new();
         for field in fields {
             let all = tests.iter().map(|it| self.term(field, it.0, vec![it.1.clone()]));
@@ -263,16 +268,13 @@ impl<'a> Parser<'a> {
 
 /// Refuses the syntax of other query languages, which would match nothing as plain text.
 fn check_word(word: &str) -> Result<()> {
-    let is_field = |name: &str| {
-        Field::parse(name) != Field::Untyped || SHORTHANDS.iter().any(|it| it.0 == name)
-    };
     let advice = match word.split_once(['=', '!', '<', '>', ':']) {
         _ if word.contains(['“', '”']) => "use straight quotation marks",
-        Some((name, _)) if name.strip_prefix(['-', '!', '+']).is_some_and(is_field) => {
+        Some((name, _)) if name.strip_prefix(['-', '!', '+']).is_some_and(is_built_in) => {
             "use NOT to exclude"
         }
-        Some((name, _)) if is_field(name) && !word.contains("://") => {
-            "write field:value, field:>number or NOT field:value"
+        Some((name, _)) if is_built_in(name) && !word.contains("://") => {
+            "write field=value, field!=value or field>number"
         }
         _ => return Ok(()),
     };
@@ -286,25 +288,12 @@ fn check_value(field: &str, value: &str) -> Result<()> {
     }
     let is_slashed = value.len() > 2 && value.starts_with('/') && value.ends_with('/');
     if is_slashed && value.contains(['.', '[', '^', '$', '+']) {
+        let expression = &value[1..value.len() - 1];
         return invalid(format!(
-            "{value}: use wildcards instead of a regular expression, or quotes"
+            "{value}: write {field}=~\"{expression}\" for a regular expression, or quote the value"
         ));
     }
     Ok(())
-}
-
-fn is_field_name(name: &str) -> bool {
-    name.starts_with(|c: char| c.is_alphabetic() || matches!(c, '_' | '@'))
-        && name.chars().all(|c| c.is_alphanumeric() || matches!(c, '_' | '@' | '.' | '-'))
-}
-
-fn check_field(name: &str) -> Result<()> {
-    if name.starts_with("window.") {
-        return invalid(format!(
-            "`{name}` depends on other events; use `watchfire rules backtest`"
-        ));
-    }
-    if is_field_name(name) { Ok(()) } else { invalid(format!("invalid field name {name:?}")) }
 }
 
 fn is_network(text: &str) -> Result<bool> {
@@ -317,46 +306,7 @@ fn is_network(text: &str) -> Result<bool> {
     Ok(is_meant)
 }
 
-fn number(text: &str) -> Result<Value> {
+pub(super) fn number(text: &str) -> Result<Value> {
     let value = serde_json::from_str::<serde_json::Number>(text).map(Value::Number);
     value.or_else(|_| invalid(format!("a range needs numbers, but has {text:?}")))
-}
-
-fn parse_stage(text: &str) -> Result<Stage> {
-    if text.contains('|') {
-        return invalid("a query has at most one aggregation");
-    }
-    let words: Vec<&str> = text.split([' ', '\t', '\n', ',']).filter(|it| !it.is_empty()).collect();
-    let name = words.first().map(|word| word.to_ascii_lowercase()).unwrap_or_default();
-    let (fields, limit) = match (&*name, words.get(1..).unwrap_or_default()) {
-        ("count", []) => return Ok(Stage::Count),
-        ("timeline", []) => return Ok(Stage::Timeline(None)),
-        ("timeline", [interval]) if parse_duration(interval).is_some() => {
-            return Ok(Stage::Timeline(parse_duration(interval)));
-        }
-        ("count", [by, fields @ ..]) if by.eq_ignore_ascii_case("by") => (fields, None),
-        ("top" | "rare", [n, fields @ ..]) if n.parse::<usize>().is_ok() => {
-            (fields, n.parse().ok())
-        }
-        ("top" | "rare", fields) => (fields, Some(DEFAULT_TOP)),
-        _ => {
-            return invalid(format!(
-                "invalid aggregation {text:?}: use `count`, `count by FIELD`, `top 10 FIELD`, \
-                 `rare 10 FIELD` or `timeline 1h`"
-            ));
-        }
-    };
-    if !(1..=MAX_GROUP_FIELDS).contains(&fields.len()) {
-        return invalid(format!("`{name}` needs one to {MAX_GROUP_FIELDS} fields"));
-    }
-    let resolve = |name: &&str| match SHORTHANDS.iter().find(|it| it.0 == *name) {
-        None => check_field(name).map(|()| (*name).to_owned()),
-        Some((_, [field])) => Ok((*field).to_owned()),
-        Some((_, all)) => {
-            let choices = all.join(", ");
-            invalid(format!("`{name}` stands for several fields; group by one of {choices}"))
-        }
-    };
-    let fields = fields.iter().map(resolve).collect::<Result<_>>()?;
-    Ok(Stage::Groups { fields, limit, is_rare: name == "rare" })
 }

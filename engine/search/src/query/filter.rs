@@ -1,7 +1,7 @@
 //! A compiled filter, which can be evaluated on an event or column by column.
 
+use super::{Condition, Query, Term};
 use crate::error::QueryError;
-use crate::query::{Condition, Query, Term};
 use crate::row::KEYS;
 use detection::rules::{EventValue, EventView, RAW_RECORD, Selection, longest_literal};
 use regex::bytes::{Regex, RegexBuilder};
@@ -19,6 +19,7 @@ pub enum Operand {
 /// One compiled term.
 pub struct Predicate {
     pub operand: Operand,
+    field: String,
     selection: Selection,
     /// Text that every matching value contains, which is much faster to test than the selection.
     literals: Option<Regex>,
@@ -33,7 +34,7 @@ impl Predicate {
         };
         let selection = Selection::compile(&term.to_rule())
             .map_err(|reason| QueryError(format!("invalid value for {}: {reason}", term.field)))?;
-        Ok(Self { operand, selection, literals: literals(term) })
+        Ok(Self { operand, field: term.field.clone(), selection, literals: literals(term) })
     }
 
     /// Evaluates the predicate on the text of its operand.
@@ -48,6 +49,10 @@ impl Predicate {
 
     pub fn matches_absent(&self) -> bool {
         self.selection.matches_value(None)
+    }
+
+    pub(crate) fn matches_value(&self, value: Option<EventValue<'_>>) -> bool {
+        self.selection.matches_value(value)
     }
 }
 
@@ -67,10 +72,35 @@ pub struct Filter {
     condition: Condition,
 }
 
+impl std::fmt::Debug for Filter {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Filter").field("condition", &self.condition).finish_non_exhaustive()
+    }
+}
+
 impl Filter {
     pub fn compile(query: &Query) -> Result<Self, QueryError> {
-        let predicates = query.terms.iter().map(Predicate::compile).collect::<Result<_, _>>()?;
-        Ok(Self { predicates, condition: query.condition.clone() })
+        Self::new(&query.terms, query.condition.clone())
+    }
+
+    pub(crate) fn new(terms: &[Term], condition: Condition) -> Result<Self, QueryError> {
+        let predicates = terms.iter().map(Predicate::compile).collect::<Result<_, _>>()?;
+        Ok(Self { predicates, condition })
+    }
+
+    /// Returns the fields that only a parsed event has.
+    pub fn event_fields(&self) -> impl Iterator<Item = &String> {
+        let on_events = self.predicates.iter().filter(|it| it.operand == Operand::Event);
+        on_events.map(|predicate| &predicate.field)
+    }
+
+    /// Returns whether the result for this event depends on [`Self::event_fields`].
+    pub fn needs_event_fields(&self, view: &EventView<'_>) -> bool {
+        let known = |index: usize| {
+            let predicate = &self.predicates[index];
+            (predicate.operand != Operand::Event).then(|| predicate.selection.matches(view))
+        };
+        self.evaluate(known).is_none()
     }
 
     pub fn matches(&self, view: &EventView<'_>) -> bool {

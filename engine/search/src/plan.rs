@@ -1,0 +1,243 @@
+//! Turns a request into the goal of a scan, and the collected matches into a response.
+
+use crate::collector::ranking::{MAX_RANKED_BYTES, Ranking};
+use crate::collector::{Collector, Goal, Rank};
+use crate::error::QueryError;
+use crate::event::{FoundEvent, all_fields};
+use crate::hints::FieldCensus;
+use crate::query::filter::Filter;
+use crate::query::{Pipeline, Query, Stage};
+use crate::response::{DEFAULT_EVENTS, Gap, MAX_EVENTS, SearchRequest, SearchResponse, Table};
+use crate::row::{Restorer, StoredRow};
+use crate::stats::key_cells;
+use crate::time::{TimeRange, format_time};
+use crate::value::{Direction, TIME, column_value};
+use detection::rules::{EventView, WindowValues};
+use domain::{Event, Timestamp};
+use serde_json::Value;
+use std::mem::take;
+
+/// The fields that a summary counts, and the values that it lists for each.
+const SUMMARY_FIELDS: [&str; 7] = ["log", "class", "src_ip", "dst_ip", "dst_port", "user", "query"];
+const SUMMARY_VALUES: usize = 5;
+
+/// Adds the fields of the context tables to events.
+type Enrich<'a> = &'a dyn Fn(&mut [Event]);
+
+/// A validated search.
+pub struct Search {
+    pub query: Query,
+    pub filter: Filter,
+    pub goal: Goal,
+    /// The time to which ages refer, which is that of the first page.
+    now: Timestamp,
+    lists_all_fields: bool,
+}
+
+impl Search {
+    pub fn new(request: &SearchRequest, now: Timestamp) -> Result<Self, QueryError> {
+        let query = Query::parse(&request.query)?;
+        let Pipeline { order, head, stage, .. } = &query.pipeline;
+        let limit = request.limit.or(*head).unwrap_or(DEFAULT_EVENTS);
+        if limit > MAX_EVENTS {
+            return Err(QueryError(format!("a page has at most {MAX_EVENTS} events")));
+        }
+
+        let cursor = request.after.as_deref().map(parse_cursor).transpose()?;
+        let now = cursor.map_or(now, |(_, first)| first);
+        let range = TimeRange::parse(request.since.as_deref(), request.until.as_deref(), now)?;
+        let is_chronological =
+            matches!(&order[..], [(field, Direction::Ascending)] if field == TIME);
+        let mut goal = Goal {
+            site: request.site.clone(),
+            is_oldest_first: request.oldest_first || is_chronological,
+            after: cursor.map(|(rank, _)| rank),
+            timeline: request.summary.then_some(None),
+            ..Goal::page(range, 0)
+        };
+
+        match stage {
+            Some(Stage::Count) => {}
+            Some(Stage::Groups { fields, is_rare, .. }) => {
+                goal.groupings = vec![fields.clone()];
+                goal.is_rare = *is_rare;
+            }
+            Some(Stage::Timeline(interval)) => goal.timeline = Some(*interval),
+            Some(Stage::Stats(stats)) => goal.extension.stats = Some(stats.clone()),
+            // Only the order of time can be continued on another page.
+            None if head.is_none() && (order.is_empty() || is_chronological) => goal.limit = limit,
+            None => {
+                let limit = head.map_or(limit, |head| head.min(limit));
+                goal.extension.ranking = Some(Ranking { order: order.clone(), limit });
+            }
+        }
+        if request.summary && stage.is_none() {
+            goal.groupings = SUMMARY_FIELDS.map(|name| vec![name.to_owned()]).into();
+        }
+        goal.is_counting = cursor.is_none() || request.summary || goal.limit == 0;
+        goal.extension.is_required = query.is_extended();
+
+        let filter = Filter::compile(&query)?;
+        Ok(Self { query, filter, goal, now, lists_all_fields: request.all_fields })
+    }
+
+    /// Returns a response that has only these events.
+    pub fn present(
+        &self,
+        rows: impl Iterator<Item = StoredRow>,
+        census: &mut FieldCensus,
+        enrich: Enrich<'_>,
+    ) -> SearchResponse {
+        let mut response = SearchResponse { columns: self.column_names(), ..Default::default() };
+        let fields = self.query.pipeline.fields();
+        let mut restorer = Restorer::default();
+        let windows = WindowValues::default();
+
+        for row in rows {
+            let mut event = restorer.restore_row(&row);
+            enrich(std::slice::from_mut(&mut event));
+
+            if !fields.is_empty() {
+                let view = EventView::new(&event, &windows, row.raw.as_bytes());
+                census.observe(&view, &fields);
+                response.rows.push(fields.iter().map(|field| column_value(&view, field)).collect());
+            }
+
+            let mut found = FoundEvent::new(row, &event);
+            if self.lists_all_fields {
+                found.all_fields = all_fields(&event);
+            }
+            response.events.push(found);
+        }
+        response
+    }
+
+    pub fn respond(
+        &self,
+        mut found: Collector,
+        missing: Vec<Gap>,
+        enrich: Enrich<'_>,
+    ) -> SearchResponse {
+        found.shrink(&self.goal);
+        let approximate = found.is_truncated || found.extension.groups.is_truncated;
+        let mut response = match &self.query.pipeline.stage {
+            Some(stage) => self.aggregate(stage, &mut found),
+            None => self.list_events(&mut found, enrich),
+        };
+
+        if self.goal.after.is_none() {
+            let matched_as_text =
+                if found.matched > 0 { &self.query.optional_fields[..] } else { &[] };
+            response.hints.extend(found.extension.census.hints(matched_as_text));
+        }
+
+        SearchResponse {
+            matched: found.matched,
+            searched: found.searched,
+            interval_secs: self.goal.timeline.map(|_| found.interval(&self.goal)),
+            timeline: found.timeline.into_iter().collect(),
+            approximate,
+            missing,
+            ..response
+        }
+    }
+
+    fn list_events(&self, found: &mut Collector, enrich: Enrich<'_>) -> SearchResponse {
+        let last = found.cutoff.and(found.events.keys().next_back());
+        let next = last.map(|rank| format_cursor(*rank, self.now));
+
+        let ranked = take(&mut found.extension.ranked).into_rows();
+        let rows = take(&mut found.events).into_values().chain(ranked);
+        let mut response = self.present(rows, &mut found.extension.census, enrich);
+        response.next = next;
+        response.hints.extend(self.ranking_hint(response.events.len(), found.matched));
+
+        for grouping in 0..self.goal.groupings.len() {
+            let mut summary = self.counts(found, grouping);
+            summary.rows.retain(|(values, _)| values.iter().any(|value| !value.is_empty()));
+            summary.rows.truncate(SUMMARY_VALUES);
+            if !summary.rows.is_empty() {
+                response.summaries.push(summary);
+            }
+        }
+        response
+    }
+
+    /// Explains why sorted events end early, if a higher limit would not give more.
+    fn ranking_hint(&self, listed: usize, matched: u64) -> Option<String> {
+        let ranking = self.goal.extension.ranking.as_ref()?;
+        let is_full = listed < ranking.limit || listed == MAX_EVENTS;
+        let is_cut = is_full && (listed as u64) < self.query.selected(matched);
+        is_cut.then(|| {
+            let mebibytes = MAX_RANKED_BYTES >> 20;
+            format!(
+                "`sort` and `head` keep at most {MAX_EVENTS} events or {mebibytes} MiB. \
+                 Narrow the search for the rest."
+            )
+        })
+    }
+
+    fn aggregate(&self, stage: &Stage, found: &mut Collector) -> SearchResponse {
+        let table = match stage {
+            Stage::Stats(stats) => {
+                return self.run_steps(take(&mut found.extension.groups).into_rows(stats));
+            }
+            Stage::Count => Table { fields: Vec::new(), rows: vec![(Vec::new(), found.matched)] },
+            Stage::Groups { limit, .. } => {
+                let mut table = self.counts(found, 0);
+                table.rows.truncate(limit.unwrap_or(usize::MAX));
+                table
+            }
+            Stage::Timeline(_) => {
+                let time = |secs: i64| format_time(Timestamp::from_micros(secs * 1_000_000));
+                let rows = found.timeline.iter().map(|(start, count)| (vec![time(*start)], *count));
+                Table { fields: vec![TIME.into()], rows: rows.collect() }
+            }
+        };
+        if self.query.pipeline.steps.is_empty() {
+            return SearchResponse { table: Some(table), ..Default::default() };
+        }
+
+        let rows = table.rows.into_iter().map(|(key, count)| {
+            let mut row = key_cells(key);
+            row.push(count.into());
+            row
+        });
+        self.run_steps(rows.collect())
+    }
+
+    fn run_steps(&self, mut rows: Vec<Vec<Value>>) -> SearchResponse {
+        for step in &self.query.pipeline.steps {
+            step.apply(&mut rows);
+        }
+        SearchResponse { columns: self.column_names(), rows, ..Default::default() }
+    }
+
+    fn counts(&self, found: &mut Collector, grouping: usize) -> Table {
+        let name = |field: &String| match field.as_str() {
+            "http.hostname" => "http_host".to_owned(),
+            _ => field.clone(),
+        };
+        let fields = self.goal.groupings[grouping].iter().map(name).collect();
+        Table { fields, rows: found.take_groups(&self.goal, grouping) }
+    }
+
+    fn column_names(&self) -> Vec<String> {
+        self.query.columns().iter().map(|column| column.name.clone()).collect()
+    }
+}
+
+fn format_cursor((time, source, offset): Rank, now: Timestamp) -> String {
+    format!("{time}_{source}_{offset}_{}", now.micros())
+}
+
+fn parse_cursor(text: &str) -> Result<(Rank, Timestamp), QueryError> {
+    let parse = || {
+        let [time, source, offset, now] = text.split('_').collect::<Vec<_>>()[..] else {
+            return None;
+        };
+        let rank = (time.parse().ok()?, source.parse().ok()?, offset.parse().ok()?);
+        Some((rank, Timestamp::from_micros(now.parse().ok()?)))
+    };
+    parse().ok_or_else(|| QueryError("`after` must be the `next` of the previous page".into()))
+}

@@ -1,0 +1,46 @@
+//! The commands that transform the rows of an aggregation.
+
+use super::filter::Filter;
+use crate::value::{Direction, SortKey, cell_text};
+use detection::rules::EventValue;
+use serde_json::Value;
+
+/// A command whose columns are resolved to their indexes.
+#[derive(Debug)]
+pub(crate) enum Step {
+    /// A filter, and the column that each of its predicates tests.
+    Where(Filter, Vec<usize>),
+    Sort(Vec<(usize, Direction)>),
+    Head(usize),
+    Table(Vec<usize>),
+}
+
+impl Step {
+    pub fn apply(&self, rows: &mut Vec<Vec<Value>>) {
+        match self {
+            Self::Where(filter, columns) => rows.retain(|row| {
+                let holds = |index: usize| {
+                    Some(filter.predicates[index].matches_value(operand(&row[columns[index]])))
+                };
+                filter.evaluate(holds) == Some(true)
+            }),
+            Self::Sort(order) => rows.sort_by_cached_key(|row| -> Vec<SortKey> {
+                order
+                    .iter()
+                    .map(|&(column, direction)| SortKey::new(&row[column], direction))
+                    .collect()
+            }),
+            Self::Head(count) => rows.truncate(*count),
+            Self::Table(columns) => {
+                for row in rows {
+                    *row = columns.iter().map(|&column| row[column].clone()).collect();
+                }
+            }
+        }
+    }
+}
+
+/// The rule engine compares text with a number by its numeric value.
+fn operand(cell: &Value) -> Option<EventValue<'_>> {
+    (!cell.is_null()).then(|| EventValue::Str(cell_text(cell)))
+}

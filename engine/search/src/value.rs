@@ -1,0 +1,127 @@
+//! The values in a table's cells, and their order.
+
+use crate::event::summary;
+use crate::time::format_time;
+use detection::rules::{EventView, Field};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::borrow::Cow;
+use std::cmp::Reverse;
+use std::net::IpAddr;
+
+/// The columns that every event has.
+pub const TIME: &str = "time";
+pub const SUMMARY: &str = "summary";
+
+/// Returns an event's value in a column, which is null if the field is absent or empty.
+pub fn column_value(view: &EventView<'_>, name: &str) -> Value {
+    match name {
+        TIME => format_time(view.event().time).into(),
+        SUMMARY => summary(view).into(),
+        _ => {
+            let value = view.value(Field::parse(name), name).map(|value| value.to_json());
+            value.filter(|value| value != "").unwrap_or_default()
+        }
+    }
+}
+
+/// Returns the text of a cell, which is empty for null.
+pub fn cell_text(value: &Value) -> Cow<'_, str> {
+    match value {
+        Value::Null => "".into(),
+        Value::String(text) => text.into(),
+        other => other.to_string().into(),
+    }
+}
+
+/// A number with nine decimal places. Unlike a sum of floats, a sum of these does not depend on
+/// how the events are distributed over threads and nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) struct Decimal(i128);
+
+impl Decimal {
+    const ONE: i128 = 1_000_000_000;
+
+    /// Admits all 64-bit integers, and leaves room to add a billion of them.
+    const MAX_MAGNITUDE: f64 = 1e20;
+
+    pub fn parse(text: &str) -> Option<Self> {
+        let float = text.parse::<f64>().ok().filter(|it| it.abs() < Self::MAX_MAGNITUDE)?;
+        Some(match text.parse::<i128>() {
+            Ok(integer) => Self(integer * Self::ONE),
+            Err(_) => Self((float * Self::ONE as f64).round() as i128),
+        })
+    }
+
+    pub const fn plus(self, other: Self) -> Self {
+        Self(self.0.saturating_add(other.0))
+    }
+
+    pub fn divided_by(self, count: u64) -> Self {
+        Self(self.0 / i128::from(count.max(1)))
+    }
+
+    pub fn to_json(self) -> Value {
+        match i64::try_from(self.0 / Self::ONE) {
+            Ok(integer) if self.0 % Self::ONE == 0 => integer.into(),
+            _ => (self.0 as f64 / Self::ONE as f64).into(),
+        }
+    }
+}
+
+/// A value in its natural order. Logs often write numbers as text, so the text decides the type.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Ordered {
+    Number(Decimal),
+    /// Microseconds since the Unix epoch.
+    Time(i64),
+    Address(IpAddr),
+    Text(String),
+}
+
+impl Ordered {
+    pub fn new(text: &str) -> Self {
+        if let Some(number) = Decimal::parse(text) {
+            Self::Number(number)
+        } else if let Ok(address) = text.parse() {
+            Self::Address(address)
+        } else if let Ok(time) = text.parse::<jiff::Timestamp>() {
+            Self::Time(time.as_microsecond())
+        } else {
+            Self::Text(text.to_lowercase())
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Direction {
+    Ascending,
+    Descending,
+}
+
+/// The position of a cell in a sorted column. Empty cells come last in both directions.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum SortKey {
+    Ascending(Ordered),
+    Descending(Reverse<Ordered>),
+    Empty,
+}
+
+impl SortKey {
+    pub fn new(value: &Value, direction: Direction) -> Self {
+        let text = cell_text(value);
+        match direction {
+            _ if text.is_empty() => Self::Empty,
+            Direction::Ascending => Self::Ascending(Ordered::new(&text)),
+            Direction::Descending => Self::Descending(Reverse(Ordered::new(&text))),
+        }
+    }
+
+    pub fn text_bytes(&self) -> usize {
+        match self {
+            Self::Ascending(Ordered::Text(text))
+            | Self::Descending(Reverse(Ordered::Text(text))) => text.len(),
+            _ => 0,
+        }
+    }
+}
