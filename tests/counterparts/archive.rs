@@ -42,6 +42,18 @@ fn analyst_goes_from_an_incident_to_events_to_a_rule_and_its_backtest() {
     ann.wait_for_text("#event-total h2", "61 of 61");
     ann.click("#top-dst_ip a[href*='db1']");
     ann.wait_for_text("#event-total h2", "1 of 61");
+    ann.wait_for_text(".event", "logon success as <b>ann");
+
+    // Any field of an expanded event becomes a column or a filter.
+    ann.click(".event summary");
+    ann.click(".expansion [name=column][value=auth_method]");
+    ann.wait_for_text(".event", "publickey");
+    ann.click("#periods [value=all]");
+    ann.wait_for_text("#event-total h2", "2 of 62");
+    ann.click(".event summary");
+    ann.click(".expansion [value='status:success']");
+    ann.wait_for_text("main:has(#event-query[value*=success]) .events thead", "auth_method");
+    ann.click(".event ~ .event summary");
     ann.wait_for_text("#event-list", "Accepted publickey for <b>ann");
 
     ann.type_into("#save-rule [name=title]", "Guesser on the database");

@@ -293,6 +293,15 @@
     all[(all.indexOf(document.activeElement) + step + all.length) % all.length].focus();
   });
 
+  // ---- field completion: a datalist replaces the whole input, so each option is a whole query
+  addEventListener("input", ({ target }) => {
+    if (!target.dataset.fields) return;
+    const word = target.value.split(/[\s(,|]-?/).pop().toLowerCase();
+    const before = target.value.slice(0, target.value.length - word.length);
+    const names = target.dataset.fields.split(" ").filter((name) => word && name.toLowerCase().startsWith(word));
+    target.list.replaceChildren(...names.slice(0, 20).map((name) => new Option("", before + name)));
+  });
+
   // ---- a list with a reading pane, which shows the row that has the focus
   let peeking = 0;
   const peek = async (row) => {

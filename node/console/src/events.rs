@@ -5,7 +5,7 @@
 
 use super::actions::{ApiRouter, call_api, error_detail};
 use super::forms::{ApiCall, Form};
-use super::widgets::events::{self as view, host_query};
+use super::widgets::events::{self as view, host_query, refine};
 use super::widgets::{incident_url, severity_tag, url_encode};
 use super::{Console, PageContent, PageRequest, layout, overview, rules};
 use api::problem::Problem;
@@ -18,13 +18,13 @@ use axum::response::{IntoResponse as _, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::Resource;
 use maud::{Markup, html};
-use search::{SearchRequest, SearchResponse};
+use search::{DEFAULT_EVENTS, SearchRequest, SearchResponse};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::sync::Arc;
 use text::visible;
 
-const MAX_RESPONSE_BYTES: usize = 32 << 20;
+const MAX_RESPONSE_BYTES: usize = 128 << 20;
 const MAX_INCIDENTS: usize = 10;
 
 /// The events in an export. `watchfire search --all` has no limit.
@@ -48,6 +48,26 @@ fn search_request(query: String, param: impl Fn(&'static str) -> Option<String>)
     let [since, until, after] =
         ["since", "until", "after"].map(|it| param(it).filter(|it| !it.is_empty()));
     SearchRequest { query, since, until, after, summary: true, ..SearchRequest::default() }
+}
+
+/// Returns the search of a page, after the change that its button or time picker has made.
+fn page_search(mut query: String, request: &PageRequest) -> SearchRequest {
+    let param = |name: &str| request.query.get(name).filter(|value| !value.is_empty()).cloned();
+    if let Some(term) = param("and") {
+        query = refine::add_term(&query, &term);
+    }
+    if let Some(field) = param("column") {
+        query = refine::toggle_column(&query, &field);
+    }
+
+    let search = search_request(query, param);
+    let (since, until) = match request.param("period") {
+        "" => (search.since, search.until),
+        "all" => (None, None),
+        "dates" => (param("from"), param("to")),
+        age => (Some(age.to_owned()), None),
+    };
+    SearchRequest { since, until, limit: Some(DEFAULT_EVENTS), all_fields: true, ..search }
 }
 
 /// Returns the kind, the name and the query of the entity that a page is about.
@@ -80,32 +100,34 @@ pub async fn page(
     };
     let (entity, mut content) = (entity(&request), frame(&api, &request).await);
     let query = entity.as_ref().map(|it| it.2.clone()).or(request.query.get("q").cloned());
-    let search =
-        search_request(query.clone().unwrap_or_default(), |it| request.query.get(it).cloned());
+    let search = page_search(query.clone().unwrap_or_default(), &request);
+    let result: Option<Result<SearchResponse, _>> = match query {
+        Some(_) => Some(post((&routes, &headers), "/api/v1/search", json!(search)).await),
+        None => None,
+    };
+
     content.head = html! { div.head #head {
         div { h1 { @if let Some((kind, ..)) = &entity { (kind) " " } (content.title) } }
-        (view::form(&search))
+        (view::form(&search, result.iter().flatten().next(), api.wall()))
     } };
     if let Some((_, name, _)) = entity {
         content.left.push(incidents(&api, name).await);
         content.left.extend(super::risk::details(&api, &request, None).await);
     }
-    if query.is_none() {
-        content.left.push(view::introduction());
-    } else {
-        match post::<SearchResponse>((&routes, &headers), "/api/v1/search", json!(search)).await {
-            Ok(found) => {
-                content.left.extend(view::results(&search, &found));
-                content.right.extend(view::summaries(&search, &found));
-                let may_save = request.can_write(Resource::Playbooks)
-                    && search::Query::parse(&search.query).is_ok_and(|it| !it.matches_all());
-                content.right.extend(may_save.then(|| view::save_form(&search.query)));
-            }
-            Err(error) => content
-                .left
-                .push(html! { p.say.bad #event-error role="alert" { (visible(&error)) } }),
+    match result {
+        None => content.left.push(view::introduction()),
+        Some(Ok(found)) => {
+            content.left.extend(view::results(&search, &found));
+            content.right.extend(view::summaries(&search, &found));
+            let may_save = request.can_write(Resource::Playbooks)
+                && search::Query::parse(&search.query).is_ok_and(|it| !it.matches_all());
+            content.right.extend(may_save.then(|| view::save_form(&search.query)));
+        }
+        Some(Err(error)) => {
+            content.left.push(html! { p.say.bad #event-error role="alert" { (visible(&error)) } });
         }
     }
+
     content.class = if content.right.is_empty() { "whole" } else { "search" };
     let indicators = overview::status_indicators(&api).await;
     layout::page(&api, &request, &caller, &headers, &uri, &indicators, &content)
@@ -148,7 +170,9 @@ pub async fn export(
             break;
         }
     }
-    let is_partial = all.next.is_some() || all.approximate || !all.missing.is_empty();
+    let selected = search::Query::parse(&search.query).map_or(0, |it| it.selected(all.matched));
+    let has_more = all.next.is_some() || (all.events.len() as u64) < selected;
+    let is_partial = has_more || all.approximate || !all.missing.is_empty();
     let (kind, extension, body) = match form.get("format") {
         Some("json") => ("application/json", "json", json!(all).to_string()),
         _ => ("text/csv", "csv", all.to_csv(true)),

@@ -1,12 +1,17 @@
 //! The form and the results of a search over the archive, and the result of a backtest.
 
+mod fields;
+mod form;
+pub mod refine;
+mod table;
+
+pub use form::form;
+
 use crate::{empty_state, icon, plot, url_encode};
 use domain::Timestamp;
 use domain::entity::Entity;
 use maud::{Markup, html};
-use search::{
-    BacktestReport, FoundEvent, Gap, HitCount, Query, SearchRequest, SearchResponse, Table, quote,
-};
+use search::{BacktestReport, Gap, HitCount, SearchRequest, SearchResponse, Table, quote};
 use std::net::IpAddr;
 use text::{number, plural, truncate, visible, visible_record};
 
@@ -14,12 +19,13 @@ use text::{number, plural, truncate, visible, visible_record};
 const MARGIN_SECS: f64 = 900.0;
 
 const MAX_TABLE_ROWS: usize = 500;
-const MAX_PREVIEW_CHARS: usize = 240;
 
-const EXAMPLES: [&str; 4] = [
+const EXAMPLES: [&str; 6] = [
     "class:authentication status:failure | top 10 user",
     "host:10.0.0.0/8 AND NOT dst_port:(53 OR 123) | count by dst_ip",
     "domain:*.example.net | timeline 1h",
+    "EventID=4688 | sort time | table time, Computer, user, CommandLine",
+    "class:flow | stats sum(orig_bytes) as sent by src_ip | sort -sent | head 10",
     "product:unparsed",
 ];
 
@@ -78,36 +84,14 @@ fn url(path: &str, request: &SearchRequest) -> String {
 
 /// Links a value to the search that is narrowed to it.
 fn narrow(request: &SearchRequest, field: &str, value: &str) -> Markup {
-    let term = match value {
-        "" => format!("NOT {field}:*"),
-        _ => format!("{field}:{}", quote(value)),
-    };
-    let query = match Query::parse(&request.query).as_ref().map_or("", Query::filter) {
-        "" | "*" => term,
-        filter if filter.to_lowercase().contains(" or ") => format!("({filter}) AND {term}"),
-        filter => format!("{filter} AND {term}"),
-    };
-    let target = url("/events", &SearchRequest { query, after: None, ..request.clone() });
+    let query = refine::add_term(&request.query, &refine::term(field, value));
     let label = if value.is_empty() { "(none)".to_owned() } else { visible(&truncate(value, 120)) };
-    html! { a href=(target) { (label) } }
+    html! { a href=(query_url(request, query)) { (label) } }
 }
 
-pub fn form(request: &SearchRequest) -> Markup {
-    // A new ID replaces the form, and with it any text that was typed but not submitted.
-    let id = format!("ask-{:x}", domain::entity::hash_bytes(url("", request).as_bytes()));
-    html! {
-        form.event-search id=(id) method="get" action="/events" role="search" {
-            label.field.wide { span { "Query" }
-                input.mono #event-query name="q" value=(request.query) data-filter
-                    spellcheck="false"
-                    placeholder="host:10.0.0.5 AND NOT dst_port:53"; }
-            label.field { span { "Since" }
-                input name="since" value=[&request.since] placeholder="any time, or 24h"; }
-            label.field { span { "Until" }
-                input name="until" value=[&request.until] placeholder="any time"; }
-            button.btn.main { "Search" }
-        }
-    }
+/// Returns the URL of another query over the same times.
+fn query_url(request: &SearchRequest, query: String) -> String {
+    url("/events", &SearchRequest { query, after: None, ..request.clone() })
 }
 
 pub fn introduction() -> Markup {
@@ -146,8 +130,11 @@ pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
         }
         div.body.stack {
             (gaps(&found.missing))
+            @for hint in &found.hints {
+                p.say.warn.query-hint role="status" { (icon("warn", "warn")) (visible(hint)) }
+            }
             @if found.approximate {
-                p.note.warn { "There are too many distinct values, so some counts are too low." }
+                p.note.warn { "There are too many distinct values, so the result is incomplete." }
             }
             (plot::histogram(&found.timeline, interval, zoom))
             @if found.matched == 0 {
@@ -161,7 +148,7 @@ pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
     let rest = match &found.table {
         Some(table) if table.fields.is_empty() => None,
         Some(table) => Some(counts("event-table", request, table)),
-        None => Some(events(request, found)),
+        None => Some(table::render(request, found)),
     };
     [total].into_iter().chain(rest.filter(|_| found.matched > 0)).collect()
 }
@@ -185,56 +172,10 @@ fn counts(id: &str, request: &SearchRequest, Table { fields, rows }: &Table) -> 
     } }
 }
 
-/// Renders the most frequent values of the key fields.
+/// Renders the most frequent values of the key fields, and the fields of the listed events.
 pub fn summaries(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
     let summary = |it: &Table| counts(&format!("top-{}", it.fields.concat()), request, it);
-    found.summaries.iter().map(summary).collect()
-}
-
-fn events(request: &SearchRequest, found: &SearchResponse) -> Markup {
-    let next = SearchRequest { after: found.next.clone(), ..request.clone() };
-    html! { section.panel #event-list aria-label="Events, newest first" {
-        ol.events { @for event in &found.events { li { (record(request, event)) } } }
-        @if found.next.is_some() {
-            footer.foot { span {} a href=(url("/events", &next)) rel="next" { "Older events" } }
-        }
-    } }
-}
-
-fn record(request: &SearchRequest, event: &FoundEvent) -> Markup {
-    let page = |field: &str| match field {
-        "src_ip" | "dst_ip" => Some("host"),
-        "user" => Some("account"),
-        _ => None,
-    };
-    let field = |name: &str| event.fields.get(name).map_or("", String::as_str);
-    let end = |host, port| match (field(host), field(port)) {
-        (host, "") => host.to_owned(),
-        (host, port) if host.contains(':') => format!("[{host}]:{port}"),
-        (host, port) => format!("{host}:{port}"),
-    };
-    let ends = [end("src_ip", "src_port"), end("dst_ip", "dst_port")];
-    let ends = ends.into_iter().filter(|it| !it.is_empty()).collect::<Vec<_>>().join(" → ");
-    let names = ["user", "query", "server_name", "http_host"].map(field).join(" ");
-    html! { details {
-        summary {
-            time title=(event.time) {
-                (event.time.split(['.', 'Z']).next().unwrap_or_default().replace('T', " ")) } " "
-            span.tag { (visible(field("log"))) } " "
-            b { (visible(&truncate(&format!("{ends} {names}"), 160))) }
-            span.preview.mono { (visible_record(&truncate(&event.raw, MAX_PREVIEW_CHARS))) }
-        }
-        dl.facts {
-            @for (name, value) in &event.fields { dt { (name) } dd.mono {
-                (narrow(request, name, value))
-                @if let Some(kind) = page(name) {
-                    " · " a.soft href=(entity_url(kind, value)) { (kind) " page" } }
-            } }
-            dt { "source" }
-            dd.mono { (visible(&event.source)) " (site " (visible(&event.site)) ")" }
-        }
-        pre { (visible_record(&event.raw)) }
-    } }
+    found.summaries.iter().map(summary).chain(fields::list(found)).collect()
 }
 
 pub fn save_form(query: &str) -> Markup {

@@ -16,4 +16,14 @@ fn results_are_exported_and_errors_are_shown() {
     assert!(json.contains(r#"[[["web1"],60],[["db1"],2]]"#), "{json}");
     assert!(admin.get("/entity?account=root").body.contains("60 of 62"));
     assert!(admin.get("/events?q=(a").body.contains("parenthesis is not closed"));
+
+    let shows = |query: &str, text: &str| {
+        assert!(admin.get(&format!("/events?q={query}")).body.contains(text), "{query}");
+    };
+    shows("statuss:success", "Did you mean `status`?");
+    shows("dst_ip:db1&and=NOT+user:ben", "1 of 62");
+    shows("*&column=user", "* | table time, user, summary");
+    shows("*&period=dates&to=2020-01-01T00:00", "0 of 0");
+    let stats = admin.get("/events/export?q=*%7Cstats+dc(user)+by+dst_ip&format=csv").body;
+    assert!(stats.contains("dst_ip,dc(user)\r\ndb1,2\r\nweb1,1\r\n"), "{stats}");
 }

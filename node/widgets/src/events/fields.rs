@@ -1,0 +1,118 @@
+//! The fields of one event and of a page of events, with buttons that refine the search.
+
+use super::entity_url;
+use super::refine::term;
+use maud::{Markup, html};
+use search::{FoundEvent, SearchResponse, is_plain_field};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use text::{plural, truncate, visible, visible_record};
+
+const TOP_VALUES: usize = 5;
+const MAX_LISTED_FIELDS: usize = 500;
+const MAX_LIST_ITEMS: usize = 20;
+
+/// A longer value would not fit into the URL of a search.
+const MAX_FILTER_BYTES: usize = 1_024;
+
+/// Renders all fields of an event, followed by its record.
+pub(super) fn details(event: &FoundEvent) -> Markup {
+    html! {
+        table.event-fields { tbody {
+            @for (name, values) in &event.all_fields {
+                tr {
+                    th scope="row" { (column_button(name)) (visible(name)) }
+                    td.mono {
+                        @for value in values.iter().take(MAX_LIST_ITEMS) {
+                            div { (filter_buttons(name, value)) (linked_value(name, value)) }
+                        }
+                        @if values.len() > MAX_LIST_ITEMS {
+                            span.soft { "and " (values.len() - MAX_LIST_ITEMS) " more" }
+                        }
+                    }
+                }
+            }
+        } }
+        p.note { "From " (visible(&event.source)) ", site " (visible(&event.site)) }
+        pre { (visible_record(&event.raw)) }
+    }
+}
+
+/// Renders the fields that the listed events have, each with its most frequent values.
+pub(super) fn list(found: &SearchResponse) -> Option<Markup> {
+    let mut fields: BTreeMap<&str, BTreeMap<&str, usize>> = BTreeMap::new();
+    for (name, values) in found.events.iter().flat_map(|event| &event.all_fields) {
+        for value in BTreeSet::from_iter(values) {
+            *fields.entry(name).or_default().entry(value).or_default() += 1;
+        }
+    }
+    if fields.is_empty() {
+        return None;
+    }
+
+    let events = plural(found.events.len() as u64, "listed event", "listed events");
+    Some(html! {
+        section.panel.counts #field-list {
+            header { h2 { "Fields of the " (events) } }
+            @for (name, counts) in fields.iter().take(MAX_LISTED_FIELDS) {
+                details {
+                    summary { (visible(name)) " " span.soft title="Values" { (counts.len()) } }
+                    (top_values(name, counts))
+                }
+            }
+            @if fields.len() > MAX_LISTED_FIELDS {
+                p.none { "Narrow the search to see the other fields." }
+            }
+        }
+    })
+}
+
+fn top_values(name: &str, counts: &BTreeMap<&str, usize>) -> Markup {
+    let mut counts = Vec::from_iter(counts);
+    counts.sort_by_key(|(_, count)| Reverse(**count));
+    html! {
+        table { tbody {
+            @for (value, count) in counts.into_iter().take(TOP_VALUES) {
+                tr {
+                    td.mono { (filter_buttons(name, value)) (visible(&truncate(value, 120))) }
+                    td.r { (count) }
+                }
+            }
+        } }
+        @if is_plain_field(name) {
+            button.btn.quiet form="refine" name="column" value=(name) { "Toggle column" }
+        }
+    }
+}
+
+fn linked_value(field: &str, value: &str) -> Markup {
+    match field {
+        "src_ip" | "dst_ip" => html! { a href=(entity_url("host", value)) { (visible(value)) } },
+        "user" => html! { a href=(entity_url("account", value)) { (visible(value)) } },
+        _ => html! { (visible_record(value)) },
+    }
+}
+
+fn filter_buttons(field: &str, value: &str) -> Markup {
+    if !is_plain_field(field) || value.len() > MAX_FILTER_BYTES {
+        return html! {};
+    }
+    // A text input drops line breaks, so a wildcard stands for each.
+    let term = term(field, value).replace(['\r', '\n'], "?");
+    html! {
+        (button("+", "Only this value", "and", &term))
+        (button("−", "Exclude this value", "and", &format!("NOT {term}")))
+    }
+}
+
+fn column_button(field: &str) -> Markup {
+    html! { @if is_plain_field(field) { (button("▥", "Toggle column", "column", field)) } }
+}
+
+pub(super) fn button(symbol: &str, label: &str, name: &str, value: &str) -> Markup {
+    html! {
+        button.refine form="refine" name=(name) value=(value) title=(label) aria-label=(label) {
+            (symbol)
+        }
+    }
+}
