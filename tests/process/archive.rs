@@ -4,6 +4,7 @@ use crate::support::command::{json, output, run, text};
 use crate::support::logs::failure;
 use crate::support::scenarios::archive::search;
 use crate::support::scenarios::archive_queries::{LOGS, Queries, count, generate};
+use crate::support::scenarios::sign_ins::{HOME, sign_in};
 
 #[test]
 fn saved_rule_matches_what_its_search_finds() {
@@ -69,4 +70,13 @@ fn export_of_all_matches_is_sorted_across_files() {
 
     assert_eq!(csv.lines().count(), 1 + 1_400);
     assert!(csv.lines().skip(1).is_sorted());
+}
+
+#[test]
+fn repeated_record_is_found_with_its_fields() {
+    let temp = tempfile::tempdir().unwrap();
+    let record = sign_in(0, "ann", HOME);
+    std::fs::write(temp.path().join("twice.json"), format!("{record}\n{record}\n")).unwrap();
+
+    assert_eq!(search(temp.path(), "account:ann", &["twice.json"])["matched"], 2);
 }

@@ -3,6 +3,7 @@
 use crate::support::cluster::Cluster;
 use crate::support::http::value;
 use crate::support::queries::{entities, findings, warnings};
+use crate::support::scenarios::archive::search;
 use crate::support::scenarios::logons::{OUTSIDE, failed, repeat};
 use crate::support::scenarios::sign_ins::{HOME, sign_in, typos};
 use serde_json::{Value, json};
@@ -18,7 +19,7 @@ fn records_that_two_nodes_receive_count_once() {
     let cluster = Cluster::start();
     let logon = vec![sign_in(70, "ann", HOME)];
 
-    for (node, records) in [(0, typos()), (1, typos()), (2, logon)] {
+    for (node, records) in [(0, [typos(), typos()].concat()), (1, typos()), (2, logon)] {
         let (status, body) = cluster.request(node, "POST /api/v1/logs?site=eu", &records.into());
         assert_eq!(status, 200, "{body}");
     }
@@ -26,6 +27,7 @@ fn records_that_two_nodes_receive_count_once() {
 
     assert_eq!(findings(cluster.dir(), &[]), [Value::Null; 0]);
     assert_eq!(cluster.sum(|metrics| value(metrics, "watchfire_events_repeated_total")), 6.0);
+    assert_eq!(search(cluster.dir(), "status:failure", &[])["matched"], 18);
 }
 
 #[test]

@@ -445,14 +445,14 @@ impl Decoder {
             Ok(_) if self.declared.has_broken_json && self.options.parsers.hides_part(record) => {
                 Err(Error::Foreign("valid JSON inside its envelope"))
             }
-            Ok(Parsed::Event(event, _))
-                if self.recent.as_mut().is_some_and(|recent| !recent.insert(event)) =>
-            {
-                Err(Error::Duplicate)
-            }
             _ => parsed,
         };
         match parsed {
+            Ok(Parsed::Event(event, _))
+                if self.recent.as_mut().is_some_and(|recent| !recent.insert(&event)) =>
+            {
+                self.skip_repeat(position, event, record.to_vec());
+            }
             Ok(Parsed::Event(mut event, typed)) => {
                 self.counts.events += 1;
                 self.coverage.typed += u64::from(typed);
@@ -473,20 +473,28 @@ impl Decoder {
         }
     }
 
+    /// Cloud logs routinely repeat a fifth of their records, which is no sign of damage.
+    fn skip_repeat(&mut self, position: Position, mut event: Box<Event>, raw: Vec<u8>) {
+        self.counts.comments += 1;
+        self.repeats += 1;
+
+        if let Some(taker) = &mut self.notes {
+            event.position = position;
+            taker.note_repeat(event, raw);
+        }
+        if let Some(rejections) = &mut self.rejections {
+            rejections.push((position.line, Error::Duplicate));
+        }
+    }
+
     fn reject(&mut self, position: Position, reason: Error, mut raw: Vec<u8>) {
         if self.declared.parser.is_none() {
             let last = self.last_parser.as_ref().map(|(name, _)| name.as_str());
             self.options.parsers.redact_unrecognized(&mut raw, last);
         }
 
-        // Cloud logs routinely repeat a fifth of their records, which is no sign of damage.
-        if reason == Error::Duplicate {
-            self.counts.comments += 1;
-            self.repeats += 1;
-        } else {
-            self.counts.quarantined += 1;
-            self.quarantine.add(position, &reason, &raw);
-        }
+        self.counts.quarantined += 1;
+        self.quarantine.add(position, &reason, &raw);
 
         if let Some(taker) = &mut self.notes {
             taker.reject(position.offset..self.framer.position().offset, &reason, raw);

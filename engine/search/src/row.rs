@@ -4,7 +4,7 @@ use detection::rules::{EventValue, EventView, Field, WindowValues};
 use domain::event::{Origin, RawRef, Value};
 use domain::limits::{MAX_BATCH_EVENTS, MAX_BATCH_SPAN_SECS};
 use domain::{Body, Event, EventBatch, Text, Timestamp, codec};
-use parsers::{MAX_BATCH_WEIGHT, Reparser};
+use parsers::{MAX_BATCH_WEIGHT, RejectedRecord, Reparser};
 use serde::{Deserialize, Serialize};
 use std::fmt::Write as _;
 use std::sync::LazyLock;
@@ -127,6 +127,14 @@ impl StoredRow {
 pub fn unparsed_event(time: Timestamp, reason: &str) -> Event {
     let mut event = Event::new(time, Origin::new(UNPARSED, UNPARSED), Body::Generic);
     event.extra.push(("error".into(), Value::Text(reason.into())));
+    event
+}
+
+/// Returns the event under which a search finds a record that was not analyzed.
+pub fn rejected_event(record: &RejectedRecord, arrival: Timestamp) -> Event {
+    let repeat = record.repeat.as_deref().cloned();
+    let mut event = repeat.unwrap_or_else(|| unparsed_event(arrival, &record.reason));
+    event.position.offset = record.offset;
     event
 }
 

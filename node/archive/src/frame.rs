@@ -3,7 +3,7 @@
 
 use domain::{Event, EventBatch, Text, Timestamp, codec};
 use parsers::RecordNotes;
-use search::{Row, TimeRange, source_key, unparsed_event};
+use search::{Row, TimeRange, rejected_event, source_key};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -97,7 +97,7 @@ impl FrameBuilder {
     }
 }
 
-/// Encodes the events and the rejected records. The latter get the time of their arrival, `now`.
+/// Encodes the events and the rejected records. Unparsed ones get the time of their arrival, `now`.
 pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<Frame> {
     let Received { source, batches, notes } = received;
     let Some(((_, start), (last, _))) = batches.first().zip(batches.last()) else { return vec![] };
@@ -114,9 +114,7 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
     let mut rejected = notes.rejected.iter().peekable();
     let mut add_rejected = |builder: &mut FrameBuilder, before: u64| {
         while let Some(record) = rejected.next_if(|record| record.offset < before) {
-            let mut event = unparsed_event(now, &record.reason);
-            event.position.offset = record.offset;
-            builder.add(&event, &record.raw, None);
+            builder.add(&rejected_event(record, now), &record.raw, None);
         }
     };
     for (batch, _) in batches {

@@ -11,7 +11,7 @@ use detection::rules::{EventView, WindowValues};
 use domain::{Event, SourceId};
 use host::ByteSource;
 use parsers::Decoder;
-use search::{Collector, Gap, Row, Search, StoredRow, TimeRange, unparsed_event};
+use search::{Collector, Gap, Row, Search, StoredRow, TimeRange, rejected_event};
 
 struct FileSearch<'a> {
     search: &'a Search,
@@ -100,8 +100,8 @@ pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Print
                 tables.enrich(&mut batch.events);
                 batch.events.iter().for_each(|event| state.add(&name, event, batch.raw(event)));
                 for record in decoder.take_notes().rejected {
-                    let mut event = unparsed_event(now, &record.reason);
-                    event.position.offset = record.offset;
+                    let mut event = rejected_event(&record, now);
+                    tables.enrich(std::slice::from_mut(&mut event));
                     state.add(&name, &event, &record.raw);
                 }
             }

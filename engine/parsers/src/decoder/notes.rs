@@ -9,6 +9,7 @@ use crate::error::Error;
 use crate::formats::declared::ParserState;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext, zeek_tsv};
 use crate::record::Parsed;
+use crate::weight::weight;
 use domain::Event;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
@@ -22,12 +23,17 @@ const MAX_CACHED_SCHEMAS: usize = 128;
 const MAX_SEPARATE_REJECTIONS: usize = 1_000;
 const MAX_JOINED_BYTES: usize = 16 << 10;
 
-/// One or more records that yielded no event.
+/// No batch limits the repeats, so an event is noted only up to this multiple of its record's size.
+const MAX_REPEAT_EXPANSION: usize = 32;
+
+/// One or more records that are not analyzed.
 #[derive(Clone, Debug)]
 pub struct RejectedRecord {
     pub offset: u64,
     pub reason: String,
     pub raw: Vec<u8>,
+    /// The event of a record that was only skipped as a repeat.
+    pub repeat: Option<Box<Event>>,
 }
 
 /// Notes on a range of a source.
@@ -81,8 +87,18 @@ impl NoteTaker {
                 offset: range.start,
                 reason: reason.to_string(),
                 raw,
+                repeat: None,
             }),
         }
+    }
+
+    pub(super) fn note_repeat(&mut self, event: Box<Event>, raw: Vec<u8>) {
+        self.notes.rejected.push(RejectedRecord {
+            offset: event.position.offset,
+            reason: Error::Duplicate.to_string(),
+            repeat: (weight(&event) <= MAX_REPEAT_EXPANSION * raw.len()).then_some(event),
+            raw,
+        });
     }
 
     fn text(&mut self, schema: Schema) -> Option<&Arc<str>> {
