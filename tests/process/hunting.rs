@@ -134,3 +134,23 @@ fn event_has_a_summary_and_its_nested_fields() {
     let found = search(temp.path(), "*", &[LOG, "--all-fields"]);
     assert_eq!(found["events"][0]["all_fields"]["userIdentity.type"], json!(["IAMUser"]));
 }
+
+#[test]
+fn windows_events_without_a_rule_say_what_happened() {
+    let record = |id: u32, channel: &str, data: Value| {
+        let time = json!({ "#attributes": { "SystemTime": "2026-01-05T08:00:00Z" } });
+        let system = json!({
+            "EventID": id, "Channel": channel, "Computer": "dc1", "Level": 4, "TimeCreated": time,
+        });
+        json!({ "Event": { "System": system, "EventData": data } })
+    };
+    let temp = write([
+        record(7036, "System", json!({ "param1": "Spooler", "param2": "stopped" })),
+        record(4634, "Security", json!({ "TargetUserName": "ann", "LogonType": 3 })),
+    ]);
+
+    let found = rows(&temp, "* | sort EventID | table summary");
+
+    assert_eq!(found[0][0], "dc1: windows logoff success as ann");
+    assert_eq!(found[1][0], "dc1: system 7036, param1 Spooler, param2 stopped");
+}

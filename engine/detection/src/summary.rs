@@ -1,7 +1,7 @@
 //! One-line event summaries.
 
 use crate::lineage::Lineage;
-use domain::event::{ApiCall, Http, Process, Value, file_name};
+use domain::event::{ApiCall, AuthActivity, Http, Process, Value, file_name};
 use domain::{Body, Event, Text};
 
 /// Descriptive fields of host logs, most informative first.
@@ -74,8 +74,9 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
         Body::Dns(d) => format!("query {} {}: {}", text(&d.qtype), text(&d.query), text(&d.rcode)),
         Body::Tls(t) => format!("TLS to {}", text(&t.server_name)),
         Body::Authentication(a) => format!(
-            "{}logon {} as {}{}",
+            "{}{} {} as {}{}",
             a.service.as_ref().map_or_else(String::new, |service| format!("{service} ")),
+            if a.activity == AuthActivity::Logoff { "logoff" } else { "logon" },
             a.outcome.name(),
             event.user.as_deref().unwrap_or("?"),
             sudo_command(event).unwrap_or_default()
@@ -91,7 +92,9 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
     };
     match (&event.src, &event.dst) {
         (None, None) => action,
-        (None, Some(own)) if event.is_host_activity() => format!("{}: {action}", own.host),
+        (None, Some(own)) if event.is_host_activity() || own.port.is_none() => {
+            format!("{}: {action}", own.host)
+        }
         (Some(_), None) => format!("{}: {action}", side(&event.src)),
         _ => format!("{} -> {} {action}", side(&event.src), side(&event.dst)),
     }
@@ -102,7 +105,7 @@ pub fn is_described(event: &Event) -> bool {
     !matches!(event.body, Body::Generic)
         || event.process().is_some()
         || event.api_call().is_some()
-        || event.extra("EventID").is_some()
+        || (event.origin.product == "windows" && summary_fields(event).next().is_some())
 }
 
 /// Returns the command that sudo was asked to run, as the end of a summary.
@@ -167,16 +170,20 @@ fn summarize_host_record(event: &Event) -> String {
     if let Some(Value::Int(id)) = event.extra("EventID") {
         line.push_str(&format!(" {id}"));
     }
-    let fields =
-        SUMMARY_FIELDS.iter().filter_map(|name| Some((name, event.extra(name)?.as_str()?)));
-    for (name, value) in fields.filter(|(_, value)| !value.is_empty()).take(MAX_SUMMARY_FIELDS) {
+    for (name, value) in summary_fields(event).take(MAX_SUMMARY_FIELDS) {
         line.push_str(&format!(", {name} {}", abbreviate(value, MAX_VALUE_CHARS)));
     }
     line
 }
 
+fn summary_fields(event: &Event) -> impl Iterator<Item = (&str, &str)> {
+    let fields =
+        SUMMARY_FIELDS.into_iter().filter_map(|name| Some((name, event.extra(name)?.as_str()?)));
+    fields.filter(|(_, value)| !value.is_empty())
+}
+
 /// Collapses whitespace and truncates `text` to `chars` characters.
-fn abbreviate(text: &str, chars: usize) -> String {
+pub fn abbreviate(text: &str, chars: usize) -> String {
     let flat = text.split_whitespace().collect::<Vec<_>>().join(" ");
     match flat.char_indices().nth(chars) {
         None => flat,

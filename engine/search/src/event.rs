@@ -4,15 +4,33 @@ use crate::row::{KEYS, StoredRow, field_text};
 use crate::time::format_time;
 use detection::lineage::Lineage;
 use detection::rules::{EventValue, EventView, Field, TypedField, WindowValues};
-use detection::summary::{is_described, summarize};
+use detection::summary::{abbreviate, is_described, summarize};
 use domain::Event;
+use domain::context::{logged, to_text};
 use domain::event::Value;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
 /// The length of a summary that quotes its record.
-const MAX_QUOTED_CHARS: usize = 400;
+const MAX_QUOTED_CHARS: usize = 300;
+const MAX_QUOTED_VALUE_CHARS: usize = 80;
+
+const WINDOWS_SYSTEM_ELEMENTS: [&str; 13] = [
+    "Channel",
+    "Computer",
+    "Correlation",
+    "EventID",
+    "EventRecordID",
+    "Execution",
+    "Keywords",
+    "Level",
+    "Opcode",
+    "Provider",
+    "Security",
+    "Task",
+    "Version",
+];
 
 /// Each nested field repeats the names of its parents, so their number and length need a limit.
 const MAX_FIELDS: usize = 1_000;
@@ -73,13 +91,31 @@ impl FoundEvent {
     }
 }
 
-/// Summarizes an event. A record whose meaning is unknown is quoted instead.
+/// Summarizes an event. If its meaning is unknown, the summary quotes its data or its record.
 pub(crate) fn summary(view: &EventView<'_>) -> String {
-    if is_described(view.event()) {
-        return summarize(view.event(), &Lineage::default());
+    let event = view.event();
+    let mut line = summarize(event, &Lineage::default());
+    if is_described(event) {
+        return line;
     }
-    let words: Vec<&str> = view.raw_text().split_whitespace().take(MAX_QUOTED_CHARS).collect();
-    text::truncate(&words.join(" "), MAX_QUOTED_CHARS)
+    if event.origin.product != "windows" {
+        return abbreviate(view.raw_text(), MAX_QUOTED_CHARS);
+    }
+
+    for (name, value) in logged(event).iter().filter(|(name, _)| is_windows_data(name)) {
+        let text = abbreviate(&to_text(value), MAX_QUOTED_VALUE_CHARS);
+        if !text.is_empty() && text != "-" {
+            line += &format!(", {name} {text}");
+        }
+    }
+    abbreviate(&line, MAX_QUOTED_CHARS)
+}
+
+/// Returns whether a field is neither from the `System` element nor an opaque identifier.
+fn is_windows_data(name: &str) -> bool {
+    let element = name.split('_').next().unwrap_or(name);
+    !WINDOWS_SYSTEM_ELEMENTS.contains(&element)
+        && !["Binary", "Guid", "LogonId", "Sid"].iter().any(|suffix| name.ends_with(suffix))
 }
 
 /// Returns an event's fields under the names that a query uses. A list has several values.
