@@ -133,6 +133,7 @@ fn event_has_a_summary_and_its_nested_fields() {
     assert!(print("raw").contains(r#""eventName":"DeleteTrail""#));
     let found = search(temp.path(), "*", &[LOG, "--all-fields"]);
     assert_eq!(found["events"][0]["all_fields"]["userIdentity.type"], json!(["IAMUser"]));
+    assert_eq!(found["events"][0]["all_fields"]["class"], json!(["api"]));
 }
 
 #[test]

@@ -6,7 +6,7 @@ use detection::lineage::Lineage;
 use detection::rules::{EventValue, EventView, Field, TypedField, WindowValues};
 use detection::summary::{abbreviate, is_described, summarize};
 use domain::Event;
-use domain::context::{logged, to_text};
+use domain::context::{added, logged};
 use domain::event::Value;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -103,7 +103,11 @@ pub(crate) fn summary(view: &EventView<'_>) -> String {
     }
 
     for (name, value) in logged(event).iter().filter(|(name, _)| is_windows_data(name)) {
-        let text = abbreviate(&to_text(value), MAX_QUOTED_VALUE_CHARS);
+        let mut parts = Fields::new();
+        flatten(name, value, &mut parts);
+        let texts: Vec<String> = parts.into_values().flatten().collect();
+
+        let text = abbreviate(&texts.join(" "), MAX_QUOTED_VALUE_CHARS);
         if !text.is_empty() && text != "-" {
             line += &format!(", {name} {text}");
         }
@@ -121,7 +125,10 @@ fn is_windows_data(name: &str) -> bool {
 /// Returns an event's fields under the names that a query uses. A list has several values.
 pub(crate) fn all_fields(event: &Event) -> Fields {
     let mut fields = Fields::new();
-    for (name, value) in &event.extra {
+    for (name, value) in added(event) {
+        fields.insert(name.into(), vec![value.into()]);
+    }
+    for (name, value) in logged(event) {
         if event.origin.product == "windows" {
             flatten(&name.replace(' ', ""), value, &mut fields);
         } else {
@@ -132,13 +139,18 @@ pub(crate) fn all_fields(event: &Event) -> Fields {
     // Without its untyped fields, the event cannot answer for a typed field with one of them.
     let typed_part = Event { extra: Vec::new(), ..event.clone() };
     let windows = WindowValues::default();
-    let view = EventView::new(&typed_part, &windows, &[]);
+    let typed_view = EventView::new(&typed_part, &windows, &[]);
+    let has_typed = |field| typed_view.value(Field::Typed(field), "").is_some();
+
+    // In a query, a name such as `timestamp` means the typed field and not the record's own.
+    fields.retain(|name, _| !matches!(Field::parse(name), Field::Typed(field) if has_typed(field)));
+
+    let view = EventView::new(event, &windows, &[]);
     for &(field, name) in TypedField::CANONICAL {
-        let is_shadowed = Field::parse(name) == Field::RawFirst(field) && fields.contains_key(name);
-        if is_shadowed || REDUNDANT_FIELDS.contains(&field) {
+        if !has_typed(field) || REDUNDANT_FIELDS.contains(&field) {
             continue;
         }
-        let values = match view.value(Field::Typed(field), name) {
+        let values = match view.value(Field::parse(name), name) {
             None => continue,
             Some(EventValue::Array(values)) => values,
             Some(value) => vec![value],
