@@ -28,6 +28,11 @@ fn records_that_two_nodes_receive_count_once() {
     assert_eq!(findings(cluster.dir(), &[]), [Value::Null; 0]);
     assert_eq!(cluster.sum(|metrics| value(metrics, "watchfire_events_repeated_total")), 6.0);
     assert_eq!(search(cluster.dir(), "status:failure", &[])["matched"], 18);
+
+    let rule = cluster.run("search status:failure --as-rule Failures");
+    std::fs::write(cluster.dir().join("rule.yml"), rule).unwrap();
+    let report = cluster.run("rules backtest rule.yml");
+    assert!(report.starts_with("6 hits"), "{report}");
 }
 
 #[test]

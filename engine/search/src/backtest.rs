@@ -9,6 +9,7 @@ use crate::time::{TimeRange, format_time};
 use detection::rules::{EventView, RuleSet};
 use domain::{Event, RuleHit, Text};
 use indicators::RULE_ID_PREFIX;
+use parsers::RecentRecords;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -100,6 +101,8 @@ pub struct Backtest {
     is_list: bool,
     needs_all_events: bool,
     sites: BTreeMap<Text, Replay>,
+    /// The archive keeps the repeated records that each site's detection has skipped.
+    recent: BTreeMap<Text, RecentRecords>,
     report: BacktestReport,
     /// By day, entity and title.
     counts: [Counts; 3],
@@ -143,8 +146,16 @@ impl Backtest {
             }
         };
         let is_list = matches!(subject, BacktestSubject::Indicators(_));
-        let (sites, report, counts) = Default::default();
-        Ok(Self { rules, ids, is_list, needs_all_events, sites, report, counts })
+        Ok(Self {
+            rules,
+            ids,
+            is_list,
+            needs_all_events,
+            sites: BTreeMap::new(),
+            recent: BTreeMap::new(),
+            report: BacktestReport::default(),
+            counts: Default::default(),
+        })
     }
 
     /// Returns a predicate for the events that [`Self::feed`] needs, or `None` if it needs all.
@@ -163,7 +174,10 @@ impl Backtest {
         rows.into_iter().for_each(|row| by_site.entry(row.site.clone()).or_default().push(row));
         let mut restorer = Restorer::default();
         for (site, rows) in by_site {
-            for (batch, rows) in restorer.batches(&rows) {
+            for (mut batch, rows) in restorer.batches(&rows) {
+                let recent = self.recent.entry(site.clone()).or_default();
+                batch.events.retain(|event| recent.insert(event));
+
                 let mut hits = Vec::new();
                 let mut collect = |event: &Event, all: Vec<RuleHit>| {
                     let own = all.into_iter().filter(|hit| self.ids.iter().any(|id| *id == hit.id));
