@@ -14,6 +14,7 @@ use anyhow::{Result, ensure};
 use clap::Args;
 use output::{Format, Printer};
 use search::{DEFAULT_EVENTS, MAX_EVENTS, Query, Search, SearchRequest};
+use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -52,9 +53,9 @@ pub struct Arguments {
     /// Start with the oldest event instead of the newest
     #[arg(long)]
     oldest_first: bool,
-    /// Output format
-    #[arg(long, value_enum, default_value_t = Format::Text)]
-    output: Format,
+    /// Output format [default: summary on a terminal, otherwise text]
+    #[arg(long, value_enum)]
+    output: Option<Format>,
     /// List all fields of each event in JSON output
     #[arg(long)]
     all_fields: bool,
@@ -106,9 +107,13 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     if let Some(title) = &arguments.as_rule {
         return print(&search.query.to_rule(title, "medium")?);
     }
-    let is_json = arguments.output == Format::Json;
+
+    // Scripts rely on the original records.
+    let default = if std::io::stdout().is_terminal() { Format::Summary } else { Format::Text };
+    let format = arguments.output.unwrap_or(default);
+    let is_json = format == Format::Json;
     ensure!(!(arguments.all && is_json), "--all needs --output ndjson or csv, not json");
-    let mut printer = Printer::new(arguments.output);
+    let mut printer = Printer::new(format);
     if arguments.logs.is_empty() {
         let config = arguments.cluster.as_deref().unwrap_or(Path::new(LOCAL_CLUSTER));
         let has_cluster = arguments.cluster.is_some() || config.exists();

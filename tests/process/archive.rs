@@ -44,7 +44,7 @@ fn log_text_stays_text_and_mistakes_are_explained() {
             .contains("\n'=cmd")
     );
     for query in ["*", "* | top user", "* | table user", "* | stats max(user)"] {
-        for format in ["text", "csv", "json", "ndjson"] {
+        for format in ["summary", "text", "csv", "json", "ndjson"] {
             let printed = output(dir, &["search", query, "app.json", "--output", format]);
             assert!(!printed.contains(['\u{1b}', '\u{9b}']), "{format}: {printed:?}");
         }

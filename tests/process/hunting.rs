@@ -127,10 +127,11 @@ fn event_has_a_summary_and_its_nested_fields() {
     })]);
     let print = |format| output(temp.path(), &["search", "*", LOG, "--output", format]);
 
-    for format in ["text", "csv", "ndjson"] {
+    for format in ["summary", "csv", "ndjson"] {
         assert!(print(format).contains("ann called DeleteTrail from 203.0.113.9"), "{format}");
     }
-    assert!(print("raw").contains(r#""eventName":"DeleteTrail""#));
+    let piped = output(temp.path(), &["search", "*", LOG]);
+    assert!(piped.contains(r#""eventName":"DeleteTrail""#));
     let found = search(temp.path(), "*", &[LOG, "--all-fields"]);
     assert_eq!(found["events"][0]["all_fields"]["userIdentity.type"], json!(["IAMUser"]));
     assert_eq!(found["events"][0]["all_fields"]["class"], json!(["api"]));

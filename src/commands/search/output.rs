@@ -11,9 +11,9 @@ use text::{number, plural, visible, visible_record};
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
     /// One line that summarizes each event
-    Text,
+    Summary,
     /// The time and the original record of each event
-    Raw,
+    Text,
     /// One JSON document, as in the API
     Json,
     /// One JSON object per event or row
@@ -66,7 +66,7 @@ impl Printer {
         }
 
         let line = |event: &FoundEvent| {
-            let text = if self.format == Format::Raw { &event.raw } else { event.headline() };
+            let text = if self.format == Format::Text { &event.raw } else { event.headline() };
             format!("{}  {}\n", event.time, visible_record(text))
         };
         page.events.iter().map(line).collect()
