@@ -57,12 +57,13 @@ pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: 
     response
 }
 
-/// Converts a plain-text framework error, such as a JSON rejection, into a [`Problem`]. JSON and
-/// HTML responses pass through.
+/// Converts a plain-text framework error, such as a JSON rejection, into a [`Problem`]. JSON,
+/// protobuf and HTML responses pass through.
 async fn normalize_error(response: Response) -> Response {
     let status = response.status();
     let is_text = response.headers().get(header::CONTENT_TYPE).is_none_or(|content_type| {
-        let structured = ["application/json", "text/html", PROBLEM_MEDIA_TYPE];
+        let structured =
+            ["application/json", "application/x-protobuf", "text/html", PROBLEM_MEDIA_TYPE];
         !structured.iter().any(|prefix| content_type.as_bytes().starts_with(prefix.as_bytes()))
     });
     if !(status.is_client_error() || status.is_server_error()) || !is_text {
