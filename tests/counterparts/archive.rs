@@ -67,16 +67,17 @@ fn analyst_goes_from_an_incident_to_events_to_a_rule_and_its_backtest() {
 }
 
 const READ_BUCKET: &str = r#"
-import boto3, duckdb, sys
+import base64, boto3, duckdb, hashlib, sys
 s3 = boto3.client("s3", endpoint_url=sys.argv[1], region_name="us-east-1",
                   aws_access_key_id="id", aws_secret_access_key="key")
 if sys.argv[2] == "create":
     s3.create_bucket(Bucket="logs")
     sys.exit()
 [stored] = s3.list_objects_v2(Bucket="logs", Prefix="site/eu-1/")["Contents"]
-# A bucket with Object Lock requires the checksum.
-assert "ChecksumSHA256" in s3.get_object(Bucket="logs", Key=stored["Key"], ChecksumMode="ENABLED")
 s3.download_file("logs", stored["Key"], "copy.parquet")
+# A bucket with Object Lock requires the checksum. Moto does not store it, but records the request.
+digest = base64.b64encode(hashlib.sha256(open("copy.parquet", "rb").read()).digest()).decode()
+assert f'"X-Amz-Checksum-Sha256": "{digest}"' in open("moto_recording").read()
 print(duckdb.sql("""SELECT count(*), min(epoch(time))::BIGINT, min(site), min(src_ip),
     min(src_port), min("user"), count(dst_port), bool_and(raw LIKE '%Failed password%')
     FROM 'copy.parquet'""").fetchall())
@@ -87,12 +88,15 @@ fn duckdb_reads_a_segment_from_the_bucket() {
     require_python("boto3, duckdb, moto.server");
     let port = reserve_ports().to_string();
     let endpoint = format!("http://127.0.0.1:{port}");
-    let mut moto = Command::new("moto_server");
-    moto.args(["-H", "127.0.0.1", "-p", &port]).stdout(Stdio::null()).stderr(Stdio::null());
-    let _moto = ChildGuard(moto.spawn().unwrap());
     let bucket = format!("[archive.bucket]\nurl = \"s3://logs/site\"\nendpoint = \"{endpoint}\"\n");
     let region = start_region(1, &format!("[archive]\nseal_secs = 1\n{bucket}"));
     let dir = &region.dir().to_owned();
+
+    let mut moto = Command::new("moto_server");
+    moto.args(["-H", "127.0.0.1", "-p", &port]).stdout(Stdio::null()).stderr(Stdio::null());
+    moto.current_dir(dir).env("MOTO_ENABLE_RECORDING", "1");
+    let _moto = ChildGuard(moto.spawn().unwrap());
+
     let log: String = (0..50).map(|secs| failure(secs, "203.0.113.9")).collect();
     std::fs::write(dir.join("auth.log"), log).unwrap();
     region.run("send auth.log");
