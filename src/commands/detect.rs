@@ -11,16 +11,17 @@ use anyhow::{Context, Result, bail};
 use api::Api;
 use clap::Args;
 use console::Console;
-use detect::{RunHandles, RunRequest};
+use detect::{RunHandles, RunRequest, TimelineFile};
 use detection::calibration::Budget;
 use detection::incidents::BackgroundSeverity;
 use domain::Severity;
 use entities::IncidentBudget;
-use host::UdpReceiver;
 use host::paths::state_dir;
+use host::{InputLocation, UdpReceiver};
 use indicatif::ProgressBar;
 use report::model::SourceReport;
 use report::{RunReport, page, terminal, words};
+use search::TimeRange;
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -39,6 +40,7 @@ models of hosts and accounts after a working day. --baseline and --model skip th
 
 Examples:
   watchfire detect /var/log/zeek --report report.html    write a detailed HTML report
+  watchfire detect evtx/ --timeline timeline.csv         list every match in time order
   watchfire detect --baseline last-month/ today.log.gz   train on known-good logs first
   zcat old/*.gz | watchfire detect --json -              print a summary for scripts
   watchfire detect --listen 127.0.0.1:5514 --output found.jsonl
@@ -96,6 +98,16 @@ pub struct Arguments {
     /// Write a self-contained HTML report
     #[arg(long, value_name = "FILE")]
     report: Option<PathBuf>,
+    /// Write every rule match and model alert in time order, for Timesketch or Timeline Explorer:
+    /// as JSON lines if FILE ends in .jsonl, and otherwise as CSV
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["follow", "listen"])]
+    timeline: Option<PathBuf>,
+    /// Analyze only the events from this time on: an age such as 24h, or a time in UTC
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["follow", "listen"])]
+    since: Option<String>,
+    /// Analyze only the events before this time
+    #[arg(long, value_name = "TIME", conflicts_with_all = ["follow", "listen"])]
+    until: Option<String>,
     /// Print the summary as JSON
     #[arg(long)]
     json: bool,
@@ -140,47 +152,19 @@ fn parse_loopback_address(text: &str) -> Result<SocketAddr, String> {
     loopback.ok_or_else(|| "expected a loopback address such as 127.0.0.1:8300".to_owned())
 }
 
+impl Arguments {
+    const fn follows(&self) -> bool {
+        self.follow || !self.listen.is_empty()
+    }
+}
+
 pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
-    let listens = !arguments.listen.is_empty();
-    let follow = arguments.follow || listens;
-    let (inputs, problems) = paths::require_logs(&arguments.paths, follow, listens, "read")?;
-    if let Some(path) = &arguments.report {
-        // Fail before doing the work if the report cannot be written.
-        let opened = std::fs::OpenOptions::new().create(true).append(true).open(path);
-        opened.map_err(|e| anyhow::anyhow!("{}: {e}", path.display()))?;
-    }
-    let (baseline, baseline_problems) = paths::logs(&arguments.baseline);
-    if let Some((name, reason)) = baseline_problems.first() {
-        bail!("baseline {name}: {reason}");
-    }
-    let state_directory = (!arguments.no_state).then(|| state_dir(arguments.state.clone()));
-    let indicators =
-        crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
-    let shipped = !arguments.no_shipped_rules;
-    let local_rules = RuleStore::open(arguments.state.clone())?;
-    let only_shipped = shipped && arguments.rules.is_empty() && local_rules.sources.is_empty();
-    let parsers = arguments.parsers.load(arguments.state.clone())?;
-    let context = arguments.context.load(state_directory.clone(), follow)?;
-    let rules = load_rules(&arguments.rules, shipped, local_rules, parsers, indicators, context)?;
-    let total: Option<u64> = inputs.iter().map(|(_, size)| *size).sum();
-    let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
-    let request = RunRequest {
-        problems,
-        follow,
-        listeners: listeners(&arguments.listen)?,
-        options: arguments.dates.options_with(rules.parsers().clone()),
-        baseline: baseline.into_iter().map(|(input, _)| input).collect(),
-        bundle: arguments.model.as_deref().map(paths::read_bundle).transpose()?.map(Arc::new),
-        output: arguments.output.clone(),
-        state,
-        shards: arguments.shards,
-        seed: arguments.seed,
-        incident_budget: arguments.incident_budget,
-        background_severity: arguments.background_severity,
-        internal_networks: arguments.networks.internal(),
-        command: std::env::args().collect(),
-        ..RunRequest::new(inputs, rules, arguments.budget)
-    };
+    let follow = arguments.follows();
+    let (mut request, only_shipped) = prepare(&arguments)?;
+    let timeline = arguments.timeline.as_deref().map(|path| add_timeline(path, &mut request));
+    let timeline = timeline.transpose()?;
+
+    let total: Option<u64> = request.inputs.iter().map(|(_, size)| *size).sum();
     let bar = match total.filter(|_| !follow) {
         _ if arguments.quiet => ProgressBar::hidden(),
         None => progress_bar(None, "{spinner} {msg}"),
@@ -191,11 +175,89 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
     let (report, interrupted) = result?;
+
+    // The summary is printed even if the timeline cannot be written.
+    let written = timeline.map(|timeline| write_timeline(&timeline, &report)).transpose();
     let exit_code = finish(&arguments, report, interrupted && !follow, verbose, only_shipped)?;
+    if let Some(confirmation) = written? {
+        eprintln!("watchfire: {confirmation}");
+    }
     if let Some(address) = arguments.serve.filter(|_| follow || !interrupted) {
         serve(&paths::state_file(arguments.state.clone()), address)?;
     }
     Ok(exit_code)
+}
+
+/// Loads what the run needs. Also returns whether it has only the built-in rules.
+fn prepare(arguments: &Arguments) -> Result<(RunRequest, bool)> {
+    let listens = !arguments.listen.is_empty();
+    let follow = arguments.follows();
+    let period =
+        TimeRange::parse(arguments.since.as_deref(), arguments.until.as_deref(), admin::now())?;
+    let (inputs, problems) = paths::require_logs(&arguments.paths, follow, listens, "read")?;
+    if let Some(path) = &arguments.report {
+        // Fail before doing the work if the report cannot be written.
+        let opened = std::fs::OpenOptions::new().create(true).append(true).open(path);
+        opened.map_err(|e| anyhow::anyhow!("{}: {e}", path.display()))?;
+    }
+    let (baseline, baseline_problems) = paths::logs(&arguments.baseline);
+    if let Some((name, reason)) = baseline_problems.first() {
+        bail!("baseline {name}: {reason}");
+    }
+
+    let state_directory = (!arguments.no_state).then(|| state_dir(arguments.state.clone()));
+    let indicators =
+        crate::commands::indicators::load_set(&arguments.indicators, state_directory.as_slice())?;
+    let shipped = !arguments.no_shipped_rules;
+    let local_rules = RuleStore::open(arguments.state.clone())?;
+    let only_shipped = shipped && arguments.rules.is_empty() && local_rules.sources.is_empty();
+    let parsers = arguments.parsers.load(arguments.state.clone())?;
+    let context = arguments.context.load(state_directory.clone(), follow)?;
+    let rules = load_rules(&arguments.rules, shipped, local_rules, parsers, indicators, context)?;
+
+    let state = (!arguments.no_state).then(|| paths::state_file(arguments.state.clone()));
+    let request = RunRequest {
+        problems,
+        follow,
+        listeners: listeners(&arguments.listen)?,
+        options: arguments.dates.options_with(rules.parsers().clone()),
+        baseline: baseline.into_iter().map(|(input, _)| input).collect(),
+        bundle: arguments.model.as_deref().map(paths::read_bundle).transpose()?.map(Arc::new),
+        output: arguments.output.clone(),
+        period,
+        state,
+        shards: arguments.shards,
+        seed: arguments.seed,
+        incident_budget: arguments.incident_budget,
+        background_severity: arguments.background_severity,
+        internal_networks: arguments.networks.internal(),
+        command: std::env::args().collect(),
+        ..RunRequest::new(inputs, rules, arguments.budget)
+    };
+    Ok((request, only_shipped))
+}
+
+fn add_timeline(path: &Path, request: &mut RunRequest) -> Result<Arc<TimelineFile>> {
+    if path.as_os_str() == "-" {
+        bail!("--timeline needs the name of a file, such as timeline.csv");
+    }
+    let existing = path.canonicalize().ok();
+    let is_input = |input: &InputLocation| matches!(input, InputLocation::File(file) if file.canonicalize().ok() == existing);
+    if existing.is_some() && request.inputs.iter().any(|(input, _)| is_input(input)) {
+        bail!("--timeline would overwrite {}, which is among the logs", path.display());
+    }
+
+    let timeline = Arc::new(TimelineFile::create(path).context(path.display().to_string())?);
+    request.observers.push(timeline.clone());
+    Ok(timeline)
+}
+
+/// Writes the timeline, and returns a confirmation.
+fn write_timeline(timeline: &TimelineFile, report: &RunReport) -> Result<String> {
+    let path = timeline.path().display();
+    let rows = timeline.finish(&report.incidents);
+    let rows = rows.with_context(|| format!("cannot write the timeline {path}"))?;
+    Ok(format!("wrote {} to {path}", text::plural(rows, "timeline row", "timeline rows")))
 }
 
 /// Serves the API for a state file until a stop signal arrives.
@@ -357,7 +419,7 @@ fn finish(
         eprintln!("watchfire: nothing was read: {reason}");
         return Ok(ExitCode::from(exit::FAILED));
     }
-    let follow = arguments.follow || !arguments.listen.is_empty();
+    let follow = arguments.follows();
     let is_analyzed = worst.is_some() || report.sources.iter().any(SourceReport::is_understood);
     if !follow && !interrupted && !is_analyzed {
         eprintln!("watchfire: no events were analyzed: see the sources above");

@@ -269,6 +269,7 @@ impl FindingsActor {
             state.record.examples.push((id, *number, example));
             *number += 1;
         }
+        self.observer.on_matches(&settled.all_matches);
         self.count_losses(state);
         self.learn(state, sequence, settled.training_rows);
         if let Some(barrier) = state.barriers.remove(&state.next) {
@@ -378,6 +379,7 @@ impl Actor for FindingsActor {
             VerdictProcessor::new(&self.rules.current(), self.budget, 0, self.sources.clone());
         aggregator.restore(self.resumed.clone());
         aggregator.selects_training_rows = self.learner.is_some();
+        aggregator.wanted_matches.all = self.observer.wants_matches();
         Ok(FindingsState {
             aggregator,
             counted: ProcessorLosses::default(),

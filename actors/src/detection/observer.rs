@@ -3,6 +3,7 @@
 use detection::features::FeatureBatch;
 use detection::tally::NewDeviceDigest;
 use domain::Verdict;
+use domain::timeline::Match;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -15,6 +16,14 @@ pub trait VerdictObserver: Send + Sync {
 
     /// Offers the digest of new devices, which the observer may drain. Called once per record.
     fn on_digest(&self, _digest: &mut NewDeviceDigest) {}
+
+    /// Returns whether the observer needs [`Self::on_matches`].
+    fn wants_matches(&self) -> bool {
+        false
+    }
+
+    /// Observes every rule match and model alert of a batch, after the exceptions were applied.
+    fn on_matches(&self, _matches: &[Match]) {}
 }
 
 /// An observer that does nothing.
@@ -26,12 +35,20 @@ impl VerdictObserver for NoopObserver {
 }
 
 /// Calls each observer in order.
-impl<const N: usize> VerdictObserver for [Arc<dyn VerdictObserver>; N] {
+impl VerdictObserver for Vec<Arc<dyn VerdictObserver>> {
     fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], latency: Duration) {
         self.iter().for_each(|observer| observer.on_verdicts(features, verdicts, latency));
     }
 
     fn on_digest(&self, digest: &mut NewDeviceDigest) {
         self.iter().for_each(|observer| observer.on_digest(digest));
+    }
+
+    fn wants_matches(&self) -> bool {
+        self.iter().any(|observer| observer.wants_matches())
+    }
+
+    fn on_matches(&self, matches: &[Match]) {
+        self.iter().for_each(|observer| observer.on_matches(matches));
     }
 }

@@ -1,8 +1,10 @@
 //! Post-processes verdicts in batch order, independently of the shard count: applies correlations
 //! and exceptions, aggregates findings, selects examples and updates counters.
 
+mod timeline;
 mod windows;
 
+pub use timeline::WantedMatches;
 pub use windows::WindowAlert;
 
 use crate::aggregation::{AggregateOutcome, AggregationLosses, FindingAggregator, classify};
@@ -20,12 +22,14 @@ use crate::tally::{NewDeviceDigest, Tally};
 use domain::entropy::mix64;
 use domain::evidence::{ExampleCoverage, Selection};
 use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::timeline::Match;
 use domain::{
     BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, Finding, FindingId,
     Severity, SiteId, SourceNames, Timestamp, Verdict, VerdictSource,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
+use timeline::Membership;
 
 /// Maximum number of suspect entities, whose events are excluded from training because a rule
 /// matched them. On overflow, the smallest ID is dropped.
@@ -65,6 +69,10 @@ pub struct FinalizedBatch {
     pub new: Vec<FindingId>,
     /// Examples to store with their findings.
     pub examples: Vec<(FindingId, Example)>,
+    /// The events to store as the timelines of their findings.
+    pub stored_matches: Vec<Match>,
+    /// Every rule match and model alert, including those that are too weak for a finding.
+    pub all_matches: Vec<Match>,
     /// The rows that are eligible for training, in event order, as `(features, index)`.
     pub training_rows: Vec<(Arc<FeatureBatch>, u32)>,
     /// Counts per event-time hour, for forecasting.
@@ -86,6 +94,8 @@ impl FinalizedBatch {
             verdicts: 0,
             new: Vec::new(),
             examples: Vec::new(),
+            stored_matches: Vec::new(),
+            all_matches: Vec::new(),
             training_rows: Vec::new(),
             hours: BTreeMap::new(),
             hidden: BTreeMap::new(),
@@ -125,6 +135,7 @@ pub struct VerdictProcessor {
     pub exceptions: Arc<Exceptions>,
     /// Whether to fill [`FinalizedBatch::training_rows`].
     pub selects_training_rows: bool,
+    pub wanted_matches: WantedMatches,
     examples: BTreeMap<FindingId, ExampleCoverage>,
     /// Losses that no component counts itself, and those of replaced correlators.
     losses: ProcessorLosses,
@@ -151,6 +162,7 @@ impl VerdictProcessor {
             tally: Tally::default(),
             exceptions: Arc::default(),
             selects_training_rows: true,
+            wanted_matches: WantedMatches::default(),
             examples: BTreeMap::new(),
             losses: ProcessorLosses::default(),
             suspects: BTreeSet::new(),
@@ -275,13 +287,16 @@ impl VerdictProcessor {
             let adds_facts = self.visits.observe(site, event, window);
             if reported.flagged {
                 finalized.flagged.push(row - first_row);
-                self.aggregate(
+                let membership = self.aggregate(
                     &scored.features,
                     scored.position,
                     reported,
                     adds_facts,
                     &mut finalized,
                 );
+                self.note_match(&scored.features, reported, membership, &mut finalized);
+            } else if !reported.rules.is_empty() {
+                self.note_match(&scored.features, reported, None, &mut finalized);
             }
         }
         finalized
@@ -356,13 +371,13 @@ impl VerdictProcessor {
         verdict: &Verdict,
         adds_facts: bool,
         finalized: &mut FinalizedBatch,
-    ) {
+    ) -> Option<Membership> {
         let event = &features.batch.events[verdict.event as usize];
         let (hour, class) = (event.time.hour(), classify(verdict).0);
         finalized.count(hour, CounterKind::Attacks(class));
         let repeats = features.repeats[position as usize];
         let id = match self.aggregator.add(finalized.span.source, event, verdict, repeats) {
-            AggregateOutcome::Rejected => return,
+            AggregateOutcome::Rejected => return None,
             AggregateOutcome::New(id) => {
                 finalized.count(hour, CounterKind::Findings(class));
                 finalized.new.push(id);
@@ -390,6 +405,7 @@ impl VerdictProcessor {
             self.provenance.annotate(&mut example.verdict.rules);
             finalized.examples.push((id, example));
         }
+        Some(Membership { finding: id, is_example: selection == Selection::Keep })
     }
 
     pub fn remove_closed(&mut self, closed: &[Finding]) {

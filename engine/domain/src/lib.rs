@@ -30,6 +30,7 @@ pub mod severity;
 pub mod technique;
 pub mod terms;
 pub mod time;
+pub mod timeline;
 pub mod verdict;
 
 /// A string stored inline up to 24 bytes, so that IDs, services and states need no allocation.

@@ -6,11 +6,14 @@
 
 pub mod bench;
 mod report_builder;
+mod timeline;
+
+pub use timeline::TimelineFile;
 
 use crate::report_builder::ReportInputs;
 use actors::detection::findings::{FindingsMessage, FindingsStatus, RunOutcome};
 use actors::detection::models::{Learner, ModelHost, save_with_labels};
-use actors::detection::observer::NoopObserver;
+use actors::detection::observer::VerdictObserver;
 use actors::detection::provider::FixedValue;
 use actors::detection::windows::WindowConfig;
 use actors::losses::{Loss, Losses};
@@ -38,6 +41,7 @@ use pipeline::recorder::{
 use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
+use search::TimeRange;
 use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::PathBuf;
@@ -98,6 +102,9 @@ pub struct RunRequest {
     pub exceptions: Arc<Exceptions>,
     /// The findings output file, or `-` for standard output.
     pub output: Option<PathBuf>,
+    pub observers: Vec<Arc<dyn VerdictObserver>>,
+    /// The times of the events to analyze.
+    pub period: TimeRange,
     /// The state file; `None` persists nothing.
     pub state: Option<PathBuf>,
     /// The number of shards; 0 means one per CPU.
@@ -138,6 +145,8 @@ impl RunRequest {
             disabled_models: BTreeSet::new(),
             exceptions: Arc::default(),
             output: None,
+            observers: Vec::new(),
+            period: TimeRange::ALL,
             state: None,
             shards: 0,
             seed: 0,
@@ -223,6 +232,7 @@ pub async fn run(
     );
     let inputs = openers(&mut request, store.as_deref())?;
     let mut inputs = InputReader::new(inputs, dispatcher, Arc::clone(&clock), reading.clone());
+    inputs.period = request.period.from..=request.period.to;
     let (mut totals, node) = dispatch_all(&mut inputs, node, stop).await?;
     node.stop().await;
     let rejected =
@@ -260,7 +270,10 @@ fn finish_store(
     clock: &dyn Clock,
 ) -> Result<incidents::IncidentList, Error> {
     request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
-    let checkpoints = sources.iter_mut().filter_map(|input| input.end.take()).collect();
+    // A later `--follow` must not skip the events that this run has left out.
+    let is_whole = request.period == TimeRange::ALL;
+    let ends = sources.iter_mut().filter_map(|input| input.end.take());
+    let checkpoints = ends.filter(|_| is_whole).collect();
     store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
     Ok(triage::local::snapshot(store, clock.wall())?.list)
 }
@@ -407,7 +420,7 @@ fn pipeline_deps(
         }),
         exceptions: Arc::new(FixedValue(Arc::clone(&request.exceptions))),
         recorder: Arc::new(recorder.clone()),
-        watch: Arc::new(NoopObserver),
+        watch: Arc::new(request.observers.clone()),
         internal_networks: Arc::new(FixedValue(Arc::clone(&request.internal_networks))),
         disabled_models: Arc::new(FixedValue(Arc::new(request.disabled_models.clone()))),
         forecasts: None,

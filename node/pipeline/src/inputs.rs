@@ -27,6 +27,7 @@ use parsers::{Checkpoint, DecodedChunk, Decoder, DecoderOptions, RecentRecords};
 use quality::QualityMonitor;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
+use std::ops::RangeInclusive;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
@@ -108,6 +109,7 @@ pub struct Input {
     pub relays: Relays,
     /// The decoded events that repeated those of another input or segment.
     repeats: u64,
+    outside_period: u64,
 }
 
 fn position_error(error: impl ToString) -> Error {
@@ -197,6 +199,7 @@ impl Input {
             kinds: UntypedCounts::default(),
             relays: Relays::default(),
             repeats: 0,
+            outside_period: 0,
         }
     }
 
@@ -406,14 +409,26 @@ impl Input {
         Some(batch)
     }
 
-    /// Like [`Self::take_batch`], without the events that repeat `recent` records.
-    pub fn take_new_events(&mut self, recent: &mut RecentRecords) -> Option<EventBatch> {
+    /// Like [`Self::take_batch`], with only the events of `period` that repeat no `recent` record.
+    pub fn take_new_events(
+        &mut self,
+        period: &RangeInclusive<Timestamp>,
+        recent: &mut RecentRecords,
+    ) -> Option<EventBatch> {
         let events = &mut self.ready.as_mut()?.batch.events;
         let decoded = events.len();
+        events.retain(|event| period.contains(&event.time));
+        let in_period = events.len();
         events.retain(|event| recent.insert(event));
-        self.repeats += (decoded - events.len()) as u64;
+        self.outside_period += (decoded - in_period) as u64;
+        self.repeats += (in_period - events.len()) as u64;
 
         self.take_batch()
+    }
+
+    /// Returns the number of records that were skipped for their time.
+    pub const fn outside_period(&self) -> u64 {
+        self.outside_period
     }
 
     /// Returns the number of records that were skipped as repeats.
@@ -434,8 +449,8 @@ impl Input {
     pub fn counts(&self) -> IntakeCounts {
         let mut counts = self.earlier;
         counts.add(&self.decoder.counts());
-        counts.events -= self.repeats;
-        counts.comments += self.repeats;
+        counts.events -= self.repeats + self.outside_period;
+        counts.comments += self.repeats + self.outside_period;
         counts
     }
 

@@ -8,7 +8,7 @@ use actors::detection::findings::Barrier;
 use actors::observe::Observed;
 use actors::ports::Clock;
 use cluster::BoxFuture;
-use domain::{EventClass, IntakeCounts};
+use domain::{EventClass, IntakeCounts, Timestamp};
 use flow::reorder::MAX_REORDER_BYTES;
 use host::DatagramStats;
 use host::follow::POLL_INTERVAL;
@@ -16,6 +16,7 @@ use parsers::RecentRecords;
 use quality::QualityIssue;
 use serde::Serialize;
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
@@ -80,6 +81,8 @@ pub type InputOpener = Box<dyn FnOnce() -> Result<Input, (String, Error)> + Send
 
 /// Merges the inputs of a run and feeds them to the dispatcher.
 pub struct InputReader {
+    /// The times of the events to dispatch.
+    pub period: RangeInclusive<Timestamp>,
     inputs: Vec<Input>,
     waiting: VecDeque<InputOpener>,
     finished: Vec<InputSummary>,
@@ -105,6 +108,7 @@ impl InputReader {
     ) -> Self {
         let last_barrier = clock.now();
         Self {
+            period: Timestamp::from_micros(i64::MIN)..=Timestamp::from_micros(i64::MAX),
             inputs: Vec::new(),
             waiting: inputs.into(),
             finished: Vec::new(),
@@ -131,7 +135,8 @@ impl InputReader {
                 };
                 match choice {
                     NextStep::Input(index) => {
-                        if let Some(batch) = self.inputs[index].take_new_events(&mut self.recent)
+                        if let Some(batch) =
+                            self.inputs[index].take_new_events(&self.period, &mut self.recent)
                             && !batch.events.is_empty()
                         {
                             self.dispatcher.dispatch(batch).await;
@@ -175,7 +180,7 @@ impl InputReader {
         }
         let mut buffered: usize = self.inputs.iter().map(Input::buffered_bytes).sum();
         let parallel_chunks = parallel_chunks(self.dispatcher.shards.len(), all);
-        let mut first: Option<(domain::Timestamp, usize)> = None;
+        let mut first: Option<(Timestamp, usize)> = None;
         for index in (self.scan_start..all).chain(0..self.scan_start) {
             let input = &mut self.inputs[index];
             if input.ready.is_none() {
@@ -198,7 +203,7 @@ impl InputReader {
                 InputPoll::Ready => {
                     let time = input.ready.as_ref().and_then(|r| r.start_time);
                     // An empty batch only advances a position, so it goes first.
-                    let time = time.unwrap_or(domain::Timestamp::from_micros(i64::MIN));
+                    let time = time.unwrap_or(Timestamp::from_micros(i64::MIN));
                     if first.is_none_or(|(t, _)| time < t) {
                         first = Some((time, index));
                     }
@@ -304,6 +309,10 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
     if input.repeats() > 0 {
         let records = text::plural(input.repeats(), "record", "records");
         problems.push(format!("skipped {records} with the ID of an earlier one"));
+    }
+    if input.outside_period() > 0 {
+        let records = text::plural(input.outside_period(), "record", "records");
+        problems.push(format!("skipped {records} outside of --since and --until"));
     }
     // Report a file that is not a log, such as a licence, once instead of per record.
     if decoder.format().is_none() && counts.events == 0 && counts.quarantined > 0 {

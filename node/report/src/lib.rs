@@ -19,6 +19,7 @@ pub mod model;
 pub mod summary;
 pub mod terminal;
 pub mod timeline;
+pub mod timeline_file;
 pub mod views;
 pub mod words;
 

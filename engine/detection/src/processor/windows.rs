@@ -80,6 +80,8 @@ impl VerdictProcessor {
         if let Some(finding) = self.aggregator.get(id) {
             self.filer.add(batch.site, finding, event, verdict);
         }
+        self.note_window_match(batch, finalized.span.rows.start + row, &example, id, finalized);
+
         let selection = self.examples.entry(id).or_default().select(verdict);
         self.losses.examples += u64::from(selection == Selection::LimitReached);
         if selection == Selection::Keep {

@@ -156,7 +156,7 @@ pub(super) fn prepare(
         // The data path substitutes its own recorder, and supplies the forecast data.
         recorder: Arc::new(recorder::NullRecorder),
         forecasts: None,
-        watch: Arc::new([shadowing, sampler, inspector]),
+        watch: Arc::new(vec![shadowing, sampler, inspector]),
         losses: running.monitor.losses().clone(),
         buggify: Arc::new(NoFaults),
         threads: ThreadMode::default(),

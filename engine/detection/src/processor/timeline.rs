@@ -1,0 +1,102 @@
+//! Describes the matching events of a batch, for timelines.
+
+use super::{FinalizedBatch, VerdictProcessor};
+use crate::explain::truncate;
+use crate::features::FeatureBatch;
+use crate::summary::summarize;
+use domain::timeline::{Cause, Match, Parties};
+use domain::{EventBatch, Example, FindingId, Verdict, VerdictSource};
+
+/// The events of one finding that are stored, besides its examples. This bounds the disk writes
+/// that a flood or a scan causes.
+const MAX_STORED_MATCHES: u64 = 10_000;
+
+/// The matches that a processor describes. Nobody pays for those that nobody reads.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct WantedMatches {
+    /// Whether to fill [`FinalizedBatch::stored_matches`].
+    pub stored: bool,
+    /// Whether to fill [`FinalizedBatch::all_matches`].
+    pub all: bool,
+}
+
+/// The place of a flagged event in its finding.
+#[derive(Clone, Copy)]
+pub(super) struct Membership {
+    pub finding: FindingId,
+    pub is_example: bool,
+}
+
+impl VerdictProcessor {
+    pub(super) fn note_match(
+        &mut self,
+        features: &FeatureBatch,
+        verdict: &Verdict,
+        membership: Option<Membership>,
+        finalized: &mut FinalizedBatch,
+    ) {
+        let is_stored = membership.is_some_and(|membership| self.stores(membership));
+        if !is_stored && !self.wanted_matches.all {
+            return;
+        }
+
+        let event = &features.batch.events[verdict.event as usize];
+        let is_over_threshold = verdict.source == VerdictSource::Ml
+            && verdict.score >= self.threshold(features, event.class());
+        let is_model_alert = verdict.flagged && (verdict.rules.is_empty() || is_over_threshold);
+
+        let matched = Match {
+            finding: membership.map(|membership| membership.finding),
+            causes: Cause::all_of(verdict, is_model_alert),
+            summary: truncate(&summarize(event, &self.lineage)).to_owned(),
+            ..self.locate(&features.batch, verdict.event)
+        };
+        self.publish(matched, is_stored, finalized);
+    }
+
+    /// `row` is the index in `batch` of the event that raised the alert.
+    pub(super) fn note_window_match(
+        &self,
+        batch: &EventBatch,
+        row: u32,
+        alert: &Example,
+        finding: FindingId,
+        finalized: &mut FinalizedBatch,
+    ) {
+        let matched = Match {
+            finding: Some(finding),
+            causes: Cause::all_of(&alert.verdict, true),
+            is_window: true,
+            summary: alert.summary.clone(),
+            ..self.locate(batch, row)
+        };
+        self.publish(matched, self.wanted_matches.stored, finalized);
+    }
+
+    fn stores(&self, Membership { finding, is_example }: Membership) -> bool {
+        let count = || self.aggregator.get(finding).map_or(0, |finding| finding.count);
+        self.wanted_matches.stored && (is_example || count() <= MAX_STORED_MATCHES)
+    }
+
+    /// Returns the part of a match that depends only on its event.
+    fn locate(&self, batch: &EventBatch, row: u32) -> Match {
+        let event = &batch.events[row as usize];
+        Match {
+            time: event.time,
+            parties: Parties::of(event),
+            log: self.sources.get(batch.source_of(row)).unwrap_or_default(),
+            position: event.position,
+            record: String::from_utf8_lossy(batch.raw(event)).into_owned(),
+            ..Match::default()
+        }
+    }
+
+    fn publish(&self, matched: Match, is_stored: bool, finalized: &mut FinalizedBatch) {
+        if self.wanted_matches.all {
+            finalized.all_matches.push(matched.clone());
+        }
+        if is_stored {
+            finalized.stored_matches.push(matched.into_stored());
+        }
+    }
+}

@@ -1,0 +1,221 @@
+//! The events of a forensic timeline, and the steps that outline an attack.
+
+use crate::entity::{Entity, hash_bytes};
+use crate::event::{Position, Value};
+use crate::{
+    Body, Event, EventClass, Example, Finding, FindingId, Host, Severity, Text, Timestamp, Verdict,
+};
+use serde::{Deserialize, Serialize};
+
+/// The title under which the models' alerts appear among the rules.
+pub const MODEL_ALERT: &str = "Anomaly detected by the models";
+
+/// The longest name of a host or account.
+const MAX_NAME_BYTES: usize = 256;
+
+/// The number of steps after which an outline accepts only those of a new rule.
+const MAX_SIMILAR_STEPS: usize = 16;
+
+const MAX_STEP_SUMMARY_BYTES: usize = 400;
+
+/// The hosts and the account of an event. A name is empty if the event has none.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Parties {
+    /// The organization's host on which the event took place.
+    pub host: Text,
+    pub account: Text,
+    pub source: Text,
+    pub destination: Text,
+}
+
+impl Parties {
+    pub fn of(event: &Event) -> Self {
+        let name = |host: Option<&Host>| {
+            let remote = host.filter(|host| !host.is_loopback());
+            remote.map(|host| shorten(&host.to_string())).unwrap_or_default()
+        };
+        let source = name(event.src.as_ref().map(|end| &end.host));
+        let account = event.user.as_deref().map(shorten).unwrap_or_default();
+        if event.is_api_call() || event.is_service_sign_in() {
+            return Self { account, source, ..Self::default() };
+        }
+
+        // A resolver is not the target of the queries that it answers.
+        let target = event.dst.as_ref().filter(|_| !matches!(event.body, Body::Dns(_)));
+        let destination = name(target.map(|end| &end.host));
+        let is_logged_by_destination = event.is_from_host_log()
+            || event.is_from_access_log()
+            || matches!(event.body, Body::Authentication(_));
+
+        let host = match event.extra("Computer").and_then(Value::as_str) {
+            Some(computer) => shorten(computer),
+            None if event.is_src_internal() && !is_logged_by_destination => source.clone(),
+            None => destination.clone(),
+        };
+        Self { host, account, source, destination }
+    }
+
+    pub fn names(&self) -> [&str; 4] {
+        [&self.host, &self.account, &self.source, &self.destination]
+    }
+}
+
+fn shorten(name: &str) -> Text {
+    name[..name.floor_char_boundary(MAX_NAME_BYTES)].into()
+}
+
+/// A rule that matched an event, or the models' alert on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cause {
+    pub title: Text,
+    pub severity: Severity,
+    pub technique: Option<Text>,
+}
+
+impl Cause {
+    /// Returns a verdict's rules, followed by the models if they have flagged the event.
+    pub fn all_of(verdict: &Verdict, is_model_alert: bool) -> Vec<Self> {
+        let rules = verdict.rules.iter().map(|hit| Self {
+            title: hit.title.clone(),
+            severity: hit.severity,
+            technique: hit.technique.clone(),
+        });
+        let models = is_model_alert.then(|| Self {
+            title: MODEL_ALERT.into(),
+            severity: verdict.severity,
+            technique: None,
+        });
+        rules.chain(models).collect()
+    }
+}
+
+/// An event that matched a rule or raised a model alert. The encoding is positional.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Match {
+    pub time: Timestamp,
+    /// `None` if the event's rules are too weak to report it.
+    pub finding: Option<FindingId>,
+    pub parties: Parties,
+    pub causes: Vec<Cause>,
+    /// Whether the alert is about the window of activity that ends with this event.
+    pub is_window: bool,
+    pub summary: String,
+    /// The name of the file or stream.
+    pub log: Text,
+    pub position: Position,
+    pub record: String,
+}
+
+/// The place of a match in a timeline. Events with equal times keep the order of their log, and an
+/// event that is analyzed again has the same key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct MatchKey {
+    pub time: Timestamp,
+    pub offset: u64,
+    pub digest: u64,
+    pub finding: Option<FindingId>,
+    pub is_window: bool,
+}
+
+impl Match {
+    /// The longest record that a store retains.
+    pub const MAX_STORED_BYTES: usize = 8 << 10;
+
+    /// Converts an example, which knows only the entity of its finding.
+    pub fn from_example(finding: &Finding, example: Example) -> Self {
+        let name = finding.entity.with_text(shorten);
+        let parties = match finding.entity {
+            Entity::User(_) => Parties { account: name, ..Parties::default() },
+            Entity::Host(_) | Entity::Source(_) => Parties { host: name, ..Parties::default() },
+        };
+        Self {
+            time: example.time,
+            finding: Some(finding.id),
+            parties,
+            causes: Cause::all_of(&example.verdict, example.verdict.rules.is_empty()),
+            is_window: example.class == EventClass::Window,
+            summary: example.summary,
+            log: example.source,
+            position: example.position,
+            record: example.raw,
+        }
+    }
+
+    pub fn key(&self) -> MatchKey {
+        MatchKey {
+            time: self.time,
+            offset: self.position.offset,
+            digest: hash_bytes(self.stored_part().as_bytes()),
+            finding: self.finding,
+            is_window: self.is_window,
+        }
+    }
+
+    fn stored_part(&self) -> &str {
+        &self.record[..self.record.floor_char_boundary(Self::MAX_STORED_BYTES - '…'.len_utf8())]
+    }
+
+    /// Cuts the record to the length that a store retains, and marks the cut.
+    #[must_use]
+    pub fn into_stored(mut self) -> Self {
+        if self.record.len() > Self::MAX_STORED_BYTES {
+            self.record = format!("{}…", self.stored_part());
+        }
+        self
+    }
+
+    /// Returns the texts that may name a person.
+    pub fn texts(&self) -> impl Iterator<Item = &str> {
+        self.parties.names().into_iter().chain([&*self.summary, &*self.record])
+    }
+
+    /// Returns the approximate size in memory.
+    pub fn weight(&self) -> usize {
+        let texts: usize = self.texts().map(str::len).sum();
+        let causes = self.causes.iter().map(|cause| size_of::<Cause>() + cause.title.len());
+        size_of::<Self>() + self.log.len() + texts + causes.sum::<usize>()
+    }
+}
+
+/// The first event of one rule among the same parties.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Step {
+    pub time: Timestamp,
+    pub parties: Parties,
+    pub cause: Cause,
+    pub summary: String,
+}
+
+/// The distinct steps of one finding.
+#[derive(Clone, Debug, Default, Serialize)]
+pub struct Outline {
+    pub steps: Vec<Step>,
+}
+
+impl Outline {
+    /// Adds a match under its most severe cause, unless it repeats an earlier step.
+    pub fn add(&mut self, matched: &Match) {
+        let Some(cause) = matched.causes.iter().rev().max_by_key(|cause| {
+            // A rule's title says more than the models' alert.
+            (cause.title != MODEL_ALERT, cause.severity)
+        }) else {
+            return;
+        };
+
+        let has_cause = |step: &Step| step.cause == *cause;
+        let is_full = self.steps.len() >= MAX_SIMILAR_STEPS;
+        let is_repeated = |step: &Step| is_full || step.parties == matched.parties;
+        if self.steps.iter().any(|step| has_cause(step) && is_repeated(step)) {
+            return;
+        }
+
+        let length = matched.summary.floor_char_boundary(MAX_STEP_SUMMARY_BYTES);
+        self.steps.reserve_exact(1);
+        self.steps.push(Step {
+            time: matched.time,
+            parties: matched.parties.clone(),
+            cause: cause.clone(),
+            summary: matched.summary[..length].to_owned(),
+        });
+    }
+}
