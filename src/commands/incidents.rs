@@ -1,6 +1,8 @@
 //! `watchfire incidents`: triages, comments on, merges and splits the incidents of a cluster or of
 //! `detect`.
 
+mod timeline;
+
 use super::findings::{PAGE_SIZE, StatusArg, check_assignee, page_note, print_warning};
 use crate::backend::{Backend, BackendArgs, LOCAL_CLUSTER};
 use crate::prompt::{Output, emit, emit_field, print, print_json, print_styled, style};
@@ -43,6 +45,8 @@ pub enum IncidentsCommand {
     List(ListArgs),
     /// Show an incident with its timeline, comments and history
     Show(IncidentArgs),
+    /// Print every rule match and model alert of an incident, for Timesketch or Timeline Explorer
+    Timeline(timeline::TimelineArgs),
     /// Acknowledge, assign, close or reopen an incident
     Set(SetArgs),
     /// Add, edit or erase a comment
@@ -181,6 +185,7 @@ pub async fn run(command: &IncidentsCommand) -> Result<()> {
     match command {
         IncidentsCommand::List(args) => list(args).await,
         IncidentsCommand::Show(args) => show(args).await,
+        IncidentsCommand::Timeline(args) => timeline::run(args).await,
         IncidentsCommand::Set(args) => set(args).await,
         IncidentsCommand::Comment(args) => comment(args).await,
         IncidentsCommand::Merge { incident, other } => {

@@ -52,7 +52,7 @@ def plant(cluster, hook):
     cluster.settle()
     assert hook.bodies(ERASED)
     expected = {"finding", "incident", "comment", "evidence", "label", "search_terms", "profile",
-                "training_sample", "delivery", "record"}
+                "training_sample", "delivery", "record", "timeline"}
     until(f"all of {expected}", lambda: print(found := kinds(cluster, ERASED)) or found == expected)
     cluster.try_run("learning", "run")
     assert len([it for it in export(cluster, ERASED) if it["kind"] == "record"]) == 103

@@ -269,6 +269,7 @@ impl FindingsActor {
             state.record.examples.push((id, *number, example));
             *number += 1;
         }
+        state.record.matches.extend(settled.stored_matches);
         self.observer.on_matches(&settled.all_matches);
         self.count_losses(state);
         self.learn(state, sequence, settled.training_rows);
@@ -380,6 +381,7 @@ impl Actor for FindingsActor {
         aggregator.restore(self.resumed.clone());
         aggregator.selects_training_rows = self.learner.is_some();
         aggregator.wanted_matches.all = self.observer.wants_matches();
+        aggregator.wanted_matches.stored = self.recorder.stores_matches();
         Ok(FindingsState {
             aggregator,
             counted: ProcessorLosses::default(),

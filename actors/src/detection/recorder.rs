@@ -3,6 +3,7 @@
 use crate::ports::{BoxFuture, Error};
 use detection::features::state::StateEntry;
 use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::timeline::Match;
 use domain::{CounterKind, Example, Filings, Finding, FindingId, SourceId, Timestamp};
 use std::collections::BTreeMap;
 
@@ -41,6 +42,8 @@ pub struct DetectionRecord {
     pub filings: Filings,
     /// Example events, with their index within the finding.
     pub examples: Vec<(FindingId, u32, Example)>,
+    /// The events for the findings' timelines, if the recorder stores them.
+    pub matches: Vec<Match>,
     /// Counts per source and hour of event time.
     pub hours: BTreeMap<(SourceId, i64, CounterKind), u64>,
     /// The matches suppressed by each exception.
@@ -57,4 +60,9 @@ pub struct DetectionRecord {
 pub trait Recorder: Send + Sync {
     /// Persists `record`, which is durable once the future resolves. An error stops the node.
     fn record(&self, record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>>;
+
+    /// Returns whether the recorder needs [`DetectionRecord::matches`].
+    fn stores_matches(&self) -> bool {
+        false
+    }
 }

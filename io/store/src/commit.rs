@@ -1,12 +1,13 @@
 //! The single write path, which applies all changes of a batch in one transaction.
 
-use crate::limits::MAX_FINDINGS;
+use crate::limits::{MAX_FINDINGS, MAX_MATCHES};
 use crate::tables::{
     checkpoints, counts, entities, examples, exceptions, filings, findings, hours, incidents,
-    ledger,
+    ledger, matches,
 };
 use crate::{EntityState, LedgerEntry, Result, SegmentCount};
 use domain::exception::{ExceptionId, SuppressionCounts};
+use domain::timeline::Match;
 use domain::{Example, Filings, Finding, FindingId, HourCounts};
 use redb::WriteTransaction;
 use std::collections::BTreeMap;
@@ -27,6 +28,8 @@ pub struct Commit {
     /// Examples by finding and index, which must be below
     /// [`MAX_FINDING_EXAMPLES`](domain::limits::MAX_FINDING_EXAMPLES).
     pub examples: Vec<(FindingId, u32, Example)>,
+    /// Events for the timelines of findings. Beyond [`MAX_MATCHES`], the oldest are evicted.
+    pub matches: Vec<Match>,
     /// Filings, which are merged into the stored ones.
     pub filings: Filings,
     /// Filings to delete, of findings that were replicated from other nodes.
@@ -91,6 +94,9 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     if !commit.examples.is_empty() {
         examples::write(txn, &commit.examples)?;
     }
+    if !commit.matches.is_empty() {
+        matches::write(txn, &commit.matches, MAX_MATCHES)?;
+    }
     if !commit.findings.is_empty() {
         let oldest = findings::oldest(txn, MAX_FINDINGS)?;
         outcome.evicted = oldest.len() as u64;
@@ -104,6 +110,7 @@ pub(crate) fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Resu
         findings::remove(txn, ids)?;
         counts::remove(txn, ids)?;
         examples::remove(txn, ids)?;
+        matches::remove(txn, ids)?;
         filings::remove(txn, ids)?;
         incidents::remove_triage(txn, ids)?;
     }

@@ -1,7 +1,8 @@
 //! Applies erasures to commits and to the stored records.
 
-use crate::tables::{entities, examples, filings, findings, labels};
+use crate::tables::{entities, examples, filings, findings, labels, matches};
 use crate::{Commit, EntityState, Result, StoreView, commit};
+use domain::timeline::{Match, MatchKey};
 use domain::{Example, Filing, Finding, FindingId, Label};
 use erasure::{Erasures, UNDATED};
 use redb::{ReadableTable as _, WriteTransaction};
@@ -29,6 +30,10 @@ pub(crate) fn filter<'a>(erasures: &Erasures, commit: &'a Commit) -> Cow<'a, Com
         true => erasures.holds_example(it),
         false => !erasures.covers_example(it),
     });
+    commit.matches.retain(|matched| {
+        let has_erased_finding = matched.finding.is_some_and(|id| erased.contains(&id));
+        !has_erased_finding && !erasures.covers(matched.texts(), matched.time)
+    });
     commit.filings.values_mut().for_each(|filing| erasures.filter_filing(filing));
     commit.entities.retain(|state| !covers_state(erasures, state));
     Cow::Owned(commit)
@@ -39,6 +44,8 @@ pub enum PersonalRecord {
     Finding(Finding),
     /// An event of a finding, and its index.
     Example(FindingId, u32, Box<Example>),
+    /// An event in the timeline of a finding.
+    Match(Box<Match>),
     /// A label, with only those of its events.
     Label(Label),
     Filing(FindingId, Filing),
@@ -64,6 +71,12 @@ impl StoreView {
             let example = examples::decode(id, index, stored.value())?;
             if erasures.covers_example(&example) {
                 found(PersonalRecord::Example(id, index, example.into()));
+            }
+        }
+        for matched in self.all_matches()? {
+            let matched = matched?;
+            if erasures.covers(matched.texts(), matched.time) {
+                found(PersonalRecord::Match(matched.into()));
             }
         }
         for mut label in self.labels()? {
@@ -95,6 +108,7 @@ impl StoreView {
 pub(crate) struct Covered {
     findings: Vec<FindingId>,
     examples: Vec<(FindingId, u32)>,
+    matches: Vec<MatchKey>,
     labels: Vec<FindingId>,
     filings: Vec<FindingId>,
     entities: Vec<(u32, u8, u64)>,
@@ -106,6 +120,7 @@ impl Covered {
         view.for_each_covered(erasures, |record| match record {
             PersonalRecord::Finding(it) => all.findings.push(it.id),
             PersonalRecord::Example(id, index, _) => all.examples.push((id, index)),
+            PersonalRecord::Match(matched) => all.matches.push(matched.key()),
             PersonalRecord::Label(it) => all.labels.push(it.finding),
             PersonalRecord::Filing(id, _) => all.filings.push(id),
             PersonalRecord::Profile(it) => all.entities.push((it.workload, it.kind, it.key)),
@@ -151,8 +166,9 @@ impl Covered {
             erasures.filter_filing(&mut filing);
             filings::write(txn, &[(FindingId(*id), filing)].into())?;
         }
+        matches::remove_keys(txn, &self.matches)?;
         entities::write(txn, &[], &self.entities)?;
         let by_finding = self.findings.len() + self.labels.len() + self.filings.len();
-        Ok(by_finding + self.examples.len() + self.entities.len())
+        Ok(by_finding + self.examples.len() + self.matches.len() + self.entities.len())
     }
 }

@@ -47,6 +47,9 @@ pub const MAX_EXCEPTIONS: usize = 1_024;
 /// examples, and last six weeks at a thousand per hour or decades at a hundred per day.
 pub const MAX_FINDINGS: u64 = 1 << 20;
 
+/// The maximum number of events in the timelines of findings. They usually take about 1 GB.
+pub const MAX_MATCHES: u64 = 500_000;
+
 /// The maximum number of findings per query. Paginate with the last finding's key.
 pub const MAX_LISTED_FINDINGS: usize = 10_000;
 

@@ -11,7 +11,7 @@ use risk::EntityRisk;
 use std::sync::Arc;
 
 impl NodeClient {
-    fn incidents(&self) -> IncidentClient<'_> {
+    pub(super) fn incidents(&self) -> IncidentClient<'_> {
         IncidentClient { transport: &self.transport, address: &self.address }
     }
 }

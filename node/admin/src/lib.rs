@@ -31,6 +31,7 @@ mod health;
 mod hours;
 mod incident_output;
 mod incident_records;
+pub mod incident_timeline;
 mod inspection;
 mod learning;
 mod logs;

@@ -120,7 +120,8 @@ pub(super) fn is_export(uri: &axum::http::Uri) -> bool {
     let is_report = matches!(uri.path(), "/api/v1/report" | "/api/v1/evidence");
     let query = Query::<std::collections::BTreeMap<String, String>>::try_from_uri(uri);
     let is_file = query.is_ok_and(|query| query.get("format").is_some_and(|it| it != "json"));
-    uri.path() == "/api/threat/export" || is_report && is_file
+    let is_timeline = is_triage(uri.path()) && uri.path().ends_with("/timeline");
+    uri.path() == "/api/threat/export" || is_timeline || is_report && is_file
 }
 
 /// Returns the action and the detail of a request. Passwords and channel secrets are redacted, and

@@ -131,7 +131,8 @@ pub async fn authorize(
     let body = read_body(body, max_bytes).await?;
     guard.state.check_region_scope(&caller, permission, parts.uri.path(), &body)?;
     // Some reads use `POST` because the query is too long for a URL.
-    if permission == Permission::Read {
+    let is_event_export = permission == Permission::Search && is_export(&parts.uri);
+    if permission == Permission::Read || is_event_export {
         if is_export(&parts.uri) {
             let entry = guard.state.audit_entry(&caller.name, &format!("GET {}", parts.uri), "");
             guard.state.record_audit(entry, true).await?;

@@ -33,6 +33,7 @@ pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(merge_incidents))
         .routes(routes!(unmerge_incidents))
         .routes(routes!(split_incident))
+        .routes(routes!(super::incident_timeline::incident_timeline))
 }
 
 /// An incident with its history.

@@ -28,6 +28,7 @@ mod findings;
 pub mod guard;
 mod health;
 mod incident_routes;
+mod incident_timeline;
 mod instrumentation;
 mod integrations;
 mod learning;

@@ -134,8 +134,8 @@ async fn every_route_enforces_its_permission() {
         assert_eq!(server.request(&route, &[], &json!({})).await.status, 401, "{route}");
         let wrong = ["Authorization: Bearer wfk_0"];
         assert_eq!(server.request(&route, &wrong, &json!({})).await.status, 401, "{route}");
-        // GET routes are always reads. Reads with a long query use POST.
-        let reads = permission == Permission::Read;
+        // GET routes are always reads, of findings or events. Reads with a long query use POST.
+        let reads = matches!(permission, Permission::Read | Permission::Search);
         assert!(reads || method != "GET", "{route}");
         assert!(!reads || ["GET", "POST"].contains(&method), "{route}");
         // Skip the event stream, which never ends for an authorized reader.

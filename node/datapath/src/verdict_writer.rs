@@ -293,6 +293,10 @@ fn finding_hits(job: &Job, accounted: &[BatchReceipt]) -> Vec<FindingHit> {
 pub struct WriterHandle(pub Arc<VerdictWriter>);
 
 impl Recorder for WriterHandle {
+    fn stores_matches(&self) -> bool {
+        true
+    }
+
     fn record(&self, mut record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {

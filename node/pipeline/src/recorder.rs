@@ -163,6 +163,10 @@ pub fn writers(output: Option<FindingsOutput>) -> Vec<Box<dyn FindingWriter>> {
 pub struct RecorderHandle(pub Arc<StoreRecorder>);
 
 impl Recorder for RecorderHandle {
+    fn stores_matches(&self) -> bool {
+        self.0.store.is_some()
+    }
+
     fn record(&self, record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {

@@ -96,6 +96,10 @@ fn stored_json(record: PersonalRecord) -> Vec<Value> {
         // The replicated record stands for it.
         PersonalRecord::Finding(_) => Vec::new(),
         PersonalRecord::Example(id, _, example) => vec![example_json("evidence", id, &example)],
+        PersonalRecord::Match(matched) => vec![json!({
+            "kind": "timeline", "finding": matched.finding, "time": format_time(matched.time),
+            "source": matched.log, "summary": matched.summary, "raw": matched.record,
+        })],
         PersonalRecord::Label(label) => {
             label.examples.iter().map(|it| example_json("label", label.finding, it)).collect()
         }

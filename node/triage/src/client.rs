@@ -4,7 +4,8 @@ use crate::limits::{CLIENT_TIMEOUT, MAX_RECORDS_PER_MESSAGE};
 use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery};
 use cluster::rpc;
 use cluster::transport::Transport;
-use domain::{Text, codec};
+use domain::timeline::{Match, MatchKey};
+use domain::{FindingId, Text, codec};
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
 use risk::EntityRisk;
 
@@ -69,6 +70,19 @@ impl IncidentClient<'_> {
     pub async fn risk(self, query: RiskQuery) -> Result<Vec<EntityRisk>, rpc::Error> {
         match self.call(IncidentRequest::Risk(query)).await? {
             IncidentResponse::Risk(all) => Ok(all),
+            other => Err(rpc::Error::unexpected(&other)),
+        }
+    }
+
+    /// Returns the next of the events that the node has stored, or none at the end.
+    pub async fn timeline_page(
+        self,
+        id: IncidentId,
+        findings: Vec<FindingId>,
+        after: Option<MatchKey>,
+    ) -> Result<Vec<Match>, rpc::Error> {
+        match self.call(IncidentRequest::Timeline { id, findings, after }).await? {
+            IncidentResponse::Timeline(page) => Ok(page),
             other => Err(rpc::Error::unexpected(&other)),
         }
     }

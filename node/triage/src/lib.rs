@@ -4,7 +4,7 @@
 //! offers the same operations on the store of `detect`.
 
 pub mod client;
-mod limits;
+pub mod limits;
 pub mod local;
 mod message;
 mod replica;

@@ -38,3 +38,9 @@ pub const MAX_CONCURRENT_UPDATES: usize = 256;
 
 /// The hosts and accounts in a ranking. With all their parts, they fit into one frame.
 pub const MAX_RANKED_ENTITIES: u16 = 500;
+
+/// The size of one page of a timeline.
+pub const TIMELINE_PAGE_BYTES: usize = 2 << 20;
+
+/// The findings whose IDs fit into the request for a timeline.
+pub const MAX_TIMELINE_FINDINGS: usize = 100_000;

@@ -2,7 +2,8 @@
 
 use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
-use domain::{Text, Timestamp, codec};
+use domain::timeline::{Match, MatchKey};
+use domain::{FindingId, Text, Timestamp, codec};
 use incidents::{Action, CommentId, Effects, HistoryItem, IncidentId, Record, Snapshot};
 use risk::EntityRisk;
 use serde::{Deserialize, Serialize};
@@ -35,6 +36,12 @@ pub enum IncidentRequest {
     Compare(Vec<u64>),
     Store(Vec<Record>),
     Risk(RiskQuery),
+    /// Returns one page of the events that this node has stored for an incident's findings.
+    Timeline {
+        id: IncidentId,
+        findings: Vec<FindingId>,
+        after: Option<MatchKey>,
+    },
 }
 
 /// A request for risk scores at a time.
@@ -80,6 +87,7 @@ pub enum IncidentResponse {
     Buckets(Vec<u16>),
     Stored,
     Risk(Vec<EntityRisk>),
+    Timeline(Vec<Match>),
 }
 
 /// What an action has changed.

@@ -11,7 +11,7 @@ pub use progress::IncidentProgress;
 
 use crate::limits::{
     FILING_BUDGET_DIVISOR, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE,
-    NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, READING_BUDGET_DIVISOR, TICK,
+    NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, READING_BUDGET_DIVISOR, TICK, TIMELINE_PAGE_BYTES,
 };
 use crate::replica::Replica;
 use crate::{IncidentRequest, IncidentResponse, Outcome};
@@ -34,7 +34,7 @@ use incidents::{Action, IncidentId, Settings, Snapshot};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use store::Store;
+use store::{Store, StoreView};
 
 /// The encoded lists that are retained for readers who are between two chunks.
 const RETAINED_LISTS: usize = 3;
@@ -303,6 +303,15 @@ impl IncidentService {
         Ok(IncidentResponse::History(rest.take(MAX_RECORDS_PER_MESSAGE).collect()))
     }
 
+    async fn read_store<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(StoreView) -> store::Result<T> + Send + 'static,
+    ) -> Result<T, rpc::Error> {
+        let store = Arc::clone(&self.deps.store);
+        let result = self.deps.threads.run_blocking(move || read(store.view()?)).await;
+        result.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)
+    }
+
     async fn respond(
         &self,
         caller: &Caller,
@@ -329,6 +338,12 @@ impl IncidentService {
                 let risks = self.deps.threads.run_blocking(move || query.run(&snapshot)).await;
                 risks.map(IncidentResponse::Risk).map_err(rpc::Error::rejected)
             }
+            IncidentRequest::Timeline { findings, after, .. } => {
+                let read = move |view: StoreView| {
+                    view.timeline_page(&findings, after, TIMELINE_PAGE_BYTES)
+                };
+                self.read_store(read).await.map(IncidentResponse::Timeline)
+            }
             _ if operator.is_some() => {
                 Err(rpc::Error::rejected("only nodes may send this request"))
             }
@@ -353,6 +368,7 @@ impl rpc::Service for IncidentService {
                 Permission::Write(Resource::People)
             }
             IncidentRequest::Act { .. } => Permission::Write(Resource::Threats),
+            IncidentRequest::Timeline { .. } => Permission::Search,
             IncidentRequest::List { .. }
             | IncidentRequest::Chunk { .. }
             | IncidentRequest::History { .. }
@@ -363,8 +379,15 @@ impl rpc::Service for IncidentService {
     }
 
     fn audit(request: &IncidentRequest) -> Option<String> {
-        let IncidentRequest::Act { id, action, .. } = request else { return None };
-        Some(format!("ChangeIncident {}", action.describe(*id)))
+        match request {
+            IncidentRequest::Act { id, action, .. } => {
+                Some(format!("ChangeIncident {}", action.describe(*id)))
+            }
+            IncidentRequest::Timeline { id, after: None, .. } => {
+                Some(format!("ExportTimeline export the timeline of {id}"))
+            }
+            _ => None,
+        }
     }
 
     fn handle(

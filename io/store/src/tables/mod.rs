@@ -15,6 +15,7 @@ pub mod hours;
 pub mod incidents;
 pub mod labels;
 pub mod ledger;
+pub mod matches;
 pub mod meta;
 
 use crate::Result;
@@ -55,6 +56,8 @@ pub(crate) const ALL: &[&dyn AnyTable] = &[
     &incidents::TRIAGE,
     &incidents::REVIEWED,
     &labels::TABLE,
+    &matches::TABLE,
+    &matches::ORDER,
     &blobs::TABLE,
     &bundles::TABLE,
 ];

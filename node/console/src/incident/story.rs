@@ -6,6 +6,7 @@ use crate::widgets::events;
 use crate::widgets::{error_state, severity_tag, time_tag};
 use admin::{record_fields, record_signature};
 use cluster::replication::ReplicatedFinding;
+use coordination::roles::Permission;
 use domain::evidence::matched_rules;
 use domain::terms::TermKind;
 use domain::{Example, FindingClass, Severity, Timestamp, technique};
@@ -227,9 +228,24 @@ pub(super) fn timeline(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
         }
         li { (at(last)) i.mark {} p { "Last seen"
             @if omitted > 0 { span.soft { "; " (omitted) " less severe steps are not shown" } } } }
-    } };
+    } (export_links(case)) };
     let zone = only_day.as_ref().map_or_else(|| "UTC".to_owned(), |day| format!("{day}, UTC"));
     panel("timeline", "Timeline", &zone, &body)
+}
+
+fn export_links(case: &Case<'_>) -> Markup {
+    let url = format!("/api/v1/incidents/{}/timeline", case.incident.id);
+    html! {
+        @if case.request.role.allows(Permission::Search) {
+            footer.foot {
+                span { "Every match, for Timesketch or Timeline Explorer" }
+                span.acts {
+                    a #timeline-csv href=(url) download { "Export CSV" }
+                    a href={ (url) "?format=jsonl" } download { "Export JSON lines" }
+                }
+            }
+        }
+    }
 }
 
 pub(super) fn raw(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {

@@ -70,6 +70,7 @@ impl CommitBuilder {
         (commit.suppressed, commit.filings) = (record.suppressed, record.filings);
         (commit.ledger, commit.findings, commit.examples) =
             (ledger, record.findings, record.examples);
+        commit.matches = record.matches;
         commit.findings.extend(record.closed);
         Ok(commit)
     }

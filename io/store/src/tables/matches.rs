@@ -1,0 +1,219 @@
+//! `matches`: (finding, time, event) → an event of a finding's timeline, and `matches_order`:
+//! sequence number → finding, for evicting the timelines that were begun first.
+
+use crate::{Result, StoreView, record};
+use domain::timeline::{Match, MatchKey, Outline};
+use domain::{FindingId, Timestamp};
+use redb::{ReadableTable as _, ReadableTableMetadata as _, TableDefinition, WriteTransaction};
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+type Key = (u128, i64, u64, u64, bool);
+
+pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("matches");
+pub(crate) const ORDER: TableDefinition<u64, u128> = TableDefinition::new("matches_order");
+pub const VERSION: u8 = 1;
+
+/// The first events of a finding that its outline reads, besides those of its examples.
+const OUTLINED_MATCHES: usize = 64;
+
+type Matches = Box<dyn Iterator<Item = Result<Match>>>;
+
+const fn table_key(id: FindingId, key: MatchKey) -> Key {
+    (id.0, key.time.micros(), key.offset, key.digest, key.is_window)
+}
+
+/// Returns the keys of a finding from an event on.
+const fn keys_from(id: FindingId, time: Timestamp, offset: u64) -> RangeInclusive<Key> {
+    (id.0, time.micros(), offset, 0, false)..=(id.0, i64::MAX, u64::MAX, u64::MAX, true)
+}
+
+const fn all_keys(id: FindingId) -> RangeInclusive<Key> {
+    keys_from(id, Timestamp::from_micros(i64::MIN), 0)
+}
+
+fn decode(finding: u128, stored: &[u8]) -> Result<Match> {
+    record::open("matches", VERSION, &finding.to_le_bytes(), stored)
+}
+
+/// Writes matches, and evicts the oldest timelines until at most `capacity` matches remain.
+pub(crate) fn write(txn: &WriteTransaction, matches: &[Match], capacity: u64) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    let mut order = txn.open_table(ORDER)?;
+
+    for run in matches.chunk_by(|one, next| one.finding == next.finding) {
+        let Some(id) = run[0].finding else { continue };
+        if table.range(all_keys(id))?.next().is_none() {
+            let next = order.last()?.map_or(0, |(number, _)| number.value() + 1);
+            order.insert(next, id.0)?;
+        }
+        for matched in run {
+            let sealed = record::seal(VERSION, &id.0.to_le_bytes(), matched)?;
+            table.insert(table_key(id, matched.key()), sealed.as_slice())?;
+        }
+    }
+
+    // The order still lists the findings that have expired, so it needs the bound too.
+    while table.len()?.max(order.len()?) > capacity {
+        let Some((_, oldest)) = order.pop_first()? else { break };
+        clear(&mut table, FindingId(oldest.value()))?;
+    }
+    Ok(())
+}
+
+/// Removes the keys one by one, because `retain_in` copies a page for each.
+fn clear(table: &mut redb::Table<Key, &[u8]>, id: FindingId) -> Result<()> {
+    let keys = table.range(all_keys(id))?.map(|entry| Ok(entry?.0.value()));
+    for key in keys.collect::<Result<Vec<Key>>>()? {
+        table.remove(key)?;
+    }
+    Ok(())
+}
+
+pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    findings.iter().try_for_each(|id| clear(&mut table, *id))
+}
+
+pub(crate) fn remove_keys(txn: &WriteTransaction, keys: &[MatchKey]) -> Result<()> {
+    let mut table = txn.open_table(TABLE)?;
+    for key in keys {
+        if let Some(id) = key.finding {
+            table.remove(table_key(id, *key))?;
+        }
+    }
+    Ok(())
+}
+
+impl StoreView {
+    /// Returns the matches of `findings` that follow `after`, in order, until they weigh
+    /// `max_bytes`. The page is empty at the end.
+    pub fn timeline_page(
+        &self,
+        findings: &[FindingId],
+        after: Option<MatchKey>,
+        max_bytes: usize,
+    ) -> Result<Vec<Match>> {
+        let mut page = BTreeMap::<MatchKey, Match>::new();
+        let mut bytes = 0;
+        // The first key that did not fit. No later one may be on the page.
+        let mut cutoff = None;
+
+        for &id in findings {
+            let keys = after.map_or(all_keys(id), |key| keys_from(id, key.time, key.offset));
+            for matched in self.timeline(id, keys)? {
+                let matched = matched?;
+                let key = matched.key();
+                if cutoff.is_some_and(|cutoff| key >= cutoff) {
+                    break;
+                }
+                if Some(key) > after && !page.contains_key(&key) {
+                    bytes += matched.weight();
+                    page.insert(key, matched);
+                }
+                while bytes > max_bytes
+                    && page.len() > 1
+                    && let Some((key, last)) = page.pop_last()
+                {
+                    bytes -= last.weight();
+                    cutoff = Some(key);
+                }
+            }
+        }
+        Ok(page.into_values().collect())
+    }
+
+    /// Returns the distinct steps of a finding, without reading all of its events.
+    pub fn outline(&self, id: FindingId) -> Result<Outline> {
+        let mut outline = Outline::default();
+        for matched in self.timeline(id, all_keys(id))?.take(OUTLINED_MATCHES) {
+            outline.add(&matched?);
+        }
+        // Every rule has an example, however late it matched.
+        for example in self.examples(id)? {
+            let keys = keys_from(id, example.time, example.position.offset);
+            if let Some(matched) = self.stored_matches(keys)?.next() {
+                outline.add(&matched?);
+            }
+        }
+        Ok(outline)
+    }
+
+    pub(crate) fn all_matches(&self) -> Result<Matches> {
+        let first = *all_keys(FindingId(0)).start();
+        self.stored_matches(first..=*all_keys(FindingId(u128::MAX)).end())
+    }
+
+    /// Returns a finding's matches in `keys`. If it has none at all, its examples stand in.
+    fn timeline(&self, id: FindingId, keys: RangeInclusive<Key>) -> Result<Matches> {
+        if self.txn.open_table(TABLE)?.range(all_keys(id))?.next().is_some() {
+            return self.stored_matches(keys);
+        }
+        let mut substitutes = Vec::new();
+        if let Some(finding) = self.finding(id)? {
+            let examples = self.examples(id)?.into_iter();
+            substitutes.extend(examples.map(|example| Match::from_example(&finding, example)));
+        }
+        substitutes.sort_by_cached_key(Match::key);
+        Ok(Box::new(substitutes.into_iter().map(Ok)))
+    }
+
+    fn stored_matches(&self, keys: RangeInclusive<Key>) -> Result<Matches> {
+        let entries = self.txn.open_table(TABLE)?.range(keys)?;
+        Ok(Box::new(entries.map(|entry| {
+            let (key, stored) = entry?;
+            decode(key.value().0, stored.value())
+        })))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{Commit, Store};
+    use redb::backends::InMemoryBackend;
+
+    fn event(finding: u128, micros: i64) -> Match {
+        Match {
+            finding: Some(FindingId(finding)),
+            time: Timestamp::from_micros(micros),
+            record: "x".repeat(micros as usize * 37 % 900),
+            ..Match::default()
+        }
+    }
+
+    #[test]
+    fn pages_hold_each_match_once_and_in_order_even_after_a_replay() {
+        let matches: Vec<Match> = (0..300).map(|n| event(n % 7, n as i64 / 2)).collect();
+        let mut commit = Commit { matches, ..Commit::default() };
+        let store = Store::with_backend(InMemoryBackend::new()).unwrap();
+        store.commit(&commit).unwrap();
+        store.commit(&commit).unwrap();
+
+        let view = store.view().unwrap();
+        let findings: Vec<FindingId> = (0..7).map(FindingId).collect();
+        let mut read: Vec<Match> = Vec::new();
+        loop {
+            let page = view.timeline_page(&findings, read.last().map(Match::key), 3_000).unwrap();
+            if page.is_empty() {
+                break;
+            }
+            assert!(page.iter().map(Match::weight).sum::<usize>() <= 3_000);
+            read.extend(page);
+        }
+        commit.matches.sort_by_key(Match::key);
+        assert_eq!(read, commit.matches);
+    }
+
+    #[test]
+    fn a_full_table_evicts_by_arrival_and_not_by_event_time() {
+        let database = redb::Builder::new().create_with_backend(InMemoryBackend::new()).unwrap();
+        let txn = database.begin_write().unwrap();
+        write(&txn, &[event(9, 500), event(9, 501), event(5, 400)], 4).unwrap();
+        write(&txn, &[event(1, 0), event(1, 1)], 4).unwrap();
+
+        let table = txn.open_table(TABLE).unwrap();
+        let left = table.iter().unwrap().map(|entry| entry.unwrap().0.value().0);
+        assert_eq!(left.collect::<Vec<_>>(), [1, 1, 5]);
+    }
+}
