@@ -11,7 +11,7 @@ use anyhow::{Context, Result, bail};
 use api::Api;
 use clap::Args;
 use console::Console;
-use detect::{RunHandles, RunRequest, TimelineFile};
+use detect::{Outlines, RunHandles, RunRequest, TimelineFile};
 use detection::calibration::Budget;
 use detection::incidents::BackgroundSeverity;
 use domain::Severity;
@@ -163,6 +163,10 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let (mut request, only_shipped) = prepare(&arguments)?;
     let timeline = arguments.timeline.as_deref().map(|path| add_timeline(path, &mut request));
     let timeline = timeline.transpose()?;
+    let outlines = Arc::new(Outlines::default());
+    if arguments.report.is_some() {
+        request.observers.push(outlines.clone());
+    }
 
     let total: Option<u64> = request.inputs.iter().map(|(_, size)| *size).sum();
     let bar = match total.filter(|_| !follow) {
@@ -174,7 +178,8 @@ pub fn run(arguments: Arguments, verbose: bool) -> Result<ExitCode> {
     let result = runtime.block_on(run_with_progress(request, bar));
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
-    let (report, interrupted) = result?;
+    let (mut report, interrupted) = result?;
+    report.outlines = outlines.take();
 
     // The summary is printed even if the timeline cannot be written.
     let written = timeline.map(|timeline| write_timeline(&timeline, &report)).transpose();
@@ -242,7 +247,10 @@ fn add_timeline(path: &Path, request: &mut RunRequest) -> Result<Arc<TimelineFil
         bail!("--timeline needs the name of a file, such as timeline.csv");
     }
     let existing = path.canonicalize().ok();
-    let is_input = |input: &InputLocation| matches!(input, InputLocation::File(file) if file.canonicalize().ok() == existing);
+    let is_input = |input: &InputLocation| {
+        let InputLocation::File(file) = input else { return false };
+        file.canonicalize().ok() == existing
+    };
     if existing.is_some() && request.inputs.iter().any(|(input, _)| is_input(input)) {
         bail!("--timeline would overwrite {}, which is among the logs", path.display());
     }

@@ -38,7 +38,7 @@ const RANGE_PAGE_SIZE: u32 = 1_000;
 const EXPLAIN_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A partitioned node must not delay a finding's details for long.
-const EXAMPLES_TIMEOUT: Duration = Duration::from_secs(2);
+pub(super) const EXAMPLES_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Concurrent updates share the node's disk writes.
 const MAX_CONCURRENT_UPDATES: usize = 64;

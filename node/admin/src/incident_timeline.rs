@@ -1,14 +1,16 @@
-//! Exports the timeline of an incident. Each node holds the events that it has analyzed.
+//! Reads the timeline of an incident. Each node holds the events that it has analyzed.
 
+use super::findings::EXAMPLES_TIMEOUT;
 use super::{Error, FindingSource, NodeClient};
 use ::triage::limits::{MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
-use domain::timeline::{Match, MatchKey};
+use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Timestamp};
 use incidents::IncidentId;
 use report::timeline_file::TimelineFormat;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use text::{list, number};
+use tokio::time::timeout;
 
 /// An export in progress, which holds one page of each node at a time.
 pub struct TimelineExport {
@@ -25,7 +27,41 @@ pub struct TimelineExport {
     is_finished: bool,
 }
 
+/// The steps of an attack.
+#[derive(Default)]
+pub struct AttackSteps {
+    pub steps: Vec<Step>,
+    /// The nodes that did not respond.
+    pub missing: Vec<String>,
+}
+
 impl FindingSource {
+    pub async fn attack_steps(&self, findings: &[FindingId]) -> Result<AttackSteps, Error> {
+        let cluster = match self {
+            Self::Cluster(cluster, _) => cluster,
+            Self::Local(store) => {
+                let steps = ::triage::local::steps(&store.view()?, findings)?;
+                return Ok(AttackSteps { steps, missing: Vec::new() });
+            }
+        };
+        let fetch = |node: NodeClient| {
+            let findings = findings.to_vec();
+            async move {
+                let response = timeout(EXAMPLES_TIMEOUT, node.incidents().steps(findings)).await;
+                Ok(response.map_err(|elapsed| Error::Unexpected(elapsed.to_string()))??)
+            }
+        };
+
+        let mut all = AttackSteps::default();
+        for (name, response) in cluster.broadcast(fetch).await? {
+            match response {
+                Ok(steps) => all.steps.extend(steps),
+                Err(_) => all.missing.push(name),
+            }
+        }
+        Ok(all)
+    }
+
     pub async fn export_timeline(
         &self,
         id: IncidentId,

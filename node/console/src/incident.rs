@@ -4,6 +4,7 @@
 
 mod context;
 mod loading;
+mod picture;
 mod story;
 mod triage;
 
@@ -24,6 +25,9 @@ use tokio::time::timeout;
 
 /// The number of an incident's findings whose examples are loaded.
 const MAX_DETAILED_FINDINGS: usize = 12;
+
+/// The number of findings whose steps the picture chooses from.
+const MAX_PICTURED_FINDINGS: usize = 64;
 
 /// The findings that a page describes and that one form can change, most severe first.
 const MAX_FINDINGS: usize = 5_000;
@@ -80,7 +84,7 @@ impl<'a> Case<'a> {
         })
     }
 
-    /// Returns the findings to load examples of. Repetitions in other hours come last, so that they
+    /// Returns the findings to load evidence of. Repetitions in other hours come last, so that they
     /// cannot crowd out a step of the attack.
     fn detailed(&self) -> Vec<&'a ReplicatedFinding> {
         let others = self.findings.iter().filter(|it| Some(it.id) != self.opened.map(|it| it.id));
@@ -89,7 +93,7 @@ impl<'a> Case<'a> {
         all.sort_by_cached_key(|&it| {
             (!classes.insert(it.class), !rows.insert((&it.entity, it.class)))
         });
-        all.truncate(MAX_DETAILED_FINDINGS);
+        all.truncate(MAX_PICTURED_FINDINGS);
         all
     }
 
@@ -120,8 +124,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         return not_found(request, &snapshot);
     };
     let detailed = case.detailed();
-    let (loaded, history, respond) = tokio::join!(
-        join_all(detailed.iter().map(|record| api.examples(record))),
+    let (loaded, steps, history, respond) = tokio::join!(
+        join_all(detailed.iter().take(MAX_DETAILED_FINDINGS).map(|record| api.examples(record))),
+        api.attack_steps(case.incident.id, &detailed),
         api.incident_history(case.incident.id, snapshot.records.version),
         respond_panel(api, &case, detailed.first().copied()),
     );
@@ -144,6 +149,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     };
     let related = context::related_incidents(&case);
     let left = vec![
+        picture::render(&case, &steps),
         story::explanation(&case, evidence.first(), explained.as_deref(), &problems),
         story::summary(&case, &evidence),
         triage::history(&case, &history),

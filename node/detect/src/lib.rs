@@ -5,9 +5,11 @@
 //! [`RunRequest`].
 
 pub mod bench;
+mod outlines;
 mod report_builder;
 mod timeline;
 
+pub use outlines::Outlines;
 pub use timeline::TimelineFile;
 
 use crate::report_builder::ReportInputs;

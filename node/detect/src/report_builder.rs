@@ -83,6 +83,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         hidden: suppression_report(&tally, &request.exceptions),
         incidents,
         examples: recorded.examples,
+        outlines: BTreeMap::new(),
         timeline: timeline(&tally),
         forecasts: forecast_totals(&recorded.hours),
         histograms: histograms(&tally, bundle.as_deref(), &request.budget),

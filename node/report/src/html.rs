@@ -162,7 +162,6 @@ fn tile(label: &str, value: &str, note: &str) -> Markup {
 fn tiles(r: &RunReport) -> Markup {
     let v = &r.verdicts;
     let counts = r.total_counts();
-    let missing: u64 = v.missing.iter().map(|m| m.verdicts).sum();
     let speed = format!("{} per second", number(r.events_per_second.max(0.0).round() as u64));
     html! {
         dl.tiles {
@@ -172,8 +171,6 @@ fn tiles(r: &RunReport) -> Markup {
             (tile("Findings", &number(r.findings.len() as u64), "one per entity, attack and hour"))
             (tile("Events decided by rules", &number(v.by_rules), &format!("{} more by detectors",
                 number(v.by_voters))))
-            (tile("Missing model scores", &number(missing), if missing == 0 { "none" } else {
-                "see the Run section" }))
             (tile("Quarantined", &number(counts.quarantined), "malformed or repeated records"))
         }
     }

@@ -6,6 +6,7 @@
 //! [`terminal`] and [`page`].
 
 pub mod accounts;
+pub mod attack_picture;
 pub mod controls;
 pub mod digest;
 mod document;

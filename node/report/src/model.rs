@@ -4,9 +4,10 @@ pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
 use detection::drift::DriftStatus;
 use detection::tally::{AccountRisk, NewDevice};
+use domain::timeline::Outline;
 use domain::verdict::Absence;
 use domain::{
-    DetectorKind, EventClass, Finding, Incident, IntakeCounts, Severity, Text, Timestamp,
+    DetectorKind, EventClass, Finding, FindingId, Incident, IntakeCounts, Severity, Text, Timestamp,
 };
 use forecast::Outlook;
 use host::DatagramStats;
@@ -272,6 +273,8 @@ pub struct RunReport {
     pub incidents: Vec<Incident>,
     /// Replayable example verdicts for each finding.
     pub examples: ExampleStore,
+    /// The steps of each finding, for the pictures of the HTML page.
+    pub outlines: BTreeMap<FindingId, Outline>,
     /// Total and flagged events over event time.
     pub timeline: Vec<TimelineBucket>,
     /// Forecasts for the days after the last event. Requires at least two days of input.

@@ -4,7 +4,7 @@ use crate::limits::{CLIENT_TIMEOUT, MAX_RECORDS_PER_MESSAGE};
 use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery};
 use cluster::rpc;
 use cluster::transport::Transport;
-use domain::timeline::{Match, MatchKey};
+use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Text, codec};
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
 use risk::EntityRisk;
@@ -83,6 +83,13 @@ impl IncidentClient<'_> {
     ) -> Result<Vec<Match>, rpc::Error> {
         match self.call(IncidentRequest::Timeline { id, findings, after }).await? {
             IncidentResponse::Timeline(page) => Ok(page),
+            other => Err(rpc::Error::unexpected(&other)),
+        }
+    }
+
+    pub async fn steps(self, findings: Vec<FindingId>) -> Result<Vec<Step>, rpc::Error> {
+        match self.call(IncidentRequest::Steps(findings)).await? {
+            IncidentResponse::Steps(steps) => Ok(steps),
             other => Err(rpc::Error::unexpected(&other)),
         }
     }

@@ -1,12 +1,14 @@
 //! The incidents and the triage state in the store of `detect`, which has a single writer.
 
 use crate::Outcome;
+use crate::limits::MAX_STEPS;
 use coordination::clock::Stamp;
 use coordination::findings::{
     ReplicatedFinding, SourceCount, TriageState, TriageStatus, TriageUpdate,
 };
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
+use domain::timeline::Step;
 use domain::{Finding, FindingId, Label, Severity, Text, Timestamp, codec};
 use incidents::{Action, IncidentId, Record, Records, Snapshot};
 use serde::{Deserialize, Serialize};
@@ -97,6 +99,18 @@ pub fn snapshot(store: &Store, now: Timestamp) -> Result<Snapshot> {
         .map(|it| hash_bytes(&codec::encode(1, it).unwrap_or_default()));
     snapshot.list.version = hashes.fold(snapshot.digest(), |all, it| mix64(all) ^ it);
     Ok(snapshot)
+}
+
+/// Returns the steps of as many of `findings` as fit into a response.
+pub fn steps(view: &StoreView, findings: &[FindingId]) -> Result<Vec<Step>> {
+    let mut steps = Vec::new();
+    for id in findings.iter().take(MAX_STEPS) {
+        steps.extend(view.outline(*id)?.steps);
+        if steps.len() >= MAX_STEPS {
+            break;
+        }
+    }
+    Ok(steps)
 }
 
 /// Carries out an action on an incident.

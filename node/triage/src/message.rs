@@ -2,7 +2,7 @@
 
 use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
-use domain::timeline::{Match, MatchKey};
+use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Text, Timestamp, codec};
 use incidents::{Action, CommentId, Effects, HistoryItem, IncidentId, Record, Snapshot};
 use risk::EntityRisk;
@@ -42,6 +42,8 @@ pub enum IncidentRequest {
         findings: Vec<FindingId>,
         after: Option<MatchKey>,
     },
+    /// Returns the distinct steps among those events, beginning with the first finding.
+    Steps(Vec<FindingId>),
 }
 
 /// A request for risk scores at a time.
@@ -88,6 +90,7 @@ pub enum IncidentResponse {
     Stored,
     Risk(Vec<EntityRisk>),
     Timeline(Vec<Match>),
+    Steps(Vec<Step>),
 }
 
 /// What an action has changed.

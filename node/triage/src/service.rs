@@ -14,7 +14,7 @@ use crate::limits::{
     NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, READING_BUDGET_DIVISOR, TICK, TIMELINE_PAGE_BYTES,
 };
 use crate::replica::Replica;
-use crate::{IncidentRequest, IncidentResponse, Outcome};
+use crate::{IncidentRequest, IncidentResponse, Outcome, local};
 use actors::detection::provider::ValueProvider;
 use actors::ports::{Clock, ThreadMode};
 use actors::service::{Service, observe_state};
@@ -344,6 +344,10 @@ impl IncidentService {
                 };
                 self.read_store(read).await.map(IncidentResponse::Timeline)
             }
+            IncidentRequest::Steps(findings) => {
+                let read = move |view: StoreView| local::steps(&view, &findings);
+                self.read_store(read).await.map(IncidentResponse::Steps)
+            }
             _ if operator.is_some() => {
                 Err(rpc::Error::rejected("only nodes may send this request"))
             }
@@ -374,6 +378,7 @@ impl rpc::Service for IncidentService {
             | IncidentRequest::History { .. }
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)
+            | IncidentRequest::Steps(_)
             | IncidentRequest::Risk(_) => Permission::Read,
         }
     }

@@ -66,6 +66,11 @@ pub fn surroundings_url(entity: &Entity, from: Timestamp, to: Timestamp) -> Stri
         (Entity::User(name), _) => account_query(name),
         _ => "*".to_owned(),
     };
+    period_url(query, from, to)
+}
+
+/// Returns the URL of a search shortly before, during and after a period.
+pub fn period_url(query: String, from: Timestamp, to: Timestamp) -> String {
     let [since, until] = [from.plus_secs(-MARGIN_SECS), to.plus_secs(MARGIN_SECS)];
     let format =
         |at: Timestamp| Some(search::format_time(Timestamp::from_micros(at.secs() * 1_000_000)));

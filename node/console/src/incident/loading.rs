@@ -1,6 +1,7 @@
 //! Loads the evidence and the history of incidents, so that a slow node does not hold up a page.
 
 use crate::Console;
+use admin::incident_timeline::AttackSteps;
 use api::ApiState;
 use cluster::replication::ReplicatedFinding;
 use detection::calibration::Budget;
@@ -101,6 +102,7 @@ impl<K: Ord + Copy, T: Send + Sync + 'static> Cache<K, T> {
 pub struct IncidentCache {
     examples: Cache<FindingId, Examples>,
     explanations: Cache<FindingId, Vec<ExplainedVerdict>>,
+    steps: Cache<IncidentId, AttackSteps>,
     /// The key includes the cache generation, so that no history predates a user's own action.
     histories: Cache<(IncidentId, u64), Vec<HistoryItem>>,
 }
@@ -120,6 +122,23 @@ impl Console {
         };
         let load = async move { api.findings().examples(id).await };
         self.incidents.examples.get(id, self.now(), policy, load).await
+    }
+
+    pub(super) async fn attack_steps(
+        &self,
+        id: IncidentId,
+        findings: &[&ReplicatedFinding],
+    ) -> Loaded<AttackSteps> {
+        let policy = Policy::<AttackSteps> {
+            version: findings.iter().map(|finding| finding.verdicts()).sum(),
+            is_complete: |attack| !attack.steps.is_empty() && attack.missing.is_empty(),
+            min_interval: EXAMPLES_INTERVAL,
+            first_wait: LONG_WAIT,
+        };
+        let api = self.shared_api();
+        let ids: Vec<FindingId> = findings.iter().map(|finding| finding.id).collect();
+        let load = async move { api.findings().attack_steps(&ids).await };
+        self.incidents.steps.get(id, self.now(), policy, load).await
     }
 
     pub(super) async fn explanations(

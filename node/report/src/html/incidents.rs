@@ -1,9 +1,11 @@
 //! Incident cards: attackers, targets, time range, volume and the recommended action.
 
 use super::t;
+use crate::attack_picture::attack_picture;
 use crate::model::{RunReport, RunState, rank};
 use crate::timeline::{self, TimelineStep};
 use detection::features::first_seen::facts::FirstSeen;
+use detection::incidents::target_call;
 use domain::{Finding, FindingId, Incident, Severity, Text};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
@@ -17,9 +19,6 @@ const MAX_NAMED: usize = 6;
 
 /// Maximum links to findings on a card.
 const MAX_LINKS: usize = 3;
-
-/// Timelines with more steps than this start collapsed.
-const MAX_EXPANDED_STEPS: usize = 12;
 
 /// Maximum number of incidents that get a card of about 3 kB. The rest get one line each.
 const MAX_CARDS: usize = 200;
@@ -115,7 +114,7 @@ fn name_list(items: &[(Text, u64)], total: u64) -> Markup {
 fn steps(timeline: &[TimelineStep<'_>]) -> Markup {
     html! {
         @if !timeline.is_empty() {
-            details.story open[timeline.len() <= MAX_EXPANDED_STEPS] {
+            details.story open {
                 summary { "Timeline: " (plural(timeline.len() as u64, "step", "steps")) }
                 ol {
                     @for step in timeline {
@@ -138,12 +137,16 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
         i.findings.iter().filter_map(|id| findings.get(id).copied()).collect();
     rank(&mut ranked);
     let examples = r.examples.get_all(&i.findings);
+    let outlines = i.findings.iter().filter_map(|id| r.outlines.get(id));
+    let has_calls = targets.iter().any(|(target, _)| target_call(target).is_some());
     html! {
         article class=(format!("incident {}", severity_key(i.severity))) id=(t(&i.id)) {
             div.head {
                 (badge(i.severity))
                 h3 { (t(&i.title)) }
             }
+            (attack_picture(outlines.flat_map(|outline| &outline.steps), &|_| None))
+            (steps(&timeline::steps(examples.iter())))
             @for reason in &i.escalations { p { (t(reason)) } }
             @for phrase in FirstSeen::of(examples.iter()).phrases(MAX_FACTS) {
                 p { "First seen " (t(&phrase)) }
@@ -153,7 +156,7 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
             div.cols {
                 div { h4 { "Entities" } (name_list(&i.actors, i.actor_count)) }
                 div {
-                    h4 { "Targets" }
+                    h4 { (if has_calls { "Operations" } else { "Targets" }) }
                     @if targets.is_empty() { p.soft { "none" } }
                     @else { (name_list(&targets, targets.len() as u64)) }
                     @if omitted > 0 {
@@ -174,7 +177,6 @@ fn card(r: &RunReport, i: &Incident, findings: &BTreeMap<FindingId, &Finding>) -
                     @else { p.soft { "decided by rules" } }
                 }
             }
-            (steps(&timeline::steps(examples.iter())))
             p.foot {
                 @for id in &i.techniques { (technique(id)) " " }
                 @for f in ranked.iter().take(MAX_LINKS) {

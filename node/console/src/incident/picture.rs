@@ -1,0 +1,95 @@
+//! The picture of the attack, and the searches that continue from it.
+
+use super::loading::Loaded;
+use super::{Case, panel};
+use crate::widgets::{error_state, events};
+use admin::incident_timeline::AttackSteps;
+use detection::incidents::subjects::normalize;
+use domain::Host;
+use domain::entity::Entity;
+use domain::timeline::Step;
+use maud::{Markup, html};
+use report::attack_picture::attack_picture;
+use std::collections::BTreeSet;
+use text::list;
+
+/// The hosts and accounts in a prepared search, from the most severe findings.
+const MAX_SEARCHED: usize = 8;
+
+/// The prepared searches, each with its ID, its label and the rest of its query.
+const SEARCHES: [(&str, &str, &str); 3] = [
+    (
+        "logons",
+        "Logons",
+        "class:authentication activity:logon user:* \
+         | stats count, earliest(time) as first by src_ip, user, dst_ip, status | sort first",
+    ),
+    (
+        "activity",
+        "What ran or was called",
+        "(class:(process OR api) OR COMMAND=* OR EventID=(4698 OR 7045)) | sort time",
+    ),
+    (
+        "traffic",
+        "Data sent",
+        "class:flow | stats sum(orig_bytes) as sent by src_ip, dst_ip | sort -sent",
+    ),
+];
+
+pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
+    let link = |entity: &Entity| match entity {
+        _ if !case.can_search => None,
+        Entity::Host(host) => Some(events::entity_url("host", &host.to_string())),
+        Entity::User(name) => Some(events::entity_url("account", name)),
+        Entity::Source(_) => None,
+    };
+    let body = match loaded.as_deref() {
+        Err(error) => error_state(Some(error)),
+        Ok(AttackSteps { steps, missing }) if steps.is_empty() && missing.is_empty() => {
+            return html! { section #picture hidden {} };
+        }
+        Ok(AttackSteps { steps, missing }) => html! {
+            div.body {
+                (attack_picture(steps, &link))
+                @if !missing.is_empty() {
+                    p.note.warn { "Steps may be missing. No response from " (list(missing)) "." }
+                }
+            }
+            @if case.can_search { (searches(case, steps)) }
+        },
+    };
+    panel("picture", "The attack", "Select a step for its event", &body)
+}
+
+/// Links to all events of the attacked hosts and accounts, including those that matched no rule.
+fn searches(case: &Case<'_>, steps: &[Step]) -> Markup {
+    let mut subjects = BTreeSet::new();
+    for Step { parties, .. } in steps {
+        if subjects.len() == MAX_SEARCHED {
+            break;
+        }
+        if !parties.host.is_empty() {
+            let host = normalize(&Entity::Host(Host::parse(&parties.host)));
+            subjects.insert(events::host_query(&host.to_string()));
+        } else if !parties.account.is_empty() {
+            subjects.insert(events::account_query(&parties.account));
+        }
+    }
+    let subjects = Vec::from_iter(subjects).join(" OR ");
+    let summary = &case.incident.summary;
+
+    html! {
+        @if !subjects.is_empty() {
+            footer.foot {
+                span { "Search all events of this period" }
+                span.acts {
+                    @for (id, label, rest) in SEARCHES {
+                        @let query = format!("({subjects}) {rest}");
+                        @let url = events::period_url(query, summary.first_seen, summary.last_seen);
+                        a id={ "search-" (id) } href=(url) { (label) }
+                    }
+                }
+            }
+        }
+    }
+}

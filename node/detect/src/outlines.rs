@@ -1,0 +1,39 @@
+//! Collects the steps of each finding, from which the HTML report draws its pictures.
+
+use actors::detection::observer::VerdictObserver;
+use detection::aggregation::MAX_OPEN_FINDINGS;
+use detection::features::FeatureBatch;
+use domain::timeline::{Match, Outline};
+use domain::{FindingId, Verdict, lock};
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+/// The outlines of a run's findings. It must be among the run's observers.
+#[derive(Default)]
+pub struct Outlines(Mutex<BTreeMap<FindingId, Outline>>);
+
+impl Outlines {
+    pub fn take(&self) -> BTreeMap<FindingId, Outline> {
+        std::mem::take(&mut lock(&self.0))
+    }
+}
+
+impl VerdictObserver for Outlines {
+    fn on_verdicts(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
+
+    fn wants_matches(&self) -> bool {
+        true
+    }
+
+    fn on_matches(&self, matches: &[Match]) {
+        let mut outlines = lock(&self.0);
+        for matched in matches {
+            let Some(id) = matched.finding else { continue };
+            // Only a run that follows its logs can have more findings than this.
+            if outlines.len() < MAX_OPEN_FINDINGS || outlines.contains_key(&id) {
+                outlines.entry(id).or_default().add(matched);
+            }
+        }
+    }
+}
