@@ -141,7 +141,7 @@ pub fn shown_incidents(journal: &Journal) -> BTreeSet<IncidentId> {
 pub fn resolution(id: IncidentId, to: IncidentId, history: &[HistoryItem]) -> JournalEvent {
     let comments = history.iter().filter_map(|item| match &item.activity {
         Activity::Comment { text, .. } => text.as_ref()?.parse().ok(),
-        Activity::Change(_) => None,
+        _ => None,
     });
     JournalEvent::IncidentResolved { id, to, comments: comments.collect() }
 }

@@ -11,9 +11,10 @@ use anyhow::{Result, bail};
 use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Args, Subcommand};
 use cluster::transport::{Permission, Resource};
-use domain::{FindingId, Text};
+use domain::{FindingId, Severity, Text};
 use incidents::{
-    Action, Activity, ClosingReason, CommentId, HistoryItem, IncidentId, IncidentRecord, Update,
+    Action, Activity, Annotation, ClosingReason, CommentId, HistoryItem, IncidentId,
+    IncidentRecord, Update,
 };
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::status_name;
@@ -51,6 +52,25 @@ pub enum IncidentsCommand {
     Set(SetArgs),
     /// Add, edit or erase a comment
     Comment(CommentArgs),
+    /// Add or remove tags
+    Tag {
+        #[command(flatten)]
+        incident: IncidentArgs,
+        /// Tags to add, each one word
+        #[arg(value_name = "TAG", required_unless_present = "remove")]
+        add: Vec<Text>,
+        /// Remove this tag; repeatable
+        #[arg(long, value_name = "TAG")]
+        remove: Vec<Text>,
+    },
+    /// Change the severity; new evidence ends a lower one
+    Severity {
+        #[command(flatten)]
+        incident: IncidentArgs,
+        /// The new severity
+        #[arg(value_parser = ["low", "medium", "high", "critical", "detected"])]
+        severity: String,
+    },
     /// Merge two incidents; the newer ID becomes an alias of the older one
     Merge {
         #[command(flatten)]
@@ -188,6 +208,14 @@ pub async fn run(command: &IncidentsCommand) -> Result<()> {
         IncidentsCommand::Timeline(args) => timeline::run(args).await,
         IncidentsCommand::Set(args) => set(args).await,
         IncidentsCommand::Comment(args) => comment(args).await,
+        IncidentsCommand::Tag { incident, add, remove } => {
+            let tags = Annotation::Tags { add: add.clone(), remove: remove.clone() };
+            act(incident, incident.common.open().await?, Action::Annotate(tags)).await
+        }
+        IncidentsCommand::Severity { incident, severity } => {
+            let chosen = Annotation::Severity(Severity::parse(severity));
+            act(incident, incident.common.open().await?, Action::Annotate(chosen)).await
+        }
         IncidentsCommand::Merge { incident, other } => {
             act(incident, incident.common.open().await?, Action::Merge(*other)).await
         }
@@ -375,9 +403,15 @@ async fn show(args: &IncidentArgs) -> Result<()> {
         findings.push(format!("and {more} more (--output json lists them)"));
     }
     let aliases: Vec<String> = incident.aliases.iter().map(ToString::to_string).collect();
+    let tags = Vec::from_iter(incident.annotations.tags.iter().map(|tag| visible(tag)));
     for (name, value) in [
         ("incident", Some(incident.id.to_string())),
         ("status", Some(describe_state(&incident))),
+        ("tags", Some(tags.join(", ")).filter(|all| !all.is_empty())),
+        (
+            "detected as",
+            incident.annotations.detected_severity.map(|severity| severity.name().into()),
+        ),
         ("opened", Some(time(incident.opened_at))),
         ("acknowledged", incident.acknowledged_at.map(time)),
         ("contained", incident.contained_at.map(time)),
@@ -403,6 +437,10 @@ pub fn history_lines(history: &[HistoryItem]) -> Vec<String> {
             Activity::Comment { id, text: Some(text), .. } => {
                 lines.push(format!("{line} [{id}]"));
                 lines.extend(text.lines().map(|line| format!("    | {}", visible(line))));
+            }
+            Activity::Pinned { event: Some(event), .. } => {
+                lines.push(line);
+                lines.push(format!("    | {} {}", time(event.time), visible(&event.summary)));
             }
             _ => lines.push(line),
         }

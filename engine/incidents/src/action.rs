@@ -1,6 +1,9 @@
 //! Turns an analyst's action into records and updates of findings.
 
-use crate::journal::pair;
+mod annotate;
+
+use crate::annotation::{Annotation, MAX_PINS, MAX_TAG_CHARS, MAX_TAGS};
+use crate::journal::{Log, pair};
 use crate::record::{Change, ClosingReason, Comment, MAX_COMMENT_BYTES, Marker, Record, after};
 use crate::snapshot::{assignee, label, status};
 use crate::{CommentId, IncidentId, IncidentRecord, Snapshot};
@@ -44,6 +47,7 @@ pub enum Action {
     Unmerge(IncidentId),
     /// Moves these findings to a new incident.
     Split(Vec<FindingId>),
+    Annotate(Annotation),
 }
 
 impl Action {
@@ -59,6 +63,7 @@ impl Action {
                 let noun = if findings.len() == 1 { "finding" } else { "findings" };
                 return format!("split {} {noun} off {id}", findings.len());
             }
+            Self::Annotate(annotation) => return annotate::describe(annotation, id),
             Self::Update(update) => update,
         };
         let reason = update.reason.map(|it| format!(" as {}", it.name().replace('_', " ")));
@@ -109,6 +114,12 @@ pub enum Error {
     NothingToSplit,
     #[error("these findings were split off too often; undo their last merge instead")]
     TooManySplits,
+    #[error("a tag is one word of up to {MAX_TAG_CHARS} letters, digits and the signs - _ . /")]
+    InvalidTag,
+    #[error("an incident can have at most {MAX_TAGS} tags and {MAX_PINS} pinned events")]
+    TooManyAttachments,
+    #[error("the incident has no pinned event {0}")]
+    UnknownPin(CommentId),
 }
 
 /// What must be stored to carry out an action.
@@ -147,9 +158,7 @@ impl Snapshot {
         }
         // The action must follow what its author saw, even if that came from a clock that is ahead.
         let log = self.journal.logs.get(&incident.id);
-        let entries = log.and_then(|log| log.entries.last()).map(|it| it.stamp);
-        let comments = log.and_then(|log| log.comments.last()).map(|it| it.stamp);
-        let stamp = entries.max(comments).map_or(stamp, |latest| after(stamp, latest));
+        let stamp = log.and_then(Log::last_stamp).map_or(stamp, |latest| after(stamp, latest));
         let mut planner = Planner {
             snapshot: self,
             incident,
@@ -167,6 +176,7 @@ impl Snapshot {
             Action::Merge(other) => planner.merge(*other)?,
             Action::Unmerge(alias) => planner.unmerge(*alias)?,
             Action::Split(findings) => planner.split(findings)?,
+            Action::Annotate(annotation) => planner.annotate(annotation)?,
         }
         if !planner.effects.records.is_empty() {
             planner.pin(incident);

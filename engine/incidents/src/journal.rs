@@ -1,7 +1,7 @@
 //! An index of the entries and comments by incident, with merged incidents united.
 
-use crate::record::{Change, Comment, Entry, Record};
-use crate::{IncidentId, Reach, Records};
+use crate::record::{AttachmentKind, Change, Comment, Entry, Record};
+use crate::{CommentId, IncidentId, Reach, Records};
 use coordination::clock::{Replica, Stamp};
 use crdts::mvreg::Op;
 use crdts::{CmRDT, MVReg};
@@ -13,12 +13,42 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(crate) struct Log {
     pub entries: Vec<Entry>,
     pub comments: Vec<Comment>,
+    pub attachments: Vec<(AttachmentKind, Comment)>,
 }
 
 impl Log {
     /// Returns whether a person has acted on the incident.
     pub(crate) fn is_handled(&self) -> bool {
-        !self.comments.is_empty() || self.entries.iter().any(|entry| entry.author.is_some())
+        !self.comments.is_empty()
+            || !self.attachments.is_empty()
+            || self.entries.iter().any(|entry| entry.author.is_some())
+    }
+
+    pub(crate) fn last_stamp(&self) -> Option<Stamp> {
+        let entry = self.entries.last().map(|entry| entry.stamp);
+        let comment = self.comments.last().map(|comment| comment.stamp);
+        let attachment = self.attachments.last().map(|(_, attachment)| attachment.stamp);
+        entry.max(comment).max(attachment)
+    }
+
+    /// Returns the attachments of one kind that have not been withdrawn.
+    pub(crate) fn attached(&self, wanted: AttachmentKind) -> Vec<&Comment> {
+        let mut withdrawn = Vec::<CommentId>::new();
+        for entry in &self.entries {
+            if let Change::Withdrawn(id) = entry.change {
+                withdrawn.push(id);
+            }
+        }
+        self.attachments
+            .iter()
+            .filter(|(kind, attachment)| *kind == wanted && !withdrawn.contains(&attachment.id()))
+            .map(|(_, attachment)| attachment)
+            .collect()
+    }
+
+    pub(crate) fn tags(&self) -> BTreeSet<Text> {
+        let attached = self.attached(AttachmentKind::Tag);
+        attached.iter().filter_map(|tag| tag.text.val.as_deref().map(Text::from)).collect()
     }
 
     pub(crate) fn is_merged_by_person(&self) -> bool {
@@ -99,10 +129,12 @@ pub(crate) struct Journal {
 impl Journal {
     pub(crate) fn new(records: &Records) -> Self {
         let (mut entries, mut comments) = (Vec::new(), Vec::new());
+        let mut attachments = Vec::new();
         for (_, record) in records.iter() {
             match record {
                 Record::Entry(entry) => entries.push(&**entry),
                 Record::Comment(comment) => comments.push(&**comment),
+                Record::Attachment(kind, attachment) => attachments.push((*kind, &**attachment)),
                 Record::Membership(..) => {}
             }
         }
@@ -134,6 +166,11 @@ impl Journal {
         for comment in comments {
             let id = journal.leader(comment.incident);
             journal.logs.entry(id).or_default().comments.push(comment.clone());
+        }
+        attachments.sort_by_key(|(_, attachment)| attachment.stamp);
+        for (kind, attachment) in attachments {
+            let id = journal.leader(attachment.incident);
+            journal.logs.entry(id).or_default().attachments.push((kind, attachment.clone()));
         }
         journal
     }

@@ -8,8 +8,10 @@
 //! finding that nobody has seen keeps its incident open.
 
 mod action;
+mod annotation;
 mod assessment;
 mod filing;
+mod history;
 mod id;
 mod journal;
 mod reach;
@@ -21,14 +23,16 @@ pub mod targets;
 mod view;
 
 pub use action::{Action, Effects, Error, MAX_COMMENTS, Update};
+pub use annotation::{Annotation, PinnedEvent};
 pub use assessment::Assessment;
 pub use coordination::findings::TriageStatus;
+pub use history::{Activity, HistoryItem};
 pub use id::{CommentId, IncidentId};
 pub use reach::Reach;
-pub use record::{Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey};
+pub use record::{AttachmentKind, Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey};
 pub use records::{BUCKETS, Records};
 pub use snapshot::{Settings, Snapshot, combine, status as finding_status};
-pub use view::{Activity, HistoryItem, IncidentList, IncidentRecord};
+pub use view::{Annotations, IncidentList, IncidentRecord};
 
 #[cfg(test)]
 mod tests;

@@ -5,7 +5,7 @@ use coordination::clock::{Replica, Stamp};
 use coordination::findings::TriageStatus;
 use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
 use crdts::{CvRDT, LWWReg, VClock};
-use domain::{FindingId, Text, codec};
+use domain::{FindingId, Severity, Text, codec};
 use serde::{Deserialize, Serialize};
 
 /// A finding's ID for its membership, and a hash for other records.
@@ -93,6 +93,13 @@ pub enum Change {
     },
     /// The incident's reach when it opened, or after it grew. Requires feature level 4.
     Reached(Reach),
+    /// The severity that an analyst chose, and the detected one at that time. Requires level 4.
+    Severity {
+        chosen: Option<Severity>,
+        detected: Severity,
+    },
+    /// Removes a tag or a pinned event. A concurrent addition survives. Requires level 4.
+    Withdrawn(CommentId),
 }
 
 /// An immutable element of the grow-only set that is an incident's history.
@@ -122,6 +129,17 @@ impl Comment {
     pub fn id(&self) -> CommentId {
         CommentId::from_hash(self.key())
     }
+
+    fn join(&mut self, other: Self) {
+        if self.text.marker != other.text.marker {
+            return self.text.merge(other.text);
+        }
+        // Nodes that applied overlapping erasures in another order have masked it differently.
+        let length = |text: &Option<String>| text.as_ref().map(String::len);
+        if (length(&other.text.val), &other.text.val) < (length(&self.text.val), &self.text.val) {
+            self.text = other.text;
+        }
+    }
 }
 
 /// Orders the writes to a finding's incident. A person's outranks every automatic one.
@@ -138,6 +156,16 @@ pub enum Record {
     Membership(FindingId, LWWReg<IncidentId, Marker>),
     Entry(Box<Entry>),
     Comment(Box<Comment>),
+    /// A tag or a pinned event. Like a comment, it may hold a name that must be erased. Requires
+    /// feature level 4.
+    Attachment(AttachmentKind, Box<Comment>),
+}
+
+/// The meaning of an attachment's text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AttachmentKind {
+    Tag,
+    Pin,
 }
 
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
@@ -170,7 +198,7 @@ impl Record {
     pub fn key(&self) -> RecordKey {
         match self {
             Self::Membership(finding, _) => finding.0,
-            Self::Comment(comment) => comment.key(),
+            Self::Comment(comment) | Self::Attachment(_, comment) => comment.key(),
             Self::Entry(entry) => match (&entry.author, &entry.change) {
                 (None, Change::Opened { .. }) => hash(&("opened", entry.incident)),
                 (None, Change::Merged { other }) => {
@@ -182,13 +210,25 @@ impl Record {
         }
     }
 
-    /// Returns a comment with its erased names masked, or `None` if the record has none.
+    /// Returns the part of the record that holds a person's text, if any.
+    pub fn comment(&self) -> Option<&Comment> {
+        match self {
+            Self::Comment(comment) | Self::Attachment(_, comment) => Some(comment),
+            Self::Membership(..) | Self::Entry(_) => None,
+        }
+    }
+
+    /// Returns the record with its erased names masked, or `None` if the record has none.
     pub fn redacted(&self, erasures: &erasure::Erasures) -> Option<Self> {
-        let Self::Comment(comment) = self else { return None };
+        let comment = self.comment()?;
         let LWWReg { val, marker } = &comment.text;
         let text =
             LWWReg { val: Some(erasures.redact(val.as_ref()?, marker.wall)?), marker: *marker };
-        Some(Self::Comment(Box::new(Comment { text, ..(**comment).clone() })))
+        let masked = Box::new(Comment { text, ..comment.clone() });
+        Some(match self {
+            Self::Attachment(kind, _) => Self::Attachment(*kind, masked),
+            _ => Self::Comment(masked),
+        })
     }
 
     pub(crate) fn is_within_limits(&self) -> bool {
@@ -199,15 +239,8 @@ impl Record {
     pub(crate) fn join(&mut self, other: Self) {
         match (self, other) {
             (Self::Membership(_, own), Self::Membership(_, other)) => own.merge(other),
-            // Nodes that applied overlapping erasures in another order have masked it differently.
-            (Self::Comment(own), Self::Comment(other)) if own.text.marker == other.text.marker => {
-                let length = |text: &Option<String>| text.as_ref().map(String::len);
-                let (ours, theirs) = (&own.text.val, &other.text.val);
-                if (length(theirs), theirs) < (length(ours), ours) {
-                    own.text = other.text;
-                }
-            }
-            (Self::Comment(own), Self::Comment(other)) => own.text.merge(other.text),
+            (Self::Comment(own), Self::Comment(other))
+            | (Self::Attachment(_, own), Self::Attachment(_, other)) => own.join(*other),
             (Self::Entry(own), Self::Entry(other)) if other.stamp < own.stamp => *own = other,
             _ => {}
         }

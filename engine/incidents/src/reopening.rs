@@ -64,8 +64,45 @@ impl Snapshot {
         contained.into_iter().filter_map(entry).collect()
     }
 
-    /// Returns when an incident with these findings first exceeded what was contained.
-    fn grown_at(&self, findings: &[&Finding], contained_at: Stamp) -> Option<Stamp> {
+    /// Gives the incidents the severities that analysts chose. New evidence ends a lower severity,
+    /// as it ends a containment; the entries that record this are returned.
+    pub(crate) fn override_severities(&mut self, findings: &Findings<'_>) -> Vec<Record> {
+        let mut incidents = std::mem::take(&mut self.list.incidents);
+        let mut lapses = Vec::new();
+        for incident in &mut incidents {
+            let Some(log) = self.journal.logs.get(&incident.id) else { continue };
+            let latest =
+                log.entries.iter().rfind(|entry| matches!(entry.change, Change::Severity { .. }));
+            let Some(entry) = latest else { continue };
+            let Change::Severity { chosen: Some(chosen), detected: seen } = entry.change else {
+                continue;
+            };
+
+            let detected = incident.summary.severity;
+            let members: Vec<&Finding> = incident.findings().map(|id| findings[&id]).collect();
+            let escalated_at = (detected > seen).then_some(entry.stamp);
+            match self.grown_at(&members, entry.stamp).or(escalated_at) {
+                Some(grown_at) if chosen < detected && !incident.is_closed() => {
+                    let change = Change::Severity { chosen: None, detected };
+                    lapses.push(Record::entry(
+                        incident.id,
+                        after(grown_at, entry.stamp),
+                        None,
+                        change,
+                    ));
+                }
+                _ => {
+                    incident.summary.severity = chosen;
+                    incident.annotations.detected_severity = Some(detected);
+                }
+            }
+        }
+        self.list.incidents = incidents;
+        lapses
+    }
+
+    /// Returns when an incident with these findings first exceeded what an analyst decided on.
+    fn grown_at(&self, findings: &[&Finding], decided_at: Stamp) -> Option<Stamp> {
         // An analyst's action pins the findings that the incident has at that time.
         let marker = |finding: &Finding| Some(self.records.membership(finding.id)?.marker);
         let is_known = |finding: &&Finding| marker(finding).is_some_and(|marker| marker.is_pinned);
@@ -81,7 +118,7 @@ impl Snapshot {
                 return Some(marker(finding)?.stamp);
             }
             let overtaken_at = self.triage.get(&finding.id).and_then(TriageState::overtaken_at);
-            overtaken_at.filter(|stamp| *stamp >= contained_at)
+            overtaken_at.filter(|stamp| *stamp >= decided_at)
         };
         findings.iter().filter(|finding| self.is_open(finding.id)).filter_map(grown_at).min()
     }

@@ -4,7 +4,7 @@ use crate::Assessment;
 use crate::filing::{Filer, Findings, key};
 use crate::journal::{Journal, Log};
 use crate::record::{Change, ClosingReason, Entry, Record};
-use crate::{Activity, HistoryItem, IncidentId, IncidentList, IncidentRecord, RecordKey, Records};
+use crate::{Annotations, IncidentId, IncidentList, IncidentRecord, RecordKey, Records};
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
 use detection::incidents::{BackgroundSeverity, MAX_REASONS, Precedence, group_with};
@@ -111,7 +111,20 @@ impl Snapshot {
         if settings.records_growth {
             this.apply(this.growths(&findings, stamp));
         }
+        let lapses = this.override_severities(&findings);
+        this.apply(lapses);
+        this.sort(&findings);
         this
+    }
+
+    fn sort(&mut self, findings: &Findings<'_>) {
+        let mut all = std::mem::take(&mut self.list.incidents);
+        all.sort_by_cached_key(|it| {
+            let precedence = self.precedence(&it.summary, findings);
+            let priority = Reverse((it.summary.severity, precedence, it.priority().to_bits()));
+            (it.is_closed(), it.is_folded(), priority, rank(&it.summary))
+        });
+        self.list.incidents = all;
     }
 
     /// Groups noise apart from the rest, so that an attack on a noisy host opens a new incident.
@@ -201,11 +214,6 @@ impl Snapshot {
         };
         let mut all: Vec<IncidentRecord> = members.into_iter().filter_map(describe).collect();
         link_previous(&mut all);
-        all.sort_by_cached_key(|it| {
-            let precedence = self.precedence(&it.summary, findings);
-            let priority = Reverse((it.summary.severity, precedence, it.priority().to_bits()));
-            (it.is_closed(), it.is_folded(), priority, rank(&it.summary))
-        });
         all
     }
 
@@ -259,30 +267,8 @@ impl Snapshot {
             comments: log.comments.iter().filter(|it| it.text.val.is_some()).count() as u64,
             summary,
             closed_findings,
+            annotations: Annotations { tags: log.tags(), detected_severity: None },
         })
-    }
-
-    /// Returns the changes and comments of the incident whose leading ID is `id`, oldest first.
-    pub fn history(&self, id: IncidentId) -> Vec<HistoryItem> {
-        let Some(log) = self.journal.logs.get(&id) else { return Vec::new() };
-        let changes = log.visible_entries().map(|entry| {
-            (entry.stamp, entry.incident, entry.author, Activity::Change(entry.change))
-        });
-        let comments = log.comments.iter().map(|it| {
-            let (text, is_edited) = (it.text.val.clone(), it.text.marker != it.stamp);
-            let comment = Activity::Comment { id: it.id(), text, is_edited };
-            (it.stamp, it.incident, Some(it.author.clone()), comment)
-        });
-        let mut all: Vec<_> = changes.chain(comments).collect();
-        // An action files its incident first if that is still to do.
-        all.sort_by_key(|(stamp, _, author, _)| (*stamp, author.is_some()));
-        let item = |(stamp, incident, author, activity): (Stamp, _, _, _)| HistoryItem {
-            incident,
-            at: stamp.wall,
-            author,
-            activity,
-        };
-        all.into_iter().map(item).collect()
     }
 
     /// Returns the keys of the records whose finding or incident no longer exists.
@@ -293,7 +279,7 @@ impl Snapshot {
         let exists = |id: IncidentId| incidents.contains(&self.journal.leader(id));
         let obsolete = self.records.iter().filter(|(_, record)| match record {
             Record::Membership(finding, _) => !findings.contains(finding),
-            Record::Comment(comment) => !exists(comment.incident),
+            Record::Comment(comment) | Record::Attachment(_, comment) => !exists(comment.incident),
             Record::Entry(entry) => !exists(entry.incident),
         });
         obsolete.map(|(key, _)| *key).collect()

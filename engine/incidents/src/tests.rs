@@ -106,7 +106,7 @@ impl Node {
     fn comments(&mut self, id: IncidentId) -> BTreeMap<String, CommentId> {
         let comment = |item: HistoryItem| match item.activity {
             Activity::Comment { id, text, .. } => Some((text?, id)),
-            Activity::Change(_) => None,
+            _ => None,
         };
         self.history(id).into_iter().filter_map(comment).collect()
     }

@@ -1,10 +1,11 @@
 //! Incidents as their readers see them.
 
-use crate::record::{Change, ClosingReason};
-use crate::{CommentId, IncidentId};
+use crate::IncidentId;
+use crate::record::ClosingReason;
 use coordination::findings::TriageStatus;
 use domain::{FindingId, Incident, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// An incident with its triage state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -38,6 +39,9 @@ pub struct IncidentRecord {
     pub relevance: Option<f32>,
     /// The open findings that resemble false positives.
     pub noise: Vec<FindingId>,
+    /// They travel beside the record, whose positional encoding release 0.2.0 must still read.
+    #[serde(skip)]
+    pub annotations: Annotations,
 }
 
 impl IncidentRecord {
@@ -101,64 +105,10 @@ impl IncidentList {
     }
 }
 
-/// What a [`HistoryItem`] records.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Activity {
-    Change(Change),
-    /// The text is `None` after the comment was erased.
-    Comment {
-        id: CommentId,
-        text: Option<String>,
-        is_edited: bool,
-    },
-}
-
-/// A change or a comment in an incident's history.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct HistoryItem {
-    /// The incident or alias that it was written to.
-    pub incident: IncidentId,
-    pub at: Timestamp,
-    /// `None` for automatic changes.
-    pub author: Option<Text>,
-    pub activity: Activity,
-}
-
-impl HistoryItem {
-    /// Describes the activity as a phrase that follows the author's name, without a comment's text.
-    pub fn description(&self) -> String {
-        let own = self.incident;
-        let count = |n: &u64| format!("{n} {}", if *n == 1 { "finding" } else { "findings" });
-        let change = match &self.activity {
-            Activity::Comment { text: None, .. } => {
-                return "wrote a comment that was erased".into();
-            }
-            Activity::Comment { is_edited: true, .. } => return "commented (edited)".into(),
-            Activity::Comment { .. } => return "commented".into(),
-            Activity::Change(change) => change,
-        };
-        match change {
-            Change::Opened { .. } => format!("opened {own}"),
-            Change::Status { status, reason, findings } => {
-                let verb = match status {
-                    TriageStatus::Open => "reopened",
-                    TriageStatus::InProgress => "acknowledged",
-                    TriageStatus::Closed => "closed",
-                };
-                let reason = reason.map(|it| format!(" as {}", it.name().replace('_', " ")));
-                format!("{verb} {}{}", count(findings), reason.unwrap_or_default())
-            }
-            Change::Assigned { assignee: Some(name), .. } => format!("assigned it to {name}"),
-            Change::Assigned { assignee: None, .. } => "removed the assignee".into(),
-            Change::Contained(true) => "marked it as contained".into(),
-            Change::Contained(false) => "marked it as not contained".into(),
-            Change::Merged { other } => format!("merged {own} and {other}"),
-            Change::Absorbed { other } => format!("merged {other}, which has no findings"),
-            Change::Reached(growth) => format!("recorded an escalation: {}", growth.description()),
-            Change::Unmerged { other } => format!("separated {own} and {other}"),
-            Change::Moved { to, findings } => {
-                format!("moved {} from {own} to {to}", count(findings))
-            }
-        }
-    }
+/// The tags of an incident, and whether an analyst has chosen its severity.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Annotations {
+    pub tags: BTreeSet<Text>,
+    /// Set while the summary has the severity that an analyst chose.
+    pub detected_severity: Option<Severity>,
 }

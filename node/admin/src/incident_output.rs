@@ -5,7 +5,7 @@ use incidents::{Activity, ClosingReason, HistoryItem, IncidentRecord, TriageStat
 use pipeline::findings::view::status_name;
 use report::views::{IncidentSummary, TimeView};
 use selection::is_name_of;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use utoipa::ToSchema;
@@ -79,6 +79,10 @@ pub struct IncidentView {
     noise: Vec<String>,
     /// The assigned users.
     assignees: Vec<String>,
+    /// The tags that analysts have added.
+    tags: Vec<String>,
+    /// The detected severity, while `severity` is one that an analyst chose.
+    detected_severity: Option<&'static str>,
     /// The reason for closing it.
     #[schema(value_type = Option<String>)]
     closing_reason: Option<ClosingReason>,
@@ -114,6 +118,8 @@ impl From<&IncidentRecord> for IncidentView {
             folded: it.is_folded(),
             noise: to_strings(&it.noise),
             assignees: to_strings(&it.assignees),
+            tags: it.annotations.tags.iter().map(ToString::to_string).collect(),
+            detected_severity: it.annotations.detected_severity.map(text::severity_key),
             closing_reason: it.closing_reason,
             closed_findings: to_strings(&it.closed_findings),
             aliases: to_strings(&it.aliases),
@@ -140,7 +146,7 @@ pub struct HistoryEntry {
     incident: String,
     /// The entry as a phrase.
     description: String,
-    /// A comment's ID.
+    /// The ID of a comment or of a pinned event.
     #[serde(skip_serializing_if = "Option::is_none")]
     id: Option<String>,
     /// A comment's text, which is null once it is erased.
@@ -150,19 +156,56 @@ pub struct HistoryEntry {
     /// Whether a comment was edited.
     #[serde(skip_serializing_if = "Option::is_none")]
     edited: Option<bool>,
+    /// The event, while it is pinned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    event: Option<PinnedEventView>,
+}
+
+/// An event that is pinned to an incident.
+#[derive(Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+#[schema(as = PinnedEvent)]
+pub struct PinnedEventView {
+    /// The event's time in RFC 3339.
+    #[schema(example = "2026-01-05T08:00:00Z")]
+    pub time: String,
+    /// What happened, in one line.
+    pub summary: String,
+    /// The raw record. It is cut so that the whole event has at most 4,096 bytes.
+    pub raw: String,
 }
 
 impl From<&HistoryItem> for HistoryEntry {
-    fn from(it: &HistoryItem) -> Self {
-        let (kind, id, text, edited) = match &it.activity {
-            Activity::Change(_) => ("change", None, None, None),
-            Activity::Comment { id, text, is_edited } => {
-                ("comment", Some(id.to_string()), Some(text.clone()), Some(*is_edited))
-            }
+    fn from(item: &HistoryItem) -> Self {
+        let change = Self {
+            kind: "change",
+            at: item.at.into(),
+            author: item.author.as_deref().map(Into::into),
+            incident: item.incident.to_string(),
+            description: item.description(),
+            id: None,
+            text: None,
+            edited: None,
+            event: None,
         };
-        let (author, incident) = (it.author.as_deref().map(Into::into), it.incident.to_string());
-        let description = it.description();
-        Self { kind, at: it.at.into(), author, incident, description, id, text, edited }
+        match &item.activity {
+            Activity::Comment { id, text, is_edited } => Self {
+                kind: "comment",
+                id: Some(id.to_string()),
+                text: Some(text.clone()),
+                edited: Some(*is_edited),
+                ..change
+            },
+            Activity::Pinned { id, event: Some(event) } => {
+                let event = PinnedEventView {
+                    time: ::search::format_time(event.time),
+                    summary: event.summary.clone(),
+                    raw: event.record.clone(),
+                };
+                Self { id: Some(id.to_string()), event: Some(event), ..change }
+            }
+            _ => change,
+        }
     }
 }
 

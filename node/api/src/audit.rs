@@ -125,13 +125,14 @@ pub(super) fn is_export(uri: &axum::http::Uri) -> bool {
 }
 
 /// Returns the action and the detail of a request. Passwords and channel secrets are redacted, and
-/// so are comments, which can be erased.
+/// so are comments and pinned events, which can be erased.
 pub(super) fn describe_request(request: &Parts, body: &[u8]) -> (String, String) {
     let (method, path) = (&request.method, request.uri.path());
     let detail = match path {
         _ if is_triage(path) && path.contains("/comments") => {
             return (format!("{method} {path}"), "comment text omitted".into());
         }
+        _ if is_triage(path) && path.ends_with("/pins") => "event omitted".into(),
         _ if path.ends_with("/password") => "password redacted".into(),
         _ if let Some(detail) = super::integrations::audit_detail(path, body) => detail,
         _ if path.starts_with(notify::CHANNELS_PATH)

@@ -1,7 +1,9 @@
 //! Endpoints to read, triage, comment on, merge and split incidents.
 
+mod pins;
+
 use super::body::{Object, deserialize_ids};
-use super::findings::{RequestedStatus, deserialize_present};
+use super::findings::{RequestedStatus, deserialize_present, parse_severity};
 use super::problem::Problem;
 use super::{ApiState, SharedState};
 use admin::{HistoryEntry, IncidentSelection, IncidentView};
@@ -12,9 +14,9 @@ use axum::response::{AppendHeaders, IntoResponse};
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::{Permission, Resource};
-use domain::FindingId;
+use domain::{FindingId, Text};
 use incidents::{
-    Action, ClosingReason, CommentId, IncidentId, IncidentList, IncidentRecord, Update,
+    Action, Annotation, ClosingReason, CommentId, IncidentId, IncidentList, IncidentRecord, Update,
 };
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -33,6 +35,8 @@ pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
         .routes(routes!(merge_incidents))
         .routes(routes!(unmerge_incidents))
         .routes(routes!(split_incident))
+        .routes(routes!(pins::pin_event))
+        .routes(routes!(pins::unpin_event))
         .routes(routes!(super::incident_timeline::incident_timeline))
 }
 
@@ -178,6 +182,35 @@ struct IncidentUpdateRequest {
     /// The findings that the analyst saw. Only their status changes; the default is all.
     #[schema(value_type = Option<Vec<String>>)]
     findings: Option<FindingIds>,
+    /// A severity in place of the detected one, which `null` restores. New evidence ends a lower
+    /// severity.
+    #[serde(default, deserialize_with = "deserialize_present")]
+    #[schema(value_type = Option<String>, example = "high")]
+    severity: Option<Option<String>>,
+    /// The tags to add. Each is one word of up to 40 characters.
+    #[serde(default)]
+    #[schema(value_type = Vec<String>)]
+    add_tags: Vec<Text>,
+    /// The tags to remove.
+    #[serde(default)]
+    #[schema(value_type = Vec<String>)]
+    remove_tags: Vec<Text>,
+}
+
+impl IncidentUpdateRequest {
+    fn annotations(&self) -> Result<Vec<Annotation>, Problem> {
+        let mut all = Vec::new();
+        if !self.add_tags.is_empty() || !self.remove_tags.is_empty() {
+            all.push(Annotation::Tags {
+                add: self.add_tags.clone(),
+                remove: self.remove_tags.clone(),
+            });
+        }
+        if let Some(name) = &self.severity {
+            all.push(Annotation::Severity(name.as_deref().map(parse_severity).transpose()?));
+        }
+        Ok(all)
+    }
 }
 
 /// Triage an incident
@@ -198,11 +231,15 @@ async fn update_incident(
     Path(id): Path<IncidentId>,
     Json(Object(request)): Json<Object<IncidentUpdateRequest>>,
 ) -> Result<(HeaderMap, Json<IncidentDetails>), Problem> {
-    let IncidentUpdateRequest { status, reason, assignee, contained, findings } = request;
+    let annotations = request.annotations()?;
+    let IncidentUpdateRequest { status, reason, assignee, contained, findings, .. } = request;
     let (status, assignee) = (status.map(Into::into), assignee.map(|name| name.map(Into::into)));
     let mut update = Update { status, reason, assignee, contained, findings: None };
-    if update == Update::default() {
-        return Err(Problem::invalid("specify at least one of status, assignee or contained"));
+    let has_update = update != Update::default();
+    if !has_update && annotations.is_empty() {
+        return Err(Problem::invalid(
+            "specify at least one of status, assignee, contained, severity or tags",
+        ));
     }
     update.findings = findings.map(|ids| ids.0);
     let mut warnings = HeaderMap::new();
@@ -211,7 +248,13 @@ async fn update_incident(
     {
         *name = api.resolve_assignee(name, &caller, &mut warnings)?;
     }
-    api.act(id, Action::Update(update), &caller).await?;
+
+    for annotation in annotations {
+        api.act(id, Action::Annotate(annotation), &caller).await?;
+    }
+    if has_update {
+        api.act(id, Action::Update(update), &caller).await?;
+    }
     Ok((warnings, api.incident_details(id).await?))
 }
 

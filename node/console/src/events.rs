@@ -26,6 +26,7 @@ use text::visible;
 
 const MAX_RESPONSE_BYTES: usize = 128 << 20;
 const MAX_INCIDENTS: usize = 10;
+const MAX_PIN_TARGETS: usize = 100;
 
 /// The events in an export. `watchfire search --all` has no limit.
 const MAX_EXPORT_EVENTS: usize = 10_000;
@@ -118,6 +119,9 @@ pub async fn page(
         None => content.left.push(view::introduction()),
         Some(Ok(found)) => {
             content.left.extend(view::results(&search, &found));
+            if request.can_write(Resource::Threats) && !found.events.is_empty() {
+                content.right.extend(pin_form(&api, &caller, &search).await);
+            }
             content.right.extend(view::summaries(&search, &found));
             let may_save = request.can_write(Resource::Playbooks)
                 && search::Query::parse(&search.query).is_ok_and(|it| !it.matches_all());
@@ -131,6 +135,19 @@ pub async fn page(
     content.class = if content.right.is_empty() { "whole" } else { "search" };
     let indicators = overview::status_indicators(&api).await;
     layout::page(&api, &request, &caller, &headers, &uri, &indicators, &content)
+}
+
+/// Offers the user's own incidents first, and then the head of the queue.
+async fn pin_form(
+    api: &Console,
+    caller: &AuthenticatedCaller,
+    search: &SearchRequest,
+) -> Option<Markup> {
+    let snapshot = api.finding_snapshot().await.ok()?;
+    let mut open: Vec<_> = snapshot.records.queue().collect();
+    open.sort_by_key(|incident| !incident.assignees.contains(&caller.name));
+    open.truncate(MAX_PIN_TARGETS);
+    (!open.is_empty()).then(|| view::pin_form(search, &open))
 }
 
 async fn incidents(api: &Console, name: &str) -> Markup {

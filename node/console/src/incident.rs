@@ -2,6 +2,7 @@
 //!
 //! `/threats/{id}` shows the same page, but leads with that finding and acts only on its row.
 
+mod annotations;
 mod context;
 mod loading;
 mod picture;
@@ -150,6 +151,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let related = context::related_incidents(&case);
     let left = vec![
         picture::render(&case, &steps),
+        annotations::pins(&case, &history),
         story::explanation(&case, evidence.first(), explained.as_deref(), &problems),
         story::summary(&case, &evidence),
         triage::history(&case, &history),
@@ -240,6 +242,9 @@ fn head(case: &Case<'_>, targets: &incidents::targets::ResponseTargets) -> Marku
                 @if length >= 1.0 { ", over " (duration(length)) }
                 ". Last seen " (time_tag(summary.last_seen, now)) ". "
                 a href=(::widgets::risk::risk_url(&summary.entity)) { "Risk" }
+            }
+            @if let Some(detected) = case.incident.annotations.detected_severity {
+                p.lede { "An analyst chose this severity. The detected one is " (detected.name()) "." }
             }
             @for reason in &summary.escalations { p.lede { (visible(reason)) } }
             @if case.incident.is_folded() { p.lede {

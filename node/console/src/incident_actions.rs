@@ -8,12 +8,12 @@ use crate::Console;
 use admin::label_of;
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::access::AuthenticatedCaller;
-use domain::{Classification, FindingId};
+use domain::{Classification, FindingId, Severity};
 use incidents::{Activity, ClosingReason, CommentId, Error, IncidentId, IncidentRecord};
 use pipeline::findings::view::status_name;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, HashSet};
-use text::{plural, visible};
+use text::{plural, severity_key, visible};
 
 /// A submitted form, with the current state of its incident.
 struct Submission<'a> {
@@ -48,6 +48,14 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
             .confirmed_by("Comment added"),
         "edit" => this.change_comment(Some(form.get("text").unwrap_or_default())).await,
         "erase" => this.change_comment(None).await,
+        "severity" => this.set_severity(),
+        "tag" => this.change_tags(true),
+        "untag" => this.change_tags(false),
+        "pin" => this.pin(),
+        "unpin" => {
+            let id: CommentId = form.get("pin").unwrap_or_default().parse()?;
+            this.call("DELETE", &format!("/pins/{id}"), Value::Null).confirmed_by("Event unpinned")
+        }
         "merge" => this.merge(),
         "separate" => this.separate(),
         "split" => this.split(),
@@ -143,6 +151,39 @@ impl Submission<'_> {
         let set = |value: bool| vec![self.patch(json!({ "contained": value }))];
         let message = format!("Marked as {}contained", if is_contained { "" } else { "not " });
         Ok((set(is_contained), message, set(self.incident.contained_at.is_some())))
+    }
+
+    fn set_severity(&self) -> ActionPlan {
+        let chosen =
+            self.form.get("severity").and_then(Severity::parse).ok_or("select a severity")?;
+        let set = |severity| vec![self.patch(json!({ "severity": severity_key(severity) }))];
+        let message = format!("Severity set to {}", chosen.name());
+        Ok((set(chosen), message, set(self.incident.summary.severity)))
+    }
+
+    fn change_tags(&self, is_adding: bool) -> ActionPlan {
+        let typed = self.form.get("tags").unwrap_or_default().to_lowercase();
+        let mut tags: Vec<&str> = typed.split([' ', ',']).filter(|tag| !tag.is_empty()).collect();
+        if tags.is_empty() {
+            return Err("enter a tag".into());
+        }
+
+        // The undo must not remove a tag that the incident had before.
+        tags.retain(|tag| self.incident.annotations.tags.contains(*tag) != is_adding);
+        let calls = |key: &str| {
+            Vec::from_iter((!tags.is_empty()).then(|| self.patch(json!({ key: tags }))))
+        };
+        if is_adding {
+            Ok((calls("add_tags"), "Tagged".into(), calls("remove_tags")))
+        } else {
+            Ok((calls("remove_tags"), "Tag removed".into(), calls("add_tags")))
+        }
+    }
+
+    fn pin(&self) -> ActionPlan {
+        let event = self.form.get("event").and_then(|json| serde_json::from_str(json).ok());
+        let call = self.call("POST", "/pins", event.ok_or("select an event")?);
+        call.confirmed_by(format!("Pinned to {}", self.incident.id))
     }
 
     fn close(&self, reason: ClosingReason) -> ActionPlan {

@@ -5,7 +5,6 @@ use cluster::replication::ReplicatedFinding;
 use detection::features::state::{StateKind, profile_keys};
 use domain::{Example, FindingId, Timestamp};
 use erasure::{Erasures, Subject};
-use incidents::Record;
 use parsers::{Parser, Parsers};
 use search::format_time;
 use serde::{Deserialize, Serialize};
@@ -186,7 +185,7 @@ impl NodeData {
             }
         }
         for record in self.incidents.covered_comments(&filter) {
-            if let Record::Comment(it) = record {
+            if let Some(it) = record.comment() {
                 let time = format_time(it.stamp.wall);
                 values.push(json!({
                     "kind": "comment", "incident": it.incident, "time": time,

@@ -86,7 +86,9 @@ impl From<Error> for Problem {
             Error::Unknown { .. } | Error::FindingNotFound { .. } => StatusCode::NOT_FOUND,
             Error::Refused(Rejection::Unknown(..)) => StatusCode::NOT_FOUND,
             Error::Incident(
-                incidents::Error::UnknownIncident(_) | incidents::Error::UnknownComment(_),
+                incidents::Error::UnknownIncident(_)
+                | incidents::Error::UnknownComment(_)
+                | incidents::Error::UnknownPin(_),
             ) => StatusCode::NOT_FOUND,
             Error::Incident(incidents::Error::NotAuthor) => StatusCode::FORBIDDEN,
             Error::Incident(_) => StatusCode::UNPROCESSABLE_ENTITY,

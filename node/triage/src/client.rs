@@ -1,11 +1,12 @@
 //! Calls a node's incident service.
 
 use crate::limits::{CLIENT_TIMEOUT, MAX_RECORDS_PER_MESSAGE};
+use crate::message::ListFormat;
 use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQuery};
 use cluster::rpc;
 use cluster::transport::Transport;
 use domain::timeline::{Match, MatchKey, Step};
-use domain::{FindingId, Text, codec};
+use domain::{FindingId, Text};
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
 use risk::EntityRisk;
 
@@ -26,8 +27,20 @@ impl IncidentClient<'_> {
 
     /// Returns all incidents, or `None` if their version is still `known`.
     pub async fn list(self, known: Option<u64>) -> Result<Option<IncidentList>, rpc::Error> {
+        match self.list_as(ListFormat::Annotated, known).await {
+            Err(rpc::Error::Unsupported(_)) => self.list_as(ListFormat::Plain, known).await,
+            result => result,
+        }
+    }
+
+    async fn list_as(
+        self,
+        format: ListFormat,
+        known: Option<u64>,
+    ) -> Result<Option<IncidentList>, rpc::Error> {
         for _ in 0..MAX_ATTEMPTS {
-            let (mut request, mut all) = (IncidentRequest::List { known }, Vec::new());
+            let mut request = format.list_request(known);
+            let mut all = Vec::new();
             loop {
                 match self.call(request).await? {
                     IncidentResponse::Unchanged => return Ok(None),
@@ -35,9 +48,10 @@ impl IncidentClient<'_> {
                     IncidentResponse::Chunk { version, total, bytes } => {
                         all.extend(bytes);
                         if all.len() as u64 >= total {
-                            return decode_list(version, &all).map(Some);
+                            let incidents = format.decode(&all).map_err(rpc::Error::malformed)?;
+                            return Ok(Some(IncidentList { version, incidents }));
                         }
-                        request = IncidentRequest::Chunk { version, offset: all.len() as u64 };
+                        request = format.chunk_request(version, all.len() as u64);
                     }
                     other => return Err(rpc::Error::unexpected(&other)),
                 }
@@ -111,12 +125,4 @@ impl IncidentClient<'_> {
             Err(error) => Err(error),
         }
     }
-}
-
-fn decode_list(version: u64, mut bytes: &[u8]) -> Result<IncidentList, rpc::Error> {
-    let mut incidents = Vec::new();
-    while !bytes.is_empty() {
-        incidents.push(codec::take(&mut bytes).map_err(rpc::Error::malformed)?);
-    }
-    Ok(IncidentList { version, incidents })
 }

@@ -4,7 +4,10 @@ use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Text, Timestamp, codec};
-use incidents::{Action, CommentId, Effects, HistoryItem, IncidentId, Record, Snapshot};
+use incidents::{
+    Action, AttachmentKind, CommentId, Effects, HistoryItem, IncidentId, IncidentRecord, Record,
+    Snapshot,
+};
 use risk::EntityRisk;
 use serde::{Deserialize, Serialize};
 
@@ -44,6 +47,61 @@ pub enum IncidentRequest {
     },
     /// Returns the distinct steps among those events, beginning with the first finding.
     Steps(Vec<FindingId>),
+    /// Like `List` and `Chunk`, with each incident followed by its annotations.
+    AnnotatedList {
+        known: Option<u64>,
+    },
+    AnnotatedChunk {
+        version: u64,
+        offset: u64,
+    },
+}
+
+/// The layout of an encoded list of incidents.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ListFormat {
+    /// That of release 0.2.0.
+    Plain,
+    Annotated,
+}
+
+impl ListFormat {
+    pub const fn list_request(self, known: Option<u64>) -> IncidentRequest {
+        match self {
+            Self::Plain => IncidentRequest::List { known },
+            Self::Annotated => IncidentRequest::AnnotatedList { known },
+        }
+    }
+
+    pub const fn chunk_request(self, version: u64, offset: u64) -> IncidentRequest {
+        match self {
+            Self::Plain => IncidentRequest::Chunk { version, offset },
+            Self::Annotated => IncidentRequest::AnnotatedChunk { version, offset },
+        }
+    }
+
+    pub fn encode(self, incidents: &[IncidentRecord]) -> Result<Vec<u8>, codec::Error> {
+        let mut bytes = Vec::new();
+        for incident in incidents {
+            codec::append(incident, &mut bytes)?;
+            if self == Self::Annotated {
+                codec::append(&incident.annotations, &mut bytes)?;
+            }
+        }
+        Ok(bytes)
+    }
+
+    pub fn decode(self, mut bytes: &[u8]) -> Result<Vec<IncidentRecord>, codec::Error> {
+        let mut incidents = Vec::new();
+        while !bytes.is_empty() {
+            let mut incident: IncidentRecord = codec::take(&mut bytes)?;
+            if self == Self::Annotated {
+                incident.annotations = codec::take(&mut bytes)?;
+            }
+            incidents.push(incident);
+        }
+        Ok(incidents)
+    }
 }
 
 /// A request for risk scores at a time.
@@ -100,14 +158,16 @@ pub struct Outcome {
     pub is_changed: bool,
     /// The number of findings whose status or label changed.
     pub findings: u64,
-    /// The comment that was written or changed.
+    /// The comment or pinned event that was written or changed.
     pub comment: Option<CommentId>,
 }
 
 impl Outcome {
     pub(crate) fn of(effects: &Effects) -> Self {
         let comment = effects.records.iter().find_map(|record| match record {
-            Record::Comment(comment) => Some(comment.id()),
+            Record::Comment(comment) | Record::Attachment(AttachmentKind::Pin, comment) => {
+                Some(comment.id())
+            }
             _ => None,
         });
         Self {

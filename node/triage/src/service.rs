@@ -13,6 +13,7 @@ use crate::limits::{
     FILING_BUDGET_DIVISOR, LIST_CHUNK_BYTES, MAX_CONCURRENT_UPDATES, MAX_RECORDS_PER_MESSAGE,
     NEGLIGIBLE_COST, NEGLIGIBLE_FINDINGS, READING_BUDGET_DIVISOR, TICK, TIMELINE_PAGE_BYTES,
 };
+use crate::message::ListFormat;
 use crate::replica::Replica;
 use crate::{IncidentRequest, IncidentResponse, Outcome, local};
 use actors::detection::provider::ValueProvider;
@@ -28,7 +29,7 @@ use coordination::control_log::features::Feature;
 use detection::incidents::BackgroundSeverity;
 use detection::rules::{Chains, RuleSet};
 use domain::entropy::mix64;
-use domain::{Text, codec, lock};
+use domain::{Text, lock};
 use futures_util::future::try_join_all;
 use incidents::{Action, IncidentId, Settings, Snapshot};
 use std::collections::{BTreeMap, VecDeque};
@@ -59,6 +60,12 @@ struct Latest {
     cost: Duration,
 }
 
+struct EncodedList {
+    version: u64,
+    format: ListFormat,
+    bytes: Vec<u8>,
+}
+
 /// Returns the cost that paces the next grouping, after one of `findings` took `elapsed`.
 fn grouping_cost(findings: usize, elapsed: Duration) -> Duration {
     if findings <= NEGLIGIBLE_FINDINGS { elapsed.min(NEGLIGIBLE_COST) } else { elapsed }
@@ -72,7 +79,7 @@ pub struct IncidentService {
     latest: tokio::sync::Mutex<Latest>,
     /// The latest snapshot if no action has followed it, for histories during a regrouping.
     published: Mutex<Option<Arc<Snapshot>>>,
-    encoded: Mutex<VecDeque<(u64, Arc<[u8]>)>>,
+    encoded: Mutex<VecDeque<EncodedList>>,
 }
 
 impl IncidentService {
@@ -129,6 +136,14 @@ impl IncidentService {
 
     fn records_growth(&self) -> bool {
         !self.deps.view.lacks(Feature::IncidentGrowth)
+    }
+
+    fn check_investigations(&self) -> Result<(), rpc::Error> {
+        let feature = Feature::Investigations;
+        if self.deps.view.lacks(feature) {
+            return Err(rpc::Error::rejected(format!("{feature} need all nodes to be upgraded")));
+        }
+        Ok(())
     }
 
     fn is_filer(&self) -> bool {
@@ -243,6 +258,9 @@ impl IncidentService {
                 "incidents are read-only until all nodes are upgraded",
             ));
         }
+        if matches!(action, Action::Annotate(_)) {
+            self.check_investigations()?;
+        }
         let mut latest = self.latest.lock().await;
         let (snapshot, findings) = (self.refresh(&mut latest).await?, &self.deps.findings);
         let effects = match snapshot.plan(id, action, author, findings.stamp()) {
@@ -262,32 +280,39 @@ impl IncidentService {
         Ok(Ok(outcome))
     }
 
-    fn chunk(&self, version: u64, offset: u64) -> Option<IncidentResponse> {
-        let all = Arc::clone(&lock(&self.encoded).iter().find(|it| it.0 == version)?.1);
-        let rest = all.get(usize::try_from(offset).ok()?..)?;
+    fn chunk(&self, format: ListFormat, version: u64, offset: u64) -> IncidentResponse {
+        let encoded = lock(&self.encoded);
+        let list = encoded.iter().find(|list| list.version == version && list.format == format);
+        let Some(list) = list else { return IncidentResponse::Expired };
+        let Some(rest) = list.bytes.get(offset as usize..) else {
+            return IncidentResponse::Expired;
+        };
+
         let bytes = rest[..rest.len().min(LIST_CHUNK_BYTES)].to_vec();
-        Some(IncidentResponse::Chunk { version, total: all.len() as u64, bytes })
+        IncidentResponse::Chunk { version, total: list.bytes.len() as u64, bytes }
     }
 
-    async fn list(&self, known: Option<u64>) -> Result<IncidentResponse, rpc::Error> {
+    async fn list(
+        &self,
+        format: ListFormat,
+        known: Option<u64>,
+    ) -> Result<IncidentResponse, rpc::Error> {
         let snapshot = self.snapshot().await?;
         let version = snapshot.list.version;
         if known == Some(version) {
             return Ok(IncidentResponse::Unchanged);
         }
-        if let Some(chunk) = self.chunk(version, 0) {
+        if let chunk @ IncidentResponse::Chunk { .. } = self.chunk(format, version, 0) {
             return Ok(chunk);
         }
-        let mut bytes = Vec::new();
-        for incident in &snapshot.list.incidents {
-            codec::append(incident, &mut bytes).map_err(rpc::Error::malformed)?;
-        }
+
+        let bytes = format.encode(&snapshot.list.incidents).map_err(rpc::Error::malformed)?;
         {
             let mut encoded = lock(&self.encoded);
-            encoded.push_front((version, bytes.into()));
+            encoded.push_front(EncodedList { version, format, bytes });
             encoded.truncate(RETAINED_LISTS);
         }
-        Ok(self.chunk(version, 0).unwrap_or(IncidentResponse::Expired))
+        Ok(self.chunk(format, version, 0))
     }
 
     async fn history(&self, id: IncidentId, offset: u64) -> Result<IncidentResponse, rpc::Error> {
@@ -322,9 +347,15 @@ impl IncidentService {
             _ => None,
         };
         match request {
-            IncidentRequest::List { known } => self.list(known).await,
+            IncidentRequest::List { known } => self.list(ListFormat::Plain, known).await,
+            IncidentRequest::AnnotatedList { known } => {
+                self.list(ListFormat::Annotated, known).await
+            }
             IncidentRequest::Chunk { version, offset } => {
-                Ok(self.chunk(version, offset).unwrap_or(IncidentResponse::Expired))
+                Ok(self.chunk(ListFormat::Plain, version, offset))
+            }
+            IncidentRequest::AnnotatedChunk { version, offset } => {
+                Ok(self.chunk(ListFormat::Annotated, version, offset))
             }
             IncidentRequest::History { id, offset } => self.history(id, offset).await,
             IncidentRequest::Act { id, action, author } => {
@@ -375,6 +406,8 @@ impl rpc::Service for IncidentService {
             IncidentRequest::Timeline { .. } => Permission::Search,
             IncidentRequest::List { .. }
             | IncidentRequest::Chunk { .. }
+            | IncidentRequest::AnnotatedList { .. }
+            | IncidentRequest::AnnotatedChunk { .. }
             | IncidentRequest::History { .. }
             | IncidentRequest::Compare(_)
             | IncidentRequest::Store(_)

@@ -1,10 +1,12 @@
 //! The form and the results of a search over the archive, and the result of a backtest.
 
+mod casework;
 mod fields;
 mod form;
 pub mod refine;
 mod table;
 
+pub use casework::{pin_button, pin_form};
 pub use form::form;
 
 use crate::{empty_state, icon, plot, url_encode};

@@ -73,6 +73,7 @@ pub enum Feature {
     Revocation,
     LastingRuns,
     IncidentGrowth,
+    Investigations,
 }
 
 impl Feature {
@@ -101,7 +102,11 @@ impl Feature {
             | Self::FederatedTraining
             | Self::Parsers
             | Self::Incidents => 3,
-            Self::KnownValues | Self::Revocation | Self::LastingRuns | Self::IncidentGrowth => 4,
+            Self::KnownValues
+            | Self::Revocation
+            | Self::LastingRuns
+            | Self::IncidentGrowth
+            | Self::Investigations => 4,
         })
     }
 
@@ -140,6 +145,7 @@ impl fmt::Display for Feature {
             Self::FederatedTraining => "federated training",
             Self::KnownValues => "first-seen facts",
             Self::IncidentGrowth => "escalations in the history of incidents",
+            Self::Investigations => "tags, pinned events and chosen severities of incidents",
             Self::LastingRuns => "keeping playbook runs that are in effect",
             Self::Revocation => "permanent revocation of certificates",
             Self::ManyUsers => "more than 256 users",

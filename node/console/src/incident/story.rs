@@ -6,7 +6,7 @@ use crate::widgets::events;
 use crate::widgets::{error_state, severity_tag, time_tag};
 use admin::{record_fields, record_signature};
 use cluster::replication::ReplicatedFinding;
-use coordination::roles::Permission;
+use coordination::roles::{Permission, Resource};
 use domain::evidence::matched_rules;
 use domain::terms::TermKind;
 use domain::{Example, FindingClass, Severity, Timestamp, technique};
@@ -274,6 +274,10 @@ pub(super) fn raw(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
                         } @else { (visible(value)) } }
                     } }
                     details.deeper { summary { "Original line" } (line) }
+                }
+                @if case.request.can_write(Resource::Threats) {
+                    @let time = search::format_time(example.time);
+                    p.note { (events::pin_button(&time, &example.summary, &example.raw)) }
                 }
             } }
         } }

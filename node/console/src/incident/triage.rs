@@ -36,7 +36,7 @@ const REASONS: [(ClosingReason, &str, Option<&str>, &str); 5] = [
 ];
 
 /// Renders a form of `/do/incident`, which is disabled for a user who may not triage.
-fn form(case: &Case<'_>, id: &str, fields: &Markup) -> Markup {
+pub(super) fn form(case: &Case<'_>, id: &str, fields: &Markup) -> Markup {
     html! {
         form id=(id) method="post" action="/do/incident" {
             input type="hidden" name="back" value=(case.url());
@@ -89,6 +89,7 @@ pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -
         }
         (form(case, "assign", &assignment(api, case)))
         (form(case, "status", &status))
+        (super::annotations::forms(case))
         details #merging { summary { span { "Merge with another incident" } }
             (form(case, "merge", &merge)) }
         @if total > 1 { (splitting(case)) }

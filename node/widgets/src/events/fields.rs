@@ -1,7 +1,7 @@
 //! The fields of one event and of a page of events, with buttons that refine the search.
 
-use super::entity_url;
 use super::refine::term;
+use super::{entity_url, pin_button};
 use maud::{Markup, html};
 use search::{FoundEvent, SearchResponse, is_plain_field};
 use std::cmp::Reverse;
@@ -18,6 +18,7 @@ const MAX_FILTER_BYTES: usize = 1_024;
 /// Renders all fields of an event, followed by its record.
 pub(super) fn details(event: &FoundEvent) -> Markup {
     html! {
+        (pin_button(&event.time, event.headline(), &event.raw))
         table.event-fields { tbody {
             @for (name, values) in &event.all_fields {
                 tr {
