@@ -14,6 +14,7 @@ mod filing;
 mod history;
 mod id;
 mod journal;
+pub mod manual;
 mod reach;
 mod record;
 mod records;

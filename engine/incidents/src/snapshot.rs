@@ -220,10 +220,12 @@ impl Snapshot {
     fn describe(
         &self,
         id: IncidentId,
-        groups: Vec<Incident>,
+        mut groups: Vec<Incident>,
         closed_findings: Vec<FindingId>,
         aliases: Vec<IncidentId>,
     ) -> Option<IncidentRecord> {
+        groups.iter_mut().for_each(crate::manual::retitle);
+
         let empty = Log::default();
         let log = self.journal.logs.get(&id).unwrap_or(&empty);
         let keys: BTreeSet<IncidentId> = log.keys().chain(groups.iter().filter_map(key)).collect();

@@ -4,7 +4,7 @@ use super::{Error, FindingSource, NodeClient};
 use ::triage::client::IncidentClient;
 use ::triage::{Outcome, RiskQuery, local};
 use coordination::clock::Stamp;
-use domain::{Incident, Text};
+use domain::{Incident, Severity, Text};
 use host::clock::wall;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord, Records, Snapshot};
 use risk::EntityRisk;
@@ -74,6 +74,18 @@ impl FindingSource {
             Self::Local(store) => query.run(&local::snapshot(store, wall())?),
             Self::Cluster(_, node) => node.incidents().risk(query).await?,
         })
+    }
+
+    /// Opens an incident that no detection has raised.
+    pub async fn open_incident(
+        &self,
+        title: String,
+        severity: Severity,
+    ) -> Result<IncidentId, Error> {
+        match self {
+            Self::Local(_) => Err(Error::Declined("opening an incident needs a cluster".into())),
+            Self::Cluster(_, node) => Ok(node.incidents().open(title, severity).await?),
+        }
     }
 
     /// Carries out an action of `author`. A cluster records an operator under the name in their

@@ -1,5 +1,6 @@
 //! Endpoints to read, triage, comment on, merge and split incidents.
 
+mod opening;
 mod pins;
 
 use super::body::{Object, deserialize_ids};
@@ -28,7 +29,7 @@ type Caller = Extension<AuthenticatedCaller>;
 
 pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
     OpenApiRouter::new()
-        .routes(routes!(incidents))
+        .routes(routes!(incidents, opening::open_incident))
         .routes(routes!(incident, update_incident))
         .routes(routes!(add_comment))
         .routes(routes!(edit_comment, erase_comment))

@@ -99,6 +99,7 @@ pub async fn handle_form(
         },
         "triage" => finding_actions::plan(api, &caller, form).await,
         "incident" => incident_actions::plan(api, &caller, form).await,
+        "open-incident" => incident_actions::plan_opening(form),
         "rule" => rules::plan(api, form).await,
         "user" => user_actions::plan(api, form),
         "order" => plan_region_order(form, form.get("order")),
@@ -120,6 +121,7 @@ pub async fn handle_form(
         Ok(planned) => planned,
         Err(error) => return refusal(StatusCode::UNPROCESSABLE_ENTITY, &error, headers, form),
     };
+    let mut to = to.to_owned();
     for call in calls {
         let path = call.path.clone();
         let response = call_api(routes, headers, call).await;
@@ -128,13 +130,17 @@ pub async fn handle_form(
                 let created = json_body(response).await;
                 return user_actions::secret_page(api, headers, &message, &created);
             }
+            StatusCode::CREATED if action == "open-incident" => {
+                let created = json_body(response).await;
+                to = format!("/incidents/{}", created["id"].as_str().unwrap_or_default());
+            }
             StatusCode::CREATED => undo.extend(undo_creation(&path, &json_body(response).await)),
             status if status.is_success() => {}
             status => return refusal(status, &error_detail(response).await, headers, form),
         }
     }
     let token = api.history.record(&caller.name, message, undo);
-    Redirect::to(&with_confirmation(to, &token)).into_response()
+    Redirect::to(&with_confirmation(&to, &token)).into_response()
 }
 
 /// Adds the token of a completed action to the query of `url`, before any fragment.

@@ -122,6 +122,9 @@ pub async fn page(
             if request.can_write(Resource::Threats) && !found.events.is_empty() {
                 content.right.extend(pin_form(&api, &caller, &search).await);
             }
+            if request.can_write(Resource::Threats) && found.matched > 0 {
+                content.right.push(view::incident_form(&search));
+            }
             content.right.extend(view::summaries(&search, &found));
             let may_save = request.can_write(Resource::Playbooks)
                 && search::Query::parse(&search.query).is_ok_and(|it| !it.matches_all());

@@ -149,17 +149,22 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         None => None,
     };
     let related = context::related_incidents(&case);
-    let left = vec![
-        picture::render(&case, &steps),
-        annotations::pins(&case, &history),
-        story::explanation(&case, evidence.first(), explained.as_deref(), &problems),
-        story::summary(&case, &evidence),
-        triage::history(&case, &history),
-        story::rules(&case, &evidence),
-        story::timeline(&case, &evidence),
-        story::raw(&case, &evidence),
-        context::findings(&case),
-    ];
+    // An incident that an analyst opened has no detections to show.
+    let left = if case.findings.iter().all(|finding| finding.verdicts() == 0) {
+        vec![annotations::pins(&case, &history), triage::history(&case, &history)]
+    } else {
+        vec![
+            picture::render(&case, &steps),
+            annotations::pins(&case, &history),
+            story::explanation(&case, evidence.first(), explained.as_deref(), &problems),
+            story::summary(&case, &evidence),
+            triage::history(&case, &history),
+            story::rules(&case, &evidence),
+            story::timeline(&case, &evidence),
+            story::raw(&case, &evidence),
+            context::findings(&case),
+        ]
+    };
     let mut right = vec![triage::actions(api, &case, &related), triage::next_steps(&case)];
     right.extend(respond);
     right.extend(context::first_seen(&evidence));

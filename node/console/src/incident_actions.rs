@@ -63,6 +63,18 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
     }
 }
 
+/// Plans the opening of an incident from a search.
+pub fn plan_opening(form: &Form) -> ActionPlan {
+    let body = json!({
+        "title": form.get("title"),
+        "severity": form.get("severity"),
+        "query": form.get("q"),
+        "since": form.get("since"),
+        "until": form.get("until"),
+    });
+    ApiCall::new("POST", "/api/v1/incidents", body).confirmed_by("Incident opened")
+}
+
 fn resolve<'a>(
     snapshot: &'a FindingSnapshot,
     id: Option<&str>,

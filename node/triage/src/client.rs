@@ -6,7 +6,7 @@ use crate::{IncidentRequest, IncidentResponse, IncidentService, Outcome, RiskQue
 use cluster::rpc;
 use cluster::transport::Transport;
 use domain::timeline::{Match, MatchKey, Step};
-use domain::{FindingId, Text};
+use domain::{FindingId, Severity, Text};
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
 use risk::EntityRisk;
 
@@ -104,6 +104,13 @@ impl IncidentClient<'_> {
     pub async fn steps(self, findings: Vec<FindingId>) -> Result<Vec<Step>, rpc::Error> {
         match self.call(IncidentRequest::Steps(findings)).await? {
             IncidentResponse::Steps(steps) => Ok(steps),
+            other => Err(rpc::Error::unexpected(&other)),
+        }
+    }
+
+    pub async fn open(self, title: String, severity: Severity) -> Result<IncidentId, rpc::Error> {
+        match self.call(IncidentRequest::Open { title, severity }).await? {
+            IncidentResponse::Opened(id) => Ok(id),
             other => Err(rpc::Error::unexpected(&other)),
         }
     }

@@ -3,7 +3,7 @@
 use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
 use domain::timeline::{Match, MatchKey, Step};
-use domain::{FindingId, Text, Timestamp, codec};
+use domain::{FindingId, Severity, Text, Timestamp, codec};
 use incidents::{
     Action, AttachmentKind, CommentId, Effects, HistoryItem, IncidentId, IncidentRecord, Record,
     Snapshot,
@@ -54,6 +54,11 @@ pub enum IncidentRequest {
     AnnotatedChunk {
         version: u64,
         offset: u64,
+    },
+    /// Opens an incident for a user of a node's API.
+    Open {
+        title: String,
+        severity: Severity,
     },
 }
 
@@ -149,6 +154,7 @@ pub enum IncidentResponse {
     Risk(Vec<EntityRisk>),
     Timeline(Vec<Match>),
     Steps(Vec<Step>),
+    Opened(IncidentId),
 }
 
 /// What an action has changed.

@@ -29,8 +29,9 @@ use coordination::control_log::features::Feature;
 use detection::incidents::BackgroundSeverity;
 use detection::rules::{Chains, RuleSet};
 use domain::entropy::mix64;
-use domain::{Text, lock};
+use domain::{Severity, Text, lock};
 use futures_util::future::try_join_all;
+use incidents::manual::{self, MAX_TITLE_CHARS};
 use incidents::{Action, IncidentId, Settings, Snapshot};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -280,6 +281,24 @@ impl IncidentService {
         Ok(Ok(outcome))
     }
 
+    async fn open_incident(
+        &self,
+        title: &str,
+        severity: Severity,
+    ) -> Result<IncidentId, rpc::Error> {
+        self.check_investigations()?;
+        let finding =
+            manual::finding(title, severity, self.deps.clock.wall()).ok_or_else(|| {
+                rpc::Error::rejected(format!("a title must have 1 to {MAX_TITLE_CHARS} characters"))
+            })?;
+        let id = finding.id;
+        self.deps.findings.merge(vec![finding]).await.map_err(rpc::Error::outcome_unknown)?;
+
+        let snapshot = self.refresh(&mut *self.latest.lock().await).await?;
+        let incident = snapshot.list.of_finding(id).map(|incident| incident.id);
+        incident.ok_or_else(|| rpc::Error::rejected("an erasure covers this title; choose another"))
+    }
+
     fn chunk(&self, format: ListFormat, version: u64, offset: u64) -> IncidentResponse {
         let encoded = lock(&self.encoded);
         let list = encoded.iter().find(|list| list.version == version && list.format == format);
@@ -382,6 +401,9 @@ impl IncidentService {
             _ if operator.is_some() => {
                 Err(rpc::Error::rejected("only nodes may send this request"))
             }
+            IncidentRequest::Open { title, severity } => {
+                self.open_incident(&title, severity).await.map(IncidentResponse::Opened)
+            }
             IncidentRequest::Compare(digests) => {
                 Ok(IncidentResponse::Buckets(self.replica.compare(&digests)))
             }
@@ -402,7 +424,9 @@ impl rpc::Service for IncidentService {
             IncidentRequest::Act { action: Action::EditComment { is_admin: true, .. }, .. } => {
                 Permission::Write(Resource::People)
             }
-            IncidentRequest::Act { .. } => Permission::Write(Resource::Threats),
+            IncidentRequest::Act { .. } | IncidentRequest::Open { .. } => {
+                Permission::Write(Resource::Threats)
+            }
             IncidentRequest::Timeline { .. } => Permission::Search,
             IncidentRequest::List { .. }
             | IncidentRequest::Chunk { .. }

@@ -6,7 +6,7 @@ mod form;
 pub mod refine;
 mod table;
 
-pub use casework::{pin_button, pin_form};
+pub use casework::{incident_form, pin_button, pin_form};
 pub use form::form;
 
 use crate::{empty_state, icon, plot, url_encode};

@@ -1,6 +1,7 @@
 //! The forms that carry the results of a search into an incident.
 
 use super::url;
+use incidents::manual::MAX_TITLE_CHARS;
 use incidents::{IncidentRecord, MAX_COMMENT_BYTES};
 use maud::{Markup, html};
 use search::SearchRequest;
@@ -34,5 +35,40 @@ pub fn pin_form(request: &SearchRequest, incidents: &[&IncidentRecord]) -> Marku
                 }
             }
         }
+    }
+}
+
+/// Renders the form that opens an incident with the results.
+pub fn incident_form(request: &SearchRequest) -> Markup {
+    html! {
+        details.panel.fold #open-incident {
+            summary { "Open an incident" }
+            form.body.stack method="post" action="/do/open-incident" {
+                (search_fields(request))
+                label.field {
+                    span { "Title" }
+                    input name="title" required maxlength=(MAX_TITLE_CHARS) autocomplete="off";
+                }
+                label.field {
+                    span { "Severity" }
+                    select name="severity" {
+                        @for level in ["low", "medium", "high", "critical"] {
+                            option selected[level == "medium"] { (level) }
+                        }
+                    }
+                }
+                div.acts { button.btn { "Open" } }
+            }
+        }
+    }
+}
+
+/// Renders the hidden fields with which a form submits the current search, and returns to it.
+pub(super) fn search_fields(request: &SearchRequest) -> Markup {
+    html! {
+        input type="hidden" name="back" value=(url("/events", request));
+        input type="hidden" name="q" value=(request.query);
+        @if let Some(since) = &request.since { input type="hidden" name="since" value=(since); }
+        @if let Some(until) = &request.until { input type="hidden" name="until" value=(until); }
     }
 }
