@@ -308,6 +308,10 @@ impl Planner<'_> {
             0 => return Ok(()),
             changed => changed,
         };
+        if self.incident.is_closed() && wanted == TriageStatus::InProgress {
+            let reopening = Change::Status { status: TriageStatus::Open, reason: None, findings };
+            self.note(self.incident.id, reopening);
+        }
         self.note(
             self.incident.id,
             Change::Status { status: wanted, reason: update.reason, findings },

@@ -1,7 +1,7 @@
 //! An incident's history as its readers see it.
 
 use crate::journal::Log;
-use crate::record::{AttachmentKind, Change, Comment};
+use crate::record::{AttachmentKind, Change, Comment, ResponseStep};
 use crate::{CommentId, IncidentId, PinnedEvent, Snapshot};
 use coordination::clock::Stamp;
 use coordination::findings::TriageStatus;
@@ -81,10 +81,26 @@ impl HistoryItem {
                 format!("restored the detected severity {}{cause}", detected.name())
             }
             Change::Withdrawn(_) => "unpinned an event".into(),
+            Change::Response { run, playbook, step } => {
+                format!("{} the response “{playbook}” (run {run})", response_verb(*step))
+            }
             Change::Moved { to, findings } => {
                 format!("moved {} from {own} to {to}", count(findings))
             }
         }
+    }
+}
+
+const fn response_verb(step: ResponseStep) -> &'static str {
+    match step {
+        ResponseStep::Started => "started",
+        ResponseStep::Approved => "approved",
+        ResponseStep::Rejected => "rejected",
+        ResponseStep::Succeeded => "completed",
+        ResponseStep::Failed => "could not complete",
+        ResponseStep::Stopped => "stopped",
+        ResponseStep::Undone => "undid",
+        ResponseStep::PartlyUndone => "undid only a part of",
     }
 }
 

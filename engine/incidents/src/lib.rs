@@ -30,7 +30,10 @@ pub use coordination::findings::TriageStatus;
 pub use history::{Activity, HistoryItem};
 pub use id::{CommentId, IncidentId};
 pub use reach::Reach;
-pub use record::{AttachmentKind, Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey};
+pub use record::{
+    AttachmentKind, Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey, ResponseNote,
+    ResponseStep,
+};
 pub use records::{BUCKETS, Records};
 pub use snapshot::{Settings, Snapshot, combine, status as finding_status};
 pub use view::{Annotations, IncidentList, IncidentRecord};

@@ -5,7 +5,7 @@ use coordination::clock::{Replica, Stamp};
 use coordination::findings::TriageStatus;
 use coordination::findings::limits::MAX_ASSIGNEE_BYTES;
 use crdts::{CvRDT, LWWReg, VClock};
-use domain::{FindingId, Severity, Text, codec};
+use domain::{FindingId, Severity, Text, Timestamp, codec};
 use serde::{Deserialize, Serialize};
 
 /// A finding's ID for its membership, and a hash for other records.
@@ -100,6 +100,34 @@ pub enum Change {
     },
     /// Removes a tag or a pinned event. A concurrent addition survives. Requires level 4.
     Withdrawn(CommentId),
+    /// A step of a playbook run for one of the findings. Requires level 4.
+    Response {
+        run: Text,
+        playbook: Text,
+        step: ResponseStep,
+    },
+}
+
+/// What has happened to a playbook run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ResponseStep {
+    Started,
+    Approved,
+    Rejected,
+    Succeeded,
+    Failed,
+    Stopped,
+    Undone,
+    PartlyUndone,
+}
+
+/// A step of a response that has yet to enter the history of its finding's incident.
+#[derive(Clone, Debug)]
+pub struct ResponseNote {
+    pub finding: FindingId,
+    pub at: Timestamp,
+    pub author: Option<Text>,
+    pub change: Change,
 }
 
 /// An immutable element of the grow-only set that is an incident's history.
@@ -180,7 +208,7 @@ fn hash(value: &impl Serialize) -> RecordKey {
 
 /// Returns `stamp`, or a later one if a clock that is ahead wrote `previous`.
 pub(crate) fn after(stamp: Stamp, previous: Stamp) -> Stamp {
-    let next = domain::Timestamp::from_micros(previous.wall.micros().saturating_add(1));
+    let next = Timestamp::from_micros(previous.wall.micros().saturating_add(1));
     if stamp > previous { stamp } else { Stamp { wall: next, ..stamp } }
 }
 
@@ -205,6 +233,9 @@ impl Record {
                     hash(&("merged", entry.incident.min(*other), entry.incident.max(*other)))
                 }
                 (None, Change::Reached(reach)) => hash(&("reached", entry.incident, reach)),
+                (author, change @ Change::Response { .. }) => {
+                    hash(&(entry.incident, author, change))
+                }
                 _ => hash(entry),
             },
         }

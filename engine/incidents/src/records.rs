@@ -1,7 +1,8 @@
 //! A replica of all records, with the digests by which replicas are compared.
 
 use crate::IncidentId;
-use crate::record::{Marker, Record, RecordKey, encode};
+use crate::record::{Marker, Record, RecordKey, ResponseNote, encode};
+use coordination::clock::Stamp;
 use coordination::findings::limits::MAX_RECORDS;
 use crdts::LWWReg;
 use domain::FindingId;
@@ -80,6 +81,13 @@ impl Records {
             Record::Membership(_, incident) => Some(incident),
             _ => None,
         }
+    }
+
+    /// Returns the history entry for a step of a response, or `None` until its finding is filed.
+    pub fn response_entry(&self, note: &ResponseNote) -> Option<Record> {
+        let incident = self.membership(note.finding)?.val;
+        let stamp = Stamp { wall: note.at, ..Stamp::default() };
+        Some(Record::entry(incident, stamp, note.author.as_ref(), note.change.clone()))
     }
 
     /// Returns the records that merging `records` would change, in their merged form.

@@ -21,6 +21,7 @@ mod executor;
 mod experience;
 mod graph;
 mod history;
+mod incident_notes;
 mod io;
 pub mod message;
 mod optimizer;

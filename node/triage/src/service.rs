@@ -6,6 +6,7 @@
 
 mod progress;
 mod replication;
+mod responses;
 
 pub use progress::IncidentProgress;
 
@@ -33,8 +34,9 @@ use domain::{Severity, Text, lock};
 use futures_util::future::try_join_all;
 use incidents::manual::{self, MAX_TITLE_CHARS};
 use incidents::{Action, IncidentId, Settings, Snapshot};
+use responses::ResponseFeed;
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::time::Duration;
 use store::{Store, StoreView};
 
@@ -81,6 +83,7 @@ pub struct IncidentService {
     /// The latest snapshot if no action has followed it, for histories during a regrouping.
     published: Mutex<Option<Arc<Snapshot>>>,
     encoded: Mutex<VecDeque<EncodedList>>,
+    responses: OnceLock<ResponseFeed>,
 }
 
 impl IncidentService {
@@ -88,7 +91,12 @@ impl IncidentService {
     pub fn open(deps: IncidentDeps) -> store::Result<Arc<Self>> {
         let replica = Replica::open(Arc::clone(&deps.store), deps.threads)?;
         let (latest, published, encoded) = Default::default();
-        Ok(Arc::new(Self { deps, replica, latest, published, encoded }))
+        Ok(Arc::new(Self { deps, replica, latest, published, encoded, responses: OnceLock::new() }))
+    }
+
+    /// Sets the source of the playbook runs that the histories record.
+    pub fn follow_responses(&self, feed: ResponseFeed) {
+        self.responses.get_or_init(|| feed);
     }
 
     /// Returns the actor that files and replicates. It ends the node if the disk fails.
@@ -104,6 +112,7 @@ impl IncidentService {
                     error = this.replica.failure() => error,
                     error = this.keep_filing() => error.to_string(),
                     error = replication::run(&this) => error.to_string(),
+                    error = responses::run(&this) => error.to_string(),
                 };
                 Err(Fatal(error).into())
             })

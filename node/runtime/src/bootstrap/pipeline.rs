@@ -126,9 +126,9 @@ pub(super) fn prepare(
     // The feedback service applies labels on top of these models.
     let learner = Learner { host, store: bundle_store.clone(), seed, labels: Arc::default() };
     let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
-    let incidents = incidents(running, &view, &rules, &clock)?;
-    let notifications = notifier(config, running, (&view, &incidents), &clock);
     let responses = responses(config, running, &view, &clock);
+    let incidents = incidents(running, &view, &rules, Arc::clone(&responses), &clock)?;
+    let notifications = notifier(config, running, (&view, &incidents), &clock);
     let retraining = retraining(config, running, &models, &clock);
     let planning =
         planning::services(config, running, (&incidents, &notifications, &retraining), &clock);
@@ -215,6 +215,7 @@ fn incidents(
     running: &RunningNode,
     view: &Arc<dyn ClusterView>,
     rules: &Arc<ReloadableRules>,
+    responses: Arc<ResponseService>,
     clock: &Arc<dyn Clock>,
 ) -> Result<Arc<IncidentService>, Error> {
     let incidents = IncidentService::open(IncidentDeps {
@@ -226,6 +227,7 @@ fn incidents(
         clock: Arc::clone(clock),
         rules: rules.clone(),
     })?;
+    incidents.follow_responses(Box::new(move |version| responses.incident_notes(version)));
     running.registry.register(&incidents);
     Ok(incidents)
 }
