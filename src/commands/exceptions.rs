@@ -26,6 +26,7 @@ Examples:
   watchfire exceptions add --finding 3f2a9c --reason \"backup server\"    add it
   watchfire exceptions add --host 10.0.0.5 --rule \"Large port scan of one host\" --reason scanner
   watchfire exceptions add --address 198.51.100.0/24 --reason pentest --for 8w
+  watchfire exceptions add --finding 3f2a9c --filter 'ParentImage:*backup.exe' --reason backup
   watchfire exceptions list
   watchfire exceptions remove 5d0c
   watchfire exceptions list --cluster watchfire-cluster/operator.toml    in a cluster";
@@ -83,6 +84,9 @@ pub struct AddArgs {
     /// Rule title or ID, or `models` for anomaly detections (repeatable)
     #[arg(long, value_name = "RULE")]
     rule: Vec<Text>,
+    /// Condition on any of the event's fields, as in `watchfire search`
+    #[arg(long, value_name = "QUERY")]
+    filter: Option<Text>,
     /// Propose the narrowest exception that would have suppressed this finding; with --reason, add
     /// it
     #[arg(long, value_name = "ID", conflicts_with_all = ["host", "account", "address", "rule"])]
@@ -153,7 +157,19 @@ pub async fn add_for_finding(finding: &str, backend: BackendArgs) -> Result<()> 
     let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED_REASON.into()));
     let length = parse_lifetime(DEFAULT_LIFETIME).map_err(anyhow::Error::msg)?;
     let (host, account, address, rule, until) = Default::default();
-    add(&AddArgs { host, account, address, rule, finding, reason, length, until, place }).await
+    add(&AddArgs {
+        host,
+        account,
+        address,
+        rule,
+        filter: None,
+        finding,
+        reason,
+        length,
+        until,
+        place,
+    })
+    .await
 }
 
 async fn add(args: &AddArgs) -> Result<()> {
@@ -178,6 +194,7 @@ async fn add(args: &AddArgs) -> Result<()> {
         by: std::env::var("USER").unwrap_or_default().into(),
         added,
         until: args.until.unwrap_or_else(|| added.plus_secs(args.length)),
+        filter: args.filter.clone(),
         ..named
     };
     let effect = findings.preview_exception(&with_titles(&exception)).await?;
@@ -198,11 +215,16 @@ async fn add(args: &AddArgs) -> Result<()> {
     emit(args.place.printed.output, &value, || {
         let until = time(exception.until);
         let mut text = format!("{outcome}: {}\n  until {until}, id {id}\n", visible(&scope));
-        text += &match exception.uses_context() {
-            true => "  conditions on context have no preview\n".to_owned(),
-            false => describe_effect(&effect),
+        text += &if exception.filter.is_some() {
+            "  `watchfire search` with the same filter shows the events that it covers\n".to_owned()
+        } else if exception.uses_context() {
+            "  conditions on context have no preview\n".to_owned()
+        } else {
+            describe_effect(&effect)
         };
-        if let (true, Some(finding)) = (proposal, &args.finding) {
+        if proposal && exception.filter.is_some() {
+            text += "to add it, repeat the command with --reason TEXT\n";
+        } else if let (true, Some(finding)) = (proposal, &args.finding) {
             let place = match &backend {
                 Backend::Cluster(config) => format!(" --cluster {}", config.display()),
                 Backend::Local(Some(dir)) => format!(" --state {}", dir.display()),

@@ -16,7 +16,14 @@ use domain::entity::Entity;
 use domain::exception::{Exception, ExceptionId, MODELS};
 use domain::{Event, Host, Severity, Text, Verdict, VerdictSource};
 use ipnet::IpNet;
+use std::fmt::Debug;
 use std::net::IpAddr;
+use std::sync::Arc;
+
+/// The compiled filter of an exception. Its language is in `search`, which builds on this crate.
+pub trait EventFilter: Debug + Send + Sync {
+    fn matches_event(&self, event: &Event, raw: &[u8]) -> bool;
+}
 
 /// Matches a host by name, by network or by its context.
 #[derive(Clone, Debug, PartialEq)]
@@ -63,12 +70,13 @@ struct CompiledException {
     address: Option<HostPattern>,
     /// Replaces the comparison of names if the account is given by its context.
     account: Option<Selector>,
+    filter: Option<Arc<dyn EventFilter>>,
     exception: Exception,
 }
 
 impl CompiledException {
     /// Returns `true` if the exception's scope covers this event, ignoring its rule list.
-    fn covers_event(&self, event: &Event, subject: &Entity) -> bool {
+    fn covers_event(&self, event: &Event, raw: &[u8], subject: &Entity) -> bool {
         let host = |pattern: &HostPattern| match subject {
             Entity::Host(host) => pattern.matches_in(event, host),
             // A log that names no entity stands for its host.
@@ -86,6 +94,8 @@ impl CompiledException {
             && self.host.as_ref().is_none_or(host)
             && self.exception.account.as_ref().is_none_or(account)
             && self.address.as_ref().is_none_or(address)
+            && (self.exception.filter.is_none()
+                || self.filter.as_ref().is_some_and(|filter| filter.matches_event(event, raw)))
     }
 }
 
@@ -111,12 +121,17 @@ pub struct SuppressedVerdict {
 pub struct Exceptions(Vec<CompiledException>);
 
 impl Exceptions {
-    pub fn new(exceptions: impl IntoIterator<Item = Exception>) -> Self {
+    /// An exception suppresses nothing if `compile` fails on its filter.
+    pub fn new(
+        exceptions: impl IntoIterator<Item = Exception>,
+        compile: impl Fn(&str) -> Option<Arc<dyn EventFilter>>,
+    ) -> Self {
         let compiled = |exception: Exception| CompiledException {
             id: exception.id(),
             host: exception.host.as_ref().map(HostPattern::parse),
             address: exception.address.as_ref().map(HostPattern::parse),
             account: exception.account.as_deref().and_then(Selector::parse),
+            filter: exception.filter.as_deref().and_then(&compile),
             exception,
         };
         Self(exceptions.into_iter().map(compiled).collect())
@@ -127,14 +142,20 @@ impl Exceptions {
     }
 
     /// Returns `true` if an exception suppresses the models' vote on this event.
-    pub fn suppresses_models(&self, event: &Event, verdict: &Verdict) -> bool {
-        !self.0.is_empty() && self.covering_models(event, &finding_entity(event, verdict)).is_some()
+    pub fn suppresses_models(&self, event: &Event, raw: &[u8], verdict: &Verdict) -> bool {
+        !self.0.is_empty()
+            && self.covering_models(event, raw, &finding_entity(event, verdict)).is_some()
     }
 
     /// Returns an exception that suppresses the models' findings about `subject` on this event.
-    pub fn covering_models(&self, event: &Event, subject: &Entity) -> Option<ExceptionId> {
+    pub fn covering_models(
+        &self,
+        event: &Event,
+        raw: &[u8],
+        subject: &Entity,
+    ) -> Option<ExceptionId> {
         let covers = |compiled: &&CompiledException| {
-            covers_rule(&compiled.exception, MODELS) && compiled.covers_event(event, subject)
+            covers_rule(&compiled.exception, MODELS) && compiled.covers_event(event, raw, subject)
         };
         self.0.iter().find(covers).map(|compiled| compiled.id)
     }
@@ -146,6 +167,7 @@ impl Exceptions {
     pub fn apply(
         &self,
         event: &Event,
+        raw: &[u8],
         (verdict, min_severity): (&Verdict, Severity),
         threshold: impl FnOnce() -> f32,
     ) -> Option<SuppressedVerdict> {
@@ -154,7 +176,7 @@ impl Exceptions {
         }
         let subject = finding_entity(event, verdict);
         let mut matching =
-            self.0.iter().filter(|compiled| compiled.covers_event(event, &subject)).peekable();
+            self.0.iter().filter(|compiled| compiled.covers_event(event, raw, &subject)).peekable();
         matching.peek()?;
         let threshold = threshold();
         let mut remaining = verdict.clone();

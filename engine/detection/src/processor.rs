@@ -335,7 +335,7 @@ impl VerdictProcessor {
         if self.tally.digest.count(event, budget, over_threshold, verdict.score)
             && !verdict.flagged
             && features.repeats[position as usize] < REPEAT_LIMIT
-            && !self.exceptions.suppresses_models(event, verdict)
+            && !self.exceptions.suppresses_models(event, features.batch.raw(event), verdict)
         {
             let description = truncate(&summarize(event, &self.lineage)).to_owned();
             self.tally.digest.insert(event, verdict.score, description);
@@ -353,7 +353,7 @@ impl VerdictProcessor {
         let exceptions = Arc::clone(&self.exceptions);
         let threshold = || self.threshold(features, event.class());
         let SuppressedVerdict { verdict: remaining, suppressed_by } =
-            exceptions.apply(event, verdict, threshold)?;
+            exceptions.apply(event, features.batch.raw(event), verdict, threshold)?;
         let (verdicts, partly) = (u64::from(!remaining.flagged), u64::from(remaining.flagged));
         let hidden = SuppressionCounts { verdicts, partly, last: event.time };
         for id in suppressed_by {

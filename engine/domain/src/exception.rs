@@ -1,15 +1,18 @@
-//! Expiring exceptions, which suppress benign findings for a host, account, address or rule.
+//! Expiring exceptions, which suppress benign findings by host, account, address, rule or filter.
 
 use crate::context::Selector;
 use crate::entity::hash_bytes;
 use crate::{Text, Timestamp};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeSet;
 use std::fmt;
 use utoipa::ToSchema;
 
 /// The pseudo-rule with which an exception suppresses the models' vote.
 pub const MODELS: &str = "models";
+
+/// Separates the host from the filter in the binary encoding.
+const FILTER_MARK: &str = "\0filter:";
 
 /// The width of an ID: twelve hexadecimal digits, short enough to type.
 const ID_BITS: u32 = 48;
@@ -36,6 +39,7 @@ impl fmt::Debug for ExceptionId {
 
 /// A rule that suppresses the verdicts that match all of the conditions that it sets.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(remote = "Self")]
 #[schema(as = ExceptionDefinition)]
 pub struct Exception {
     /// The host that would be reported, as a name, address or network.
@@ -57,12 +61,44 @@ pub struct Exception {
     pub added: Timestamp,
     /// The expiry. Events at or after this time are reported again.
     pub until: Timestamp,
+    /// A condition on the event's fields, in the language of searches.
+    #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "read_filter")]
+    #[schema(value_type = Option<String>)]
+    pub filter: Option<Text>,
+}
+
+fn read_filter<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Text>, D::Error> {
+    if deserializer.is_human_readable() { Option::deserialize(deserializer) } else { Ok(None) }
+}
+
+/// The binary encoding is positional and has no place for the filter, so it follows the host. An
+/// earlier release reads that as a name that no host has, and suppresses nothing.
+impl Serialize for Exception {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let Some(filter) = self.filter.as_ref().filter(|_| !serializer.is_human_readable()) else {
+            return Self::serialize(self, serializer);
+        };
+        let host = format!("{}{FILTER_MARK}{filter}", self.host.as_deref().unwrap_or_default());
+        Self::serialize(&Self { host: Some(host.into()), filter: None, ..self.clone() }, serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Exception {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut exception = Self::deserialize(deserializer)?;
+        let encoded = exception.host.clone().unwrap_or_default();
+        if let Some((host, filter)) = encoded.split_once(FILTER_MARK) {
+            exception.host = (!host.is_empty()).then(|| host.into());
+            exception.filter = Some(filter.into());
+        }
+        Ok(exception)
+    }
 }
 
 /// The reason an exception is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Error {
-    #[error("an exception requires a host, account, address or rule")]
+    #[error("an exception requires a host, account, address or rule, or a filter")]
     HidesAll,
     #[error("an exception requires a reason")]
     NoReason,
@@ -77,11 +113,12 @@ impl Exception {
         let part = |text: &Option<Text>| text.as_deref().unwrap_or_default().to_lowercase();
         let mut parts = vec![part(&self.host), part(&self.account), part(&self.address)];
         parts.extend(self.rules.iter().map(|rule| rule.as_str().to_lowercase()));
+        parts.extend(self.filter.iter().map(|filter| format!("{FILTER_MARK}{filter}")));
         ExceptionId(hash_bytes(parts.join("\0").as_bytes()) >> (u64::BITS - ID_BITS))
     }
 
     pub fn validate(&self) -> Result<(), Error> {
-        let named = [&self.host, &self.account, &self.address];
+        let named = [&self.host, &self.account, &self.address, &self.filter];
         if named.iter().all(|part| part.is_none()) && self.rules.is_empty() {
             return Err(Error::HidesAll);
         }
@@ -113,6 +150,7 @@ impl Exception {
         for (word, part) in named {
             parts.extend(part.as_ref().map(|part| format!("{word} {part}")));
         }
+        parts.extend(self.filter.iter().map(|filter| format!("where {filter}")));
         parts.join(" · ")
     }
 }

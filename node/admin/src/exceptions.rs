@@ -190,11 +190,14 @@ async fn fetch_suppressed(
 
 fn validate(exception: &Exception) -> Result<(), Error> {
     exception.validate().map_err(|error| Error::Declined(error.to_string()))?;
-    check_networks(exception)
+    check_conditions(exception)
 }
 
-/// Rejects a malformed network or selector, which would be treated as a name and suppress nothing.
-pub fn check_networks(exception: &Exception) -> Result<(), Error> {
+/// Rejects a malformed filter, network or selector, which would suppress nothing.
+pub fn check_conditions(exception: &Exception) -> Result<(), Error> {
+    if let Some(Err(error)) = exception.filter.as_deref().map(::search::exception_filter) {
+        return Err(Error::Declined(format!("invalid filter: {error}")));
+    }
     let hosts = exception.host.iter().chain(&exception.address);
     let (selectors, hosts): (Vec<_>, Vec<_>) = hosts.partition(|text| text.contains('='));
     let account = exception.account.iter().filter(|text| Selector::parse(text).is_some());

@@ -76,7 +76,8 @@ pub use datapath::accounting::LogType;
 pub use documents::Documents;
 pub use error::Error;
 pub use exceptions::{
-    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, check_networks, now,
+    DEFAULT_EXCEPTION_DAYS, EXPECTED_REASON, ExceptionPreview, ExceptionStatus, check_conditions,
+    now,
 };
 pub use findings::{
     FindingSource, TriageResult, assignee, group_incidents, id_ranges, incidents, label_of,

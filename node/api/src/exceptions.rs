@@ -34,6 +34,9 @@ pub struct NewException {
     /// Rule titles or IDs. Use `models` for anomaly detections.
     #[serde(default)]
     rules: Vec<String>,
+    /// A condition on any of the event's fields, in the language of searches. It can also narrow
+    /// the exception for a `finding`.
+    filter: Option<String>,
     /// The reason for the exception.
     #[schema(example = "internal vulnerability scanner")]
     reason: String,
@@ -113,6 +116,8 @@ pub async fn except(
         let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
         conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;
     }
+    conditions.filter = non_empty(new.filter);
+
     let until = added.plus_secs(f64::from(new.days) * SECS_PER_DAY);
     let exception =
         Exception { reason: new.reason.into(), by: caller.name, added, until, ..conditions };

@@ -273,6 +273,7 @@ fn plan_add_exception(form: &Form) -> ActionPlan {
         "host": non_empty("host"),
         "account": non_empty("account"),
         "address": non_empty("address"),
+        "filter": non_empty("filter"),
         "rules": rules,
         "reason": non_empty("reason").ok_or("a reason is required")?,
         "days": days,

@@ -1,9 +1,9 @@
 //! The exceptions page: the current list, and a form that previews which findings a new exception
 //! would suppress.
 
-use super::widgets::{empty_state, error_panel, not_allowed, time_tag};
+use super::widgets::{empty_state, error_panel, events, not_allowed, time_tag};
 use super::{Console, PageContent, PageRequest};
-use admin::{DEFAULT_EXCEPTION_DAYS, Error, ExceptionStatus, check_networks};
+use admin::{DEFAULT_EXCEPTION_DAYS, Error, ExceptionStatus, check_conditions};
 use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
 use detection::exceptions::{propose, suppresses};
@@ -62,6 +62,7 @@ fn draft_exception(
         host: text("host"),
         account: text("account"),
         address: text("address"),
+        filter: text("filter"),
         rules: parse_rules(request.param("rules")).map(Text::from).collect(),
         ..Exception::default()
     };
@@ -141,6 +142,7 @@ fn add_form(
         ("host", "Host (name, address or network)", text(&values.host)),
         ("account", "Account", text(&values.account)),
         ("address", "Source or destination address or network", text(&values.address)),
+        ("filter", "Filter on any field, as in a search of events", text(&values.filter)),
     ];
     html! {
         section.panel #add data-of=(finding.map_or(String::new(), |r| r.id.to_string()))
@@ -156,7 +158,7 @@ fn add_form(
                         textarea name="rules" rows="3" spellcheck="false" { (rules) } }
                     div.acts { button.btn { "Preview" } }
                 }
-                @if let Some(Err(error)) = draft.as_ref().map(check_networks) {
+                @if let Some(Err(error)) = draft.as_ref().map(check_conditions) {
                     p.say.bad role="alert" { span { (visible(&error.to_string())) } }
                 } @else if let Some(draft) = &draft { form.stack method="post" action="/do/except" {
                     input type="hidden" name="back" value="/exceptions";
@@ -182,6 +184,11 @@ fn add_form(
 
 /// Renders the findings that an exception would have suppressed.
 fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> Markup {
+    if let Some(filter) = &draft.filter {
+        return html! {
+            p { a href=(events::search_url(filter)) { "Search for the events that match the filter" } }
+        };
+    }
     if draft.uses_context() {
         return html! { p.soft { "Conditions on context have no preview." } };
     }

@@ -43,7 +43,7 @@ use pipeline::recorder::{
 use pipeline::supervision_tree::{self, Node, PipelineDeps};
 use pipeline::training;
 use report::model::RunReport;
-use search::TimeRange;
+use search::{TimeRange, compile_exceptions};
 use std::collections::BTreeSet;
 use std::io::Read;
 use std::path::PathBuf;
@@ -197,7 +197,7 @@ pub async fn run(
     let store = request.state.as_deref().map(Store::open).transpose()?.map(Arc::new);
     let started = clock.wall();
     if let Some(store) = &store {
-        request.exceptions = Arc::new(Exceptions::new(store.view()?.exceptions()?));
+        request.exceptions = Arc::new(compile_exceptions(store.view()?.exceptions()?));
     }
     let mut output = open_output(&request, store.as_deref())?;
     let run = (!request.follow).then(|| format!("run {}/", started.micros()));

@@ -74,6 +74,7 @@ pub enum Feature {
     LastingRuns,
     IncidentGrowth,
     Investigations,
+    ExceptionFilters,
 }
 
 impl Feature {
@@ -106,7 +107,8 @@ impl Feature {
             | Self::Revocation
             | Self::LastingRuns
             | Self::IncidentGrowth
-            | Self::Investigations => 4,
+            | Self::Investigations
+            | Self::ExceptionFilters => 4,
         })
     }
 
@@ -146,6 +148,7 @@ impl fmt::Display for Feature {
             Self::KnownValues => "first-seen facts",
             Self::IncidentGrowth => "escalations in the history of incidents",
             Self::Investigations => "tags, pinned events and chosen severities of incidents",
+            Self::ExceptionFilters => "filters in exceptions",
             Self::LastingRuns => "keeping playbook runs that are in effect",
             Self::Revocation => "permanent revocation of certificates",
             Self::ManyUsers => "more than 256 users",
@@ -163,6 +166,9 @@ impl Command {
             Self::PutDocument { name, .. } if name == PACKS_DOCUMENT => Feature::Packs,
             Self::PutDocument { name, hash: Some(_), .. } if name.starts_with(DOCUMENT_PREFIX) => {
                 Feature::Context
+            }
+            Self::AddException(exception) if exception.filter.is_some() => {
+                Feature::ExceptionFilters
             }
             Self::AddException(exception) if exception.uses_context() => Feature::Context,
             Self::AddRegion { .. }

@@ -63,6 +63,7 @@ pub fn suppresses(exception: &Exception, finding: &Finding) -> bool {
     };
     let by_models = !finding.voters.is_empty() || finding.rules.counts.is_empty();
     finding.last_seen < exception.until
+        && exception.filter.is_none()
         && exception.host.as_ref().is_none_or(host)
         && exception.account.as_ref().is_none_or(account)
         && exception.address.as_ref().is_none_or(address)

@@ -59,7 +59,8 @@ fn exception(host: &str, rules: &[&str]) -> Exception {
 /// suppressed.
 fn apply(all: Vec<Exception>, event: &Event, verdict: &Verdict) -> Option<(Vec<String>, bool)> {
     let remaining =
-        Exceptions::new(all).apply(event, (verdict, MIN_RULE_SEVERITY), || THRESHOLD)?;
+        Exceptions::new(all, |_| None)
+            .apply(event, &[], (verdict, MIN_RULE_SEVERITY), || THRESHOLD)?;
     let rules = remaining.verdict.rules.iter().map(|hit| hit.title.to_string()).collect();
     Some((rules, remaining.verdict.flagged))
 }
@@ -82,8 +83,9 @@ fn exception_for_one_rule_leaves_others_active() {
     let by_id = exception("10.0.0.5", &["id of a", "id of b"]);
     assert_eq!(apply(vec![by_id], &event, &both), Some((vec![], false)));
     let other = exception("", &["b"]);
-    let together = Exceptions::new([one.clone(), other.clone()]).apply(
+    let together = Exceptions::new([one.clone(), other.clone()], |_| None).apply(
         &event,
+        &[],
         (&both, MIN_RULE_SEVERITY),
         || THRESHOLD,
     );

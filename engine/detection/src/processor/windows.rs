@@ -28,7 +28,7 @@ impl VerdictProcessor {
     ) {
         let event = &batch.events[index as usize];
         if !finalized.explained.contains(&(index - finalized.span.rows.start))
-            && self.exceptions.covering_models(event, &signal.entity).is_none()
+            && self.exceptions.covering_models(event, batch.raw(event), &signal.entity).is_none()
         {
             self.filer.add_signal(batch.site, signal);
         }
@@ -47,7 +47,7 @@ impl VerdictProcessor {
         if finalized.explained.contains(&row) {
             return;
         }
-        if let Some(id) = self.exceptions.covering_models(event, &entity) {
+        if let Some(id) = self.exceptions.covering_models(event, batch.raw(event), &entity) {
             let hidden = SuppressionCounts { verdicts: 1, partly: 0, last: event.time };
             finalized.hidden.entry(id).or_default().add(&hidden);
             self.tally.hidden.entry(id).or_default().add(&hidden);

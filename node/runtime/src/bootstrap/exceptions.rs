@@ -23,12 +23,12 @@ impl ValueProvider<Exceptions> for ClusterExceptions {
         let mut cached = lock(&self.cached);
         let changed = self.view.read(|log| {
             let committed = log.exceptions();
-            let compile = || Exceptions::new(committed.all().values().cloned());
-            (committed.changed() != cached.0).then(|| (committed.changed(), compile()))
+            let copy = || committed.all().values().cloned().collect::<Vec<_>>();
+            (committed.changed() != cached.0).then(|| (committed.changed(), copy()))
         });
         // During shutdown the log is gone, so keep the cached value.
         if let Some(Some((version, exceptions))) = changed {
-            *cached = (version, Arc::new(exceptions));
+            *cached = (version, Arc::new(search::compile_exceptions(exceptions)));
         }
         Arc::clone(&cached.1)
     }
