@@ -121,6 +121,11 @@ impl Parsers {
         Self { added: (!added.is_empty()).then(|| Arc::new(Added::new(added))) }
     }
 
+    /// Returns a value that changes with the added parsers, and is 0 without any.
+    pub fn digest(&self) -> u64 {
+        self.added().iter().fold(0, |digest, parser| digest ^ parser.digest())
+    }
+
     pub fn added(&self) -> &[Parser] {
         self.added.as_ref().map_or(&[], |added| &added.parsers)
     }

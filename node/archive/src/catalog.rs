@@ -3,9 +3,10 @@
 mod erase;
 mod gap_marker;
 mod journals;
+mod reparse;
 
 use crate::adapters::files::{
-    CHECKED, Directory, GAP, JOURNAL, PENDING, SEGMENT, UNFINISHED, UPLOADED,
+    CHECKED, Directory, GAP, JOURNAL, PARSED, PENDING, SEGMENT, UNFINISHED, UPLOADED,
 };
 use crate::frame;
 use crate::inventory::Inventory;
@@ -47,6 +48,10 @@ pub(crate) struct Entry {
     pub is_uploaded: bool,
     /// The digest of the erasures that were last applied to it.
     checked: u64,
+    /// The same for the added parsers.
+    parsed: u64,
+    /// Lets the other segments go first, so that a damaged one does not hold them up.
+    failed_parses: u64,
     /// The sites of its records, once they have been read.
     sites: Option<BTreeSet<String>>,
 }
@@ -59,6 +64,8 @@ impl Entry {
             is_pending: false,
             is_uploaded: false,
             checked: 0,
+            parsed: 0,
+            failed_parses: 0,
             sites: None,
         }
     }
@@ -82,6 +89,8 @@ struct State {
     history: History,
     saved: History,
     erasures: Arc<Erasures>,
+    /// The digest of the added parsers, for which the journals were last closed.
+    parsers: u64,
     /// Whether a legal hold suspends the expiry of segments.
     is_held: bool,
     /// The files that could not be loaded.
@@ -161,12 +170,14 @@ impl Catalog {
                 _ => continue,
             };
             let (is_pending, is_uploaded) = (has(&id, PENDING), has(&id, UPLOADED));
-            let checked = self.dir.read(&id, CHECKED).ok().and_then(|it| it.try_into().ok());
-            let checked = checked.map_or(0, u64::from_le_bytes);
+            let checked = self.read_digest(&id, CHECKED);
+            let parsed = self.read_digest(&id, PARSED);
             match info {
                 Ok(it) => {
-                    _ = entries
-                        .insert(id, Entry { is_pending, is_uploaded, checked, ..Entry::new(it) })
+                    _ = entries.insert(
+                        id,
+                        Entry { is_pending, is_uploaded, checked, parsed, ..Entry::new(it) },
+                    )
                 }
                 Err(error) => unreadable.push(format!("{id}.{extension} is unreadable: {error}")),
             }
@@ -184,6 +195,11 @@ impl Catalog {
         recent.gaps.iter().for_each(|(reason, times)| self.add_gap(reason, *times));
         recent.unwritten.inspect(|times| self.add_unwritten(*times));
         Ok(())
+    }
+
+    fn read_digest(&self, id: &str, extension: &str) -> u64 {
+        let bytes = self.dir.read(id, extension).ok().and_then(|bytes| bytes.try_into().ok());
+        bytes.map_or(0, u64::from_le_bytes)
     }
 
     fn read_info(&self, id: &str) -> Result<SegmentInfo> {
@@ -387,7 +403,8 @@ impl Catalog {
         if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             return Err(format!("{id:?} is not the ID of a segment"));
         }
-        // Erasures that were applied to a damaged predecessor say nothing about this copy.
+        // What was applied to a damaged predecessor says nothing about this copy.
+        self.dir.remove(id, PARSED).map_err(reason)?;
         self.dir.remove(id, CHECKED).map_err(reason)?;
         self.dir.write(id, SEGMENT, &content).map_err(reason)?;
         (info.id, info.bytes) = (id.to_owned(), content.len() as u64);
@@ -398,10 +415,28 @@ impl Catalog {
         Ok(())
     }
 
-    /// Marks a segment as uploaded, unless an erasure has changed its number of rows meanwhile.
-    pub fn mark_uploaded(&self, id: &str, rows: u64) -> Result<()> {
+    /// Replaces a segment. It is uploaded again, which replaces the object in the bucket.
+    fn replace(&self, id: &str, mut info: SegmentInfo, content: &[u8]) -> Result<()> {
         let _exclusive = lock(&self.rewriting);
-        if self.first(|it| it.info.id == id && it.info.rows == rows).is_none() {
+        self.dir.remove(id, UPLOADED).map_err(reason)?;
+        self.dir.write(id, SEGMENT, content).map_err(reason)?;
+
+        info.id = id.to_owned();
+        info.bytes = content.len() as u64;
+        self.update(id, |entry| {
+            entry.info = info;
+            entry.is_uploaded = false;
+        });
+        Ok(())
+    }
+
+    /// Marks a segment as uploaded, unless it has been replaced by one of another size meanwhile.
+    pub fn mark_uploaded(&self, id: &str, rows: u64, bytes: u64) -> Result<()> {
+        let _exclusive = lock(&self.rewriting);
+        if self
+            .first(|it| it.info.id == id && it.info.rows == rows && it.info.bytes == bytes)
+            .is_none()
+        {
             return Ok(());
         }
         self.dir.write(id, UPLOADED, &[]).map_err(reason)?;
@@ -425,7 +460,7 @@ impl Catalog {
             self.select("", 1, |it| it.info.is_sealed.then(|| it.clone())).pop()
             && (info.created < expiry || bytes > max_bytes)
         {
-            for extension in [SEGMENT, PENDING, UPLOADED, CHECKED] {
+            for extension in [SEGMENT, PENDING, UPLOADED, CHECKED, PARSED] {
                 self.dir.remove(&info.id, extension).map_err(reason)?;
             }
             bytes = bytes.saturating_sub(info.bytes);

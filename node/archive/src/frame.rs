@@ -1,6 +1,7 @@
 //! The unit in which records are appended to a journal or forwarded: the rows of one byte range of
 //! one source.
 
+use domain::event::Value;
 use domain::{Event, EventBatch, Text, Timestamp, codec};
 use parsers::RecordNotes;
 use search::{Row, TimeRange, rejected_event, source_key};
@@ -14,6 +15,9 @@ const FRAME_BYTES: usize = 512 << 10;
 
 /// The length and the checksum that precede a frame.
 const PREFIX_BYTES: usize = 8;
+
+/// The field of an unparsed record that holds its source's offset from UTC, in seconds.
+pub(crate) const UTC_OFFSET: &str = "utc_offset";
 
 /// The decoded records of one source in one request.
 #[derive(Clone, Copy)]
@@ -114,7 +118,11 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
     let mut rejected = notes.rejected.iter().peekable();
     let mut add_rejected = |builder: &mut FrameBuilder, before: u64| {
         while let Some(record) = rejected.next_if(|record| record.offset < before) {
-            builder.add(&rejected_event(record, now), &record.raw, None);
+            let mut event = rejected_event(record, now);
+            if record.repeat.is_none() && notes.utc_offset_seconds != 0 {
+                event.extra.push((UTC_OFFSET.into(), Value::Int(notes.utc_offset_seconds.into())));
+            }
+            builder.add(&event, &record.raw, None);
         }
     };
     for (batch, _) in batches {

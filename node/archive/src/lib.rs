@@ -184,6 +184,8 @@ impl Reporter for Archive {
         }
         out.add_queue("requests to archive", Arc::strong_count(&self.queued) - 1);
         out.add_queue("archived records to analyze", self.catalog.totals().pending as usize);
+        let parsers = self.deps.rules.current().parsers().digest();
+        out.add_queue("segments to parse again", self.catalog.awaiting_parsers(parsers));
     }
 }
 

@@ -130,6 +130,7 @@ impl Archive {
         self.jobs.cancel_abandoned(self.deps.clock.now());
         let is_overloaded = self.load.is_overloaded(self.deps.clock.now());
         let quota = self.deps.view.quotas().map(|it| it.archive_bytes);
+        let parsers = self.deps.rules.current().parsers().clone();
         self.with_catalog(move |catalog| {
             catalog.load()?;
             // First, because a stalled writer holds the journals.
@@ -143,7 +144,9 @@ impl Archive {
             catalog.retain(expiry, max_bytes, config.bucket.is_some())?;
             // On this actor, because retention must not delete a segment that is being rewritten.
             let (sealed, erased) = (catalog.seal_next(), catalog.erase_next());
-            saved.and(Ok(sealed? | erased?))
+            let parsed = catalog.reparse_next(&parsers);
+            catalog.report("apply the added parsers", &parsed);
+            saved.and(Ok(sealed? | erased? | (parsed == Ok(true))))
         })
         .await
     }
@@ -160,7 +163,7 @@ impl Archive {
     async fn upload(self: &Arc<Self>) -> Result<bool> {
         let Some(config) = &self.deps.config.bucket else { return Ok(false) };
         let is_own = |info: &SegmentInfo| info.is_sealed && info.origin == self.deps.name;
-        let Some(SegmentInfo { id, origin, rows, .. }) =
+        let Some(SegmentInfo { id, origin, rows, bytes, .. }) =
             self.catalog.first(|it| is_own(&it.info) && !it.is_uploaded)
         else {
             return Ok(false);
@@ -172,7 +175,9 @@ impl Archive {
         };
         let (bucket, content) = self.with_catalog(prepare).await?;
         bucket.put(&format!("{origin}/{id}.{SEGMENT}"), content).await?;
-        self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows)).await.map(|()| true)
+        self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows, bytes))
+            .await
+            .map(|()| true)
     }
 
     /// Analyzes the deferred segments, oldest first. One that fails does not hold up the others.

@@ -2,6 +2,7 @@
 
 pub(crate) mod filter;
 pub(crate) mod read;
+pub(crate) mod reparse;
 
 use crate::frame::{self, Contents, Header};
 use domain::Timestamp;
@@ -80,7 +81,8 @@ impl SegmentInfo {
 }
 
 struct Record<'a> {
-    header: &'a Header,
+    site: &'a str,
+    source: &'a str,
     schema: &'a str,
     row: Row<'a>,
 }
@@ -97,8 +99,21 @@ pub(crate) fn write(
         let ranges = info.add(header);
         let is_new = |row: &Row<'_>| ranges.iter().any(|it| (it.0..it.1).contains(&row.offset));
         let rows = frame::rows(header, bytes).filter(|(_, row)| is_new(row));
-        records.extend(rows.map(|(schema, row)| Record { header, schema, row }));
+        records.extend(rows.map(|(schema, row)| Record {
+            site: &header.site,
+            source: &header.source,
+            schema,
+            row,
+        }));
     }
+    write_records(info, &records, is_compressed)
+}
+
+fn write_records(
+    mut info: SegmentInfo,
+    records: &[Record<'_>],
+    is_compressed: bool,
+) -> Result<(SegmentInfo, Vec<u8>)> {
     let mut order: Vec<&Record<'_>> = records.iter().collect();
     order.sort_by_key(|record| record.row.time);
     (info.rows, info.is_sealed) = (records.len() as u64, true);
@@ -165,9 +180,9 @@ type GroupWriter<'a> = SerializedRowGroupWriter<'a, Vec<u8>>;
 fn write_group(group: &mut GroupWriter<'_>, records: &[&Record<'_>]) -> Result<()> {
     let all = || records.iter().copied();
     write_column::<Int64Type>(group, all().map(|it| Some(it.row.time.micros())))?;
-    write_bytes(group, all().map(|it| it.header.site.as_bytes()))?;
+    write_bytes(group, all().map(|it| it.site.as_bytes()))?;
     write_bytes(group, all().map(|_| &[][..]))?;
-    write_bytes(group, all().map(|it| it.header.source.as_bytes()))?;
+    write_bytes(group, all().map(|it| it.source.as_bytes()))?;
     write_column::<Int64Type>(group, all().map(|it| Some(it.row.offset.cast_signed())))?;
     for (index, key) in KEYS.iter().enumerate() {
         let values = all().map(|it| &it.row.keys[index]);

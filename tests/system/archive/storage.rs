@@ -26,7 +26,14 @@ fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
     let region = start_region(1, "");
     let dir = &region.dir().to_owned();
     fs::write(dir.join("vault.yml"), PARSER).unwrap();
+
+    // A new parser seals the open journal. With a record in it, the test can wait for that.
+    fs::write(dir.join("auth.log"), failure(0, "203.0.113.9")).unwrap();
+    region.run("send auth.log");
+    assert_records(dir, 1);
     region.run("parsers add vault.yml");
+    until("the first journal is sealed", || files(dir, "eu-1", "journal").is_empty().then_some(()));
+
     let record = |at: &str| {
         let secrets = r#""pin":"s3cret","request":{"token":"s3cret"}"#;
         format!(r#"{{"app":"vault","at":"{at}","who":"ann",{secrets}}}"#)
@@ -42,7 +49,7 @@ fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
     )
     .unwrap();
     run(dir, &["send", "vault.log"]);
-    assert_records(dir, 6);
+    assert_records(dir, 7);
     let journal = fs::read(&files(region.dir(), "eu-1", "journal")[0]).unwrap();
     let journal = String::from_utf8_lossy(&journal);
     assert!(journal.contains("ann") && !journal.contains("s3cret"));
@@ -50,9 +57,9 @@ fn hidden_fields_reach_neither_the_journal_nor_a_segment() {
     // The records stay readable without their parser.
     region.run("parsers remove vault");
     region.nodes.restart("eu-1");
-    until("the journal is sealed", || files(region.dir(), "eu-1", "parquet").pop());
+    until("the journal is sealed", || files(dir, "eu-1", "parquet").get(1).cloned());
     let all = complete_search(dir, "*", &[]);
-    assert!(all["matched"] == 6 && !all.to_string().contains("s3cret"), "{all}");
+    assert!(all["matched"] == 7 && !all.to_string().contains("s3cret"), "{all}");
     assert_eq!(search(dir, r#"product:vault request.token:"\*\*\*""#, &[])["matched"], 1);
     assert_eq!(search(dir, "product:unparsed \"not a log\"", &[])["matched"], 1);
 }

@@ -31,6 +31,8 @@ pub struct Parser {
     mapping: OnceLock<Mapping>,
     /// The text of a built-in parser. A run uses few of them, so their mappings load on demand.
     built_in_yaml: &'static str,
+    /// The hash of an added parser's text.
+    digest: u64,
 }
 
 /// A line of text, with the data of its syslog header or envelope.
@@ -91,7 +93,7 @@ impl Parser {
         budgets::yaml::check(yaml).map_err(|error| error.to_string())?;
         let definition = Definition::from_yaml(yaml)?;
         definition.validate()?;
-        Ok(Self::new(definition))
+        Ok(Self { digest: domain::entity::hash_bytes(yaml.as_bytes()), ..Self::new(definition) })
     }
 
     /// Returns the approximate memory of a parser, without compiling it.
@@ -107,7 +109,7 @@ impl Parser {
         let finders = definition.contains.0.iter().map(|it| Finder::new(it).into_owned()).collect();
         let derivation = Derivation::take_from(&mut definition);
         let mapping = Mapping::take_from(&mut definition).into();
-        Self { definition, finders, match_paths, derivation, mapping, built_in_yaml: "" }
+        Self { definition, finders, match_paths, derivation, mapping, built_in_yaml: "", digest: 0 }
     }
 
     pub(super) fn built_in(yaml: &'static str) -> Option<Self> {
@@ -121,6 +123,10 @@ impl Parser {
             let definition = Definition::built_in(self.built_in_yaml);
             Mapping::take_from(&mut definition.expect("a valid built-in parser"))
         })
+    }
+
+    pub(super) const fn digest(&self) -> u64 {
+        self.digest
     }
 
     pub fn name(&self) -> &str {

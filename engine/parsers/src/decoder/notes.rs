@@ -40,6 +40,8 @@ pub struct RejectedRecord {
 #[derive(Clone, Debug, Default)]
 pub struct RecordNotes {
     pub rejected: Vec<RejectedRecord>,
+    /// The offset of the source's local times, which a later parser needs for the rejected records.
+    pub utc_offset_seconds: i32,
     /// The offsets at which the schema changes.
     schemas: Vec<(u64, Option<Arc<str>>)>,
 }
@@ -129,7 +131,7 @@ impl Decoder {
         let schemas = notes.schemas.clone();
         // A deferred event may still need the last two.
         notes.schemas.drain(..schemas.len().saturating_sub(2));
-        RecordNotes { rejected, schemas }
+        RecordNotes { rejected, utc_offset_seconds: self.options.utc_offset_seconds, schemas }
     }
 
     /// Notes the schema of the event that was just added to the batch.

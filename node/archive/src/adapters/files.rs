@@ -20,6 +20,9 @@ pub(crate) const UPLOADED: &str = "uploaded";
 /// Holds the digest of the erasures that were last applied to a segment.
 pub(crate) const CHECKED: &str = "checked";
 
+/// Holds the digest of the added parsers that were last applied to a segment.
+pub(crate) const PARSED: &str = "parsed";
+
 /// Marks the times of the records that could not be archived.
 pub(crate) const GAP: &str = "gap";
 

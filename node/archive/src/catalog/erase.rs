@@ -1,7 +1,7 @@
 //! Applies erasures to the segments. Searches skip the covered rows until a segment is rewritten.
 
 use super::{Catalog, Entry, Result, State, reason};
-use crate::adapters::files::{CHECKED, SEGMENT, UPLOADED};
+use crate::adapters::files::CHECKED;
 use crate::segment::filter::{self, RowFilter};
 use domain::lock;
 use erasure::Erasures;
@@ -77,13 +77,8 @@ impl Catalog {
     }
 
     fn erase(&self, id: &str, filter: &RowFilter) -> Result<()> {
-        if let Some((mut info, content)) = filter::without_covered(&*self.open(id, 0)?, filter)? {
-            let _exclusive = lock(&self.rewriting);
-            // The upload is repeated, and replaces the object in the bucket.
-            self.dir.remove(id, UPLOADED).map_err(reason)?;
-            self.dir.write(id, SEGMENT, &content).map_err(reason)?;
-            (info.id, info.bytes) = (id.to_owned(), content.len() as u64);
-            self.update(id, |entry| (entry.info, entry.is_uploaded) = (info, false));
+        if let Some((info, content)) = filter::without_covered(&*self.open(id, 0)?, filter)? {
+            self.replace(id, info, &content)?;
         }
         let digest = filter.erasures.digest();
         self.dir.write(id, CHECKED, &digest.to_le_bytes()).map_err(reason)?;

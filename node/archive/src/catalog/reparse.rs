@@ -1,0 +1,65 @@
+//! Applies added parsers to the records that arrived before them. Each holder of a segment
+//! rewrites its own copy.
+
+use super::{Catalog, Entry, Result, reason};
+use crate::adapters::files::{CHECKED, PARSED};
+use crate::segment::reparse;
+use domain::lock;
+use parsers::Parsers;
+
+impl Catalog {
+    /// Returns the number of journals and segments that the parsers of this digest have yet to see.
+    pub fn awaiting_parsers(&self, digest: u64) -> usize {
+        if digest == 0 {
+            return 0;
+        }
+        let state = lock(&self.state);
+        let is_due = |entry: &&Entry| {
+            if entry.is_open { state.parsers != digest } else { entry.parsed != digest }
+        };
+        state.entries.values().filter(is_due).count()
+    }
+
+    /// Applies the parsers to the newest segment that needs it. Returns whether there was one.
+    pub fn reparse_next(&self, parsers: &Parsers) -> Result<bool> {
+        let digest = parsers.digest();
+        if digest == 0 {
+            return Ok(false);
+        }
+        if lock(&self.state).parsers != digest {
+            self.close_journals();
+            lock(&self.state).parsers = digest;
+            return Ok(true);
+        }
+
+        // Deferred analysis identifies a record by its position in the segment.
+        let is_due =
+            |entry: &&Entry| entry.info.is_sealed && !entry.is_pending && entry.parsed != digest;
+        let state = lock(&self.state);
+        let next =
+            state.entries.values().rev().filter(is_due).min_by_key(|entry| entry.failed_parses);
+        let Some(id) = next.map(|entry| entry.info.id.clone()) else { return Ok(false) };
+        drop(state);
+
+        if let Err(error) = self.reparse(&id, parsers) {
+            self.update(&id, |entry| entry.failed_parses += 1);
+            return Err(format!("{id}: {error}"));
+        }
+        Ok(true)
+    }
+
+    fn reparse(&self, id: &str, parsers: &Parsers) -> Result<()> {
+        if let Some((info, content)) = reparse::with_parsers(&*self.open(id, 0)?, parsers)? {
+            self.check_space()?;
+            // The parsed fields may reveal an erased name that the raw text had encoded.
+            self.dir.remove(id, CHECKED).map_err(reason)?;
+            self.update(id, |entry| entry.checked = 0);
+            self.replace(id, info, &content)?;
+        }
+
+        let digest = parsers.digest();
+        self.dir.write(id, PARSED, &digest.to_le_bytes()).map_err(reason)?;
+        self.update(id, |entry| entry.parsed = digest);
+        Ok(())
+    }
+}

@@ -1,0 +1,184 @@
+//! Writes a segment again with the records that a later parser recognizes.
+//!
+//! Parsing them during a search would not do: an unparsed record has the time of its arrival, so a
+//! search of its true time would not even open the segment.
+
+use super::read::{self, Group, Result};
+use super::{Record, SegmentInfo, write_records};
+use crate::frame::UTC_OFFSET;
+use domain::event::Value;
+use domain::{Event, SourceId, Text, Timestamp};
+use parquet::file::reader::FileReader;
+use parsers::{Decoder, DecoderOptions, Parsers};
+use search::{KEYS, Restorer, Row, StoredRow, TimeRange, UNPARSED};
+use std::collections::BTreeMap;
+
+// Positions among the key columns.
+const PRODUCT: usize = 0;
+const CLASS: usize = 2;
+
+/// The decoders that remember a source's table header.
+const MAX_DECODERS: usize = 256;
+
+#[derive(Clone)]
+struct KeyedRow {
+    row: StoredRow,
+    keys: [Text; KEYS.len()],
+}
+
+impl KeyedRow {
+    fn read(group: &Group<'_>, at: usize) -> Result<Self> {
+        let mut keys: [Text; KEYS.len()] = Default::default();
+        for (index, key) in keys.iter_mut().enumerate() {
+            *key = Text::from_utf8_lossy(group.key(index)?.get(at));
+        }
+        Ok(Self { row: group.row(at)?, keys })
+    }
+
+    /// `raw` is the record as the parser has masked it.
+    fn replace_event(&mut self, event: &Event, raw: &[u8]) {
+        self.keys = Row::keys_of(event);
+        self.row.time = event.time;
+        self.row.raw = String::from_utf8_lossy(raw).into_owned();
+        self.row.schema.clear();
+        self.row.event = Row::encode_event(event);
+    }
+
+    fn record(&self) -> Record<'_> {
+        let StoredRow { time, site, source, offset, raw, schema, event } = &self.row;
+        let row = Row { time: *time, offset: *offset, keys: self.keys.clone(), raw, event };
+        Record { site, source, schema, row }
+    }
+}
+
+/// Returns the new segment, or `None` if the added parsers recognize none of its unknown records.
+/// Its coverage stays the same, so that it and an unchanged copy never both count.
+pub(crate) fn with_parsers(
+    file: &dyn FileReader,
+    parsers: &Parsers,
+) -> Result<Option<(SegmentInfo, Vec<u8>)>> {
+    let info = read::info(file)?;
+    let mut late = LateParser { parsers, arrival: info.created, decoders: BTreeMap::new() };
+
+    let mut replacements = BTreeMap::new();
+    for index in 0..file.num_row_groups() {
+        let group = Group::open(file, index)?;
+        for at in 0..group.len() {
+            if is_unknown(&group, at)?
+                && let Some(rows) = late.parse_row(KeyedRow::read(&group, at)?)
+            {
+                replacements.insert((index, at), rows);
+            }
+        }
+    }
+    if replacements.is_empty() {
+        return Ok(None);
+    }
+
+    let mut rows = Vec::new();
+    for index in 0..file.num_row_groups() {
+        let group = Group::open(file, index)?;
+        for at in 0..group.len() {
+            match replacements.remove(&(index, at)) {
+                Some(parsed) => rows.extend(parsed),
+                None => rows.push(KeyedRow::read(&group, at)?),
+            }
+        }
+    }
+
+    let records: Vec<Record<'_>> = rows.iter().map(KeyedRow::record).collect();
+    let times = records.iter().map(|record| TimeRange::at(record.row.time)).reduce(TimeRange::hull);
+    let written = write_records(SegmentInfo { times, ..info }, &records, true);
+    written.map(Some).map_err(|error| error.to_string())
+}
+
+/// Returns whether a record was rejected, or was read only as plain JSON, CSV or syslog.
+fn is_unknown(group: &Group<'_>, at: usize) -> Result<bool> {
+    Ok(match str::from_utf8(group.key(PRODUCT)?.get(at)) {
+        Ok(UNPARSED | "json" | "csv") => true,
+        Ok("linux") => group.key(CLASS)?.get(at) == b"generic",
+        _ => false,
+    })
+}
+
+struct LateParser<'a> {
+    parsers: &'a Parsers,
+    arrival: Timestamp,
+    /// By source and offset from UTC.
+    decoders: BTreeMap<(Text, i32), Decoder>,
+}
+
+impl LateParser<'_> {
+    fn parse_row(&mut self, mut stored: KeyedRow) -> Option<Vec<KeyedRow>> {
+        if stored.keys[PRODUCT] == UNPARSED {
+            return self.parse_rejected(stored);
+        }
+        let (event, raw) = self.parse(&stored.row, 0)?;
+        // The stored time was read in the source's zone, which is not known any more.
+        let event = Event { time: stored.row.time, ..event };
+        let known_keys = stored.keys.clone();
+        stored.replace_event(&event, &raw);
+        (stored.keys != known_keys).then(|| vec![stored])
+    }
+
+    /// A row of rejected records may hold many lines, of which each gets its own row.
+    fn parse_rejected(&mut self, mut stored: KeyedRow) -> Option<Vec<KeyedRow>> {
+        let utc_offset = match Restorer::default().restore_row(&stored.row).extra(UTC_OFFSET) {
+            Some(Value::Int(seconds)) => *seconds as i32,
+            _ => 0,
+        };
+
+        let mut rows: Vec<KeyedRow> = Vec::new();
+        for line in std::mem::take(&mut stored.row.raw).split('\n') {
+            let mut next = stored.clone();
+            next.row.raw = line.to_owned();
+            // Characters, because a repaired line may have more bytes than it had in its source.
+            stored.row.offset += line.chars().count() as u64 + 1;
+
+            if let Some((event, raw)) = self.parse(&next.row, utc_offset) {
+                next.replace_event(&event, &raw);
+            } else if let Some(last) = rows.last_mut().filter(|last| last.keys == next.keys) {
+                last.row.raw.extend(["\n", line]);
+                continue;
+            }
+            rows.push(next);
+        }
+        rows.iter().any(|row| row.keys != stored.keys).then_some(rows)
+    }
+
+    /// Returns the event and the masked record, if an added parser recognizes the row.
+    fn parse(&mut self, row: &StoredRow, utc_offset_seconds: i32) -> Option<(Event, Vec<u8>)> {
+        if self.decoders.len() > MAX_DECODERS {
+            self.decoders.clear();
+        }
+        let key = (row.source.clone(), utc_offset_seconds);
+        let decoder = self.decoders.entry(key.clone()).or_insert_with(|| {
+            let parsers = self.parsers.clone();
+            let mut options = DecoderOptions { parsers, utc_offset_seconds, ..Default::default() };
+            host::clock::set_reference_date(&mut options, self.arrival);
+            Decoder::new(SourceId::default(), options)
+        });
+
+        let records_before = decoder.counts().read;
+        decoder.push(row.raw.as_bytes());
+        decoder.push(b"\n");
+        let mut parsed = decoder.next_event();
+        if decoder.counts().read == records_before {
+            // The decoder waits for more, and must not join this record with the next.
+            decoder.finish();
+            parsed = decoder.next_event();
+            let is_added = is_from_added_parser(decoder, self.parsers);
+            self.decoders.remove(&key);
+            return parsed.filter(|_| is_added);
+        }
+
+        let is_added = is_from_added_parser(decoder, self.parsers);
+        let further_events = std::iter::from_fn(|| decoder.next_event()).count();
+        let is_one_record = further_events == 0 && decoder.counts().read == records_before + 1;
+        parsed.filter(|_| is_added && is_one_record)
+    }
+}
+
+fn is_from_added_parser(decoder: &Decoder, parsers: &Parsers) -> bool {
+    parsers.added().iter().any(|parser| Some(parser.name()) == decoder.parser())
+}
