@@ -10,7 +10,7 @@ const ERRORS: &[(&str, &str)] = &[
     ("usr:nadia.d", "Unknown field"),
     ("src.ip:10.20.32.24", "Unknown field"),
     ("user: nadia.d", "needs a value"),
-    ("user=nadia.d", "Comparisons"),
+    ("user>nadia.d", "applies only to"),
     ("status:op*", "wildcards"),
     ("(a OR b c", "not closed"),
     ("usr:(user:a)", "Unknown field"),

@@ -13,10 +13,11 @@ use detection::incidents::{target_account, target_call, target_host};
 use domain::entity::Entity;
 use domain::terms::TermKind;
 use domain::{Filing, FindingClass, FindingId, Host, Severity, Text, Timestamp, technique};
-use incidents::{IncidentList, finding_status};
+use incidents::{IncidentList, IncidentRecord, finding_status};
 use ipnet::IpNet;
 use regex::Regex;
 use std::borrow::Cow;
+use std::cell::{LazyCell, OnceCell};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
@@ -43,7 +44,7 @@ enum Field {
 #[derive(Clone, Debug)]
 enum Test {
     Text(Field, String),
-    /// A value with wildcards, which must match as a whole.
+    /// A regular expression, or a value with wildcards that must match as a whole.
     Pattern(Field, Regex),
     /// Any value of this kind of context.
     HasContext(TermKind),
@@ -58,6 +59,8 @@ enum Test {
     Ids(FindingId, FindingId),
     /// An incident ID or its prefix, and the findings that it was resolved to.
     Incident(String, BTreeSet<FindingId>),
+    /// A tag, and the findings of the incidents that have it.
+    Tag(Text, BTreeSet<FindingId>),
 }
 
 #[derive(Clone, Debug)]
@@ -100,6 +103,49 @@ impl Value<'_> {
     }
 }
 
+/// A finding that is being tested. Its values are listed when a test first needs them.
+struct Candidate<'a> {
+    record: &'a ReplicatedFinding,
+    filing: Option<&'a Filing>,
+    values: OnceCell<Vec<Value<'a>>>,
+}
+
+impl Candidate<'_> {
+    fn passes(&self, test: &Test) -> bool {
+        let Self { record, filing, .. } = *self;
+        let values = || self.values.get_or_init(|| values(record, filing));
+        match test {
+            Test::Text(field, text) => {
+                values().iter().any(|it| it.is_in(*field) && contains(&it.text, text))
+                    || (matches!(field, Field::Any | Field::Entity | Field::Host)
+                        && filing.is_some_and(|filing| is_qualified_name(filing, text)))
+            }
+            Test::Pattern(field, pattern) => {
+                values().iter().any(|it| it.is_in(*field) && pattern.is_match(&it.text))
+            }
+            Test::HasContext(kind) => filing.is_some_and(|it| it.terms.of(*kind).next().is_some()),
+            Test::Network(field, network) => values().iter().any(|it| {
+                it.address.is_some_and(|address| network.contains(&address)) && it.is_in(*field)
+            }),
+            Test::Context(kind, text) => filing
+                .iter()
+                .flat_map(|it| it.terms.of(*kind))
+                .any(|it| if *kind == TermKind::Asn { it == text } else { contains(it, text) }),
+            Test::Severity(severity) => record.effective_severity() == *severity,
+            Test::Status(status) => finding_status(record.triage()) == *status,
+            Test::Assignee(name, inherited) => {
+                match record.triage().and_then(|it| it.assignee.get()?.as_ref()) {
+                    Some(own) => name.as_ref().is_some_and(|name| is_user(name, own)),
+                    None => inherited.contains(&record.id) == name.is_some(),
+                }
+            }
+            Test::Since(time) => record.last_seen >= *time,
+            Test::Ids(from, to) => (from..=to).contains(&&record.id),
+            Test::Incident(_, findings) | Test::Tag(_, findings) => findings.contains(&record.id),
+        }
+    }
+}
+
 impl Query {
     pub const fn is_empty(&self) -> bool {
         self.condition.is_none()
@@ -121,6 +167,10 @@ impl Query {
                     let is_wanted = |user: &Text| name.as_ref().is_none_or(|it| is_user(it, user));
                     (all.filter(|it| it.assignees.iter().any(is_wanted)).collect(), findings)
                 }
+                Test::Tag(tag, findings) => (
+                    all.filter(|incident| incident.annotations.tags.contains(tag)).collect(),
+                    findings,
+                ),
                 _ => continue,
             };
             *findings = incidents.into_iter().flat_map(|it| it.findings()).collect();
@@ -129,41 +179,45 @@ impl Query {
 
     /// Returns whether the query must be [resolved](Self::resolve) before it is used.
     pub fn needs_incidents(&self) -> bool {
-        self.tests.iter().any(|test| matches!(test, Test::Incident(..) | Test::Assignee(..)))
+        self.tests
+            .iter()
+            .any(|test| matches!(test, Test::Incident(..) | Test::Assignee(..) | Test::Tag(..)))
     }
 
     pub fn matches(&self, record: &ReplicatedFinding, filing: Option<&Filing>) -> bool {
-        let values = std::cell::LazyCell::new(|| values(record, filing));
-        let passes = |test: &Test| match test {
-            Test::Text(field, text) => {
-                values.iter().any(|it| it.is_in(*field) && contains(&it.text, text))
-                    || (matches!(field, Field::Any | Field::Entity | Field::Host)
-                        && filing.is_some_and(|filing| is_qualified_name(filing, text)))
+        let finding = Candidate { record, filing, values: OnceCell::new() };
+        self.holds(|test| finding.passes(test))
+    }
+
+    /// Tests an incident as a whole: each term may hold for another of its findings, and `NOT`
+    /// excludes it if any finding matches. Severity, status and assignee are the incident's own.
+    pub fn matches_incident<'a>(
+        &self,
+        incident: &IncidentRecord,
+        findings: impl Iterator<Item = (&'a ReplicatedFinding, Option<&'a Filing>)>,
+    ) -> bool {
+        let candidate = |(record, filing)| Candidate { record, filing, values: OnceCell::new() };
+        let findings = LazyCell::new(|| findings.map(candidate).collect::<Vec<_>>());
+        let tags = incident.annotations.tags.iter().map(Text::as_str);
+        let labels = tags.chain([incident.summary.title.as_str()]);
+
+        self.holds(|test| match test {
+            Test::Severity(severity) => incident.summary.severity == *severity,
+            Test::Status(status) => incident.status == *status,
+            Test::Assignee(None, _) => incident.assignees.is_empty(),
+            Test::Assignee(Some(name), _) => {
+                incident.assignees.iter().any(|user| is_user(name, user))
             }
-            Test::Pattern(field, pattern) => {
-                values.iter().any(|it| it.is_in(*field) && pattern.is_match(&it.text))
+            Test::Text(Field::Any, text) if labels.clone().any(|label| contains(label, text)) => {
+                true
             }
-            Test::HasContext(kind) => filing.is_some_and(|it| it.terms.of(*kind).next().is_some()),
-            Test::Network(field, network) => values.iter().any(|it| {
-                it.address.is_some_and(|address| network.contains(&address)) && it.is_in(*field)
-            }),
-            Test::Context(kind, text) => filing
-                .iter()
-                .flat_map(|it| it.terms.of(*kind))
-                .any(|it| if *kind == TermKind::Asn { it == text } else { contains(it, text) }),
-            Test::Severity(severity) => record.effective_severity() == *severity,
-            Test::Status(status) => finding_status(record.triage()) == *status,
-            Test::Assignee(name, inherited) => {
-                match record.triage().and_then(|it| it.assignee.get()?.as_ref()) {
-                    Some(own) => name.as_ref().is_some_and(|name| is_user(name, own)),
-                    None => inherited.contains(&record.id) == name.is_some(),
-                }
-            }
-            Test::Since(time) => record.last_seen >= *time,
-            Test::Ids(from, to) => (from..=to).contains(&&record.id),
-            Test::Incident(_, findings) => findings.contains(&record.id),
-        };
-        self.condition.as_ref().is_none_or(|it| it.holds(&|index| passes(&self.tests[index])))
+            _ => findings.iter().any(|finding| finding.passes(test)),
+        })
+    }
+
+    fn holds(&self, passes: impl Fn(&Test) -> bool) -> bool {
+        let passes_at = |index: usize| passes(&self.tests[index]);
+        self.condition.as_ref().is_none_or(|condition| condition.holds(&passes_at))
     }
 
     /// Names the alerts of another product that make up a finding, such as

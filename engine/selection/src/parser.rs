@@ -7,7 +7,7 @@ use domain::context::{self, Attribute};
 use domain::event::file_name;
 use domain::{FindingClass, Host, Severity, Timestamp};
 use ipnet::IpNet;
-use regex::RegexBuilder;
+use regex::{Regex, RegexBuilder};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -18,6 +18,9 @@ const MAX_WORDS: usize = 32;
 
 const MAX_DEPTH: usize = 16;
 
+/// Those of event searches. An operator comes before those that are a prefix of it.
+const OPERATORS: [&str; 8] = ["=~", "==", "!=", ">=", "<=", "=", ">", "<"];
+
 /// The shortest prefix of a finding's ID, as in commands.
 const MIN_ID_DIGITS: usize = 6;
 
@@ -25,7 +28,7 @@ const MIN_ID_DIGITS: usize = 6;
 const MAX_SHOWN_CHARS: usize = 60;
 
 /// The fields of a search, each with an example value and the values that it covers.
-pub const FIELDS: [(&str, &str, &str); 26] = [
+pub const FIELDS: [(&str, &str, &str); 27] = [
     ("user", "nadia.d", "An account in the finding's events"),
     ("host", "ws014", "The finding's host, by name, address or network"),
     ("ip", "10.20.32.0/24", "Any address, or any in a network"),
@@ -50,6 +53,7 @@ pub const FIELDS: [(&str, &str, &str); 26] = [
     ("severity", "high", "Exactly this severity, or a comparison such as `>=high`"),
     ("status", "in-progress", "Open, in-progress or closed"),
     ("assignee", "none", "A user name, or none"),
+    ("tag", "phishing", "Exactly this tag of the incident"),
     ("last", "24h", "Events in the last minutes (m), hours (h), days (d) or weeks (w)"),
     ("id", "7e250e", "The ID of a finding or incident, or its beginning"),
 ];
@@ -114,7 +118,8 @@ impl Query {
 
     /// Parses a search that is applied to each finding as it changes, without its incident.
     pub fn parse_standing(text: &str, now: Timestamp) -> Result<Self, QueryError> {
-        let problem = "Assignees and incident IDs can only be used in lists".into();
+        let problem =
+            "Assignees and incident IDs can only be used in lists, and so can tags".into();
         Some(Self::parse(text, now)?)
             .filter(|it| !it.needs_incidents())
             .ok_or(QueryError { problem })
@@ -177,6 +182,10 @@ impl Parser<'_> {
             self.skip("not");
             return Ok(Condition::Not(Box::new(self.operand(field, depth + 1)?)));
         }
+        if let Some((name, operator)) = self.take_comparison()? {
+            return self.compare(&name, operator, depth);
+        }
+
         let start = self.rest;
         let word = next_word(&mut self.rest)?;
         let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
@@ -190,19 +199,65 @@ impl Parser<'_> {
             self.rest = self.rest.strip_prefix(')').ok_or("A `(` is not closed")?.trim_start();
             inner
         } else {
-            self.words += 1;
-            if self.words > MAX_WORDS {
-                return Err(format!("A search can have at most {MAX_WORDS} words"));
-            }
-            let first = self.tests.len();
-            self.tests.extend(word_tests(&word, field, self.now)?);
-            Condition::Any((first..self.tests.len()).map(Condition::Test).collect())
+            self.add_word(word_tests(&word, field, self.now)?)?
         };
         Ok(if word.plain.starts_with('-') {
             Condition::Not(Box::new(condition))
         } else {
             condition
         })
+    }
+
+    /// Consumes a field and the operator that follows it, as in `user!=` or `severity >= `.
+    fn take_comparison(&mut self) -> Result<Option<(String, &'static str)>, String> {
+        let after_name =
+            self.rest.trim_start_matches(|c: char| c.is_ascii_alphabetic() || c == '_');
+        let name = self.rest[..self.rest.len() - after_name.len()].to_lowercase();
+        let rest = after_name.trim_start();
+        let operator = OPERATORS.into_iter().find(|operator| rest.starts_with(operator));
+        let Some(operator) = operator.filter(|_| !name.is_empty()) else { return Ok(None) };
+
+        check_field(&name)?;
+        self.rest = rest[operator.len()..].trim_start();
+        if self.is_at_end() {
+            return Err(format!("`{name}{operator}` needs a value"));
+        }
+        Ok(Some((name, operator)))
+    }
+
+    /// Parses the value after an operator.
+    fn compare(&mut self, name: &str, operator: &str, depth: usize) -> Result<Condition, String> {
+        match operator {
+            "=" | "==" => return self.operand(name, depth + 1),
+            "!=" => return Ok(Condition::Not(Box::new(self.operand(name, depth + 1)?))),
+            _ => {}
+        }
+
+        let word = next_word(&mut self.rest)?;
+        let value = word.quoted.as_deref().unwrap_or(word.plain);
+        let tests = match operator {
+            "=~" if word.quoted.is_none() && self.rest.starts_with('(') => {
+                return Err("Put a regular expression with parentheses in quotes".into());
+            }
+            "=~" => {
+                let invalid = || format!("{} is not a valid regular expression", shown(value));
+                vec![Test::Pattern(text_field(name)?, compile(value).ok_or_else(invalid)?)]
+            }
+            _ if name == "severity" => severities(&format!("{operator}{}", value.to_lowercase()))?,
+            _ => return Err(format!("`{operator}` applies only to `severity`")),
+        };
+        self.add_word(tests)
+    }
+
+    /// Returns the condition that one of a word's `tests` passes.
+    fn add_word(&mut self, tests: Vec<Test>) -> Result<Condition, String> {
+        self.words += 1;
+        if self.words > MAX_WORDS {
+            return Err(format!("A search can have at most {MAX_WORDS} words"));
+        }
+        let first = self.tests.len();
+        self.tests.extend(tests);
+        Ok(Condition::Any((first..self.tests.len()).map(Condition::Test).collect()))
     }
 }
 
@@ -262,6 +317,20 @@ fn pattern(name: &str, value: &str) -> Result<Test, String> {
     if let Some((.., kind)) = context {
         return Ok(Test::HasContext(kind));
     }
+    let field = text_field(name)?;
+    let is_file = matches!(field, Field::Process | Field::File);
+    let escaped = regex::escape(if is_file { file_name(value) } else { value });
+    let pattern = format!("^{}$", escaped.replace(r"\*", ".*").replace(r"\?", "."));
+    let regex = compile(&pattern).ok_or_else(|| format!("{} is too long", shown(value)))?;
+    Ok(Test::Pattern(field, regex))
+}
+
+fn compile(expression: &str) -> Option<Regex> {
+    RegexBuilder::new(expression).case_insensitive(true).size_limit(1 << 20).build().ok()
+}
+
+/// Returns the field of this name, if patterns apply to it.
+fn text_field(name: &str) -> Result<Field, String> {
     let field = match name {
         "" => Field::Any,
         "user" | "account" => Field::User,
@@ -276,21 +345,17 @@ fn pattern(name: &str, value: &str) -> Result<Test, String> {
         "rule" => Field::Rule,
         "technique" => Field::Technique,
         "class" => Field::Class,
-        _ => return Err(format!("`{name}:` does not support wildcards")),
+        _ => return Err(format!("`{name}:` does not support wildcards or regular expressions")),
     };
-    let is_file = matches!(field, Field::Process | Field::File);
-    let escaped = regex::escape(if is_file { file_name(value) } else { value });
-    let pattern = format!("^{}$", escaped.replace(r"\*", ".*").replace(r"\?", "."));
-    let regex = RegexBuilder::new(&pattern).case_insensitive(true).size_limit(1 << 20).build();
-    regex.map(|it| Test::Pattern(field, it)).map_err(|_| format!("{} is too long", shown(value)))
+    Ok(field)
 }
 
 /// Rejects the syntax of other search languages in unquoted text.
 fn check_syntax(word: &str) -> Result<(), String> {
     let hint = if word.contains(['^', '~']) {
-        "Regular expressions are not supported; use the wildcards `*` and `?`"
+        "Regular expressions have the form `field=~\"expression\"`"
     } else if word.contains(['=', '<', '>']) {
-        "Comparisons only apply to `severity:`; write `field:value`"
+        "Comparisons have the form `field=value` or `severity>=high`"
     } else if word.contains(['|', '&', ',']) {
         "Separate words with spaces, and alternatives with `OR`"
     } else if word.starts_with(['!', '-', '+']) || word.contains(":!") {
@@ -376,6 +441,7 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
         }),
         "assignee" if value == "me" => return Err(invalid("a user name or `none`")),
         "assignee" => Test::Assignee((value != "none").then(|| value.to_owned()), BTreeSet::new()),
+        "tag" => Test::Tag(value.into(), BTreeSet::new()),
         "last" => {
             let secs = seconds(value).ok_or_else(|| invalid("a period such as 30m, 24h or 7d"))?;
             Test::Since(now.plus_secs(-secs))
