@@ -42,7 +42,7 @@ Exit codes: 0 done, 1 failed, or no node is reachable.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER_HELP)]
 pub enum IncidentsCommand {
-    /// List incidents by severity, and then by risk and relevance
+    /// List incidents by severity, and then by recency, risk and relevance
     List(ListArgs),
     /// Show an incident with its timeline, comments and history
     Show(IncidentArgs),

@@ -10,10 +10,13 @@ use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
 use detection::incidents::{BackgroundSeverity, MAX_REASONS, Precedence, group_with};
 use detection::rules::Chains;
 use domain::limits::MAX_FINDING_INDICATORS;
-use domain::{Classification, Filings, Finding, FindingId, Incident, Text};
+use domain::{Classification, Filings, Finding, FindingId, Incident, Text, Timestamp};
 use risk::peak_score;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// The ages at which an incident falls behind the more recent ones of its severity.
+const AGE_STEPS_DAYS: [f64; 4] = [1.0, 7.0, 30.0, 365.0];
 
 /// The state of all incidents at one time.
 #[derive(Debug, Default)]
@@ -113,16 +116,25 @@ impl Snapshot {
         }
         let lapses = this.override_severities(&findings);
         this.apply(lapses);
-        this.sort(&findings);
+        this.sort(&findings, stamp.wall);
         this
     }
 
-    fn sort(&mut self, findings: &Findings<'_>) {
+    fn sort(&mut self, findings: &Findings<'_>, now: Timestamp) {
         let mut all = std::mem::take(&mut self.list.incidents);
-        all.sort_by_cached_key(|it| {
-            let precedence = self.precedence(&it.summary, findings);
-            let priority = Reverse((it.summary.severity, precedence, it.priority().to_bits()));
-            (it.is_closed(), it.is_folded(), priority, rank(&it.summary))
+
+        // Ages count from the newest activity, so the order changes only when the findings do.
+        let newest = all.iter().map(|incident| incident.summary.last_seen.min(now)).max();
+        all.sort_by_cached_key(|incident| {
+            let summary = &incident.summary;
+            let part = (incident.is_closed(), incident.is_folded());
+            let precedence = self.precedence(summary, findings);
+            let age = newest.unwrap_or(now).since(summary.last_seen);
+            let staleness = AGE_STEPS_DAYS.partition_point(|days| age > days * 86_400.0);
+
+            let urgency =
+                (Reverse(summary.severity), precedence == Precedence::Background, staleness);
+            (part, urgency, Reverse((precedence, incident.priority().to_bits())), rank(summary))
         });
         self.list.incidents = all;
     }

@@ -70,7 +70,7 @@ impl IncidentRecord {
 }
 
 /// All incidents: the queue, the folded ones and the closed ones. Each part is ordered by severity,
-/// with intrusions first and the background last, and then by risk times relevance.
+/// with the background last, and then by recency, intrusions first, and risk times relevance.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct IncidentList {
     /// Differs between lists with different incidents, histories or comments.

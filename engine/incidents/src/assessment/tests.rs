@@ -206,7 +206,9 @@ fn relevance_orders_incidents_of_one_severity() {
     let list = assess(&all).list;
     let [real, doubtful] = [0, 1].map(|it| list.of_finding(all[it].id).unwrap());
     assert!(real.relevance > Some(0.5) && doubtful.relevance < Some(0.5));
-    assert_eq!(list.queue().last(), Some(doubtful));
+    // The labelled scan is still open, but it ended more than a week ago.
+    let stale = list.of_finding(all[2].id).unwrap();
+    assert_eq!(list.queue().collect::<Vec<_>>(), [real, doubtful, stale]);
 }
 
 #[test]
