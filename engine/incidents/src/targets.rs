@@ -141,6 +141,11 @@ impl ResponseTargets {
         )
     }
 
+    /// Returns the first pending target that is past its time.
+    pub fn missed(&self, incident: &IncidentRecord, now: Timestamp) -> Option<Deadline> {
+        self.deadlines(incident).find(|deadline| now > deadline.due_at)
+    }
+
     /// Measures how long `incidents` took to reach a milestone.
     pub fn measure<'a>(
         &self,

@@ -99,6 +99,7 @@ pub async fn handle_form(
         },
         "triage" => finding_actions::plan(api, &caller, form).await,
         "incident" => incident_actions::plan(api, &caller, form).await,
+        "incidents" => incident_actions::plan_bulk(api, &caller, form).await,
         "open-incident" => incident_actions::plan_opening(form),
         "rule" => rules::plan(api, form).await,
         "user" => user_actions::plan(api, form),

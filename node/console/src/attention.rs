@@ -2,7 +2,7 @@
 
 use super::actors::NodeActor;
 use super::cluster_cache::{Cached, PendingApprovals};
-use super::incident::status_label;
+use super::incident::{overdue_mark, status_label};
 use super::widgets::{
     coarse_duration, empty_state, icon, incident_url, severity_tag, short_time, waiting_time,
 };
@@ -10,6 +10,7 @@ use admin::actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterSurvey, NodeResults};
 use domain::{Severity, Timestamp};
 use flow::tree::LifecycleStatus;
+use incidents::targets::ResponseTargets;
 use incidents::{IncidentList, IncidentRecord};
 use maud::{Markup, html};
 use respond::message::RunDetail;
@@ -24,6 +25,7 @@ const MAX_INCIDENTS: usize = 25;
 pub struct WorkQueue<'a> {
     pub approvals: &'a PendingApprovals,
     pub incidents: &'a IncidentList,
+    pub targets: ResponseTargets,
     pub problems: Vec<SystemProblem>,
 }
 
@@ -90,7 +92,7 @@ impl WorkQueue<'_> {
                     @for run in runs { (approval_row(run, now)) }
                     (more("responses", more_runs))
                     @for incident in self.incidents.queue().take(MAX_INCIDENTS) {
-                        (incident_row(incident, now))
+                        (incident_row(incident, &self.targets, now))
                     }
                     (more("incidents", more_incidents))
                     @if folded > 0 { li.rest #folded {
@@ -159,7 +161,7 @@ fn approval_row(run: &RunDetail, now: Timestamp) -> Markup {
     }
 }
 
-fn incident_row(incident: &IncidentRecord, now: Timestamp) -> Markup {
+fn incident_row(incident: &IncidentRecord, targets: &ResponseTargets, now: Timestamp) -> Markup {
     let summary = &incident.summary;
     html! {
         li id=(incident.id) tabindex="-1" data-row {
@@ -169,6 +171,7 @@ fn incident_row(incident: &IncidentRecord, now: Timestamp) -> Markup {
                 p {
                     (plural(summary.count, "matching event", "matching events"))
                     ", last seen " (short_time(summary.last_seen, now))
+                    @if let Some(mark) = overdue_mark(targets, incident, now) { " · " (mark) }
                     @if incident.comments > 0 {
                         " · " (plural(incident.comments, "comment", "comments"))
                     }

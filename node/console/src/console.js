@@ -40,6 +40,8 @@
     if (old.isEqualNode(next)) return;
     // An open confirmation must not take in findings that arrive while it is being filled in.
     if (!asked && old.matches?.("form#status:has(details[open])")) return;
+    // Likewise, a selected row stands for the incident as it was when it was selected.
+    if (!asked && old.matches?.("#selection :checked")) return;
     if (old.nodeName !== next.nodeName || old.id !== next.id) {
       old.replaceWith(next);
       return;
@@ -209,6 +211,7 @@
     asked = true;
     for (const id of ["nav", "main"]) morph(document.getElementById(id), next.getElementById(id));
     asked = false;
+    $("#selection")?.reset();
     if (token) $("#told").replaceWith(next.getElementById("told"));
     listen();
   };
@@ -248,13 +251,17 @@
       visit(at, true);
       return;
     }
-    const buttons = $$("button", form);
+    const buttons = $$("button:enabled", form);
     for (const button of buttons) button.disabled = true;
     fetch(at, { method: "post", body: fields })
       .then((answer) => show(answer, true), () => say("The node is unreachable. The form was not submitted."))
       .finally(() => { for (const button of buttons) button.disabled = false; });
   });
   addEventListener("change", (event) => event.target.closest("form[data-auto]")?.requestSubmit());
+  addEventListener("change", ({ target }) => {
+    if (target.id !== "select-all") return;
+    for (const box of $$("tbody tr:not(.gone) [type=checkbox]", target.form)) box.checked = target.checked;
+  });
   addEventListener("popstate", () => visit(location.href, false));
 
   // ---- search: results of the search page, while somebody types; arrows go through them

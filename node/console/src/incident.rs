@@ -10,6 +10,7 @@ mod story;
 mod triage;
 
 pub use loading::IncidentCache;
+pub use triage::assignable_users;
 
 use super::finding_cache::FindingSnapshot;
 use super::widgets::{badge, error_panel, incident_url, time_tag};
@@ -17,6 +18,7 @@ use super::{Console, PageContent, PageRequest, responses};
 use cluster::replication::ReplicatedFinding;
 use domain::{Example, FindingId, Timestamp};
 use futures_util::future::join_all;
+use incidents::targets::ResponseTargets;
 use incidents::{ClosingReason, IncidentRecord, TriageStatus};
 use maud::{Markup, html};
 use std::collections::{BTreeSet, HashSet};
@@ -31,7 +33,7 @@ const MAX_DETAILED_FINDINGS: usize = 12;
 const MAX_PICTURED_FINDINGS: usize = 64;
 
 /// The findings that a page describes and that one form can change, most severe first.
-const MAX_FINDINGS: usize = 5_000;
+pub const MAX_FINDINGS: usize = 5_000;
 
 /// A detached region cannot reach the playbooks, but its analysts must still see the page.
 const PLAYBOOKS_TIMEOUT: Duration = Duration::from_secs(1);
@@ -228,7 +230,7 @@ fn not_found(request: &PageRequest, snapshot: &FindingSnapshot) -> PageContent {
     PageContent::single_column("Not found", head, Vec::new())
 }
 
-fn head(case: &Case<'_>, targets: &incidents::targets::ResponseTargets) -> Markup {
+fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
     let (summary, now) = (&case.incident.summary, case.now);
     let length = summary.last_seen.since(summary.first_seen);
     html! {
@@ -289,6 +291,20 @@ pub fn status_label(incident: &IncidentRecord) -> String {
         (TriageStatus::Closed, Some(reason)) => format!("Closed as {}", reason_label(reason)),
         (TriageStatus::Closed, None) => "Closed".into(),
     }
+}
+
+/// Renders the mark of an incident that has missed a response target.
+pub fn overdue_mark(
+    targets: &ResponseTargets,
+    incident: &IncidentRecord,
+    now: Timestamp,
+) -> Option<Markup> {
+    let missed = targets.missed(incident, now)?;
+    Some(html! {
+        b.bad.overdue title={ "Due at " (text::time(missed.due_at)) } {
+            "Overdue: " (missed.milestone.name())
+        }
+    })
 }
 
 /// Renders a panel with a heading, and a remark beside it.

@@ -3,17 +3,21 @@
 use super::finding_actions::{exception_calls, triage_call};
 use super::finding_cache::FindingSnapshot;
 use super::forms::{ActionPlan, ApiCall, Form};
-use super::incident::reason_label;
+use super::incident::{MAX_FINDINGS, reason_label};
 use crate::Console;
 use admin::label_of;
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::access::AuthenticatedCaller;
+use domain::entity::hash_bytes;
 use domain::{Classification, FindingId, Severity};
 use incidents::{Activity, ClosingReason, CommentId, Error, IncidentId, IncidentRecord};
 use pipeline::findings::view::status_name;
 use serde_json::{Value, json};
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 use text::{plural, severity_key, visible};
+
+/// The incidents that one form can change: a page of the list.
+const MAX_SELECTED: usize = 50;
 
 /// A submitted form, with the current state of its incident.
 struct Submission<'a> {
@@ -29,7 +33,71 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
     api.findings.invalidate();
     let snapshot = api.finding_snapshot().await.map_err(|error| error.to_string())?;
     let incident = resolve(&snapshot, form.get("incident"))?;
-    let this = Submission { api, caller, form, snapshot: &snapshot, incident };
+    plan_one(&Submission { api, caller, form, snapshot: &snapshot, incident }).await
+}
+
+/// Returns the value of a row's checkbox. Its digest shows whether the incident has changed since.
+pub fn selection_value(incident: &IncidentRecord) -> String {
+    let findings = incident.summary.findings.iter().fold(0, |digest, id| digest ^ id.0 as u64);
+    let state = format!("{} {}", incident.summary.severity.name(), incident.assignees.join(" "));
+    format!("{}:{:x}", incident.id, findings ^ hash_bytes(state.as_bytes()))
+}
+
+/// Plans one action on several rows of the list. It skips the incidents that have changed since
+/// they were selected, so that nobody closes evidence unseen or takes over a colleague's work.
+pub async fn plan_bulk(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> ActionPlan {
+    let outcome = match form.get("act").unwrap_or_default() {
+        "acknowledge" => "acknowledged",
+        "assign" => "assigned",
+        "close" => "closed",
+        "reopen" => "reopened",
+        "tag" => "tagged",
+        _ => return Err("select an action".into()),
+    };
+    api.findings.invalidate();
+    let snapshot = api.finding_snapshot().await.map_err(|error| error.to_string())?;
+
+    let selected: BTreeSet<&str> = form.all("incident").collect();
+    if !(1..=MAX_SELECTED).contains(&selected.len()) {
+        return Err(format!("select between 1 and {MAX_SELECTED} incidents"));
+    }
+    let unchanged = selected.iter().filter_map(|value| {
+        let incident = resolve(&snapshot, value.split(':').next()).ok()?;
+        (selection_value(incident) == *value).then_some(incident)
+    });
+    let unchanged: Vec<&IncidentRecord> = unchanged.collect();
+
+    let mut all_calls = Vec::new();
+    let mut all_undo = Vec::new();
+    for incident in &unchanged {
+        let form = &page_form(form, incident);
+        let submission = Submission { api, caller, form, snapshot: &snapshot, incident };
+        let (calls, _, undo) = plan_one(&submission).await?;
+        all_calls.extend(calls);
+        all_undo.extend(undo);
+    }
+
+    let mut message =
+        format!("{} {outcome}", plural(unchanged.len() as u64, "incident", "incidents"));
+    if let skipped @ 1.. = selected.len() - unchanged.len() {
+        message += &format!("; skipped {skipped} that changed after you selected them");
+    }
+    Ok((all_calls, message, all_undo))
+}
+
+/// Completes the list's form to the one that the incident's own page would submit.
+fn page_form(form: &Form, incident: &IncidentRecord) -> Form {
+    let shown = incident.summary.findings.iter().take(MAX_FINDINGS);
+    let shown: Vec<String> = shown.map(ToString::to_string).collect();
+
+    let mut fields = vec![("findings".to_owned(), shown.join(" "))];
+    fields.extend(incident.assignees.iter().map(|name| ("was".to_owned(), name.to_string())));
+    fields.extend(form.0.iter().cloned());
+    Form(fields)
+}
+
+async fn plan_one(this: &Submission<'_>) -> ActionPlan {
+    let form = this.form;
     match form.get("act").unwrap_or_default() {
         "acknowledge" => this.acknowledge(),
         "assign" => this

@@ -1,127 +1,260 @@
-//! The list of incidents, with views by status and assignee.
+//! The list of incidents: its views, search, filters and order.
 
-use super::incident::status_label;
-use super::widgets::{
-    assignee_tag, empty_state, error_panel, incident_url, pagination, severity_tag, short_time,
-};
+mod table;
+
+use super::finding_cache::FindingSnapshot;
+use super::findings::{query_error, query_help};
+use super::widgets::{error_panel, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
-use domain::Timestamp;
+use admin::query::Query;
+use domain::Severity;
 use incidents::IncidentRecord;
+use incidents::targets::ResponseTargets;
 use maud::{Markup, html};
-use std::cmp::Reverse;
-use text::{number, plural, visible};
-
-const PAGE_SIZE: usize = 50;
+use std::cmp::{Ordering, Reverse};
+use std::sync::Arc;
+use text::{number, plural, severity_key};
 
 /// The views, as (query value, label, the heading for one incident).
-const VIEWS: [(&str, &str, &str); 5] = [
+const VIEWS: [(&str, &str, &str); 6] = [
     ("open", "Open", "open incident"),
     ("mine", "Mine", "open incident"),
     ("unassigned", "Unassigned", "unassigned incident"),
+    ("overdue", "Overdue", "overdue incident"),
     ("folded", "Noise", "folded incident"),
     ("closed", "Closed", "closed incident"),
 ];
 
-fn is_in_view(request: &PageRequest, view: &str, incident: &IncidentRecord) -> bool {
+/// The column by which the list is sorted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Order {
+    Severity,
+    Title,
+    Findings,
+    LastSeen,
+    Status,
+    Due,
+    Assignee,
+}
+
+impl Order {
+    const ALL: [Self; 7] = [
+        Self::Severity,
+        Self::Title,
+        Self::Findings,
+        Self::LastSeen,
+        Self::Status,
+        Self::Due,
+        Self::Assignee,
+    ];
+
+    /// Returns the order in the URL, and whether it is reversed.
+    fn requested(request: &PageRequest) -> Option<(Self, bool)> {
+        let sort = request.param("sort");
+        let order =
+            Self::ALL.into_iter().find(|order| order.key() == sort.trim_start_matches('-'))?;
+        Some((order, sort.starts_with('-')))
+    }
+
+    const fn title(self) -> &'static str {
+        match self {
+            Self::Severity => "Severity",
+            Self::Title => "Incident",
+            Self::Findings => "Findings",
+            Self::LastSeen => "Last seen",
+            Self::Status => "Status",
+            Self::Due => "Due",
+            Self::Assignee => "Assignee",
+        }
+    }
+
+    fn key(self) -> String {
+        self.title().to_lowercase().replace(' ', "-")
+    }
+
+    /// Returns whether the greatest value comes first unless the order is reversed.
+    const fn is_descending(self) -> bool {
+        matches!(self, Self::Severity | Self::Findings | Self::LastSeen)
+    }
+
+    fn compare(
+        self,
+        a: &IncidentRecord,
+        b: &IncidentRecord,
+        targets: &ResponseTargets,
+    ) -> Ordering {
+        let due = |incident| {
+            let times = targets.deadlines(incident).map(|deadline| deadline.due_at.micros());
+            times.min().unwrap_or(i64::MAX)
+        };
+        match self {
+            Self::Severity => a.summary.severity.cmp(&b.summary.severity),
+            Self::Title => a.summary.title.cmp(&b.summary.title),
+            Self::Findings => a.summary.findings.len().cmp(&b.summary.findings.len()),
+            Self::LastSeen => a.summary.last_seen.cmp(&b.summary.last_seen),
+            Self::Status => a.status.cmp(&b.status),
+            Self::Due => due(a).cmp(&due(b)),
+            Self::Assignee => a.assignees.cmp(&b.assignees),
+        }
+    }
+}
+
+fn is_in_view(api: &Console, request: &PageRequest, view: &str, incident: &IncidentRecord) -> bool {
     match view {
         "closed" => incident.is_closed(),
         "folded" => incident.is_folded(),
         _ if incident.is_closed() || incident.is_folded() => false,
         "mine" => request.user.as_ref().is_some_and(|user| incident.assignees.contains(user)),
         "unassigned" => incident.assignees.is_empty(),
+        "overdue" => api.response_targets.missed(incident, api.wall()).is_some(),
         _ => true,
     }
 }
 
+/// Returns the URL of the first page with one parameter changed. An empty value removes it.
+fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
+    let mut parameters = Vec::new();
+    for key in ["view", "q", "severity", "sort"] {
+        let value = if key == name { value } else { request.param(key) };
+        if !value.is_empty() {
+            parameters.push(format!("{key}={}", url_encode(value)));
+        }
+    }
+    if parameters.is_empty() {
+        "/incidents".into()
+    } else {
+        format!("/incidents?{}", parameters.join("&"))
+    }
+}
+
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    let unavailable = |error: String| {
+        PageContent::unavailable(
+            "Incidents",
+            "whole",
+            "Incidents",
+            error_panel("list", Some(&error)),
+        )
+    };
     let snapshot = match api.finding_snapshot().await {
         Ok(snapshot) => snapshot,
+        Err(error) => return unavailable(error.to_string()),
+    };
+    let query = match Query::parse(request.param("q"), api.wall()) {
+        Ok(query) => query,
         Err(error) => {
-            let panel = error_panel("list", Some(&error.to_string()));
-            return PageContent::unavailable("Incidents", "whole", "Incidents", panel);
+            let head = html! { div #head {
+                div.head.slim { div { h1 { "Invalid search" } } }
+                (filters(request, &[]))
+            } };
+            let panel = html! { section.panel #list { (query_error(&error)) } };
+            return PageContent::single_column("Incidents", head, vec![panel]);
         }
     };
-    let &(view, _, noun) =
-        VIEWS.iter().find(|it| it.0 == request.param("view")).unwrap_or(&VIEWS[0]);
+
+    // Searching 100,000 findings is too slow for an async worker.
+    let searched = Arc::clone(&snapshot);
+    match tokio::task::spawn_blocking(move || search(&searched, query)).await {
+        Ok(positions) => {
+            let found: Vec<_> =
+                positions.iter().map(|at| &snapshot.records.incidents[*at]).collect();
+            results(api, request, &found)
+        }
+        Err(error) => unavailable(error.to_string()),
+    }
+}
+
+/// Returns the positions of the incidents that match.
+fn search(snapshot: &FindingSnapshot, mut query: Query) -> Vec<usize> {
+    query.resolve(&snapshot.records);
     let all = &snapshot.records.incidents;
-    let in_view = |view: &'static str| all.iter().filter(move |it| is_in_view(request, view, it));
-    let mut listed: Vec<&IncidentRecord> = in_view(view).collect();
-    // Only closed incidents have this time, so the others stay ordered by severity.
+    let with_filing = |id| Some((snapshot.record(id)?, snapshot.filings.get(&id)));
+    let is_match = |incident: &IncidentRecord| {
+        query.matches_incident(incident, incident.findings().filter_map(with_filing))
+    };
+    (0..all.len()).filter(|at| is_match(&all[*at])).collect()
+}
+
+fn results(api: &Console, request: &PageRequest, found: &[&IncidentRecord]) -> PageContent {
+    let requested = VIEWS.into_iter().find(|(name, ..)| *name == request.param("view"));
+    let (view, _, noun) = requested.unwrap_or(VIEWS[0]);
+    let in_view = |view: &'static str| {
+        found.iter().copied().filter(move |incident| is_in_view(api, request, view, incident))
+    };
+    let severity = Severity::parse(request.param("severity"));
+    let has_severity = |incident: &&IncidentRecord| {
+        severity.is_none_or(|wanted| incident.summary.severity == wanted)
+    };
+
+    let mut listed: Vec<&IncidentRecord> = in_view(view).filter(has_severity).collect();
+    // Only closed incidents have this time, so the others stay in the order of the queue.
     listed.sort_by_key(|incident| Reverse(incident.closed_at));
+    if let Some((order, is_reversed)) = Order::requested(request) {
+        listed.sort_by(|a, b| {
+            let ascending = order.compare(a, b, &api.response_targets);
+            if order.is_descending() == is_reversed { ascending } else { ascending.reverse() }
+        });
+    }
+
     let heading = match listed.len() as u64 {
         0 => format!("No {noun}s"),
         count => plural(count, noun, &format!("{noun}s")),
     };
-    let head = html! {
-        div.head.slim #head {
-            div { h1 { (heading) @if view == "mine" { " assigned to you" } } }
-            nav.acts.views aria-label="Views" { @for (name, label, _) in VIEWS {
-                a.chip href={ "/incidents?view=" (name) }
-                    aria-current=[(name == view).then_some("true")] {
-                    (label) " " i { (number(in_view(name).count() as u64)) }
-                }
+    let is_filtered = severity.is_some() || !request.param("q").trim().is_empty();
+    let head = html! { div #head {
+        div.head.slim {
+            div { h1 {
+                (heading)
+                @if view == "mine" { " assigned to you" }
+                @if is_filtered { " with this filter" }
             } }
-        }
-    };
-    PageContent::single_column("Incidents", head, vec![table(request, view, &listed, api.wall())])
-}
-
-fn table(request: &PageRequest, view: &str, all: &[&IncidentRecord], now: Timestamp) -> Markup {
-    let last_page = all.len().saturating_sub(1) / PAGE_SIZE * PAGE_SIZE;
-    let from = request.param("from").parse().unwrap_or(0).min(last_page);
-    let order = match view {
-        "closed" => "Most recently closed first",
-        "folded" => "These resemble findings that analysts labelled as false positives",
-        _ => "Most severe first, then by risk and relevance",
-    };
-    let titles = ["Severity", "Incident", "Findings", "Last seen", "Status", "Assignee"];
-    html! {
-        section.panel #list aria-label="Incidents" {
-            header {
-                span.soft { (order) }
-                button.chip.new type="button" data-show="incident-rows" hidden {
-                    span {} " " i { "show" } }
-            }
-            @if all.is_empty() {
-                (empty_state("ok", "ok", "No incidents in this view", &html! {
-                    "Related findings become an incident as soon as they are detected." }))
-            } @else { div.scroll { table.cards.cases {
-                thead { tr { @for title in titles {
-                    th.r[title == "Findings"] scope="col" { (title) }
-                } } }
-                tbody #incident-rows data-hold="steady" {
-                    @for incident in all.iter().skip(from).take(PAGE_SIZE) { (row(incident, now)) }
-                }
-            } } }
-            (pagination(&format!("/incidents?view={view}"), from, PAGE_SIZE, all.len()))
-        }
-    }
-}
-
-fn row(incident: &IncidentRecord, now: Timestamp) -> Markup {
-    let summary = &incident.summary;
-    html! {
-        tr id=(incident.id) tabindex="-1" data-row {
-            td.c-sev { (severity_tag(summary.severity)) }
-            th.c-what scope="row" {
-                a.name href=(incident_url(summary)) { (visible(&summary.title)) } " "
-                span.soft {
-                    span.mono { (incident.id) }
-                    @if let Some(it) = incident.relevance {
-                        (format!(" · relevance {:.0}%", it * 100.0))
-                    }
-                    @if incident.comments > 0 {
-                        " · " (plural(incident.comments, "comment", "comments"))
+            nav.acts.views aria-label="Views" {
+                @for (name, label, _) in VIEWS {
+                    @let count = in_view(name).filter(has_severity).count();
+                    a.chip href=(url_with(request, "view", name))
+                        aria-current=[(name == view).then_some("true")] {
+                        (label) " " i { (number(count as u64)) }
                     }
                 }
             }
-            td.c-n.r { (number(summary.findings.len() as u64)) }
-            td.c-last.num.soft { (short_time(summary.last_seen, now)) }
-            td.c-status { (status_label(incident)) }
-            td.c-own {
-                @if !incident.assignees.is_empty() { (visible(&incident.assignees.join(", "))) }
-                @else if !incident.is_closed() { (assignee_tag(None, summary.severity)) }
+        }
+        (filters(request, &in_view(view).collect::<Vec<_>>()))
+    } };
+    PageContent::single_column("Incidents", head, vec![table::render(api, request, &listed)])
+}
+
+/// Renders the search field, and a chip for each severity among `incidents`.
+fn filters(request: &PageRequest, incidents: &[&IncidentRecord]) -> Markup {
+    let chip = |severity: Severity| {
+        let count =
+            incidents.iter().filter(|incident| incident.summary.severity == severity).count();
+        let is_current = request.param("severity") == severity_key(severity);
+        let url =
+            url_with(request, "severity", if is_current { "" } else { severity_key(severity) });
+        html! {
+            @if count > 0 || is_current {
+                a.chip href=(url) aria-current=[is_current.then_some("true")] {
+                    (severity.name()) " " i { (number(count as u64)) }
+                }
             }
         }
+    };
+    html! {
+        form.filter role="search" action="/incidents" {
+            label.query {
+                (icon("find", "")) span.sr { "Search" }
+                input type="search" name="q" data-filter value=(request.param("q"))
+                    placeholder="mimikatz  user=ann  severity>=high  tag:phishing  last:24h";
+            }
+            nav.chips aria-label="Severity" {
+                @for severity in Severity::ALL.into_iter().rev() { (chip(severity)) }
+            }
+            @for name in ["view", "severity", "sort"] {
+                @if let Some(value) = request.query.get(name) {
+                    input type="hidden" name=(name) value=(value);
+                }
+            }
+        }
+        (query_help())
     }
 }

@@ -130,7 +130,7 @@ impl PageRequest {
         // `done` selects a one-time toast and is not part of the page's content.
         query.remove("done");
         let is_personal =
-            matches!(page, "/me" | "/incidents" | "/incidents/{id}" | "/threats/{id}")
+            matches!(page, "/" | "/me" | "/incidents" | "/incidents/{id}" | "/threats/{id}")
                 || query.values().any(|value| value == "mine");
         let user = is_personal.then(|| caller.name.clone());
         let cookie = headers.get(COOKIE).filter(|_| page == "/queue").cloned();

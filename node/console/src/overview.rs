@@ -23,7 +23,7 @@ const MAX_CHANGES: usize = 6;
 
 const EVENTS_CHART: ChartSize = ChartSize { past: 24, next: 8, height: 110.0 };
 
-pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
+pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let (snapshot, approvals, survey, actors, health, outlooks) = tokio::join!(
         api.finding_snapshot(),
         api.pending_approvals(),
@@ -40,7 +40,12 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
         Default::default()
     });
     let approvals = approvals.value.unwrap_or_default();
-    let queue = WorkQueue { approvals: &approvals, incidents: &snapshot.records, problems };
+    let queue = WorkQueue {
+        approvals: &approvals,
+        incidents: &snapshot.records,
+        targets: api.response_targets,
+        problems,
+    };
     let rates = api.throughput.rates(&actors);
     let mut right = Vec::new();
     if api.findings().cluster().is_some() {
@@ -54,18 +59,25 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
             count => format!("({count}) Overview"),
         },
         class: "overview",
-        head: head(&queue, &survey, api.findings().cluster().is_none()),
+        head: head(request, &queue, &survey, api.findings().cluster().is_none()),
         left: vec![queue.render(wall)],
         right,
     }
 }
 
-fn head(queue: &WorkQueue<'_>, survey: &Cached<ClusterSurvey>, is_standalone: bool) -> Markup {
+fn head(
+    request: &PageRequest,
+    queue: &WorkQueue<'_>,
+    survey: &Cached<ClusterSurvey>,
+    is_standalone: bool,
+) -> Markup {
     let headline = match queue.total() as u64 {
         0 => "Nothing needs attention".to_owned(),
         count => format!("{} attention", plural(count, "item needs", "items need")),
     };
     let (approvals, problems) = (queue.approvals.total as u64, queue.problems.len() as u64);
+    let assignees = queue.incidents.queue().flat_map(|incident| &incident.assignees);
+    let own = assignees.filter(|name| request.user.as_ref() == Some(name)).count() as u64;
     html! {
         div.head #head {
             div {
@@ -81,6 +93,12 @@ fn head(queue: &WorkQueue<'_>, survey: &Cached<ClusterSurvey>, is_standalone: bo
                             " and " a href={ "#" (first.id) } {
                                 b { (plural(problems, "system problem", "system problems")) }
                             }
+                        }
+                        ". "
+                    }
+                    @if own > 0 {
+                        a #mine href="/incidents?view=mine" {
+                            b { (plural(own, "incident is", "incidents are")) " assigned to you" }
                         }
                         ". "
                     }

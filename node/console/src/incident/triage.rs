@@ -2,9 +2,9 @@
 
 use super::loading::Loaded;
 use super::{Case, Related, panel, status_label};
-use crate::Console;
 use crate::finding_actions::proposed_exceptions;
 use crate::widgets::{error_state, incident_url, not_allowed, time_tag};
+use crate::{Console, PageRequest};
 use admin::DEFAULT_EXCEPTION_DAYS;
 use coordination::roles::{Permission, Resource};
 use domain::Text;
@@ -127,14 +127,20 @@ fn splitting(case: &Case<'_>) -> Markup {
     } }
 }
 
-fn assignment(api: &Console, case: &Case<'_>) -> Markup {
+/// Returns the users that may work on incidents.
+pub fn assignable_users(api: &Console, request: &PageRequest) -> BTreeSet<Text> {
     let users = api.control.read(|log| {
         let all = log.access().users().iter().filter(|(_, user)| !user.locked);
         let analysts = all.filter(|(_, it)| it.role.allows(Permission::Write(Resource::Threats)));
         analysts.map(|(name, _)| name.clone()).collect::<BTreeSet<Text>>()
     });
     let mut users = users.unwrap_or_default();
-    users.extend(case.request.user.clone().filter(|_| case.request.can_write(Resource::Threats)));
+    users.extend(request.user.clone().filter(|_| request.can_write(Resource::Threats)));
+    users
+}
+
+fn assignment(api: &Console, case: &Case<'_>) -> Markup {
+    let users = assignable_users(api, case.request);
     let assignees = &case.incident.assignees;
     let names: Vec<String> = assignees.iter().map(|name| visible(name)).collect();
     html! {
