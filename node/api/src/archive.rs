@@ -22,7 +22,10 @@ use utoipa_axum::routes;
 const MAX_TIMEOUT_SECS: u64 = 30;
 
 pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
-    OpenApiRouter::new().routes(routes!(search_events)).routes(routes!(backtest_rule))
+    OpenApiRouter::new()
+        .routes(routes!(search_events))
+        .routes(routes!(backtest_rule))
+        .merge(super::saved_searches::routes())
 }
 
 /// Search the archived events

@@ -48,6 +48,7 @@ mod responses;
 mod risk_routes;
 mod routes;
 mod rules;
+mod saved_searches;
 mod sessions;
 mod shippers;
 mod sites;

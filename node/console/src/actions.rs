@@ -7,7 +7,9 @@ use super::layout::{bare_response, render_error};
 use super::sign_in::{self, safe_redirect};
 use super::widgets::tenants;
 use super::widgets::{sign_in_url, url_encode};
-use super::{finding_actions, incident_actions, response_actions, rules, user_actions};
+use super::{
+    finding_actions, incident_actions, response_actions, rules, saved_searches, user_actions,
+};
 use crate::Console;
 use api::PROBLEM_MEDIA_TYPE;
 use axum::Router;
@@ -101,6 +103,8 @@ pub async fn handle_form(
         "incident" => incident_actions::plan(api, &caller, form).await,
         "incidents" => incident_actions::plan_bulk(api, &caller, form).await,
         "open-incident" => incident_actions::plan_opening(form),
+        "save-search" => saved_searches::plan(api, form, true),
+        "delete-search" => saved_searches::plan(api, form, false),
         "rule" => rules::plan(api, form).await,
         "user" => user_actions::plan(api, form),
         "order" => plan_region_order(form, form.get("order")),

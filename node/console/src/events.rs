@@ -7,7 +7,7 @@ use super::actions::{ApiRouter, call_api, error_detail};
 use super::forms::{ApiCall, Form};
 use super::widgets::events::{self as view, host_query, refine};
 use super::widgets::{incident_url, severity_tag, url_encode};
-use super::{Console, PageContent, PageRequest, layout, overview, rules};
+use super::{Console, PageContent, PageRequest, layout, overview, rules, saved_searches};
 use api::problem::Problem;
 use axum::Extension;
 use axum::body::to_bytes;
@@ -116,9 +116,12 @@ pub async fn page(
         content.left.extend(super::risk::details(&api, &request, None).await);
     }
     match result {
-        None => content.left.push(view::introduction()),
+        None => {
+            content.left.extend([saved_searches::panel(&api, &request, None), view::introduction()])
+        }
         Some(Ok(found)) => {
             content.left.extend(view::results(&search, &found));
+            content.right.push(saved_searches::panel(&api, &request, Some(&search)));
             if request.can_write(Resource::Threats) && !found.events.is_empty() {
                 content.right.extend(pin_form(&api, &caller, &search).await);
             }

@@ -43,6 +43,7 @@ mod risk;
 mod routes;
 mod rule_editor;
 mod rules;
+mod saved_searches;
 mod search;
 mod sign_in;
 mod sites;

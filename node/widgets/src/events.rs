@@ -6,7 +6,7 @@ mod form;
 pub mod refine;
 mod table;
 
-pub use casework::{incident_form, pin_button, pin_form};
+pub use casework::{incident_form, pin_button, pin_form, search_fields};
 pub use form::form;
 
 use crate::{empty_state, icon, plot, url_encode};
@@ -82,7 +82,8 @@ pub fn period_url(query: String, from: Timestamp, to: Timestamp) -> String {
     )
 }
 
-fn url(path: &str, request: &SearchRequest) -> String {
+/// Returns the URL of a search on the page at `path`.
+pub fn url(path: &str, request: &SearchRequest) -> String {
     let options = [("since", &request.since), ("until", &request.until), ("after", &request.after)];
     let given = options.into_iter().filter_map(|(name, it)| Some((name, it.as_ref()?)));
     let options: String = given.map(|(name, it)| format!("&{name}={}", url_encode(it))).collect();

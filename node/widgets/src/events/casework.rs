@@ -41,7 +41,7 @@ pub fn pin_form(request: &SearchRequest, incidents: &[&IncidentRecord]) -> Marku
 /// Renders the form that opens an incident with the results.
 pub fn incident_form(request: &SearchRequest) -> Markup {
     html! {
-        details.panel.fold #open-incident {
+        details.panel.collapsible #open-incident {
             summary { "Open an incident" }
             form.body.stack method="post" action="/do/open-incident" {
                 (search_fields(request))
@@ -64,7 +64,7 @@ pub fn incident_form(request: &SearchRequest) -> Markup {
 }
 
 /// Renders the hidden fields with which a form submits the current search, and returns to it.
-pub(super) fn search_fields(request: &SearchRequest) -> Markup {
+pub fn search_fields(request: &SearchRequest) -> Markup {
     html! {
         input type="hidden" name="back" value=(url("/events", request));
         input type="hidden" name="q" value=(request.query);
