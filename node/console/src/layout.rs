@@ -14,6 +14,7 @@ use axum::middleware::Next;
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::tenants::GUEST_SUFFIX;
+use coordination::roles::Role;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use text::number;
 
@@ -87,6 +88,15 @@ pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clon
     available.filter(move |item| !hidden.contains(&Some(item.path)))
 }
 
+/// Returns the pages in a role's menus. The others stay reachable by links and by the search.
+fn menu_items(api: &Console, role: Role) -> impl Iterator<Item = &'static NavItem> + Clone {
+    let is_analyst = matches!(role, Role::Analyst | Role::Responder | Role::DetectionEngineer);
+    let is_for_others = |item: &NavItem| {
+        item.menu == Some(SYSTEM) || ["/forecast", "/users", "/evidence"].contains(&item.path)
+    };
+    nav_items(api).filter(move |item| !(is_analyst && is_for_others(item)))
+}
+
 /// The parts of the navigation bar that change while a page is open.
 pub struct Indicators {
     pub lights: Markup,
@@ -113,10 +123,11 @@ impl Indicators {
 }
 
 /// Renders the navigation. Its menus are `details` elements, which need no script.
-fn navigation(api: &Console, section: &str, indicators: &Indicators) -> Markup {
+fn navigation(api: &Console, request: &PageRequest, indicators: &Indicators) -> Markup {
+    let items = || menu_items(api, request.role);
     let links = |menu: Option<Menu>| {
-        html! { @for item in nav_items(api).filter(|item| item.menu == menu) {
-            @let current = (section == item.path).then_some("page");
+        html! { @for item in items().filter(|item| item.menu == menu) {
+            @let current = (request.section == item.path).then_some("page");
             a href=(item.path) aria-current=[current] data-go=(item.key) {
                 (icon(item.icon, "")) (item.name)
                 @if let Some(badge) = indicators.badge(item.path) { " " (badge) }
@@ -127,7 +138,7 @@ fn navigation(api: &Console, section: &str, indicators: &Indicators) -> Markup {
         nav.nav #nav aria-label="Pages" {
             (links(None))
             @for menu in [MANAGE, REPORTS, SYSTEM] {
-                @if nav_items(api).any(|item| item.menu == Some(menu)) {
+                @if items().any(|item| item.menu == Some(menu)) {
                     details name="menu" {
                         summary { (icon(menu.1, "")) (menu.0) }
                         div.menu { (links(Some(menu))) }
@@ -257,7 +268,7 @@ pub(super) fn page(
                     a.brand href="/" aria-label=(title.as_deref().unwrap_or("Watchfire")) {
                         (brand(api))
                     }
-                    (navigation(api, request.section, indicators))
+                    (navigation(api, request, indicators))
                     (indicators.lights)
                     span.fresh #link role="status" { "live" }
                     a.icon href="/search" data-dialog="find" aria-label="Search"
@@ -272,7 +283,7 @@ pub(super) fn page(
                 (detached_banner(api))
                 (main(content))
                 (toast(api, caller, uri))
-                (shortcuts_dialog(nav_items(api).map(|it| (it.key, it.name))))
+                (shortcuts_dialog(menu_items(api, request.role).map(|it| (it.key, it.name))))
                 (search_dialog())
             }
         }
