@@ -9,7 +9,7 @@ use models::rollout::client::REQUEST_TIMEOUT;
 use pipeline::adapters::documents::RESPONSE_CONFIG;
 use respond::ResponseService;
 use respond::message::{
-    AnswerRequest, ComparisonArm, PlaybookPlan, PlaybookProposal, PlaybookRequest,
+    AnswerRequest, ComparisonArm, PlaybookOutline, PlaybookPlan, PlaybookProposal, PlaybookRequest,
     PlaybookResponse, ReplayReport, ReplayRequest, ResponseQueue, RunDetail, RunSummary,
     StartRunRequest,
 };
@@ -45,6 +45,14 @@ impl ClusterClient {
     pub async fn runs(&self) -> Result<Vec<RunSummary>, Error> {
         match self.playbook_request(&PlaybookRequest::List).await? {
             PlaybookResponse::Runs(runs) => Ok(runs),
+            other => unexpected(&other),
+        }
+    }
+
+    /// Returns the steps of a playbook's active version.
+    pub async fn playbook_outline(&self, name: &str) -> Result<PlaybookOutline, Error> {
+        match self.playbook_request(&PlaybookRequest::Outline(name.to_owned())).await? {
+            PlaybookResponse::Outline(outline) => Ok(outline),
             other => unexpected(&other),
         }
     }

@@ -33,6 +33,7 @@ mod models;
 mod notify;
 mod overview;
 mod pages;
+mod parser_list;
 mod peers;
 mod playbooks;
 mod pseudonyms;

@@ -2,8 +2,8 @@
 
 use super::{
     Console, PageContent, PageRequest, account, actors, audit, chaos, cluster, controls, events,
-    exceptions, findings, forecast, incident, incident_list, models, notify, overview, playbooks,
-    queue, responses, risk, rules, search, sites, sources, summary, users,
+    exceptions, findings, forecast, incident, incident_list, models, notify, overview, parser_list,
+    playbooks, queue, responses, risk, rules, search, sites, sources, summary, users,
 };
 use ::cluster::BoxFuture;
 
@@ -35,6 +35,7 @@ pub const PAGES: &[Page] = &[
     page!("/events", "/events", events::frame),
     page!("/entity", "/events", events::frame),
     page!("/sources", "/sources", sources::page),
+    page!("/parsers", "/parsers", parser_list::page),
     page!("/rules", "/rules", rules::page),
     page!("/users", "/users", users::page),
     page!("/threats", "/threats", findings::page),

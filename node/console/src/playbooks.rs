@@ -1,14 +1,19 @@
 //! The playbooks page: published response playbooks and their versions.
 
-use super::widgets::{empty_state, error_panel, freshness, reason_field};
+use super::widgets::{empty_state, error_panel, freshness, reason_field, url_encode};
 use super::{Console, PageContent, PageRequest};
 use admin::Rollouts;
 use coordination::roles::Resource;
 use maud::{Markup, html};
 use models::rollout::message::PlaybookView;
+use respond::message::{OutlineStep, PlaybookOutline};
 use text::{plural, visible};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
+    if let Some((cluster, name)) = api.findings().cluster().zip(request.query.get("name")) {
+        return content(name, cluster.playbook_outline(name).await);
+    }
+
     let cached = api.rollouts().await;
     let list = match &cached.value {
         Some(all) => list(request, all, &freshness(&cached, api.now())),
@@ -52,7 +57,7 @@ fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {
     let others = || playbook.versions.keys().rev().filter(|one| playbook.active != Some(**one));
     html! {
         tr id={ "playbook-" (name) } tabindex="-1" data-row {
-            th scope="row" { (visible(name)) }
+            th scope="row" { a href={ "/playbooks?name=" (url_encode(name)) } { (visible(name)) } }
             td { @match playbook.active {
                 Some(version) => { "version " (version) }
                 None => { span.soft { "none" } }
@@ -70,6 +75,45 @@ fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {
                     div.acts { button.btn.main disabled[!can_write] { "Activate" } }
                 }
             } } }
+        }
+    }
+}
+
+/// Renders the page of one playbook.
+fn content(name: &str, outline: Result<PlaybookOutline, admin::Error>) -> PageContent {
+    let head = html! {
+        div.head #head { div {
+            p.path { a href="/playbooks" { "Playbooks" } }
+            h1 { (visible(name)) }
+            @if let Ok(PlaybookOutline { version, description, .. }) = &outline {
+                p.lede { "Version " (version) ". " (visible(description)) }
+            }
+        } }
+    };
+    let steps = match &outline {
+        Err(error) => error_panel("steps", Some(&error.to_string())),
+        Ok(PlaybookOutline { steps, .. }) => html! {
+            section.panel #steps aria-labelledby="steps-title" {
+                header { h2 #steps-title { "Steps" } }
+                ol.others { @for index in 0..steps.len() { (step(steps, index)) } }
+            }
+        },
+    };
+    PageContent::single_column(&visible(name), head, vec![steps])
+}
+
+fn step(steps: &[OutlineStep], index: usize) -> Markup {
+    let step = &steps[index];
+    html! {
+        li {
+            b { (index + 1) ". " (visible(&step.name)) } " " (visible(&step.description))
+            @for action in &step.actions { div.mono { (visible(action)) } }
+            @for (condition, next) in &step.next {
+                p {
+                    @if condition.is_empty() { "then" } @else { (visible(condition)) ":" }
+                    " step " (next + 1)
+                }
+            }
         }
     }
 }

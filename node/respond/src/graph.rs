@@ -74,7 +74,7 @@ impl<'a> Walk<'a> {
     }
 }
 
-fn edge_label(property: &[&str]) -> String {
+pub fn edge_label(property: &[&str]) -> String {
     match property {
         ["on_failure"] => "on failure".into(),
         ["on_true"] => "yes".into(),

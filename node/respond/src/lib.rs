@@ -25,6 +25,7 @@ mod incident_notes;
 mod io;
 pub mod message;
 mod optimizer;
+mod outline;
 mod plan;
 mod progress;
 mod proposals;

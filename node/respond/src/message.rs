@@ -33,6 +33,8 @@ pub enum PlaybookRequest {
         /// The user's name, if a node forwards the request.
         by: String,
     },
+    /// Describes the steps of the active version of a playbook.
+    Outline(String),
 }
 
 /// A response from the response service.
@@ -51,6 +53,25 @@ pub enum PlaybookResponse {
     Started(String),
     Done,
     Failed(String),
+    Outline(PlaybookOutline),
+}
+
+/// The steps of one version of a playbook.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct PlaybookOutline {
+    pub version: u64,
+    pub description: String,
+    pub steps: Vec<OutlineStep>,
+}
+
+/// A step in a [`PlaybookOutline`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct OutlineStep {
+    pub name: String,
+    pub description: String,
+    pub actions: Vec<String>,
+    /// The indices of the steps that follow, each after its condition, which may be empty.
+    pub next: Vec<(String, usize)>,
 }
 
 /// A request to run a playbook.

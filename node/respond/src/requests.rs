@@ -28,6 +28,9 @@ impl ResponseService {
             PlaybookRequest::Show(id) => {
                 PlaybookResponse::Run(Box::new(self.show(&id).map_err(rpc::Error::Rejected)?))
             }
+            PlaybookRequest::Outline(name) => {
+                PlaybookResponse::Outline(self.outline(&name).await.map_err(rpc::Error::Rejected)?)
+            }
             PlaybookRequest::Propose(finding) => PlaybookResponse::Proposals(
                 self.propose(&finding).await.map_err(rpc::Error::Rejected)?,
             ),
@@ -247,6 +250,7 @@ impl rpc::Service for ResponseService {
             | PlaybookRequest::Propose(_)
             | PlaybookRequest::Plan(_)
             | PlaybookRequest::Compare(_)
+            | PlaybookRequest::Outline(_)
             | PlaybookRequest::Queue(_) => Permission::Read,
         }
     }
