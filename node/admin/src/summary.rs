@@ -2,6 +2,7 @@
 
 use super::source_monitor::SourceState;
 use super::{Error, FindingSource};
+use datapath::accounting::HOST_PREFIX;
 use domain::Timestamp;
 use incidents::targets::ResponseTargets;
 use report::summary::{SourceCoverage, Summary, SummaryInputs};
@@ -37,8 +38,8 @@ impl super::source_monitor::SourceList {
         let named = |state| {
             self.sources.iter().filter(move |it| it.state == state).map(|it| it.name.clone())
         };
-        // A sender's records are also counted for each of its files and hosts.
-        let senders = || self.sources.iter().filter(|it| it.name == it.sender);
+        // A host's records are also counted for its sender, but those of a file are not.
+        let senders = || self.sources.iter().filter(|source| !source.name.starts_with(HOST_PREFIX));
         SourceCoverage {
             active: named(SourceState::Active).count() as u64,
             idle: named(SourceState::Idle).count() as u64,

@@ -105,19 +105,6 @@ impl WorkQueue<'_> {
     }
 }
 
-/// Describes the open incidents, such as "3 open incidents (1 critical, 2 low)".
-pub fn describe_open(incidents: &IncidentList) -> String {
-    let counts = Severity::ALL.into_iter().rev().filter_map(|severity| {
-        let count = incidents.open().filter(|it| it.summary.severity == severity).count() as u64;
-        (count > 0).then(|| format!("{} {}", number(count), severity.name().to_lowercase()))
-    });
-    let counts = counts.collect::<Vec<_>>().join(", ");
-    match incidents.open().count() as u64 {
-        0 => "no open incidents".into(),
-        total => format!("{} ({counts})", plural(total, "open incident", "open incidents")),
-    }
-}
-
 /// Renders an incident's status above its assignees.
 pub fn triage_state(incident: &IncidentRecord) -> Markup {
     let names: Vec<String> = incident.assignees.iter().map(|name| visible(name)).collect();

@@ -1,6 +1,6 @@
 //! The overview page: the work queue and overall health.
 
-use super::attention::{SystemProblem, WorkQueue, describe_open, system_problems};
+use super::attention::{SystemProblem, WorkQueue, system_problems};
 use super::cluster_cache::Cached;
 use super::forecast::last_day_total;
 use super::layout::Indicators;
@@ -15,6 +15,7 @@ use domain::Timestamp;
 use forecast::skill::Skills;
 use forecast::{Measure, Outlook};
 use maud::{Markup, html};
+use report::summary::describe_open;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use text::{number, plural, visible};

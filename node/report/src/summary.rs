@@ -1,7 +1,9 @@
 //! The manager's report: trends, response times, noisy rules, countries and source coverage.
 
+mod overview;
 mod tables;
 
+pub use overview::{Overview, describe_open};
 pub use tables::Table;
 
 use crate::views::TimeView;
@@ -36,6 +38,8 @@ pub struct SummaryInputs<'a> {
 #[derive(Serialize, ToSchema)]
 #[schema(as = ManagerReport)]
 pub struct Summary {
+    #[serde(skip)]
+    pub overview: Overview,
     /// The start of the period.
     from: TimeView,
     /// The end of the period.
@@ -235,6 +239,7 @@ impl Summary {
     /// Reports on the `days` before `now`.
     pub fn new(mut inputs: SummaryInputs<'_>, days: u16, now: Timestamp) -> Self {
         let from = now.plus_secs(-f64::from(days) * DAY_SECS);
+        let overview = Overview::new(&inputs, days, now);
         let noise = inputs.incidents.open().flat_map(|it| &it.noise).copied().collect();
         let mut periods = count_periods(&inputs, &noise, (2, days), now);
         let days = count_periods(&inputs, &noise, (days, 1), now);
@@ -242,6 +247,7 @@ impl Summary {
             inputs.incidents.incidents.iter().filter(|it| it.opened_at > from).collect();
         inputs.findings.retain(|it| it.last_seen > from);
         Self {
+            overview,
             from: from.into(),
             to: now.into(),
             total: periods.pop().unwrap_or_default(),

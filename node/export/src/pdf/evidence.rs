@@ -20,7 +20,7 @@ fn printable(text: &str) -> Vec<char> {
 }
 
 /// Breaks text into lines of at most `width` characters, at spaces where possible.
-fn wrap(text: &str, width: usize) -> Vec<String> {
+pub(super) fn wrap(text: &str, width: usize) -> Vec<String> {
     let (all, mut lines) = (printable(text), Vec::new());
     let mut rest = &all[..];
     while rest.len() > width {

@@ -1,14 +1,24 @@
 //! The manager's report as a PDF.
 
 use super::canvas::{self, BLUE, Font, GREY, INK, MARGIN};
+use super::evidence::wrap;
 use super::pages::{Pages, TABLE_CHARS, WIDTH};
+use super::{colour, format_minute};
 use coordination::control_log::tenants::Brand;
-use report::summary::{Summary, Table};
+use pipeline::findings::view::status_name;
+use report::summary::{Overview, Summary, Table};
+use text::{number, plural, visible};
 
 const TITLE: &str = "Watchfire security report";
 
 const ROW_HEIGHT: f32 = 13.0;
 const CHART_HEIGHT: f32 = 80.0;
+const SCALE_WIDTH: f32 = 32.0;
+const MAX_DATE_LABELS: usize = 10;
+
+/// The position of an incident's title, and the characters on one of its lines.
+const TITLE_LEFT: f32 = MARGIN + 64.0;
+const TITLE_CHARS: usize = 95;
 
 /// The width of the columns after the first, in characters.
 const COLUMN_CHARS: usize = 14;
@@ -40,35 +50,79 @@ impl Pages {
         self.top += 18.0;
     }
 
-    fn chart(&mut self, days: &[(&str, u64)]) {
-        let (most, first) =
-            (days.iter().map(|it| it.1).max().unwrap_or(0), days.first().map_or("", |it| it.0));
-        self.line(Font::Bold(12.0), INK, "Findings per day", 14.0);
-        self.line(
-            Font::Plain(9.0),
-            GREY,
-            &format!("From {first}. The highest bar is {most}."),
-            8.0,
-        );
-        let (base, width) = (self.top + CHART_HEIGHT, WIDTH / days.len().max(7) as f32);
-        for (index, (_, count)) in days.iter().enumerate() {
-            let height = CHART_HEIGHT * *count as f32 / most.max(1) as f32;
-            self.page.rectangle(
-                (MARGIN + index as f32 * width, base - height),
-                (width * 0.85, height),
-                BLUE,
-            );
+    fn top_incidents(&mut self, overview: &Overview) {
+        self.line(Font::Bold(12.0), INK, "Top incidents", 18.0);
+        for incident in &overview.top_incidents {
+            let severity = incident.summary.severity;
+            let title = wrap(&visible(&incident.summary.title), TITLE_CHARS);
+            self.reserve((title.len() + 1) as f32 * ROW_HEIGHT);
+
+            self.page.text((MARGIN, self.top), Font::Bold(9.0), colour(severity), severity.name());
+            for line in &title {
+                self.page.text((TITLE_LEFT, self.top), Font::Plain(9.0), INK, line);
+                self.top += 11.0;
+            }
+
+            let assignees = match &incident.assignees[..] {
+                [] => "unassigned".to_owned(),
+                names => format!("assigned to {}", visible(&names.join(", "))),
+            };
+            let status = status_name(incident.status);
+            let opened = format_minute(incident.opened_at);
+            let state = format!("{}, opened {opened}, {status}, {assignees}", incident.id);
+            self.page.text((TITLE_LEFT, self.top), Font::Plain(8.0), GREY, &state);
+            self.top += 16.0;
         }
-        self.page.rectangle((MARGIN, base), (WIDTH, 0.5), GREY);
-        self.top = base + 30.0;
+
+        let rest = match overview.unlisted_incidents {
+            0 if overview.top_incidents.is_empty() => "None.".to_owned(),
+            0 => String::new(),
+            count => plural(count, "more incident", "more incidents"),
+        };
+        self.line(Font::Plain(9.0), GREY, &rest, 26.0);
+    }
+
+    fn chart(&mut self, days: &[(&str, u64)]) {
+        let most = days.iter().map(|(_, count)| *count).max().unwrap_or(0);
+        if most == 0 || days.len() < 2 {
+            return;
+        }
+        self.reserve(CHART_HEIGHT + 60.0);
+        self.line(Font::Bold(12.0), INK, "Incidents opened in the 24 hours from each date", 16.0);
+
+        let left = MARGIN + SCALE_WIDTH;
+        let base = self.top + CHART_HEIGHT;
+        for (level, value) in [(self.top, most), (base, 0)] {
+            self.page.text((MARGIN, level + 3.0), Font::Plain(8.0), GREY, &number(value));
+            self.page.rectangle((left, level), (WIDTH - SCALE_WIDTH, 0.3), GREY);
+        }
+
+        let width = (WIDTH - SCALE_WIDTH) / days.len() as f32;
+        for (index, (date, count)) in days.iter().enumerate() {
+            let x = left + index as f32 * width;
+            let height = CHART_HEIGHT * *count as f32 / most as f32;
+            self.page.rectangle((x, base - height), (width * 0.85, height), BLUE);
+            if index % days.len().div_ceil(MAX_DATE_LABELS) == 0 {
+                self.page.text((x, base + 11.0), Font::Plain(8.0), GREY, date);
+            }
+        }
+        self.top = base + 40.0;
     }
 }
 
 pub fn summary_pdf(summary: &Summary, brand: &Brand) -> Vec<u8> {
+    let overview = &summary.overview;
     let mut pages = Pages::new();
     pages.line(Font::Bold(20.0), INK, TITLE, 22.0);
-    pages.line(Font::Plain(11.0), INK, &summary.period(), 32.0);
-    pages.chart(&summary.daily_findings().collect::<Vec<_>>());
-    summary.tables().iter().for_each(|table| pages.table(table));
+    pages.line(Font::Plain(11.0), GREY, &summary.period(), 28.0);
+    pages.line(Font::Bold(14.0), INK, &overview.headline, 18.0);
+    pages.line(Font::Bold(10.0), INK, &overview.incidents, 14.0);
+    pages.line(Font::Plain(10.0), INK, &overview.findings, 30.0);
+
+    pages.top_incidents(overview);
+    pages.chart(&summary.daily_incidents().collect::<Vec<_>>());
+    for table in summary.tables() {
+        pages.table(&table);
+    }
     pages.finish(TITLE, brand)
 }

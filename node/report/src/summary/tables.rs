@@ -7,6 +7,7 @@ use text::{duration, number, percent, visible};
 const MAX_ROWS: usize = 15;
 
 /// A table whose first column names its rows.
+#[derive(Clone)]
 pub struct Table {
     pub id: &'static str,
     pub title: &'static str,
@@ -50,16 +51,17 @@ impl Summary {
         format!("The {days} from {} UTC.", minute(&self.total.from))
     }
 
-    /// Returns the start and the number of findings of each day.
-    pub fn daily_findings(&self) -> impl Iterator<Item = (&str, u64)> {
-        self.days.iter().map(|day| (day.from.get(..10).unwrap_or_default(), day.findings))
+    /// Returns the month and day on which each 24 hours start, and the incidents opened in them.
+    pub fn daily_incidents(&self) -> impl Iterator<Item = (&str, u64)> {
+        self.days.iter().map(|day| (day.from.get(5..10).unwrap_or_default(), day.opened))
     }
 
     fn trend(&self) -> Table {
         let counts = |name: &str, it: &PeriodCounts| {
             row(name, &[it.opened, it.closed, it.findings, it.false_positives, it.noise])
         };
-        let days = self.days.iter().map(|it| counts(&minute(&it.from), it));
+        let active = self.days.iter().filter(|day| day.opened + day.closed + day.findings > 0);
+        let days = active.map(|day| counts(&minute(&day.from), day));
         let totals =
             [counts("This period", &self.total), counts("Previous period", &self.previous)];
         Table {
@@ -73,7 +75,8 @@ impl Summary {
 
     fn response_table(&self) -> Table {
         let time = |secs: Option<f64>| secs.map_or("-".into(), duration);
-        let rows = self.response_times.iter().map(|it| {
+        let measured = self.response_times.iter().filter(|row| row.reached + row.missed > 0);
+        let rows = measured.map(|it| {
             let usual_name = match it.milestone {
                 "acknowledge" => " (MTTA)",
                 "close" => " (MTTR)",
@@ -88,7 +91,7 @@ impl Summary {
             title: "Response times",
             columns: &["Incidents", "Target", "Median", "90th pct.", "Reached", "Missed"],
             rows: rows.collect(),
-            empty: "No incident was opened.",
+            empty: "No incident has reached or missed a target.",
         }
     }
 
@@ -123,6 +126,7 @@ impl Summary {
             rows: coverage(sources),
             empty: "",
         }));
+        all.extend(self.overview.tables.clone());
         all
     }
 }
