@@ -136,7 +136,8 @@ fn disabled_rule_reports_again_after_undo() {
     assert_eq!(cluster.request(0, &format!("PATCH /api/v1/findings/{findings}"), &label).0, 200);
     let page = ann.wait_for("/rules?q=security+cleared&sort=false-positives", "of 1 labelled");
     assert!(between(&page, &format!("rule-{ID}"), "</tr>").contains(">100% <"), "{page}");
-    let page = ann.wait_for("/rules?view=matrix", "\"T1070\" data-coverage=\"partial\"");
+    let page = ann.wait_for("/rules?view=matrix", "\"T1070\" data-coverage=\"covered\"");
+    assert!(between(&page, "\"T1070\" data", "</li>").contains(" more: "), "{page}");
     // The Security log arrives, but not the events that show password guessing.
     assert!(page.contains("\"T1110\" data-coverage=\"no-logs\""), "{page}");
     assert!(page.contains("windows/security event 4"), "{page}");

@@ -213,8 +213,8 @@ impl SourceMonitor {
         Ok(match request {
             SourceRequest::List => SourceResponse::List(self.current().await?.1),
             SourceRequest::LogTypes => {
-                let log_types = self.current().await?.0.log_types;
-                SourceResponse::LogTypes(log_types.into_iter().map(|it| it.0).collect())
+                let (table, ..) = self.current().await?;
+                SourceResponse::LogTypes(table.arriving_log_types(self.deps.clock.wall()))
             }
             SourceRequest::Dismiss(_) if !self.is_owner() => SourceResponse::NotOwner,
             SourceRequest::Dismiss(name) => {

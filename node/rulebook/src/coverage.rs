@@ -75,6 +75,13 @@ impl RuleCatalog {
     ) -> Vec<String> {
         let logs = rule.log_source.as_ref().and_then(|source| arriving.get(source));
         if let Some(logs) = logs.filter(|logs| !logs.is_empty()) {
+            let reads_mail_threats =
+                LogType::MAIL_THREAT_OPERATIONS.iter().any(|name| rule.yaml.contains(name));
+            let mut categories = logs.iter().flat_map(|log| &log.categories);
+            if reads_mail_threats && !categories.any(|name| name == LogType::MAIL_THREATS) {
+                return vec![LogType::MAIL_THREATS.to_owned()];
+            }
+
             let has_one = |ids: &&BTreeSet<i64>| {
                 logs.iter().any(|log| log.event_id.is_none_or(|id| ids.contains(&id)))
             };

@@ -116,6 +116,15 @@ pub struct SourceTable {
 }
 
 impl SourceTable {
+    /// Returns the types of the logs that have delivered within a day. That includes their rare
+    /// events of earlier days.
+    pub fn arriving_log_types(&self, now: Timestamp) -> Vec<LogType> {
+        let recent = self.log_types.iter().filter(|(_, at)| now.since(*at) < 86_400.0);
+        let logs: BTreeSet<_> = recent.map(|(log, _)| (&log.product, &log.service)).collect();
+        let all = self.log_types.iter().map(|(log, _)| log);
+        all.filter(|log| logs.contains(&(&log.product, &log.service))).cloned().collect()
+    }
+
     /// Adds the latest arrival of each source, at whichever node.
     pub fn merge(&mut self, reports: &Reports, now: Timestamp, min_secs: f64) {
         let all = reports.iter().flat_map(|(node, it)| it.sources.iter().map(move |it| (node, it)));

@@ -12,9 +12,8 @@ use text::{plural, visible};
 /// The number of missing log sources that a cell names.
 const MAX_NEEDED_SHOWN: usize = 2;
 
-const LEDE: &str = "A technique is covered if the logs of the last eight days can trigger all of \
-    its enabled rules, and partly covered if they can trigger some. A rule detects only some \
-    variants of its technique.";
+const LEDE: &str = "Only the enabled rules whose logs have arrived in the last 24 hours count. A \
+    rule detects only some variants of its technique.";
 
 pub async fn page(api: &Console, catalog: &RuleCatalog) -> PageContent {
     let seen = match api.findings().cluster() {
@@ -29,9 +28,7 @@ pub async fn page(api: &Console, catalog: &RuleCatalog) -> PageContent {
     let (covered, enabled) = (count(is_covered), count(|it| it.enabled > 0));
     let head = match &seen {
         Ok(_) => {
-            let (partly, total) = (count(|it| it.covered > 0) - covered, count(|_| true));
-            let title =
-                format!("Your logs cover {covered} of {total} techniques, and {partly} partly");
+            let title = format!("Your logs cover {covered} of {} techniques", count(|_| true));
             head(&title, LEDE, true)
         }
         Err(error) => {
@@ -46,13 +43,13 @@ pub async fn page(api: &Console, catalog: &RuleCatalog) -> PageContent {
 }
 
 const fn is_covered(technique: &TechniqueCoverage) -> bool {
-    technique.enabled > 0 && technique.covered == technique.enabled
+    technique.covered > 0
 }
 
 fn column((tactic, techniques): &TacticCoverage, knows_logs: bool) -> Markup {
     let (mut with_rules, without): (Vec<_>, Vec<_>) =
         techniques.iter().partition(|(_, it)| it.enabled > 0);
-    with_rules.sort_by_key(|(_, it)| (!is_covered(it), it.covered == 0));
+    with_rules.sort_by_key(|(_, coverage)| std::cmp::Reverse(coverage.covered));
     let covered = with_rules.iter().filter(|(_, it)| is_covered(it)).count();
     html! {
         section.panel aria-label=(tactic) {
@@ -76,8 +73,15 @@ fn cell(id: &str, coverage: &TechniqueCoverage, knows_logs: bool) -> Markup {
         (0, _) => ("no-rule", "off", "No enabled rule".to_owned()),
         _ if !knows_logs => ("unknown", "ask", rules),
         (_, 0) => ("no-logs", "bad", format!("No logs for {rules}: {needed}")),
-        _ if is_covered(coverage) => ("covered", "ok", format!("Covered by {rules}")),
-        _ => ("partial", "warn", format!("Partly, by {covered} of {rules}. Missing: {needed}")),
+        _ if covered == enabled => ("covered", "ok", format!("Covered by {rules}")),
+        _ => {
+            let active = plural(covered, "rule", "rules");
+            (
+                "covered",
+                "ok",
+                format!("Covered by {active}. No logs for {} more: {needed}", enabled - covered),
+            )
+        }
     };
     html! {
         li data-technique=(id) data-coverage=(state) {

@@ -34,6 +34,11 @@ static DIAGNOSER: LazyLock<Option<RuleDiagnoser>> = LazyLock::new(|| {
 });
 
 impl LogType {
+    /// The category of the records that only Defender for Office 365 adds to the audit log, and
+    /// their operations.
+    pub const MAIL_THREATS: &str = "Defender for Office 365";
+    pub const MAIL_THREAT_OPERATIONS: [&str; 2] = ["TIMailData", "TIUrlClickData"];
+
     pub(super) fn from_event(event: &Event) -> Self {
         let (Origin { product, service }, window) = (&event.origin, WindowValues::default());
         let diagnosis =
@@ -41,6 +46,8 @@ impl LogType {
         let source = diagnosis.map(|it| it.record_source).unwrap_or_default();
         let listed = source.strip_prefix(&format!("{product}/{service} ("));
         let listed = listed.and_then(|it| it.strip_suffix(')'));
+        let has_mail_threat = *product == "m365" && variant(event).is_some();
+        let listed = listed.or(has_mail_threat.then_some(Self::MAIL_THREATS));
         Self {
             product: truncate(product, NAME_CHARS),
             service: truncate(service, NAME_CHARS),
@@ -65,6 +72,10 @@ fn variant(event: &Event) -> Option<i64> {
             .into_iter()
             .zip(0..)
             .find_map(|(field, number)| event.extra(field).map(|_| number)),
+        "m365" => {
+            let operation = event.extra("Operation")?.as_str()?;
+            LogType::MAIL_THREAT_OPERATIONS.contains(&operation).then_some(0)
+        }
         _ => None,
     }
 }
