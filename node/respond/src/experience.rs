@@ -17,7 +17,7 @@ impl ResponseService {
 
     pub(super) async fn compare(&self, [a, b]: &[String; 2]) -> Result<[ComparisonArm; 2], String> {
         let playbooks = self.active_playbooks().await;
-        // The latest outcome of a run wins, because it may have been undone after succeeding.
+        // The latest outcome of a run wins, because release 0.2.0 also recorded one for an undo.
         let runs = self.outcomes().into_iter().map(|it| ((it.at, it.run.clone()), it));
         let runs: BTreeMap<_, OutcomeRecord> = runs.collect();
         let ids =

@@ -57,6 +57,10 @@ pub struct SuccessEstimate {
 
 impl fmt::Display for SuccessEstimate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        // The estimate is then only the claim of the playbook's author.
+        if self.runs == 0 && self.runs_of_class == 0 {
+            return f.write_str("No runs yet");
+        }
         write!(
             f,
             "Estimated success rate {:.0}% ± {:.0}% ",
@@ -64,7 +68,6 @@ impl fmt::Display for SuccessEstimate {
             100.0 * self.spread
         )?;
         match (self.runs, self.runs_of_class) {
-            (0, 0) => write!(f, "(no runs yet)"),
             (0, all) => write!(f, "({} for this finding class)", runs(all)),
             (here, _) => write!(f, "({} in similar cases)", runs(here)),
         }

@@ -32,7 +32,7 @@ fn outcome(run: u64, success: bool) -> OutcomeRecord {
 fn success_estimate_matches_formula() {
     let mut experience = Experience::default();
     let stated = experience.chance("a", &case(), 0.6, NOW);
-    assert_eq!(stated.to_string(), "Estimated success rate 60% ± 19% (no runs yet)");
+    assert_eq!(stated.to_string(), "No runs yet");
     // Ten runs in another region, nine of them successful. Four of the ten have another
     // criticality, three of them successful.
     for run in 0..10 {

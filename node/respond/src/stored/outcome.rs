@@ -10,7 +10,12 @@ const FORMAT: u8 = 1;
 /// Encodes the outcome of a finished run, or returns `None` if it has not finished. The line is
 /// empty for a run without a finding.
 pub fn encode_outcome(stored: &StoredRun, now: Timestamp) -> Option<Text> {
-    let success = *stored.run.outcome()? == run::RunOutcome::Succeeded;
+    let success = match stored.run.outcome()? {
+        run::RunOutcome::Succeeded => true,
+        run::RunOutcome::Failed { .. } => false,
+        // Lifting a block says nothing against its playbook, so the earlier outcome stands.
+        run::RunOutcome::Stopped { .. } => return Some(Text::default()),
+    };
     // A run that the safety policy blocked is not evidence about the playbook either.
     let case = stored.metadata.case.as_ref().filter(|_| success || !stored.attempts.is_empty());
     let Some(case) = case else { return Some(Text::default()) };
