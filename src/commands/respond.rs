@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use respond::message::{
     AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail,
-    RunSummary, StartRunRequest,
+    RunSummary, StartRunRequest, UndoStatus,
 };
 use serde_json::json;
 use std::fmt::Write as _;
@@ -267,7 +267,9 @@ async fn list(common: &ClusterArgs) -> Result<()> {
 
 fn format_run(run: &RunSummary) -> String {
     let about = if run.entity.is_empty() { "" } else { " for " };
-    let RunSummary { id, started, status, .. } = run;
+    let RunSummary { id, started, .. } = run;
+    let is_undone = run.undo.as_ref().is_some_and(|undo| undo.status == UndoStatus::Undone);
+    let status = if is_undone { "undone" } else { &run.status };
     let (playbook, entity) = (visible(&run.playbook), visible(&run.entity));
     let mut text = format!("{id}  {started}  {status:9} {playbook}{about}{entity}");
     let outcome = match (&run.undo, &run.last_decision) {

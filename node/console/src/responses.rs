@@ -41,6 +41,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     all.sort_by_key(|run| (run.status != "waiting", !is_open(run)));
     let open = all.iter().filter(|run| is_open(run)).count();
     let waiting = all.iter().filter(|run| run.status == "waiting").count();
+    let in_effect = count_in_effect(api, now);
     // The URL may select a single run.
     let selected = request.param("run");
     all.retain(|run| selected.is_empty() || run.id == selected);
@@ -50,6 +51,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let stopped = cluster.are_responses_stopped().await.unwrap_or(false);
     let headline = match (open, waiting) {
         _ if stopped => "All responses are stopped".to_owned(),
+        (0, _) if in_effect > 0 => {
+            format!("{} in effect", plural(in_effect, "response", "responses"))
+        }
         (0, _) => NONE_ACTIVE.to_owned(),
         (open, 0) => format!("{} in progress", plural(open as u64, "response", "responses")),
         (_, waiting) => {
@@ -69,6 +73,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     };
     let list = list(request, runs.as_ref().err(), &details, &all, now);
     PageContent::single_column("Responses", head(request, &headline), vec![approvals, list])
+}
+
+/// Counts the finished runs with an action, such as a block, that has not expired or been undone.
+fn count_in_effect(api: &Console, now: Timestamp) -> u64 {
+    let count = api
+        .control
+        .read(|log| log.runs().all().values().filter(|run| run.ended > Some(now)).count());
+    count.unwrap_or_default() as u64
 }
 
 fn head(request: &PageRequest, headline: &str) -> Markup {
