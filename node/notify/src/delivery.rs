@@ -2,7 +2,7 @@
 //! on one node at a time.
 
 mod alerts;
-mod incident_notices;
+pub mod incident_notices;
 mod risk_levels;
 
 use super::change::FindingUpdate;

@@ -1,6 +1,7 @@
 //! Serves requests from operators and peers.
 
 use super::config::ChannelConfig;
+use super::delivery::incident_notices::as_notified;
 use super::delivery_state::{DeliveryEntry, DeliveryUpdate};
 use super::limits::{MAX_CHANNELS, MAX_LOG_ENTRIES, PAGE_SIZE, TEST_TIMEOUT};
 use super::mailbox::NotifierMessage;
@@ -21,7 +22,11 @@ use std::sync::Arc;
 impl Notifier {
     /// Prepares a channel before it is committed, by marking existing findings as delivered. A
     /// reconfigured channel keeps its pending notifications.
-    async fn prepare_channel(self: &Arc<Self>, name: &str) -> Result<(), String> {
+    async fn prepare_channel(
+        self: &Arc<Self>,
+        name: &str,
+        is_for_people: bool,
+    ) -> Result<(), String> {
         let channels = self.committed_channels();
         let known = channels.get(name).map(|(hash, _)| self.config(name, hash));
         if known.is_none() && channels.len() >= MAX_CHANNELS {
@@ -36,9 +41,15 @@ impl Notifier {
             // The previous filter is unknown on this node.
             Some(None) => return Ok(()),
         };
+        // People are told the escalated severity, which must not count as a change later.
+        let snapshot = self.deps.incidents.snapshot().await.map_err(|error| error.to_string())?;
+        let assessment = is_for_people.then_some(&snapshot.assessment);
+
         let (now, mut all) = (self.now(), Vec::new());
         let matched = old.as_ref().map(|old| self.matcher(old));
         let visit = |record: &ReplicatedFinding| {
+            let notified = assessment.map(|assessment| as_notified(record, None, assessment));
+            let record = notified.as_deref().unwrap_or(record);
             if matched.as_ref().is_none_or(|matched| !matched(record)) {
                 all.push((record.id, DeliveryEntry::new(record, now, 0)));
             }
@@ -189,7 +200,7 @@ impl DocumentOwner for Notifier {
                 return Err("these channel settings require that all members are upgraded".into());
             }
             config.spec.check_host_access(self.deps.view.has_host_access())?;
-            self.prepare_channel(channel).await
+            self.prepare_channel(channel, config.spec.target.is_human()).await
         })
     }
 }

@@ -19,7 +19,7 @@ use std::sync::Arc;
 
 /// Returns a finding with the severity that people know it by. A false positive has no escalation,
 /// but its closing must still pass the filter that its opening did.
-fn as_notified<'a>(
+pub fn as_notified<'a>(
     record: &'a ReplicatedFinding,
     delivered: Option<DeliveryEntry>,
     assessment: &Assessment,
