@@ -325,6 +325,10 @@ fn describe_command(command: &str, detail: &str) -> String {
         false => phrases.iter().find_map(|it| detail.find(it)).or_else(|| detail.rfind(": ")),
     };
     let (outcome, phrase) = end.map_or((detail, ""), |end| (&detail[..end], &detail[end + 2..]));
+    if command == "Search" && outcome == "done" {
+        return format!("searched for {phrase}");
+    }
+
     let answer = phrase.strip_prefix("answer run ").and_then(|it| it.split_once(" with "));
     let phrase = match answer {
         Some((run, answer)) => describe_answer(answer.trim_matches('`'), run),
@@ -361,6 +365,7 @@ PUT /api/v1/new||sent the request PUT /api/v1/new
 SetFlag|done: drain region ap|used the CLI to drain region ap
 Remove|refused, no: remove node a|tried to remove node a with the CLI, but was refused (no)
 SetFlag|done: { name: "a" }|used the CLI to send the command SetFlag
+Search|done: src_ip:203.0.113.50 since 1h|searched for src_ip:203.0.113.50 since 1h
 ChangeIncident|done: comment on inc-1|used the CLI to comment on inc-1"#;
 
     #[test]
