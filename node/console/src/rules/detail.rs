@@ -180,7 +180,7 @@ fn editor(rule: &Rule, denial: Option<&str>, submitted: Option<&Submission<'_>>)
                         (test_result::render(rule, test))
                     }
                     label.field { span { "Archived events since, such as 7d; empty for all" }
-                        input #rule-since name="since" value=(field("since").unwrap_or("7d")); }
+                        input #rule-since name="since" value=(field("since").unwrap_or_default()); }
                     div.acts { button.btn name="act" value="backtest" { "Backtest" } }
                     @if let Some(Submission { outcome: Ok(Trial::Backtest(it)), .. }) = submitted {
                         (crate::widgets::events::backtest(it))
