@@ -104,7 +104,8 @@ pub fn hourly_chart(
     let positions = (0..labels).map(|n| n * scale.steps.saturating_sub(1) / (labels - 1));
     // The forecast starts at the last observed value.
     let now_at = observed.len().saturating_sub(1);
-    let times: Vec<String> = positions.map(|at| short_time(time(at), now)).collect();
+    let mut times: Vec<String> = positions.map(|at| short_time(time(at), now)).collect();
+    times.dedup();
     let unit = format!("{} per hour (times in UTC)", measure_label(outlook.subject.measure));
     let description = format!(
         "{} per hour, peak {}; {}",
@@ -125,6 +126,7 @@ pub fn hourly_chart(
                 width=(format!("{:.1}", (to - from).max(3.0))) {}
         }
         polyline.line points=(scale.points(0, observed)) {}
+        @if let [only] = observed { path.line.point d={ "M" (scale.point(0, *only)) "h0" } {} }
         polyline.expected points=(scale.points(observed.len(), mean)) {}
         @if next > 0 { path.limit d=(format!("M{:.1} 0V{}", scale.x(now_at), size.height)) {} }
     };
