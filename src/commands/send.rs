@@ -183,6 +183,9 @@ async fn send_all(
     let failed = logs.iter().any(|log| log.error.is_some());
     let rules = logs.iter().any(|log| !log.kinds.is_empty()).then(|| RuleSet::load(true, &[]).0);
     let mut output: BTreeMap<String, Value> = BTreeMap::new();
+    let log_count = logs.len();
+    let total: u64 = logs.iter().map(|log| log.counts.events).sum();
+    let analyzed: u64 = logs.iter().map(ShipOutcome::analyzed).sum();
     for log in logs {
         let name = |node: &u64| names.get(node).cloned().unwrap_or_else(|| format!("node {node}"));
         let scored_by =
@@ -191,15 +194,20 @@ async fn send_all(
         let report = LogReport { durability: arguments.durability, scored_by, unrecognised, log };
         if arguments.output == Output::Json {
             output.insert(report.log.name.clone(), report.json());
-        } else {
+        } else if log_count <= MAX_LISTED_LOGS || report.has_problem() {
             report.print();
         }
     }
     if arguments.output == Output::Json {
         println!("{}", serde_json::to_string_pretty(&output)?);
+    } else if log_count > 1 {
+        println!("total: {total} events in {log_count} logs, {analyzed} of them new");
     }
     Ok(exit::success_if(!failed))
 }
+
+/// With more logs, the text lists only those with a problem.
+const MAX_LISTED_LOGS: usize = 20;
 
 struct LogReport {
     log: ShipOutcome,
@@ -224,6 +232,11 @@ impl LogReport {
         })
     }
 
+    fn has_problem(&self) -> bool {
+        let has_unrecognised = self.unrecognised.as_ref().is_some_and(|kinds| !kinds.is_empty());
+        self.log.error.is_some() || self.log.counts.quarantined > 0 || has_unrecognised
+    }
+
     fn print(&self) {
         let Self { log, durability, scored_by, unrecognised } = self;
         let by: Vec<String> =
@@ -241,8 +254,13 @@ impl LogReport {
                 log.duplicates
             );
         }
-        if log.counts.quarantined > 0 {
-            let quarantined = log.counts.quarantined;
+        let quarantined = log.counts.quarantined;
+        if quarantined > 0 && log.quarantined.is_empty() {
+            println!(
+                "  {quarantined} records were quarantined as malformed in an earlier run; once \
+                 their parser is added, they are searchable, and --again analyzes them"
+            );
+        } else if quarantined > 0 {
             println!("  {quarantined} records were quarantined as malformed, for example:");
             for (line, reason, excerpt) in &log.quarantined {
                 println!("  line {line}: {reason}: {excerpt}");

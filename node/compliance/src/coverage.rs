@@ -4,6 +4,7 @@ use crate::Period;
 use crate::sections::{Table, Topic};
 use admin::source_monitor::SourceList;
 use admin::{Error, FindingSource};
+use datapath::accounting::dated_series;
 use domain::Timestamp;
 use domain::hours::CounterKind;
 use std::collections::BTreeMap;
@@ -56,8 +57,11 @@ pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table
     source
         .for_each_hour(hours.clone(), |counts| {
             for ((source, kind), count) in counts.counts.iter().filter(|(_, count)| **count > 0) {
-                let source =
-                    if source.is_empty() { "(other sources)" } else { stream_source(source) };
+                let source = if source.is_empty() {
+                    "(other sources)"
+                } else {
+                    dated_series(stream_source(source))
+                };
                 if matches!(kind, CounterKind::Events(_)) {
                     for name in ["(all sources)", source] {
                         *events

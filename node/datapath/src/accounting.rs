@@ -7,7 +7,7 @@ mod tally;
 
 pub use activity::{
     ActivityReport, Arrival, HOST_PREFIX, MAX_LOG_TYPES, MAX_PER_SENDER, MAX_TRACKED_SOURCES,
-    RecordCounts, SourceActivity,
+    RecordCounts, SourceActivity, dated_series,
 };
 pub use arrivals::{Arrivals, LogType};
 pub use tally::{RejectReason, Tally};

@@ -176,6 +176,22 @@ fn without_fingerprint(log: &str) -> &str {
     log.rsplit_once('#').filter(|(_, suffix)| is_fingerprint(suffix)).map_or(log, |it| it.0)
 }
 
+/// Returns the directory that holds a series of dated files, such as CloudTrail's, or else `path`.
+pub fn dated_series(path: &str) -> &str {
+    let Some((mut directory, name)) = path.rsplit_once('/') else { return path };
+    let mut numbers = name.split(|c: char| !c.is_ascii_digit() && c != '-');
+    if !numbers.any(|number| number.bytes().filter(u8::is_ascii_digit).count() >= "YYYYMMDD".len())
+    {
+        return path;
+    }
+    while let Some((parent, last)) = directory.rsplit_once('/')
+        && last.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-')
+    {
+        directory = parent;
+    }
+    &path[..=directory.len()]
+}
+
 #[derive(Default)]
 pub(super) struct Activity {
     senders: BTreeMap<String, SenderActivity>,
@@ -210,7 +226,10 @@ impl Activity {
             !unsupported.is_empty() && unsupported.contains(&*format!("{product} {service}"))
         };
         let (activity, room) = (self.senders.entry(sender.to_owned()).or_default(), &mut self.room);
-        let name = file.map(|(log, _)| source_name(FILE_PREFIX, without_fingerprint(log)));
+        let name = file.map(|(log, _)| {
+            let path = without_fingerprint(log);
+            source_name(FILE_PREFIX, if is_replay { dated_series(path) } else { path })
+        });
         match name.and_then(|name| activity.part(name, room, now)) {
             Some(window) => window.add(arrival(tally.arrivals.newest), counts),
             None => activity.own.add(arrival(tally.arrivals.newest), counts),
@@ -289,6 +308,14 @@ mod tests {
         let [source] = &activity.report(NOW).sources[..] else { panic!("expected one source") };
         assert_eq!((&*source.name, source.counts.received), ("file:h:/conn.log", 2));
         assert!(activity.report(NOW.plus_secs(WINDOW_SECS)).sources.is_empty());
+    }
+
+    #[test]
+    fn dated_files_are_named_after_their_directory() {
+        let trail = "h:/trail/eu-west-1/2026/01/05/1_CloudTrail_20260105T0800Z_aB.json.gz";
+        assert_eq!(dated_series(trail), "h:/trail/eu-west-1/");
+        assert_eq!(dated_series("h:/web/access-2026-01-05.log"), "h:/web/");
+        assert_eq!(dated_series("h:/2026/auth.log.1"), "h:/2026/auth.log.1");
     }
 
     #[test]
