@@ -100,16 +100,16 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Mark
         section.panel #exceptions aria-label="Exceptions" {
             @if all.is_empty() { (empty_state("ask", "", "No activity is suppressed", &html! {
                 "Add an exception for an internal scanner, a backup or a planned test." })) }
-            @else { div.scroll { table.cards {
+            @else { div.scroll { table.cards.labelled {
                 thead { tr { th scope="col" { "Scope" } th scope="col" { "Reason" }
                     th.r scope="col" { "Suppressed" } th scope="col" { "Expires" } th {} } }
                 tbody #exception-rows data-hold { @for one in &all {
                     tr id={ "exception-" (one.id) } tabindex="-1" data-row {
                         th scope="row" { (visible(&one.scope)) }
-                        td { (visible(&one.exception.reason)) " "
+                        td data-label="Reason" { (visible(&one.exception.reason)) " "
                             span.soft { (visible(&one.exception.by)) } }
-                        td.r { (number(one.hidden.verdicts)) }
-                        td { @if one.is_over { "expired" }
+                        td.r data-label="Suppressed" { (number(one.hidden.verdicts)) }
+                        td data-label="Expires" { @if one.is_over { "expired" }
                             @else { (time_tag(one.exception.until, now)) } }
                         td { form method="post" action="/do/unexcept" {
                             input type="hidden" name="back" value="/exceptions";
@@ -186,7 +186,7 @@ fn add_form(
 fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> Markup {
     if let Some(filter) = &draft.filter {
         return html! {
-            p { a href=(events::search_url(filter)) { "Search for the events that match the filter" } }
+            p { a href=(events::search_url(filter)) { "Search for the matching events" } }
         };
     }
     if draft.uses_context() {

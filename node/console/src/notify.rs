@@ -65,7 +65,7 @@ fn list(
         section.panel #targets aria-label="Notification channels" {
             @if all.is_empty() { (empty_state("user", "", "No notification channels", &html! {
                 "Add one here, or see " code { "watchfire notify add --help" } })) }
-            @else { div.scroll { table.cards {
+            @else { div.scroll { table.cards.labelled {
                 thead { tr { th scope="col" { "Channel" } th scope="col" { "Severity" }
                     th scope="col" { "Status" } th scope="col" { "Last delivery" } th {} } }
                 tbody #target-rows data-hold { @for one in &all { (row(request, one)) } }
@@ -82,15 +82,15 @@ fn row(request: &PageRequest, one: &ChannelView) -> Markup {
         tr id={ "target-" (one.name) } tabindex="-1" data-row {
             th scope="row" { b { (one.name) } " "
                 span.soft { (one.kind) ", " (visible(&one.destination)) } }
-            td { (min_severity)
+            td data-label="Severity" { (min_severity)
                 @if one.filter.severity.is_some_and(|s| s < Severity::Critical) { " and above" } }
-            td { @match &status.problem {
+            td data-label="Status" { @match &status.problem {
                 _ if one.paused => "Paused",
                 Some(error) => { (icon("bad", "bad")) " " (visible(error)) }
                 None if status.waiting > 0 => { (status.waiting) " queued" }
                 None => { (icon("ok", "ok")) span.sr { "healthy" } }
             } }
-            td { (status.last.unwrap_or_else(|| "–".into())) }
+            td data-label="Last delivery" { (status.last.unwrap_or_else(|| "–".into())) }
             td { form.acts method="post" action="/do/notify" {
                 input type="hidden" name="back" value="/notify";
                 input type="hidden" name="name" value=(one.name);
@@ -110,11 +110,12 @@ fn delivery_log(messages: Result<(Vec<DeliveryLogEntry>, UnreachableNodes), Erro
         section.panel #sent aria-labelledby="sent-title" {
             header { h2 #sent-title { "Deliveries" } span.more { "newest first" } }
             @if all.is_empty() { p.none { "No deliveries yet." } }
-            @else { div.scroll { table { tbody #sent-rows data-hold {
+            @else { div.scroll { table.cards.labelled { tbody #sent-rows data-hold {
                 @for one in all.iter().rev().take(MAX_DELIVERIES) {
                     tr id={ "m-" (one.channel) (one.id) (one.at) } {
-                    td.num { (one.at) } td { (one.channel) } td { (visible(&one.summary)) }
-                    td { @match one.outcome {
+                    td.num { (one.at) } td data-label="Channel" { (one.channel) }
+                    td { (visible(&one.summary)) }
+                    td data-label="Outcome" { @match one.outcome {
                         DeliveryOutcome::Sent => "sent",
                         DeliveryOutcome::Refused => b.bad { "rejected" },
                         DeliveryOutcome::Failed => b.warn { "retried" },
