@@ -424,6 +424,9 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
         }
         "rule" => text(Field::Rule),
         "technique" => text(Field::Technique),
+        "class" | "is" if value == "defense_evasion" => {
+            Test::Text(Field::Class, FindingClass::DefenceEvasion.name().into())
+        }
         "class" | "is" if is_class(value) => text(Field::Class),
         "class" | "is" => {
             let all = FindingClass::ALL.map(FindingClass::name).join(", ");

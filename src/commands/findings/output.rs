@@ -28,7 +28,7 @@ pub fn line(r: &ReplicatedFinding) -> String {
         number(r.verdicts()),
         time(r.last_seen),
         truncate(&visible(&r.entity.to_string()), MAX_ENTITY_CHARS),
-        r.class.name()
+        class_name(r.class)
     )
 }
 
@@ -39,7 +39,7 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     row("finding", r.id.to_string());
     row(r.entity.kind(), visible(&r.entity.to_string()));
     let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(&technique::label(t))));
-    row("class", format!("{}{}", r.class.name(), technique.unwrap_or_default()));
+    row("class", format!("{}{}", class_name(r.class), technique.unwrap_or_default()));
     let (effective, detected) = (severity_name(r.effective_severity()), severity_name(r.severity));
     let overridden = format!("{effective}, set by an analyst; detected as {detected}");
     row("severity", if effective == detected { detected } else { overridden });
@@ -75,4 +75,12 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
         row("classification", format!("{}{stamp}", classification_name(*label)));
     }
     out
+}
+
+/// Spells a class as ATT&CK does. JSON keeps the released value.
+const fn class_name(class: domain::FindingClass) -> &'static str {
+    match class {
+        domain::FindingClass::DefenceEvasion => "defense_evasion",
+        other => other.name(),
+    }
 }
