@@ -51,6 +51,7 @@ mod search;
 mod sign_ins;
 mod suppression;
 mod terminal_escapes;
+mod timeline;
 mod unanalyzed;
 mod usability;
 mod windows;
