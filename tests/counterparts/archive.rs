@@ -60,7 +60,6 @@ fn analyst_goes_from_an_incident_to_events_to_a_rule_and_its_backtest() {
     ann.click("#save-rule .btn");
     ann.wait_for_text("h1", "Guesser on the database");
     ann.wait_for_text("#rule-switch", "Enable");
-    ann.type_into("#rule-since", "\u{e009}a\u{e000}2026-01-01");
     ann.click("button[value=backtest]");
     ann.wait_for_text("#backtest h3", "2 hits by 1 entity");
     ann.wait_for_text("#backtest", "2026-01-05");

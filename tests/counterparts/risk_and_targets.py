@@ -189,6 +189,8 @@ def check_response_targets(cluster, hook):
     text, page = "".join(it.extract_text() for it in pdf.pages), cluster.call("GET", "/summary").decode()
     for part in ("acknowledge high (MTTA)", "Previous period", "Noisy rules", "BR", "Active sources"):
         assert part in text and part in page, part
+    worst = cluster.call("GET", "/api/v1/incidents")[0]
+    assert text.index("open incident") < text.index(worst["id"]) < text.index("Response times"), text
 
 
 def run(cluster):

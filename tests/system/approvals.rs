@@ -47,6 +47,10 @@ fn approved_block_shows_who_approved_and_undid_it() {
         assert!(page.contains(text), "{text}: {page}");
     }
     assert_eq!(bans.accepted(), ["POST"]);
+    assert!(page.contains("1 response in effect"), "{page}");
+    let rate = || cluster.run(&format!("respond propose {finding}"));
+    cluster.settle();
+    let after_success = between(&rate(), "success rate", ")").to_owned();
     assert_eq!(eve.post("respond", &approve).status, 422, "the question is gone");
 
     eve.submit("respond", &[("act", "undo"), ("run", id)]);
@@ -54,6 +58,11 @@ fn approved_block_shows_who_approved_and_undid_it() {
     assert!(!page.contains("active until") && !page.contains("value=\"undo\""), "{page}");
     assert_eq!(bans.accepted(), ["POST", "DELETE"]);
     bob.wait_for(&incident, "name=\"playbook\"");
+    let page = ann.wait_for(&incident, "<b>eve</b> undid the response “block address”");
+    assert_eq!(page.matches("<b>bob</b> approved the response").count(), 1, "{page}");
+    assert_eq!(between(&rate(), "success rate", ")"), after_success);
+    assert!(cluster.run("respond list").contains("  undone "));
+    assert!(ann.get("/playbooks?name=block%20address").body.contains("deny"));
 
     let run = cluster.get(0, &format!("/api/v1/responses/{id}"));
     let (decisions, undo) = (run["decisions"].as_array().unwrap(), &run["undo"]);

@@ -77,6 +77,32 @@ fn break_in_never_joins_a_contained_incident_of_others() {
 }
 
 #[test]
+fn new_channel_is_not_told_of_an_earlier_attack_chain() {
+    let cluster = Cluster::start();
+    let process = |minute: u8, program: &str, arguments: &str| {
+        let record = serde_json::json!({
+            "EventTime": format!("2026-01-05T00:{minute}:00Z"), "Hostname": "earlier1",
+            "Channel": "Microsoft-Windows-Sysmon/Operational", "EventID": 1, "User": "kim",
+            "Image": format!(r"C:\Windows\System32\{program}"),
+            "CommandLine": format!("{program} {arguments}"),
+        });
+        format!("{record}\n")
+    };
+    let log = process(10, "reg.exe", r"save HKLM\SAM sam.hiv")
+        + &process(20, "cmd.exe", r"/c copy upd.exe \\dc1\ADMIN$\upd.exe");
+    let incidents = Value::from(send(&cluster, "windows.json", &log));
+    assert!(incidents.to_string().contains("Attack chain"), "{incidents}");
+
+    let chat = MockService::recorder();
+    cluster.run(&format!("notify add chat slack http://{}/hook --internal", chat.address));
+    cluster.attack("later1");
+    chat.wait_for("later1");
+    cluster.settle();
+
+    assert_eq!(chat.count("earlier1"), 0, "{:?}", chat.accepted());
+}
+
+#[test]
 fn logon_reopens_closed_guessing() {
     let (cluster, chat) = start();
     let guessing = send(&cluster, "guesses.log", &guesses(0, "kim", OUTSIDE)).remove(0);

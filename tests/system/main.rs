@@ -38,6 +38,7 @@ mod incident_pages;
 mod incidents;
 mod ingest;
 mod intrusions;
+mod investigations;
 mod invitations;
 mod kills;
 mod learning;

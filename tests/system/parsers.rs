@@ -5,6 +5,7 @@ use crate::support::command::{run, text, watchfire};
 use crate::support::http::value;
 use crate::support::queries::findings;
 use crate::support::scenarios::parsers::{attack, guide_block, write_example};
+use crate::support::session::Session;
 use crate::support::wait::until;
 use serde_json::json;
 use std::io::Write as _;
@@ -46,6 +47,45 @@ fn cluster_uses_an_added_parser_without_a_restart() {
     sender.wait().unwrap();
     cluster.run("parsers remove shop");
     assert!(!cluster.run("parsers list").contains("shop"));
+}
+
+#[test]
+fn added_parser_makes_earlier_records_searchable() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    write_example(dir);
+    // So many rejected lines are joined in the archive.
+    let log = attack("203.0.113.7").repeat(40) + "unknown to every parser\n" + &guide_block("text");
+    std::fs::write(dir.join("early.log"), log).unwrap();
+    cluster.run("send early.log --timezone +02:00");
+    cluster.post_log(1, &json!({ "time": "2026-01-05T08:00:00Z", "app": "till", "who": "bea" }));
+    cluster.settle();
+    let count =
+        |query: &str| cluster.json(&format!("search {query} --output json"))["matched"].clone();
+    assert_eq!(count("product:shop"), 0);
+
+    let till = "name: till\ndescription: A till.\nlogsource: {product: till, service: app}\n\
+                reader: json\nmatch: {app: till}\nmap: {time: time, user: who}\n\
+                events: [{class: generic}]\n";
+    std::fs::write(dir.join("till.yml"), till).unwrap();
+    cluster.run("parsers add shop.yml");
+    cluster.run("parsers add till.yml");
+    cluster.settle();
+
+    let local_hour = "--since 2026-01-05T06:00:00Z --until 2026-01-05T07:00:00Z";
+    assert_eq!(count(&format!("product:shop {local_hour}")), 1_643);
+    assert_eq!(count("status:success"), 41);
+    assert_eq!(count("product:unparsed"), 1);
+    assert_eq!(count("user:bea"), 1);
+    assert_eq!(count("7f3a9c"), 0, "the parser's mask applies");
+    assert!(cluster.run("send early.log --timezone +02:00").contains("--again analyzes them"));
+    cluster.run("send early.log --timezone +02:00 --again");
+    cluster.settle();
+    assert_eq!(count("product:shop"), 1_643);
+
+    let admin = Session::admin(&cluster);
+    assert!(admin.get("/parsers").body.contains("/parsers?name=aws-cloudtrail"));
+    assert!(admin.get("/parsers?name=shop").body.contains("(?&lt;account&gt;"));
 }
 
 fn check_rule_for_added_parser(cluster: &Cluster) {

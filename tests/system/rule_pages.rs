@@ -125,6 +125,28 @@ fn rule_edited_on_one_node_changes_detection_on_another() {
 }
 
 #[test]
+fn mail_threats_are_covered_only_once_defender_reports() {
+    let cluster = Cluster::start();
+    let ann = User::sign_in(&cluster, 0, "detection-engineer");
+    let send = |workload: &str, operation: &str| {
+        let record = json!({
+            "CreationTime": "2026-01-05T08:00:00", "Id": operation, "OrganizationId": "1",
+            "RecordType": 28, "UserId": "ann@example.com", "Workload": workload,
+            "Operation": operation,
+        });
+        std::fs::write(cluster.dir().join(operation), format!("{record}\n")).unwrap();
+        cluster.run(&format!("send {operation}"));
+    };
+
+    send("Exchange", "MailItemsAccessed");
+    let page = ann.wait_for("/rules?view=matrix", "\"T1114\" data-coverage=\"covered\"");
+    assert!(page.contains("\"T1566\" data-coverage=\"no-logs\""), "{page}");
+
+    send("ThreatIntelligence", "TIMailData");
+    ann.wait_for("/rules?view=matrix", "\"T1566\" data-coverage=\"covered\"");
+}
+
+#[test]
 fn disabled_rule_reports_again_after_undo() {
     let cluster = Cluster::start();
     let ann = User::sign_in(&cluster, 0, "detection-engineer");

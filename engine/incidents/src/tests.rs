@@ -340,3 +340,49 @@ proptest! {
         }
     }
 }
+
+fn retag(add: &[&str], remove: &[&str]) -> Action {
+    let names = |tags: &[&str]| tags.iter().map(|tag| (*tag).into()).collect();
+    Action::Annotate(Annotation::Tags { add: names(add), remove: names(remove) })
+}
+
+#[test]
+fn tag_that_is_added_during_a_partition_survives_a_removal_elsewhere() {
+    let mut one = Node::new(1);
+    let mut other = Node::new(2);
+    let id = one.add(finding("10.0.0.1", 5, &[]));
+    other.receive(&one);
+
+    one.act(id, retag(&["shared", "gone"], &[]));
+    one.act(id, retag(&[], &["shared", "gone"]));
+    other.act(id, retag(&["Shared"], &[]));
+    one.receive(&other);
+    other.receive(&one);
+
+    assert_eq!(one.get(id).annotations.tags, ["shared".into()].into());
+    assert_eq!(one.history(id), other.history(id));
+}
+
+#[test]
+fn chosen_severity_outlasts_more_of_the_same_attack() {
+    let mut node = Node::new(1);
+    let id = node.add(finding("10.0.0.1", 5, &[]));
+    node.act(id, Action::Annotate(Annotation::Severity(Some(Severity::Low))));
+
+    node.add(finding("10.0.0.1", 6, &[]));
+    assert_eq!(node.get(id).summary.severity, Severity::Low);
+
+    node.act(id, Action::Annotate(Annotation::Severity(None)));
+    assert_eq!(node.get(id).summary.severity, Severity::High);
+}
+
+#[test]
+fn returning_a_closed_incident_to_work_is_recorded_as_reopening() {
+    let mut node = Node::new(1);
+    let id = node.add(finding("10.0.0.1", 5, &[]));
+    node.act(id, set(TriageStatus::Closed, None));
+
+    node.act(id, set(TriageStatus::InProgress, None));
+
+    assert!(node.history(id).iter().any(|item| item.description() == "reopened 1 finding"));
+}

@@ -290,6 +290,27 @@ mod tests {
     }
 
     #[test]
+    fn rare_events_count_while_their_log_arrives() {
+        let log = |service: &str, event_id| LogType {
+            product: "windows".into(),
+            service: service.into(),
+            categories: Vec::new(),
+            class: domain::EventClass::Generic,
+            event_id: Some(event_id),
+        };
+        let now = Timestamp::from_micros(1_782_000_000_000_000);
+        let earlier = now.plus_secs(-25.0 * 3_600.0);
+        let log_types = vec![
+            (log("security", 1102), earlier),
+            (log("security", 4624), now),
+            (log("sysmon", 1), earlier),
+        ];
+        let table = SourceTable { log_types, ..SourceTable::default() };
+
+        assert_eq!(table.arriving_log_types(now), [log("security", 1102), log("security", 4624)]);
+    }
+
+    #[test]
     fn hourly_source_is_silent_after_three_hours() {
         let found = outages(1_000, |minute| key_if(minute % 60 == 0 && minute <= 600));
         assert_eq!(found, [(600 + 181, "http:a".into())]);
