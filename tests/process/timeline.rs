@@ -150,6 +150,40 @@ fn timeline_never_overwrites_a_log() {
 }
 
 #[test]
+fn windows_connections_have_their_host_and_direction() {
+    let record = |millis, fields: Value| {
+        let mut record = process(millis, "a.exe", "marked");
+        record.as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
+        record
+    };
+    let connection = |initiated, source, destination| {
+        json!({
+            "EventID": 3, "Initiated": initiated, "SourceIp": source, "DestinationIp": destination,
+        })
+    };
+    let channel = |name| format!("Microsoft-Windows-TerminalServices-{name}/Operational");
+    let sessions = channel("LocalSessionManager");
+    let temp = workspace([
+        record(0, connection("true", "10.0.0.1", OUTSIDE)),
+        record(1, connection("false", OUTSIDE, "10.0.0.1")),
+        record(2, json!({ "Channel": sessions, "EventID": 21, "Address": OUTSIDE })),
+        record(3, json!({ "Channel": channel("RDPClient"), "EventID": 1102, "Value": "10.0.0.2" })),
+    ]);
+
+    let rows = timeline(temp.path(), "--no-state");
+
+    let columns = ["host", "source_host", "destination_host"];
+    let hosts: Vec<_> = rows.iter().map(|row| columns.map(|name| &row[name])).collect();
+    let expected = json!([
+        ["ws1", "10.0.0.1", OUTSIDE],
+        ["ws1", OUTSIDE, "ws1"],
+        ["ws1", OUTSIDE, "ws1"],
+        ["ws1", "ws1", "10.0.0.2"],
+    ]);
+    assert_eq!(json!(hosts), expected);
+}
+
+#[test]
 fn report_opens_with_the_lanes_of_a_break_in() {
     let temp = tempfile::tempdir().unwrap();
     fs::write(temp.path().join("auth.log"), break_in(0, "kim", OUTSIDE)).unwrap();

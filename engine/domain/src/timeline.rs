@@ -6,6 +6,7 @@ use crate::{
     Body, Event, EventClass, Example, Finding, FindingId, Host, Severity, Text, Timestamp, Verdict,
 };
 use serde::{Deserialize, Serialize};
+use std::net::IpAddr;
 
 /// The title under which the models' alerts appear among the rules.
 pub const MODEL_ALERT: &str = "Anomaly detected by the models";
@@ -47,12 +48,42 @@ impl Parties {
             || event.is_from_access_log()
             || matches!(event.body, Body::Authentication(_));
 
-        let host = match event.extra("Computer").and_then(Value::as_str) {
-            Some(computer) => shorten(computer),
-            None if event.is_src_internal() && !is_logged_by_destination => source.clone(),
-            None => destination.clone(),
+        let is_on_source = event.is_src_internal() && !is_logged_by_destination;
+        let host = if is_on_source { source.clone() } else { destination.clone() };
+
+        let mut parties = Self { host, account, source, destination };
+        if event.origin.product == "windows" {
+            parties.add_windows_hosts(event);
+        }
+        parties
+    }
+
+    /// Adds the hosts that a Windows record names outside the event's endpoints.
+    fn add_windows_hosts(&mut self, event: &Event) {
+        let text = |name: &str| event.extra(name).and_then(Value::as_str);
+        let computer_fields = ["Computer", "ComputerName", "Hostname", "host.name"];
+        if let Some(computer) = computer_fields.into_iter().find_map(text) {
+            self.host = shorten(computer);
+        }
+
+        let Some(Value::Int(event_id)) = event.extra("EventID") else { return };
+        let is_inbound = || {
+            event.extra("Initiated") == Some(&Value::Bool(false))
+                || text("Initiated").is_some_and(|flag| flag.eq_ignore_ascii_case("false"))
         };
-        Self { host, account, source, destination }
+        match (event.origin.service.as_str(), event_id) {
+            ("sysmon", 3) if is_inbound() => self.destination = self.host.clone(),
+            ("terminalservices-rdpclient", 1024 | 1102) => {
+                self.source = self.host.clone();
+                self.destination = text("Value").map(shorten).unwrap_or_default();
+            }
+            ("terminalservices-localsessionmanager", _) => {
+                // A session at the console has the word LOCAL instead.
+                let client = text("Address").filter(|address| address.parse::<IpAddr>().is_ok());
+                self.source = client.map(shorten).unwrap_or_default();
+            }
+            _ => {}
+        }
     }
 
     pub fn names(&self) -> [&str; 4] {
