@@ -243,17 +243,31 @@ fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
             h1 { (badge(summary.severity)) " " (visible(&summary.title)) }
             p.lede {
                 b { (status_label(case.incident)) } ". "
-                (plural(summary.count, "matching event", "matching events")) " in "
-                (plural(summary.findings.len() as u64, "finding", "findings")) " since "
-                (time_tag(summary.first_seen, now))
-                @if length >= 1.0 { ", over " (duration(length)) }
-                ". Last seen " (time_tag(summary.last_seen, now)) ". "
-                a href=(::widgets::risk::risk_url(&summary.entity)) { "Risk" }
+                @if summary.count == 0 {
+                    "Opened from a search."
+                } @else {
+                    (plural(summary.count, "matching event", "matching events")) " in "
+                    (plural(summary.findings.len() as u64, "finding", "findings")) " since "
+                    (time_tag(summary.first_seen, now))
+                    @if length >= 1.0 { ", over " (duration(length)) }
+                    ". Last seen " (time_tag(summary.last_seen, now)) ". "
+                    a href=(::widgets::risk::risk_url(&summary.entity)) { "Risk" }
+                }
             }
             @if let Some(detected) = case.incident.annotations.detected_severity {
-                p.lede { "An analyst chose this severity. The detected one is " (detected.name()) "." }
+                p.lede {
+                    "An analyst chose this severity. The detected one is " (detected.name()) "."
+                }
             }
-            @for reason in &summary.escalations { p.lede { (visible(reason)) } }
+            @if let Some((first, others)) = summary.escalations.split_first() {
+                p.lede { (visible(first)) }
+                @if !others.is_empty() {
+                    details.lede {
+                        summary { (plural(others.len() as u64, "more reason", "more reasons")) }
+                        @for reason in others { p { (visible(reason)) } }
+                    }
+                }
+            }
             @if case.incident.is_folded() { p.lede {
                 "Folded as noise: its findings resemble labelled false positives."
             } }
