@@ -156,7 +156,13 @@ impl Browser<'_> {
 
     pub fn try_click(&self, css: &str) -> Option<Value> {
         let id = self.find(css)?;
-        self.request(&format!("POST element/{id}/click"), &json!({})).ok()
+        let clicked = self.request(&format!("POST element/{id}/click"), &json!({})).ok();
+        if clicked.is_none() {
+            // WebDriver does not scroll to an element that is behind the fixed navigation bar.
+            let script = "document.querySelector(arguments[0])?.scrollIntoView({block: 'center'})";
+            self.request("POST execute/sync", &json!({ "script": script, "args": [css] })).ok()?;
+        }
+        clicked
     }
 
     /// Follows the navigation's link to `path`, after opening its menu if it is in one.

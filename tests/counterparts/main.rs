@@ -13,6 +13,7 @@ mod browser;
 mod console;
 mod deploy;
 mod install;
+mod investigation;
 mod nats;
 mod packages;
 mod packets;
