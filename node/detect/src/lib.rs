@@ -4,13 +4,13 @@
 //! The actors are in `pipeline`, and rendering is in `report`. Start with [`run`], which takes a
 //! [`RunRequest`].
 
+mod adapters;
 pub mod bench;
 mod outlines;
 mod report_builder;
-mod timeline;
 
+pub use adapters::timeline::TimelineFile;
 pub use outlines::Outlines;
-pub use timeline::TimelineFile;
 
 use crate::report_builder::ReportInputs;
 use actors::detection::findings::{FindingsMessage, FindingsStatus, RunOutcome};
