@@ -49,8 +49,10 @@ pub fn host_query(name: &str) -> String {
     };
     match name.parse::<IpAddr>() {
         Ok(_) => format!("host:{names}"),
-        // A connection in a Windows log has addresses at both ends.
-        Err(_) => format!("host:{names} OR (product:windows Computer:{names})"),
+        // A connection in a Windows log has addresses at both ends. NXLog renames `Computer`.
+        Err(_) => {
+            format!("host:{names} OR (product:windows (Computer={names} OR Hostname={names}))")
+        }
     }
 }
 
