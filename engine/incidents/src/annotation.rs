@@ -1,4 +1,4 @@
-//! What an analyst adds to an incident: tags, pinned events and a severity.
+//! An analyst's annotations of an incident: tags, pinned events and a severity.
 
 use crate::CommentId;
 use crate::record::MAX_COMMENT_BYTES;

@@ -8,7 +8,7 @@ use coordination::findings::TriageStatus;
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// What a [`HistoryItem`] records.
+/// The activity that a [`HistoryItem`] records.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Activity {
     Change(Change),

@@ -108,7 +108,7 @@ pub enum Change {
     },
 }
 
-/// What has happened to a playbook run.
+/// A change in the state of a playbook run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ResponseStep {
     Started,

@@ -18,7 +18,7 @@ const MAX_WORDS: usize = 32;
 
 const MAX_DEPTH: usize = 16;
 
-/// Those of event searches. An operator comes before those that are a prefix of it.
+/// The comparison operators of event searches, longest first so that `>=` is not read as `>`.
 const OPERATORS: [&str; 8] = ["=~", "==", "!=", ">=", "<=", "=", ">", "<"];
 
 /// The shortest prefix of a finding's ID, as in commands.

@@ -104,7 +104,7 @@ impl TimelineExport {
         self.encode(&matches).map(Some).map_err(|error| Error::Unexpected(error.to_string()))
     }
 
-    /// Describes what a finished export lacks. The file's last row says the same.
+    /// Describes the events missing from a finished export, as the file's last row does.
     pub fn gap(&self) -> Option<String> {
         let missing = self.expected_events.checked_sub(self.written_events).filter(|n| *n > 0)?;
         let cause = match &self.failed_nodes[..] {

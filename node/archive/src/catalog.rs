@@ -403,7 +403,7 @@ impl Catalog {
         if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             return Err(format!("{id:?} is not the ID of a segment"));
         }
-        // What was applied to a damaged predecessor says nothing about this copy.
+        // This copy may replace a damaged segment, so apply parsers and erasures again.
         self.dir.remove(id, PARSED).map_err(reason)?;
         self.dir.remove(id, CHECKED).map_err(reason)?;
         self.dir.write(id, SEGMENT, &content).map_err(reason)?;

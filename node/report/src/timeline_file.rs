@@ -90,7 +90,7 @@ impl TimelineFormat {
         Ok(())
     }
 
-    /// Writes a row that says what the timeline lacks, so that the warning travels with the file.
+    /// Writes a warning about missing events as a row, so that readers of the file see it.
     pub fn write_gap(self, out: &mut dyn Write, at: Timestamp, message: &str) -> io::Result<()> {
         let time = format_time(at);
         let row = COLUMNS.map(|column| match column {

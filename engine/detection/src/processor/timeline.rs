@@ -11,7 +11,7 @@ use domain::{EventBatch, Example, FindingId, Verdict, VerdictSource};
 /// that a flood or a scan causes.
 const MAX_STORED_MATCHES: u64 = 10_000;
 
-/// The matches that a processor describes. Nobody pays for those that nobody reads.
+/// Selects the matches that a processor describes, so that it skips the work for unused ones.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct WantedMatches {
     /// Whether to fill [`FinalizedBatch::stored_matches`].

@@ -52,7 +52,7 @@ impl KeyedRow {
 }
 
 /// Returns the new segment, or `None` if the added parsers recognize none of its unknown records.
-/// Its coverage stays the same, so that it and an unchanged copy never both count.
+/// The segment keeps its byte ranges, so a search reads either it or an unchanged copy.
 pub(crate) fn with_parsers(
     file: &dyn FileReader,
     parsers: &Parsers,
