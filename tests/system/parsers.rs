@@ -59,6 +59,8 @@ fn added_parser_makes_earlier_records_searchable() {
     std::fs::write(dir.join("early.log"), log).unwrap();
     cluster.run("send early.log --timezone +02:00");
     cluster.post_log(1, &json!({ "time": "2026-01-05T08:00:00Z", "app": "till", "who": "bea" }));
+    std::fs::write(dir.join("till.csv"), "time,app,who\n2026-01-05T08:00:00Z,till,cem\n").unwrap();
+    cluster.run("send till.csv");
     cluster.settle();
     let count =
         |query: &str| cluster.json(&format!("search {query} --output json"))["matched"].clone();
@@ -77,6 +79,7 @@ fn added_parser_makes_earlier_records_searchable() {
     assert_eq!(count("status:success"), 41);
     assert_eq!(count("product:unparsed"), 1);
     assert_eq!(count("user:bea"), 1);
+    assert_eq!(count("user:cem"), 1);
     assert_eq!(count("7f3a9c"), 0, "the parser's mask applies");
     assert!(cluster.run("send early.log --timezone +02:00").contains("--again analyzes them"));
     cluster.run("send early.log --timezone +02:00 --again");

@@ -496,6 +496,7 @@ impl Decoder {
         self.counts.quarantined += 1;
         self.quarantine.add(position, &reason, &raw);
 
+        self.note_table(position.offset);
         if let Some(taker) = &mut self.notes {
             taker.reject(position.offset..self.framer.position().offset, &reason, raw);
         }

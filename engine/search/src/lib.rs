@@ -38,8 +38,8 @@ pub use query::{Column, Query, is_plain_field, quote};
 pub use replay::Replay;
 pub use response::{DEFAULT_EVENTS, Gap, MAX_EVENTS, SearchRequest, SearchResponse, Table};
 pub use row::{
-    IRREGULAR, KEYS, Key, Restorer, Row, StoredRow, UNPARSED, field_text, rejected_event,
-    unparsed_event,
+    IRREGULAR, KEYS, Key, Restorer, Row, StoredRow, TABLE_HEADER, UNPARSED, field_text,
+    rejected_event, unparsed_event,
 };
 pub use time::{TimeRange, format_time, parse_duration};
 pub use value::{SUMMARY, TIME, cell_text, column_value};

@@ -12,6 +12,10 @@ use std::sync::LazyLock;
 /// The version of the `event` column's encoding.
 const EVENT_VERSION: u8 = 1;
 
+/// The last field of a stored table row that no parser has read. It holds the table's header line,
+/// and is not part of the restored event.
+pub const TABLE_HEADER: &str = "watchfire.table_header";
+
 /// The parsers that a [`Restorer`] caches. A segment has one schema per log.
 const MAX_REPARSERS: usize = 64;
 
@@ -157,7 +161,18 @@ impl Restorer {
             _ => self.reparser(schema).and_then(|reparser| reparser.parse(raw)),
         };
         let unreadable = || unparsed_event(time, "the record was archived by another release");
-        Event { time, ..event.unwrap_or_else(unreadable) }
+        let mut event = Event { time, ..event.unwrap_or_else(unreadable) };
+        event.extra.pop_if(|(name, _)| *name == TABLE_HEADER);
+        event
+    }
+
+    /// Returns the [`TABLE_HEADER`] of a row.
+    pub fn table_header(row: &StoredRow) -> Option<Text> {
+        let mut event: Event = codec::decode_varint(EVENT_VERSION, &row.event).ok()?;
+        match event.extra.pop_if(|(name, _)| *name == TABLE_HEADER)? {
+            (_, Value::Text(line)) => Some(Text::from(&*line)),
+            _ => None,
+        }
     }
 
     pub fn restore_row(&mut self, row: &StoredRow) -> Event {

@@ -4,7 +4,7 @@
 use domain::event::Value;
 use domain::{Event, EventBatch, Text, Timestamp, codec};
 use parsers::RecordNotes;
-use search::{Row, TimeRange, rejected_event, source_key};
+use search::{Row, TABLE_HEADER, TimeRange, rejected_event, source_key};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -18,6 +18,10 @@ const PREFIX_BYTES: usize = 8;
 
 /// The field of an unparsed record that holds its source's offset from UTC, in seconds.
 pub(crate) const UTC_OFFSET: &str = "utc_offset";
+
+/// The largest size of a header relative to one of its rows, which takes at least a byte for each
+/// name of up to 64 bytes. A shorter record is no row, and must not multiply a journal's size.
+const MAX_HEADER_RATIO: usize = 68;
 
 /// The decoded records of one source in one request.
 #[derive(Clone, Copy)]
@@ -122,18 +126,33 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
             if record.repeat.is_none() && notes.utc_offset_seconds != 0 {
                 event.extra.push((UTC_OFFSET.into(), Value::Int(notes.utc_offset_seconds.into())));
             }
+            event.extra.extend(header_field(notes, record.offset, &record.raw));
             builder.add(&event, &record.raw, None);
         }
     };
     for (batch, _) in batches {
         for event in &batch.events {
-            add_rejected(&mut builder, event.position.offset);
-            builder.add(event, batch.raw(event), notes.schema(event.position.offset));
+            let offset = event.position.offset;
+            let raw = batch.raw(event);
+            add_rejected(&mut builder, offset);
+            if event.origin.product == "csv" {
+                let mut row = event.clone();
+                row.extra.extend(header_field(notes, offset, raw));
+                builder.add(&row, raw, None);
+            } else {
+                builder.add(event, raw, notes.schema(offset));
+            }
         }
     }
     add_rejected(&mut builder, last.end_offset);
     builder.close(last.end_offset);
     builder.frames
+}
+
+/// Returns the field that lets a later parser read a table row on its own.
+fn header_field(notes: &RecordNotes, offset: u64, raw: &[u8]) -> Option<(Text, Value)> {
+    let header = notes.table_header(offset)?;
+    (header.len() <= MAX_HEADER_RATIO * raw.len()).then(|| (TABLE_HEADER.into(), header.into()))
 }
 
 /// The frames of a journal.

@@ -37,13 +37,16 @@ fn open(dir: &Path) -> Catalog {
     catalog
 }
 
-/// Returns the rows of the only journal or segment, in the order of their log.
+/// Returns the rows of all journals and segments, in the order of their log.
 fn rows(catalog: &Catalog) -> Vec<StoredRow> {
-    let info = catalog.first(|_| true).unwrap();
-    let file = catalog.open(&info.id, info.rows).unwrap();
-    let groups = (0..file.num_row_groups()).map(|index| Group::open(&*file, index).unwrap());
-    let mut rows: Vec<_> =
-        groups.flat_map(|it| (0..it.len()).map(move |at| it.row(at).unwrap())).collect();
+    let mut rows = Vec::new();
+    for info in catalog.select("", usize::MAX, |entry| Some(entry.info.clone())) {
+        let file = catalog.open(&info.id, info.rows).unwrap();
+        for index in 0..file.num_row_groups() {
+            let group = Group::open(&*file, index).unwrap();
+            rows.extend((0..group.len()).map(|at| group.row(at).unwrap()));
+        }
+    }
     rows.sort_by_key(|row| row.offset);
     rows
 }
@@ -112,6 +115,44 @@ fn journal_survives_a_cut_at_any_byte_and_reports_damage() {
     let catalog = open(temp.path());
     assert_eq!(catalog.seal_next(), Ok(true));
     assert_eq!((rows(&catalog).len(), catalog.gaps().len()), (4, 1));
+}
+
+#[test]
+fn added_parser_reads_table_rows_in_segments_without_their_header() {
+    // Only the first name is known as that of a time column, so the second table is rejected.
+    for time_column in ["time", "rung_up"] {
+        let header = format!("{time_column};app;who\n");
+        let row = "2026-01-05T08:00:00Z;till;bea\n";
+        let temp = tempfile::tempdir().unwrap();
+        let catalog = open(temp.path());
+        let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+        decoder.note_records();
+        let mut start = 0;
+        for part in [header + &row.repeat(20), row.repeat(20)] {
+            decoder.push(part.as_bytes());
+            while let Some(batch) = decoder.next_batch(true) {
+                let start = std::mem::replace(&mut start, batch.end_offset);
+                let notes = &decoder.take_notes();
+                let received = Received { source: "log", batches: &[(batch, start)], notes };
+                catalog.append(&frame::encode("eu", received, NOW), false, NOW).unwrap();
+            }
+            catalog.close_journals();
+            assert_eq!(catalog.seal_next(), Ok(true));
+        }
+
+        let till = format!(
+            "name: till\ndescription: A till.\nlogsource: {{product: till, service: app}}\n\
+             reader: json\nmatch: {{app: till}}\nmap: {{time: {time_column}, user: who}}\n\
+             events: [{{class: generic}}]\n"
+        );
+        let parsers = parsers::Parsers::new(vec![parsers::Parser::from_yaml(&till).unwrap()]);
+        while catalog.reparse_next(&parsers).unwrap() {}
+
+        let mut restorer = Restorer::default();
+        let events = rows(&catalog).into_iter().map(|row| restorer.restore_row(&row));
+        let parsed = events.filter(|event| event.origin.product == "till").count();
+        assert_eq!(parsed, 40, "{time_column}");
+    }
 }
 
 #[test]

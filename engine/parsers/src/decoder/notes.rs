@@ -9,6 +9,7 @@ use crate::error::Error;
 use crate::formats::declared::ParserState;
 use crate::formats::{DecoderOptions, Format, Headers, ParseContext, zeek_tsv};
 use crate::record::Parsed;
+use crate::table::header::Header;
 use crate::weight::weight;
 use domain::Event;
 use serde::{Deserialize, Serialize};
@@ -44,6 +45,8 @@ pub struct RecordNotes {
     pub utc_offset_seconds: i32,
     /// The offsets at which the schema changes.
     schemas: Vec<(u64, Option<Arc<str>>)>,
+    /// The offset of each table's first row, and its header line.
+    tables: Vec<(u64, Arc<str>)>,
 }
 
 impl RecordNotes {
@@ -53,11 +56,18 @@ impl RecordNotes {
         self.schemas[..after].last()?.1.as_ref()
     }
 
+    /// Returns the header line of the table that precedes `offset`, which a later parser needs.
+    pub fn table_header(&self, offset: u64) -> Option<&str> {
+        let after = self.tables.partition_point(|(start, _)| *start <= offset);
+        Some(&self.tables[..after].last()?.1)
+    }
+
     /// Moves the notes to a source that starts at `base`.
     #[must_use]
     pub fn shifted(mut self, base: u64) -> Self {
         self.rejected.iter_mut().for_each(|record| record.offset += base);
         self.schemas.iter_mut().for_each(|(offset, _)| *offset += base);
+        self.tables.iter_mut().for_each(|(offset, _)| *offset += base);
         self
     }
 }
@@ -76,6 +86,7 @@ pub(super) struct NoteTaker {
     cache: Vec<(Schema, Arc<str>)>,
     /// The offset after the last rejected record.
     rejected_until: u64,
+    last_table: Option<Arc<Header>>,
 }
 
 impl NoteTaker {
@@ -131,13 +142,29 @@ impl Decoder {
         let schemas = notes.schemas.clone();
         // A deferred event may still need the last two.
         notes.schemas.drain(..schemas.len().saturating_sub(2));
-        RecordNotes { rejected, utc_offset_seconds: self.options.utc_offset_seconds, schemas }
+        let tables = notes.tables.clone();
+        notes.tables.drain(..tables.len().saturating_sub(2));
+
+        let utc_offset_seconds = self.options.utc_offset_seconds;
+        RecordNotes { rejected, utc_offset_seconds, schemas, tables }
+    }
+
+    /// Notes the table to which the record at `offset` belongs, if it is a new one.
+    pub(super) fn note_table(&mut self, offset: u64) {
+        if let Some(header) = &self.headers.csv
+            && let Some(taker) = &mut self.notes
+            && taker.last_table.as_ref().is_none_or(|last| !Arc::ptr_eq(last, header))
+        {
+            taker.notes.tables.push((offset, header.table.header_line().into()));
+            taker.last_table = Some(Arc::clone(header));
+        }
     }
 
     /// Notes the schema of the event that was just added to the batch.
     pub(super) fn note_last_event(&mut self) {
         let Some(event) = self.batch.events.last().filter(|_| self.notes.is_some()) else { return };
         let (offset, schema) = (event.position.offset, self.schema(event));
+        self.note_table(offset);
         let Some(taker) = &mut self.notes else { return };
         let last = taker.notes.schemas.last().and_then(|it| it.1.as_ref()).map(Arc::as_ptr);
         let text = schema.and_then(|schema| taker.text(schema));

@@ -5,6 +5,7 @@
 use super::syslog::history::History;
 use super::{DecoderOptions, ParseContext, syslog};
 use crate::auth_message;
+use crate::declarative::Parsers;
 use crate::declarative::{HeaderValues, Line, Parser, Record, RecordDetails, TimeDefaults};
 use crate::error::Error;
 use crate::json::{self, Fields};
@@ -115,6 +116,19 @@ pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result
 
 /// Starts a new table if `line` is a header that names the fields of a parser.
 pub(crate) fn read_header(line: &[u8], ctx: &mut ParseContext<'_>) -> Option<Parsed> {
+    let table = parse_header(line, &ctx.options.parsers)?;
+    ctx.headers.csv = Some(Arc::new(Header::new(table)));
+    Some(Parsed::Comment)
+}
+
+impl Parsers {
+    /// Returns whether `line` is the header of a table that one of these parsers reads.
+    pub fn is_table_header(&self, line: &[u8]) -> bool {
+        parse_header(line, self).is_some()
+    }
+}
+
+fn parse_header(line: &[u8], parsers: &Parsers) -> Option<Table> {
     let line = line.strip_prefix(W3C_HEADER).unwrap_or(line).trim_ascii();
     // Split at its commas, JSON behind a prefix would name the fields of its own parser.
     let has_json = || memchr::memmem::find(line, b"{\"").is_some();
@@ -122,10 +136,8 @@ pub(crate) fn read_header(line: &[u8], ctx: &mut ParseContext<'_>) -> Option<Par
         return None;
     }
     let line = &text(line);
-    let fits = |names: &[Text]| ctx.options.parsers.reads_table(names);
-    let table = Table::from_header(line, fits).or_else(|| Table::from_words(line, fits))?;
-    ctx.headers.csv = Some(Arc::new(Header::new(table)));
-    Some(Parsed::Comment)
+    let fits = |names: &[Text]| parsers.reads_table(names);
+    Table::from_header(line, fits).or_else(|| Table::from_words(line, fits))
 }
 
 pub(crate) fn read_row(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {

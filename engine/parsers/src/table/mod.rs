@@ -140,6 +140,17 @@ impl Table {
         &self.names
     }
 
+    /// Returns a header line from which this table would be detected again.
+    pub(crate) fn header_line(&self) -> String {
+        let separator = char::from(self.separator);
+        let cell = |name: &Text| match name.contains([separator, '"']) {
+            true => format!("\"{}\"", name.replace('"', "\"\"")),
+            false => name.to_string(),
+        };
+        let cells: Vec<String> = self.names.iter().map(cell).collect();
+        cells.join(&separator.to_string())
+    }
+
     /// Returns the index of a column, ignoring case and punctuation if there is no exact match.
     pub fn column(&self, name: &str) -> Option<usize> {
         column_index(&self.names, name)

@@ -49,7 +49,18 @@ impl Catalog {
     }
 
     fn reparse(&self, id: &str, parsers: &Parsers) -> Result<()> {
-        if let Some((info, content)) = reparse::with_parsers(&*self.open(id, 0)?, parsers)? {
+        let find_header = |source| {
+            let first = self.first(|entry| entry.info.coverage.contains(source, 0))?;
+            // A header in the same segment is read before its rows.
+            if first.id == id {
+                return None;
+            }
+            let file = self.open(&first.id, first.rows).ok()?;
+            reparse::rejected_header(&*file, source, parsers).ok()?
+        };
+
+        let file = self.open(id, 0)?;
+        if let Some((info, content)) = reparse::with_parsers(&*file, parsers, &find_header)? {
             self.check_space()?;
             // The parsed fields may reveal an erased name that the raw text had encoded.
             self.dir.remove(id, CHECKED).map_err(reason)?;

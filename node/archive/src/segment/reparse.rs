@@ -20,6 +20,9 @@ const CLASS: usize = 2;
 /// The decoders that remember a source's table header.
 const MAX_DECODERS: usize = 256;
 
+/// Leaves room for a title or for comments before a header.
+const MAX_HEADER_OFFSET: u64 = 512;
+
 #[derive(Clone)]
 struct KeyedRow {
     row: StoredRow,
@@ -53,12 +56,21 @@ impl KeyedRow {
 
 /// Returns the new segment, or `None` if the added parsers recognize none of its unknown records.
 /// The segment keeps its byte ranges, so a search reads either it or an unchanged copy.
+///
+/// `find_header` returns the [`rejected_header`] of a source, given its key.
 pub(crate) fn with_parsers(
     file: &dyn FileReader,
     parsers: &Parsers,
+    find_header: &dyn Fn(u64) -> Option<String>,
 ) -> Result<Option<(SegmentInfo, Vec<u8>)>> {
     let info = read::info(file)?;
-    let mut late = LateParser { parsers, arrival: info.created, decoders: BTreeMap::new() };
+    let mut late = LateParser {
+        parsers,
+        find_header,
+        arrival: info.created,
+        decoders: BTreeMap::new(),
+        headers: BTreeMap::new(),
+    };
 
     let mut replacements = BTreeMap::new();
     for index in 0..file.num_row_groups() {
@@ -92,6 +104,34 @@ pub(crate) fn with_parsers(
     written.map(Some).map_err(|error| error.to_string())
 }
 
+/// Returns the header at the start of a source that was not recognized as a table on arrival.
+pub(crate) fn rejected_header(
+    file: &dyn FileReader,
+    source: u64,
+    parsers: &Parsers,
+) -> Result<Option<String>> {
+    for index in 0..file.num_row_groups() {
+        let group = Group::open(file, index)?;
+        for at in 0..group.len() {
+            if group.key(PRODUCT)?.get(at) != UNPARSED.as_bytes() {
+                continue;
+            }
+            let row = group.row(at)?;
+            if row.offset < MAX_HEADER_OFFSET
+                && source_of(&row) == source
+                && parsers.is_table_header(row.raw.as_bytes())
+            {
+                return Ok(Some(row.raw));
+            }
+        }
+    }
+    Ok(None)
+}
+
+fn source_of(row: &StoredRow) -> u64 {
+    search::source_key(row.site.as_bytes(), row.source.as_bytes())
+}
+
 /// Returns whether a record was rejected, or was read only as plain JSON, CSV or syslog.
 fn is_unknown(group: &Group<'_>, at: usize) -> Result<bool> {
     Ok(match str::from_utf8(group.key(PRODUCT)?.get(at)) {
@@ -103,9 +143,19 @@ fn is_unknown(group: &Group<'_>, at: usize) -> Result<bool> {
 
 struct LateParser<'a> {
     parsers: &'a Parsers,
+    find_header: &'a dyn Fn(u64) -> Option<String>,
     arrival: Timestamp,
-    /// By source and offset from UTC.
-    decoders: BTreeMap<(Text, i32), Decoder>,
+    decoders: BTreeMap<RowContext, Decoder>,
+    /// The latest rejected header of each source.
+    headers: BTreeMap<u64, Option<String>>,
+}
+
+/// Everything besides its text on which the meaning of a row depends.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct RowContext {
+    source: u64,
+    utc_offset_seconds: i32,
+    header: Option<Text>,
 }
 
 impl LateParser<'_> {
@@ -113,7 +163,12 @@ impl LateParser<'_> {
         if stored.keys[PRODUCT] == UNPARSED {
             return self.parse_rejected(stored);
         }
-        let (event, raw) = self.parse(&stored.row, 0)?;
+        let context = RowContext {
+            source: source_of(&stored.row),
+            utc_offset_seconds: 0,
+            header: Restorer::table_header(&stored.row),
+        };
+        let (event, raw) = self.parse(&stored.row, &context)?;
         // The stored time was read in the source's zone, which is not known any more.
         let event = Event { time: stored.row.time, ..event };
         let known_keys = stored.keys.clone();
@@ -128,6 +183,16 @@ impl LateParser<'_> {
             _ => 0,
         };
 
+        let source = source_of(&stored.row);
+        if self.parsers.is_table_header(stored.row.raw.as_bytes()) {
+            self.headers.insert(source, Some(stored.row.raw.clone()));
+        }
+        let header = Restorer::table_header(&stored.row).or_else(|| {
+            let found = self.headers.entry(source).or_insert_with(|| (self.find_header)(source));
+            found.as_deref().map(Text::from)
+        });
+        let context = RowContext { source, utc_offset_seconds: utc_offset, header };
+
         let mut rows: Vec<KeyedRow> = Vec::new();
         for line in std::mem::take(&mut stored.row.raw).split('\n') {
             let mut next = stored.clone();
@@ -135,7 +200,7 @@ impl LateParser<'_> {
             // Characters, because a repaired line may have more bytes than it had in its source.
             stored.row.offset += line.chars().count() as u64 + 1;
 
-            if let Some((event, raw)) = self.parse(&next.row, utc_offset) {
+            if let Some((event, raw)) = self.parse(&next.row, &context) {
                 next.replace_event(&event, &raw);
             } else if let Some(last) = rows.last_mut().filter(|last| last.keys == next.keys) {
                 last.row.raw.extend(["\n", line]);
@@ -147,16 +212,23 @@ impl LateParser<'_> {
     }
 
     /// Returns the event and the masked record, if an added parser recognizes the row.
-    fn parse(&mut self, row: &StoredRow, utc_offset_seconds: i32) -> Option<(Event, Vec<u8>)> {
+    fn parse(&mut self, row: &StoredRow, context: &RowContext) -> Option<(Event, Vec<u8>)> {
         if self.decoders.len() > MAX_DECODERS {
             self.decoders.clear();
         }
-        let key = (row.source.clone(), utc_offset_seconds);
-        let decoder = self.decoders.entry(key.clone()).or_insert_with(|| {
+        let decoder = self.decoders.entry(context.clone()).or_insert_with(|| {
             let parsers = self.parsers.clone();
+            let utc_offset_seconds = context.utc_offset_seconds;
             let mut options = DecoderOptions { parsers, utc_offset_seconds, ..Default::default() };
             host::clock::set_reference_date(&mut options, self.arrival);
-            Decoder::new(SourceId::default(), options)
+
+            let mut decoder = Decoder::new(SourceId::default(), options);
+            if let Some(header) = &context.header {
+                decoder.push(header.as_bytes());
+                decoder.push(b"\n");
+                decoder.next_batch(true);
+            }
+            decoder
         });
 
         let records_before = decoder.counts().read;
@@ -168,7 +240,7 @@ impl LateParser<'_> {
             decoder.finish();
             parsed = decoder.next_event();
             let is_added = is_from_added_parser(decoder, self.parsers);
-            self.decoders.remove(&key);
+            self.decoders.remove(context);
             return parsed.filter(|_| is_added);
         }
 
