@@ -62,7 +62,8 @@ impl HistoryItem {
                     TriageStatus::InProgress => "acknowledged",
                     TriageStatus::Closed => "closed",
                 };
-                let reason = reason.map(|it| format!(" as {}", it.name().replace('_', " ")));
+                let reason =
+                    reason.map(|reason| format!(" as {}", reason.name().replace('_', " ")));
                 format!("{verb} {}{}", count(findings), reason.unwrap_or_default())
             }
             Change::Assigned { assignee: Some(name), .. } => format!("assigned it to {name}"),

@@ -58,7 +58,7 @@ pub struct FoundEvent {
     /// The key fields that the event has.
     pub fields: BTreeMap<String, String>,
     pub raw: String,
-    /// What happened, in one line. It is empty in the examples of a backtest.
+    /// A one-line summary. It is empty in the examples of a backtest.
     #[serde(default, with = "crate::json_only")]
     pub summary: String,
     /// The values of up to 1,000 fields, if the request asked for them.

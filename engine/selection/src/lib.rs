@@ -77,8 +77,8 @@ impl Condition {
         match self {
             Self::Test(index) => passes(*index),
             Self::Not(inner) => !inner.holds(passes),
-            Self::All(parts) => parts.iter().all(|it| it.holds(passes)),
-            Self::Any(parts) => parts.iter().any(|it| it.holds(passes)),
+            Self::All(parts) => parts.iter().all(|part| part.holds(passes)),
+            Self::Any(parts) => parts.iter().any(|part| part.holds(passes)),
         }
     }
 }
@@ -116,25 +116,29 @@ impl Candidate<'_> {
         let values = || self.values.get_or_init(|| values(record, filing));
         match test {
             Test::Text(field, text) => {
-                values().iter().any(|it| it.is_in(*field) && contains(&it.text, text))
+                values().iter().any(|value| value.is_in(*field) && contains(&value.text, text))
                     || (matches!(field, Field::Any | Field::Entity | Field::Host)
                         && filing.is_some_and(|filing| is_qualified_name(filing, text)))
             }
             Test::Pattern(field, pattern) => {
-                values().iter().any(|it| it.is_in(*field) && pattern.is_match(&it.text))
+                values().iter().any(|value| value.is_in(*field) && pattern.is_match(&value.text))
             }
-            Test::HasContext(kind) => filing.is_some_and(|it| it.terms.of(*kind).next().is_some()),
-            Test::Network(field, network) => values().iter().any(|it| {
-                it.address.is_some_and(|address| network.contains(&address)) && it.is_in(*field)
+            Test::HasContext(kind) => {
+                filing.is_some_and(|filing| filing.terms.of(*kind).next().is_some())
+            }
+            Test::Network(field, network) => values().iter().any(|value| {
+                value.address.is_some_and(|address| network.contains(&address))
+                    && value.is_in(*field)
             }),
-            Test::Context(kind, text) => filing
-                .iter()
-                .flat_map(|it| it.terms.of(*kind))
-                .any(|it| if *kind == TermKind::Asn { it == text } else { contains(it, text) }),
+            Test::Context(kind, text) => {
+                filing.iter().flat_map(|filing| filing.terms.of(*kind)).any(|term| {
+                    if *kind == TermKind::Asn { term == text } else { contains(term, text) }
+                })
+            }
             Test::Severity(severity) => record.effective_severity() == *severity,
             Test::Status(status) => finding_status(record.triage()) == *status,
             Test::Assignee(name, inherited) => {
-                match record.triage().and_then(|it| it.assignee.get()?.as_ref()) {
+                match record.triage().and_then(|triage| triage.assignee.get()?.as_ref()) {
                     Some(own) => name.as_ref().is_some_and(|name| is_user(name, own)),
                     None => inherited.contains(&record.id) == name.is_some(),
                 }
@@ -159,13 +163,18 @@ impl Query {
             let (incidents, findings): (Vec<_>, _) = match test {
                 Test::Incident(id, findings) => match id.parse() {
                     Ok(id) => (list.resolve(id).into_iter().collect(), findings),
-                    Err(_) => {
-                        (all.filter(|it| it.id.to_string().starts_with(&**id)).collect(), findings)
-                    }
+                    Err(_) => (
+                        all.filter(|incident| incident.id.to_string().starts_with(&**id)).collect(),
+                        findings,
+                    ),
                 },
                 Test::Assignee(name, findings) => {
-                    let is_wanted = |user: &Text| name.as_ref().is_none_or(|it| is_user(it, user));
-                    (all.filter(|it| it.assignees.iter().any(is_wanted)).collect(), findings)
+                    let is_wanted =
+                        |user: &Text| name.as_ref().is_none_or(|name| is_user(name, user));
+                    (
+                        all.filter(|incident| incident.assignees.iter().any(is_wanted)).collect(),
+                        findings,
+                    )
                 }
                 Test::Tag(tag, findings) => (
                     all.filter(|incident| incident.annotations.tags.contains(tag)).collect(),
@@ -173,7 +182,7 @@ impl Query {
                 ),
                 _ => continue,
             };
-            *findings = incidents.into_iter().flat_map(|it| it.findings()).collect();
+            *findings = incidents.into_iter().flat_map(|incident| incident.findings()).collect();
         }
     }
 
@@ -296,8 +305,8 @@ fn values<'a>(record: &'a ReplicatedFinding, filing: Option<&'a Filing>) -> Vec<
     for id in record.technique.iter() {
         add(&[Field::Technique], technique::label(id).into(), None);
     }
-    for target in record.targets.iter().map(|it| it.as_str()) {
-        match (target_account(target), target_host(target).and_then(|it| address_of(&it.0))) {
+    for target in record.targets.iter().map(|target| target.as_str()) {
+        match (target_account(target), target_host(target).and_then(|host| address_of(&host.0))) {
             (Some(name), _) => add(&[Field::Target, Field::User], name.into(), None),
             (None, None) if target_call(target).is_none() => {
                 add(&[Field::Target, Field::Domain], target.into(), None)

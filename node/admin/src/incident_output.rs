@@ -169,7 +169,7 @@ pub struct PinnedEventView {
     /// The event's time in RFC 3339.
     #[schema(example = "2026-01-05T08:00:00Z")]
     pub time: String,
-    /// What happened, in one line.
+    /// A one-line summary of the event.
     pub summary: String,
     /// The raw record. It is cut so that the whole event has at most 4,096 bytes.
     pub raw: String,

@@ -434,7 +434,9 @@ impl Catalog {
     pub fn mark_uploaded(&self, id: &str, rows: u64, bytes: u64) -> Result<()> {
         let _exclusive = lock(&self.rewriting);
         if self
-            .first(|it| it.info.id == id && it.info.rows == rows && it.info.bytes == bytes)
+            .first(|entry| {
+                entry.info.id == id && entry.info.rows == rows && entry.info.bytes == bytes
+            })
             .is_none()
         {
             return Ok(());

@@ -179,21 +179,21 @@ type GroupWriter<'a> = SerializedRowGroupWriter<'a, Vec<u8>>;
 
 fn write_group(group: &mut GroupWriter<'_>, records: &[&Record<'_>]) -> Result<()> {
     let all = || records.iter().copied();
-    write_column::<Int64Type>(group, all().map(|it| Some(it.row.time.micros())))?;
-    write_bytes(group, all().map(|it| it.site.as_bytes()))?;
+    write_column::<Int64Type>(group, all().map(|record| Some(record.row.time.micros())))?;
+    write_bytes(group, all().map(|record| record.site.as_bytes()))?;
     write_bytes(group, all().map(|_| &[][..]))?;
-    write_bytes(group, all().map(|it| it.source.as_bytes()))?;
-    write_column::<Int64Type>(group, all().map(|it| Some(it.row.offset.cast_signed())))?;
+    write_bytes(group, all().map(|record| record.source.as_bytes()))?;
+    write_column::<Int64Type>(group, all().map(|record| Some(record.row.offset.cast_signed())))?;
     for (index, key) in KEYS.iter().enumerate() {
-        let values = all().map(|it| &it.row.keys[index]);
+        let values = all().map(|record| &record.row.keys[index]);
         match key.is_number {
             true => write_column::<Int32Type>(group, values.map(|it| it.parse().ok()))?,
             false => write_bytes(group, values.map(|it| it.as_bytes()))?,
         }
     }
-    write_bytes(group, all().map(|it| it.row.raw.as_bytes()))?;
-    write_bytes(group, all().map(|it| it.schema.as_bytes()))?;
-    write_bytes(group, all().map(|it| it.row.event))
+    write_bytes(group, all().map(|record| record.row.raw.as_bytes()))?;
+    write_bytes(group, all().map(|record| record.schema.as_bytes()))?;
+    write_bytes(group, all().map(|record| record.row.event))
 }
 
 /// Writes the next column. An empty value is null.

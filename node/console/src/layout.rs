@@ -284,7 +284,7 @@ pub(super) fn page(
                 (detached_banner(api))
                 (main(content))
                 (toast(api, caller, uri))
-                (shortcuts_dialog(menu_items(api, request.role).map(|it| (it.key, it.name))))
+                (shortcuts_dialog(menu_items(api, request.role).map(|item| (item.key, item.name))))
                 (search_dialog())
             }
         }

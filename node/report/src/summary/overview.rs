@@ -26,7 +26,9 @@ pub struct Overview {
 /// Describes the open incidents, such as "3 open incidents (1 critical, 2 low)".
 pub fn describe_open(incidents: &IncidentList) -> String {
     let counts = Severity::ALL.into_iter().rev().filter_map(|severity| {
-        let count = incidents.open().filter(|it| it.summary.severity == severity).count() as u64;
+        let count =
+            incidents.open().filter(|incident| incident.summary.severity == severity).count()
+                as u64;
         (count > 0).then(|| format!("{} {}", number(count), severity.name().to_lowercase()))
     });
     let counts = counts.collect::<Vec<_>>().join(", ");
