@@ -31,16 +31,26 @@ macro_rules! eprint {
 
 pub fn write_error(args: Arguments<'_>) {
     // There is nowhere left to report this error.
-    let _ = std::io::stderr().write_all(escape_controls(&args.to_string()).as_bytes());
+    let _ = platform::process::stderr().write_all(escape_controls(&args.to_string()).as_bytes());
 }
 
 /// Writes to standard output. Any error other than a broken pipe exits the process.
 pub fn write(args: Arguments<'_>) {
     if let Err(error) =
-        std::io::stdout().lock().write_all(escape_controls(&args.to_string()).as_bytes())
+        platform::process::stdout().write_all(escape_controls(&args.to_string()).as_bytes())
         && error.kind() != ErrorKind::BrokenPipe
     {
         eprintln!("watchfire: standard output: {error}");
         std::process::exit(exit::FAILED.into());
+    }
+}
+
+/// Prints the help or a usage error.
+pub fn usage(message: &clap::Error) {
+    match (platform::is_simulated(), message.use_stderr()) {
+        // Only clap can add colors, but it always writes to the host's streams.
+        (false, _) => _ = message.print(),
+        (true, true) => eprint!("{message}"),
+        (true, false) => print!("{message}"),
     }
 }

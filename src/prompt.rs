@@ -7,7 +7,7 @@ use domain::Severity;
 use indicatif::{ProgressBar, ProgressStyle};
 use report::terminal::TerminalStyle;
 use serde_json::{Value, json};
-use std::io::{IsTerminal as _, Write as _};
+use std::io::Write as _;
 use std::path::PathBuf;
 
 #[derive(Args)]
@@ -73,15 +73,15 @@ impl LocalChangeArgs {
 /// Returns the summary style. Color is used only if `to_stdout` is set and standard output is a
 /// terminal.
 pub fn style(to_stdout: bool) -> TerminalStyle {
-    let terminal = to_stdout && std::io::stdout().is_terminal();
+    let terminal = to_stdout && platform::process::stdout().is_terminal();
     let colour = terminal && std::env::var_os("NO_COLOR").is_none_or(|v| v.is_empty());
-    let width = std::env::var("COLUMNS").ok().and_then(|c| c.parse().ok()).unwrap_or(100);
+    let width = platform::process::variable("COLUMNS").and_then(|c| c.parse().ok()).unwrap_or(100);
     TerminalStyle { colour, width }
 }
 
 /// Returns a progress bar, which is hidden unless standard error is a terminal.
 pub fn progress_bar(length: Option<u64>, template: &str) -> ProgressBar {
-    if !std::io::stderr().is_terminal() {
+    if !platform::process::stderr().is_terminal() {
         return ProgressBar::hidden();
     }
     let style = ProgressStyle::with_template(template).unwrap_or(ProgressStyle::default_bar());
@@ -89,20 +89,20 @@ pub fn progress_bar(length: Option<u64>, template: &str) -> ProgressBar {
 }
 
 /// Detects that work which is being waited for has stopped making progress.
-pub struct Stall(String, std::time::Instant);
+pub struct Stall(String, tokio::time::Instant);
 
 impl Stall {
     const AFTER: std::time::Duration = std::time::Duration::from_secs(120);
 
     pub fn new() -> Self {
-        Self(String::new(), std::time::Instant::now())
+        Self(String::new(), tokio::time::Instant::now())
     }
 
     /// Shows the progress, and returns whether it has been the same for two minutes.
     pub fn is_stalled(&mut self, bar: &ProgressBar, progress: String) -> bool {
         if progress != self.0 {
             bar.set_message(progress.clone());
-            *self = Self(progress, std::time::Instant::now());
+            *self = Self(progress, tokio::time::Instant::now());
         }
         self.1.elapsed() > Self::AFTER
     }
@@ -116,7 +116,7 @@ pub const fn yes_no(healthy: bool) -> &'static str {
 /// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
 /// success.
 pub fn print(text: &str) -> Result<()> {
-    Ok(std::io::stdout().lock().write_all(text::escape_controls(text).as_bytes())?)
+    Ok(platform::process::stdout().write_all(text::escape_controls(text).as_bytes())?)
 }
 
 /// Like [`print`], for text in the [`style`] of standard output. Its colors remain.
@@ -134,7 +134,7 @@ pub fn print_styled(text: &str) -> Result<()> {
         safe += if is_colour { "\x1b" } else { "\\u001b" };
         safe += &text::escape_controls(part);
     }
-    Ok(std::io::stdout().write_all(safe.as_bytes())?)
+    Ok(platform::process::stdout().write_all(safe.as_bytes())?)
 }
 
 pub fn emit(output: Output, value: &Value, text: impl FnOnce() -> String) -> Result<()> {

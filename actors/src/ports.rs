@@ -27,14 +27,20 @@ pub enum Error {
 }
 
 /// The place to run blocking work, such as scoring and disk I/O.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ThreadMode {
     /// On dedicated threads, as in production.
-    #[default]
     Dedicated,
     /// On the calling thread, so that execution order is deterministic. For simulations, where time
     /// only passes explicitly.
     Inline,
+}
+
+impl Default for ThreadMode {
+    /// Returns the mode that the current platform needs.
+    fn default() -> Self {
+        if platform::is_simulated() { Self::Inline } else { Self::Dedicated }
+    }
 }
 
 impl ThreadMode {
@@ -44,7 +50,7 @@ impl ThreadMode {
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, JoinError> {
         match self {
-            Self::Dedicated => tokio::task::spawn_blocking(work).await,
+            Self::Dedicated => platform::task::spawn_blocking(work).await,
             Self::Inline => Ok(work()),
         }
     }

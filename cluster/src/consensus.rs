@@ -24,7 +24,8 @@ pub use network::RaftHandler;
 pub use node::{Consensus, ConsensusConfig, RaftRole, RaftStatus};
 pub use participation::{MissingVoters, Participation};
 pub use profile::TimingProfile;
-pub use runtime::seed_thread;
+#[cfg(test)]
+use runtime::seed_thread;
 #[cfg(any(test, feature = "sim"))]
 pub use storage::RecoveredState;
 pub use storage::{

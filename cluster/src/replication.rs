@@ -126,7 +126,8 @@ impl ReplicaStorage {
         fatal: FatalHandler,
     ) -> Result<Self, Error> {
         let path = dir.join(FILE_NAME);
-        let read = || Self::load(FindingDisk::open(&path)?, (cluster, limits), None, fatal);
+        let latency = platform::is_simulated().then_some(SimulatedLatency::OfPlatform);
+        let read = || Self::load(FindingDisk::open(&path)?, (cluster, limits), latency, fatal);
         read().map_err(|error| match error {
             Error::Store(store::Error::Corrupt { detail }) => {
                 Error::Corrupt { path, reason: detail }

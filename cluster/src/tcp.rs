@@ -2,12 +2,11 @@
 
 use crate::BoxFuture;
 use crate::transport::{BoxStream, Connector, Listener};
-use rustix::net::sockopt::set_socket_keepalive;
+use platform::net;
 use std::convert::Infallible;
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
-use tokio::net::{TcpListener, TcpStream};
 
 /// The backoff after a failed accept, for example when file descriptors run out.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
@@ -16,31 +15,23 @@ const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 #[derive(Clone, Copy, Debug, Default)]
 pub struct TcpConnector;
 
-fn boxed(stream: TcpStream) -> io::Result<BoxStream> {
-    // Frames are flushed whole, and Nagle's algorithm would delay heartbeats.
-    stream.set_nodelay(true)?;
-    // Keepalive frees the slot of a peer that vanished.
-    set_socket_keepalive(&stream, true)?;
-    Ok(Box::new(stream))
-}
-
 impl Connector for TcpConnector {
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>> {
-        Box::pin(async move { boxed(TcpStream::connect(address).await?) })
+        Box::pin(net::connect(address))
     }
 }
 
 /// Accepts TCP connections from peers.
 #[derive(Debug)]
-pub struct PeerListener(TcpListener);
+pub struct PeerListener(net::Listener);
 
 impl PeerListener {
     pub async fn bind(address: &str) -> io::Result<Self> {
-        Ok(Self(TcpListener::bind(address).await?))
+        Ok(Self(net::Listener::bind(address).await?))
     }
 
     pub fn address(&self) -> io::Result<SocketAddr> {
-        self.0.local_addr()
+        self.0.address()
     }
 
     /// Closes every connection immediately. Used before the node can serve requests, so that
@@ -55,14 +46,13 @@ impl PeerListener {
 
     /// Accepts a connection, and returns it with the peer's address.
     pub async fn accept_from(&self) -> io::Result<(BoxStream, SocketAddr)> {
-        let (stream, peer) = self.0.accept().await?;
-        Ok((boxed(stream)?, peer))
+        self.0.accept().await
     }
 }
 
 impl Listener for PeerListener {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<BoxStream>> {
-        Box::pin(async move { boxed(self.0.accept().await?.0) })
+        Box::pin(async move { Ok(self.0.accept().await?.0) })
     }
 }
 

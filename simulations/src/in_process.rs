@@ -1,16 +1,7 @@
-//! The in-process world: production node components (openraft, replication, coordination, the
-//! transport, redb) on a simulated network and simulated disks.
+//! The in-process world: whole production nodes on the [simulated platform](crate::simulator).
 //!
-//! Each node has its own tokio runtime with a paused clock. All runtimes are stepped on one thread,
-//! by one [`net::TICK`] at a time or by up to [`net::MAX_LAG`] while idle, so a plan always
-//! produces the same run.
-//!
-//! Only I/O and time are replaced: [`cluster::transport::Transport`], redb's `StorageBackend`
-//! ([`store::sim`]), the wall clock and the lease clock. Killing a process drops its runtime. A
-//! paused process is not stepped.
-//!
-//! turmoil steps hosts the same way, but does not fit: its partitions drop packets without
-//! retransmitting them, and it supports neither pausing a host nor clock drift.
+//! Each node starts through [`node::bootstrap::start`], from a configuration file and a data
+//! directory, with mutual TLS, its API and all of its actors. Only the platform is replaced.
 
 mod actors;
 mod actuators;
@@ -18,19 +9,18 @@ mod auth;
 mod bad_disks;
 mod clients;
 mod convergence;
-mod detection;
-mod disks;
+mod environment;
 mod faults;
 mod host;
+mod http;
 mod intruders;
-mod net;
 mod observer;
 mod panics;
+mod probes;
 mod process;
 mod responder;
 mod setup;
 mod stepping;
-mod stream;
 
 use crate::committed::digest_prefix;
 use crate::experiment::Trigger;
@@ -40,16 +30,14 @@ use crate::journal::JournalEvent;
 use crate::plan::{FaultAction, MILLI, Micros, Plan, PlannedNode, SECOND};
 use crate::schedule::{self, FaultInjector as _};
 use crate::world::{NodeState, RunOutcome};
-use auth::AuthMode;
 use clients::ClientContext;
 use cluster::coordinator::SharedFence;
 use coordination::findings::{ReplicatedFinding, TriageState};
 use coordination::spread::WORKLOADS;
 use domain::entropy::mix64;
 use domain::lock;
-use host::{ClientHost, Host, SharedEnv};
-use net::SimNetwork;
-use observer::Observer;
+use environment::{SetupError, SharedEnv};
+use host::{ClientHost, Host};
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
@@ -74,9 +62,10 @@ enum ScheduledEvent {
 }
 
 pub struct InProcessWorld {
-    env: SharedEnv,
     hosts: Vec<Host>,
     clients: ClientHost,
+    /// Declared after the hosts, so that they end before their files are deleted.
+    env: SharedEnv,
     intruders: Option<Intruders>,
     client_context: Option<Arc<ClientContext>>,
     now: Micros,
@@ -86,7 +75,6 @@ pub struct InProcessWorld {
     /// The term in which each node currently leads, and the number of workloads it acts for.
     leader_terms: Vec<Option<u64>>,
     acting: Vec<u32>,
-    paused_at: Vec<Micros>,
     /// A receiver of effects that enforces fencing tokens.
     fences: SharedFence,
     /// Sequence number of the last control log request made by the harness.
@@ -105,7 +93,7 @@ pub struct InProcessWorld {
 /// Fails if the cluster does not form.
 pub fn run(plan: &Plan) -> Result<RunOutcome, String> {
     panics::capture();
-    let mut world = InProcessWorld::new(plan)?;
+    let mut world = InProcessWorld::new(plan).map_err(|error| error.to_string())?;
     world.set_up()?;
     world.run_until(plan.end());
     Ok(world.finish())
@@ -113,11 +101,11 @@ pub fn run(plan: &Plan) -> Result<RunOutcome, String> {
 
 /// Runs a plan up to `until` and returns the state of every node.
 pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
-    let mut world = InProcessWorld::new(plan)?;
+    let mut world = InProcessWorld::new(plan).map_err(|error| error.to_string())?;
     world.set_up()?;
     world.run_until(until);
     let state = |(host, planned): (&Host, &PlannedNode)| {
-        let status = host.with_node(|part| (part.status)()).flatten();
+        let status = host.with_node(|node| node.member.status());
         let leads = world.leader_terms[host.index].is_some();
         let lifecycle = match (host.is_up(), host.paused) {
             (false, _) => "down",
@@ -137,35 +125,16 @@ pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
 }
 
 impl InProcessWorld {
-    fn new(plan: &Plan) -> Result<Self, String> {
+    fn new(plan: &Plan) -> Result<Self, SetupError> {
         plan.activate_mutant();
-        cluster::consensus::seed_thread(plan.seed);
-        let plan = Arc::new(plan.clone());
-        let net = Arc::new(Mutex::new(SimNetwork::new(Arc::clone(&plan))));
-        let named = plan.nodes.iter().enumerate().map(|(at, n)| (n.name.clone(), at));
-        let mut env = SharedEnv {
-            observer: Arc::new(Mutex::new(Observer::new(Arc::clone(&plan), Arc::clone(&net)))),
-            trust: AuthMode::new(&plan).map_err(|e| e.to_string())?,
-            addresses: Arc::new(named.collect()),
-            rules: detection::rules(),
-            models: None,
-            net,
-            plan,
-        };
-        if env.has_ingest() {
-            env.models = Some(crate::learnt::trained_bundle()?);
-        }
-        let nodes = env.plan.nodes.len();
-        let intruders = if env.plan.has_fault(|action| matches!(action, FaultAction::Intruders(_)))
-        {
-            intruders::intruders(&env).map_err(|e| e.to_string())?
-        } else {
-            None
-        };
+        let env = SharedEnv::new(Arc::new(plan.clone()))?;
+        let nodes = plan.nodes.len();
+        let has_intruders = plan.has_fault(|action| matches!(action, FaultAction::Intruders(_)));
+        let intruders = has_intruders.then(|| intruders::intruders(&env)).transpose()?;
         Ok(Self {
             clients: ClientHost::new(&env)?,
             intruders,
-            hosts: (0..nodes).map(|at| Host::new(&env.plan, at)).collect(),
+            hosts: (0..nodes).map(|at| Host::new(&env, at)).collect::<Result<_, _>>()?,
             env,
             client_context: None,
             now: 0,
@@ -174,7 +143,6 @@ impl InProcessWorld {
             faults: faults::FaultState::default(),
             leader_terms: vec![None; nodes],
             acting: vec![0; nodes],
-            paused_at: vec![0; nodes],
             fences: SharedFence::default(),
             requests: 0,
             failed: actors::FailedActors::default(),
@@ -194,6 +162,13 @@ impl InProcessWorld {
 
     fn record_violation(&self, invariant: &'static str, node: usize, message: String) {
         self.record(node, JournalEvent::Broken { invariant, message });
+    }
+
+    /// Makes the run inconclusive if the harness could not change a node's files.
+    fn check_harness(&self, result: Result<(), impl std::error::Error>) {
+        if let Err(error) = result {
+            self.record(None, JournalEvent::Inconclusive(format!("the harness failed: {error}")));
+        }
     }
 
     fn handle(&mut self, due: ScheduledEvent) {
@@ -226,17 +201,16 @@ impl InProcessWorld {
     }
 
     fn boot(&mut self, at: usize) {
-        match self.hosts[at].boot(&self.env) {
-            Ok(()) => self.record(at, JournalEvent::Up),
-            Err(error) => self.handle_start_failure(at, &error),
-        }
+        self.hosts[at].boot(&self.env);
+        self.record(at, JournalEvent::Up);
     }
 
     fn terminate(&mut self, at: usize, power_cut: bool, restart: Option<Micros>) {
         if !self.hosts[at].is_up() {
             return;
         }
-        self.hosts[at].kill(power_cut, &self.env.net);
+        let killed = self.hosts[at].kill(power_cut);
+        self.check_harness(killed);
         (self.leader_terms[at], self.acting[at]) = (None, 0);
         if let Some(context) = &self.client_context {
             lock(&context.views)[at] = None;
@@ -257,16 +231,15 @@ impl InProcessWorld {
             if self.hosts[at].paused.is_some() {
                 continue;
             }
-            let id = *lock(&self.hosts[at].process.id);
-            if id.is_some() {
-                self.hosts[at].id = id;
-                lock(&self.env.observer).ids[at] = id;
-            }
-            let Some((term, acting, view)) = self.hosts[at].with_node(|part| {
-                (part.view.leader_term(), part.ownership.active_leases(), part.view.clone())
+            let Some((id, term, acting, view)) = self.hosts[at].with_node(|node| {
+                let view = node.member.reader();
+                let leases = node.member.ownership().active_leases();
+                (node.member.me().id, view.leader_term(), leases, view)
             }) else {
                 continue;
             };
+            self.hosts[at].id = Some(id);
+            lock(&self.env.observer).ids[at] = Some(id);
             if let Some(context) = &self.client_context {
                 lock(&context.views)[at] = Some(view);
             }
@@ -312,17 +285,17 @@ impl InProcessWorld {
 
     fn finish(mut self) -> RunOutcome {
         for host in &self.hosts {
-            let state = host.with_node(|part| {
-                let status = (part.status)();
-                let floor = part.replication.status().floor.map(|f| f.micros());
+            let state = host.with_node(|node| {
+                let status = node.member.status();
+                let floor = node.member.replication().status().floor.map(|f| f.micros());
                 let finding_ids = self.client_context.iter().flat_map(|a| &a.findings);
                 let last_stamp = |id: &domain::FindingId| {
-                    let record = part.replication.get(*id)?;
+                    let record = node.member.replication().get(*id)?;
                     Some((*id, record.triage().and_then(TriageState::last_stamp)?))
                 };
                 (status, floor, finding_ids.filter_map(last_stamp).collect::<Vec<_>>())
             });
-            let Some((Some(status), floor, stamps)) = state else { continue };
+            let Some((status, floor, stamps)) = state else { continue };
             let digest = status.digest.as_deref().and_then(digest_prefix).unwrap_or_default();
             self.record(host.index, JournalEvent::State { index: status.applied, digest });
             let digest = digest_prefix(&status.threats.digest).unwrap_or_default();
@@ -343,8 +316,7 @@ impl InProcessWorld {
             self.record(None, JournalEvent::Broken { invariant: "X1", message });
         }
         for at in 0..self.hosts.len() {
-            self.hosts[at].kill(false, &self.env.net);
-            match self.hosts[at].stored_verdicts() {
+            match self.hosts[at].stored_verdicts(&self.env) {
                 Ok(stored) => stored.into_iter().for_each(|event| self.record(at, event)),
                 Err(error) => {
                     let message = format!("failed to read the event store: {error}");

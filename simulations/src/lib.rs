@@ -29,5 +29,6 @@ pub mod report;
 pub mod run;
 mod schedule;
 pub mod shrink;
+pub mod simulator;
 mod targeting;
 pub mod world;

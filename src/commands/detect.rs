@@ -19,6 +19,7 @@ use entities::IncidentBudget;
 use host::paths::state_dir;
 use host::{InputLocation, UdpReceiver};
 use indicatif::ProgressBar;
+use platform::process::stop_signal;
 use report::model::SourceReport;
 use report::{RunReport, page, terminal, words};
 use search::TimeRange;
@@ -334,21 +335,11 @@ pub fn shutdown_channel() -> watch::Receiver<bool> {
             let _closed = stop.send(true).is_err();
             eprintln!("watchfire: stopping; interrupt again to quit immediately");
             if stop_signal().await.is_ok() {
-                std::process::exit(exit::INTERRUPTED.into());
+                platform::process::exit(exit::INTERRUPTED);
             }
         }
     });
     stopped
-}
-
-/// Waits for SIGINT or SIGTERM.
-pub async fn stop_signal() -> std::io::Result<()> {
-    use tokio::signal::unix::{SignalKind, signal};
-    let mut terminate = signal(SignalKind::terminate())?;
-    tokio::select! {
-        interrupted = tokio::signal::ctrl_c() => interrupted,
-        _ = terminate.recv() => Ok(()),
-    }
 }
 
 async fn update_progress(progress: RunHandles, bar: ProgressBar) {

@@ -191,7 +191,7 @@ async fn add(args: &AddArgs) -> Result<()> {
     };
     let exception = Exception {
         reason: args.reason.clone().unwrap_or_default(),
-        by: std::env::var("USER").unwrap_or_default().into(),
+        by: platform::process::variable("USER").unwrap_or_default().into(),
         added,
         until: args.until.unwrap_or_else(|| added.plus_secs(args.length)),
         filter: args.filter.clone(),

@@ -255,7 +255,7 @@ fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>>
 
 fn create(path: &Path) -> Result<Box<dyn Write>> {
     if path == Path::new("-") {
-        return Ok(Box::new(BufWriter::new(std::io::stdout())));
+        return Ok(Box::new(BufWriter::new(platform::process::stdout())));
     }
     let file = File::create(path).with_context(|| path.display().to_string())?;
     Ok(Box::new(BufWriter::new(file)))
@@ -281,7 +281,7 @@ fn run_backtest(
         bar.inc(1);
     }
     bar.finish_and_clear();
-    let mut out = std::io::stdout().lock();
+    let mut out = platform::process::stdout();
     writeln!(out, "{} forecasts of {} series, started one day apart", all.windows, all.series)?;
     if !all.short.is_empty() {
         let names = all.short.iter().take(5).map(|n| visible(n)).collect::<Vec<_>>().join(", ");

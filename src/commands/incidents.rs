@@ -261,7 +261,8 @@ async fn act(
 
 /// Returns the name in the operator's certificate, or the login name for a local store.
 pub fn author(source: &FindingSource) -> Text {
-    let login = || std::env::var("USER").ok().filter(|name| !name.is_empty()).map(Text::from);
+    let login =
+        || platform::process::variable("USER").filter(|name| !name.is_empty()).map(Text::from);
     source.operator().map(|(name, _)| name).or_else(login).unwrap_or_else(|| "local".into())
 }
 

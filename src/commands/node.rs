@@ -9,17 +9,19 @@ use chaos::ExperimentRunner;
 use clap::Args;
 use detection::rules::RuleSet;
 use node::bootstrap::{
-    FatalHandler, Member, RunningNode, StartMode, prepare_pipeline, reload_credentials, start,
+    FatalHandler, Member, NoInstrumentation, RunningNode, StartMode, StartOptions,
+    prepare_pipeline, reload_credentials, start,
 };
 use pipeline::adapters::documents::{self, DocumentStore};
 use pipeline::rules::ReloadableRules;
+use platform::Platform;
+use platform::process::{self, Hangups};
 use std::cell::Cell;
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
-use tokio::signal::unix::{Signal, SignalKind, signal};
 
 const AFTER_HELP: &str = "\
 The node replicates the control log (members, active bundles, playbooks and workload owners),
@@ -94,15 +96,17 @@ fn configure(arguments: &Arguments) -> Result<(NodeConfig, allocator::ReleaseGua
 pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     let (config, _release) = configure(arguments)?;
     // Install the handler before reading the certificates, because SIGHUP may arrive at any time.
-    let sighup = signal(SignalKind::hangup())?;
-    let fatal = FatalHandler::new(|error| {
-        eprintln!("watchfire: the disk failed, stopping this node: {error}");
-        std::process::exit(i32::from(crate::exit::FAILED));
-    });
+    let sighup = Hangups::listen()?;
     // First, because the cluster's rules may be sealed.
     let vault = open_vault(&config, true)?;
     let rules = Arc::new(reloadable_rules(&config, load_rules)?);
-    let running = start(&config, vault, start_mode(arguments), fatal).await?;
+    let options = StartOptions {
+        vault,
+        mode: start_mode(arguments),
+        fatal: FatalHandler::new(exit_after_disk_failure),
+        instrumentation: Arc::new(NoInstrumentation),
+    };
+    let running = start(&Platform::current(), &config, options).await?;
     #[cfg(feature = "simulate")]
     running.api.enable_experiments(ExperimentRunner::open(
         &config.data,
@@ -160,6 +164,11 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     ended?;
     println!("{} has stopped", status.name);
     Ok(if was_ready.get() { ExitCode::SUCCESS } else { crate::exit::INTERRUPTED.into() })
+}
+
+fn exit_after_disk_failure(error: &store::Error) {
+    eprintln!("watchfire: the disk failed, stopping this node: {error}");
+    process::exit(crate::exit::FAILED);
 }
 
 async fn drain(member: &Member) {
@@ -240,12 +249,12 @@ fn load_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> 
 async fn until_stopped(
     config: &NodeConfig,
     member: &Member,
-    mut sighup: Signal,
+    mut sighup: Hangups,
     while_stdin: bool,
 ) -> Result<()> {
-    let mut terminate = signal(SignalKind::terminate())?;
+    let mut stop_signal = std::pin::pin!(process::stop_signal());
     let (eof_tx, eof_rx) = tokio::sync::oneshot::channel();
-    if while_stdin {
+    if while_stdin && !platform::is_simulated() {
         // Use a dedicated thread, because the runtime would wait for a blocking read at shutdown.
         std::thread::spawn(move || {
             let mut stdin = std::io::stdin().lock();
@@ -256,10 +265,9 @@ async fn until_stopped(
     tokio::pin!(eof_rx);
     loop {
         tokio::select! {
-            interrupted = tokio::signal::ctrl_c() => return Ok(interrupted?),
-            _ = terminate.recv() => return Ok(()),
+            stopped = &mut stop_signal => return Ok(stopped?),
             _ = &mut eof_rx, if while_stdin => return Ok(()),
-            _ = sighup.recv() => match reload_credentials(config, member) {
+            () = sighup.next() => match reload_credentials(config, member) {
                 Ok(()) => println!("certificates reloaded"),
                 Err(error) => {
                     eprintln!("watchfire: reload failed, still using the old certificates: {error}")

@@ -14,7 +14,6 @@ use anyhow::{Result, ensure};
 use clap::Args;
 use output::{Format, Printer};
 use search::{DEFAULT_EVENTS, MAX_EVENTS, Query, Search, SearchRequest};
-use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -109,7 +108,8 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     }
 
     // Scripts rely on the original records.
-    let default = if std::io::stdout().is_terminal() { Format::Summary } else { Format::Text };
+    let default =
+        if platform::process::stdout().is_terminal() { Format::Summary } else { Format::Text };
     let format = arguments.output.unwrap_or(default);
     let is_json = format == Format::Json;
     ensure!(!(arguments.all && is_json), "--all needs --output ndjson or csv, not json");

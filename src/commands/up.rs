@@ -102,7 +102,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
             children.push(start(arguments, node, fresh && index == 0)?);
         }
         // Use one future throughout, because a signal that arrives between two would be lost.
-        let mut stop = Box::pin(crate::commands::detect::stop_signal());
+        let mut stop = Box::pin(platform::process::stop_signal());
         let dir = &arguments.folder;
         let startup = tokio::select! {
             ready = readiness::wait(dir, &mut nodes, &mut children) => ready.map(Some),

@@ -94,7 +94,7 @@ pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
             let _vault = mount(key_file, file)?;
             let (content, damaged) =
                 host::sealed::read_lossy(file).with_context(|| file.display().to_string())?;
-            std::io::stdout().lock().write_all(&content)?;
+            platform::process::stdout().write_all(&content)?;
             if damaged > 0 {
                 bail!("{}: {damaged} damaged parts were left out", file.display());
             }

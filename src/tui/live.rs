@@ -11,11 +11,11 @@ use host::clock::{Clock as _, SystemClock};
 use incidents::IncidentId;
 use pipeline::explanation::ExplainOptions;
 use pipeline::findings::FindingRef;
+use platform::task::Runtime;
 use report::explanation;
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::Duration;
-use tokio::runtime::Runtime;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::sleep;
 
@@ -54,7 +54,7 @@ impl LiveClient {
         let (response_tx, responses) = mpsc::channel();
         let (requests, request_rx) = unbounded_channel();
         let config = config.to_owned();
-        runtime.spawn(poll_cluster(
+        runtime.handle().spawn(poll_cluster(
             cluster,
             config,
             interval,

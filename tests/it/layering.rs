@@ -11,7 +11,7 @@ const LAYERS: &[&[&str]] = &[
     &["testkit"],
     &["netflow", "allocator"],
     &["domain"],
-    &["packets"],
+    &["packets", "platform"],
     &["unpacking", "fitting", "budgets"],
     &["enrichment", "erasure"],
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],

@@ -45,7 +45,7 @@ const STRING_EXEMPTIONS: &[(&str, &str, &str)] = &[
 /// Rules and their cases may contain paths of the monitored hosts.
 const RULES: &str = "engine/detection/rules/";
 
-/// Calls that touch the host, which only `src`, `io/host` and modules named `adapters` may make.
+/// Calls that touch the host, which only `src`, `host`, `platform` and `adapters` modules may make.
 const HOST_CALLS: &[&str] = &[
     "Instant::now",
     "SystemTime::now",
@@ -66,6 +66,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("engine/detection/build.rs", "lists the rule files when it is built"),
     ("engine/parsers/build.rs", "lists the built-in parsers at build time"),
     ("io/allocator/src/glibc.rs", "respects the allocator's own environment variables"),
+    ("io/store/src/backend.rs", "reads and writes the files of simulated nodes"),
     ("io/store/src/file.rs", "opens, locks and replaces the database's file"),
     ("io/store/src/journal.rs", "opens the journal's file"),
     ("io/store/src/sealed_file.rs", "reads and writes the blocks of both"),
@@ -254,6 +255,7 @@ fn host_access_is_confined_to_allowed_files() {
     for (path, text) in sources() {
         let allowed = path.starts_with("src/")
             || path.starts_with("io/host/")
+            || path.starts_with("io/platform/")
             || (path.starts_with("node/") && path.contains("/src/adapters/"))
             || is_test(&path);
         let exempt = HOST_EXEMPTIONS.iter().any(|(p, _)| *p == path);

@@ -214,7 +214,7 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Tr
     let Learner { host, store, labels, .. } = learner;
     let previous = host.trained();
     tokio::spawn(async move {
-        let outcome = tokio::task::spawn_blocking(move || {
+        let outcome = platform::task::spawn_blocking(move || {
             // Training allocates much, on threads whose memory the pipeline would not reuse.
             let _release = allocator::release_within(std::time::Duration::ZERO);
             let bundle = learning::train(blocks, &settings, previous.as_deref())?;

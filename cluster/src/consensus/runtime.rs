@@ -6,14 +6,14 @@ use openraft::{AsyncRuntime, TokioRuntime};
 use rand::SeedableRng;
 use rand::rngs::SmallRng;
 use std::cell::Cell;
-use std::hash::{BuildHasher as _, RandomState};
 use std::time::Duration;
 
 thread_local! {
     static THREAD: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// Makes this thread's randomness depend only on `seed`, for single-threaded simulations.
+/// Makes this thread's randomness depend only on `seed`, for tests without a simulator.
+#[cfg(test)]
 pub fn seed_thread(seed: u64) {
     THREAD.set(Some(seed));
 }
@@ -79,7 +79,7 @@ impl AsyncRuntime for Runtime {
             mix64(next)
         });
         // Real nodes need different timeouts, or they start elections together and split the vote.
-        SmallRng::seed_from_u64(seed.unwrap_or_else(|| RandomState::new().hash_one(())))
+        SmallRng::seed_from_u64(seed.unwrap_or_else(platform::entropy::random))
     }
 
     fn oneshot<T: Send>() -> (Self::OneshotSender<T>, Self::OneshotReceiver<T>) {

@@ -131,6 +131,10 @@ impl CloseSignal {
     }
 }
 
+fn journal_area_bytes() -> u64 {
+    if platform::is_simulated() { SIM_JOURNAL_AREA_BYTES } else { JOURNAL_AREA_BYTES }
+}
+
 impl ConsensusStorage {
     /// Opens or creates the files in `dir`, with one writer thread per database.
     pub fn open(dir: &Path, fatal: FatalHandler) -> store::Result<Self> {
@@ -140,7 +144,7 @@ impl ConsensusStorage {
         if log.journal_generation()?.is_some() && !path.exists() {
             return Err(store::Error::Corrupt { detail: format!("{} is missing", path.display()) });
         }
-        let journal = Journal::open(&path, JOURNAL_AREA_BYTES)?;
+        let journal = Journal::open(&path, journal_area_bytes())?;
         let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
         // All state passes through the journal and stays until it is overwritten, so a used node's
         // journal is never blank.
@@ -150,11 +154,17 @@ impl ConsensusStorage {
         if is_used && log.journal_generation()?.is_some() && journal.is_blank()? {
             return Err(store::Error::Corrupt { detail: format!("{} is empty", path.display()) });
         }
+
+        if platform::is_simulated() {
+            let mode = WriterMode::Task { latency: SimulatedLatency::OfPlatform };
+            let log = LogStore::load(log, journal, mode, fatal.clone())?;
+            return Self::new(log, worker::Worker::inline(state), fatal, closed);
+        }
         let log = LogStore::load(log, journal, WriterMode::Thread, fatal.clone())?;
         Self::new(log, worker::Worker::thread(state), fatal, closed)
     }
 
-    /// Opens or creates the storage on custom backends without threads, for simulations. Log writes
+    /// Opens or creates the storage on custom backends without threads, for unit tests. Log writes
     /// take up to `latency`. Requires a tokio runtime.
     pub fn with_backends(
         [log, journal, state]: [impl StorageBackend; 3],

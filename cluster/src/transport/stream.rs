@@ -2,15 +2,8 @@
 
 use crate::BoxFuture;
 use std::io;
-use tokio::io::{AsyncRead, AsyncWrite};
 
-/// A bidirectional byte stream.
-pub trait Stream: AsyncRead + AsyncWrite + Unpin + Send + 'static {}
-
-impl<S: AsyncRead + AsyncWrite + Unpin + Send + 'static> Stream for S {}
-
-/// A boxed [`Stream`].
-pub type BoxStream = Box<dyn Stream>;
+pub use platform::net::{BoxStream, Stream};
 
 /// A source of outbound connections.
 pub trait Connector: Send + Sync + 'static {

@@ -13,6 +13,7 @@ use rustls::client::Resumption;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::server::{NoServerSessionStorage, WebPkiClientVerifier};
+use rustls::time_provider::TimeProvider;
 use rustls::{ClientConfig, RootCertStore, ServerConfig};
 use std::ops::Range;
 use std::sync::Arc;
@@ -76,8 +77,20 @@ pub fn verify_certificate(
     }
 }
 
+/// Checks certificates against the clock by which they were issued.
+#[derive(Debug)]
+struct PlatformTime;
+
+impl TimeProvider for PlatformTime {
+    fn current_time(&self) -> Option<UnixTime> {
+        let since = platform::clock::now().duration_since(SystemTime::UNIX_EPOCH).ok()?;
+        Some(UnixTime::since_unix_epoch(since))
+    }
+}
+
 fn connector(mut config: ClientConfig) -> TlsConnector {
     config.alpn_protocols = vec![ALPN.to_vec()];
+    config.time_provider = Arc::new(PlatformTime);
     config.resumption = Resumption::disabled();
     TlsConnector::from(Arc::new(config))
 }
@@ -109,6 +122,7 @@ impl Credentials {
             .with_single_cert(chain.clone(), key.clone_key())?;
         server.alpn_protocols = vec![ALPN.to_vec()];
         server.session_storage = Arc::new(NoServerSessionStorage {});
+        server.time_provider = Arc::new(PlatformTime);
         server.send_tls13_tickets = 0;
         let client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(versions)?

@@ -1,9 +1,10 @@
 //! The host's clocks and time zone database.
 
 use domain::Timestamp;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 pub use domain::time::Clock;
+pub use platform::clock::{now, wall};
 
 /// Returns the UTC year of `time`, or 1970 if it is out of range.
 pub fn year(time: Timestamp) -> i16 {
@@ -29,7 +30,7 @@ pub fn set_reference_date(options: &mut parsers::DecoderOptions, now: Timestamp)
     (options.reference_year, options.not_after) = (year(limit), Some(limit));
 }
 
-/// The host's clocks.
+/// The platform's clocks.
 #[derive(Clone, Copy, Debug)]
 pub struct SystemClock {
     start: Instant,
@@ -38,30 +39,18 @@ pub struct SystemClock {
 impl SystemClock {
     /// Creates a clock whose monotonic time starts now.
     pub fn start() -> Self {
-        Self { start: Instant::now() }
+        Self { start: platform::clock::instant() }
     }
 }
 
 impl Clock for SystemClock {
     fn now(&self) -> Duration {
-        self.start.elapsed()
+        platform::clock::instant() - self.start
     }
 
     fn wall(&self) -> Timestamp {
-        // A clock set before 1970 is broken, so fall back to the epoch.
-        let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        Timestamp::from_micros(i64::try_from(since.as_micros()).unwrap_or(i64::MAX))
+        wall()
     }
-}
-
-/// Returns the wall-clock time, for timestamping user updates.
-pub fn wall() -> Timestamp {
-    SystemClock::start().wall()
-}
-
-/// Returns the wall-clock time, for certificates.
-pub fn now() -> SystemTime {
-    UNIX_EPOCH + Duration::from_micros(u64::try_from(wall().micros()).unwrap_or_default())
 }
 
 #[cfg(test)]

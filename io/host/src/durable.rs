@@ -1,5 +1,6 @@
 //! The steps of an atomic write, and their errors, for plain and sealed files.
 
+use platform::disk::{self, FileChange};
 use std::fs::{self, File, OpenOptions};
 use std::io;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -34,11 +35,13 @@ pub(crate) fn create(
     // A file left by a crash may have other permissions.
     let _ = fs::remove_file(path);
     let file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
-    fill(&file).and_then(|()| file.sync_all())
+    disk::before_change(&file, FileChange::Append)?;
+    fill(&file)?;
+    disk::sync_all(&file)
 }
 
 /// Renames a file durably.
 pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     fs::rename(from, to)?;
-    File::open(parent(to))?.sync_all()
+    disk::sync_all(&File::open(parent(to))?)
 }

@@ -2,6 +2,7 @@
 
 mod connectors;
 mod proxy;
+mod simulated;
 
 pub use proxy::ProxyConfig;
 
@@ -45,14 +46,20 @@ impl ClientOptions {
             .max_redirects(self.redirects)
             .https_only(self.redirects > 0)
             .http_status_as_error(false)
-            .timeout_global(Some(self.timeout))
             .user_agent("watchfire")
-            .proxy(proxy)
-            .build();
-        let connector = AddressGuard { policy: self.policy, has_proxy }
-            .chain(ConnectProxyConnector::default())
-            .chain(TcpConnector::default())
-            .chain(TlsConnector { options: self.tls, has_proxy });
+            .proxy(proxy);
+        let connector =
+            AddressGuard { policy: self.policy, has_proxy }.chain(ConnectProxyConnector::default());
+        let tls = TlsConnector { options: self.tls, has_proxy };
+
+        if platform::is_simulated() {
+            // ureq would measure the timeout on the host's clock.
+            let network = simulated::Network { timeout: self.timeout };
+            let connector = connector.chain(network).chain(tls);
+            return Ok(ureq::Agent::with_parts(config.build(), connector, network));
+        }
+        let config = config.timeout_global(Some(self.timeout)).build();
+        let connector = connector.chain(TcpConnector::default()).chain(tls);
         Ok(ureq::Agent::with_parts(config, connector, DefaultResolver::default()))
     }
 }

@@ -8,7 +8,7 @@ const APP_DIR: &str = "watchfire";
 /// Returns the state directory: `explicit`, else `$XDG_STATE_HOME/watchfire`, else
 /// `~/.local/state/watchfire`, else `./.watchfire`. It need not exist yet.
 pub fn state_dir(explicit: Option<PathBuf>) -> PathBuf {
-    explicit.unwrap_or_else(|| default_state_dir(|name| std::env::var_os(name)))
+    explicit.unwrap_or_else(|| default_state_dir(platform::process::variable_os))
 }
 
 /// Returns the default for an environment. The specification requires relative paths to be ignored.

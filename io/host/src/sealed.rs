@@ -9,6 +9,7 @@ pub use reader::Reader;
 pub use vault::Content;
 
 use crate::durable::{self, Error, io_error};
+use platform::disk::{self, FileChange};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::{FileExt as _, MetadataExt as _, OpenOptionsExt as _};
@@ -96,7 +97,7 @@ pub fn append(path: &Path, plain: &[u8], is_durable: bool) -> io::Result<()> {
         }
         let mut log = LogWriter { file, key, length, vault: Arc::clone(&vault) };
         log.write([plain])?;
-        if is_durable { log.file.sync_all() } else { Ok(()) }
+        if is_durable { disk::sync_all(&log.file) } else { Ok(()) }
     })
 }
 
@@ -140,7 +141,7 @@ impl LogWriter {
     /// Appends durably. After an error, the file may end with a partial record.
     pub fn append<'a>(&mut self, records: impl IntoIterator<Item = &'a [u8]>) -> io::Result<()> {
         self.write(records)?;
-        self.file.sync_data()
+        disk::sync_data(&self.file)
     }
 
     fn write<'a>(&mut self, records: impl IntoIterator<Item = &'a [u8]>) -> io::Result<()> {
@@ -152,6 +153,7 @@ impl LogWriter {
                 records::append(key, self.length, record, &mut sealed);
                 record = &sealed;
             }
+            disk::before_change(&self.file, FileChange::Append)?;
             self.file.write_all(record)?;
             self.length += record.len() as u64;
         }

@@ -29,21 +29,16 @@ pub fn deprioritize_process() {
 
 /// Gives this thread and its future children the lowest priority. Linux sets priorities per thread.
 pub fn deprioritize_thread() {
-    if cfg!(target_os = "linux") {
+    if cfg!(target_os = "linux") && !platform::is_simulated() {
         let _denied = rustix::process::nice(19);
     }
 }
 
 /// Gives this thread a quarter of the share of a normal one, so that it yields but does not starve.
 pub fn lower_thread_priority() {
-    if cfg!(target_os = "linux") {
+    if cfg!(target_os = "linux") && !platform::is_simulated() {
         let _denied = rustix::process::nice(6);
     }
-}
-
-/// Sleeps. Must not be called on a runtime thread.
-pub fn sleep(time: Duration) {
-    std::thread::sleep(time);
 }
 
 /// Returns the bytes available to unprivileged users on the file system of `dir`, if known.
@@ -53,6 +48,9 @@ pub fn free_bytes(dir: &Path) -> Option<u64> {
 
 /// Returns the [`free_bytes`] and the size of the file system of `dir`.
 pub fn disk_space(dir: &Path) -> Option<(u64, u64)> {
+    if let Some(simulation) = platform::simulation::current() {
+        return Some(simulation.disk_space());
+    }
     let disk = rustix::fs::statvfs(dir).ok()?;
     let bytes = |blocks: u64| blocks.saturating_mul(disk.f_frsize);
     Some((bytes(disk.f_bavail), bytes(disk.f_blocks)))
@@ -89,9 +87,17 @@ const CUTIME_FIELD: usize = 13;
 
 /// Returns the fields of `/proc/PID/stat`, starting with the state and the parent ID.
 fn stat(process: &str) -> Vec<String> {
-    let stat = fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
+    let stat = read_proc(&format!("{process}/stat"));
     // The command name may contain spaces, so split after its closing parenthesis.
     stat.rsplit(')').next().unwrap_or_default().split_whitespace().map(Into::into).collect()
+}
+
+/// Reads a file below `/proc`. The usage of a simulator is not that of its processes.
+fn read_proc(name: &str) -> String {
+    if platform::is_simulated() {
+        return String::new();
+    }
+    fs::read_to_string(format!("/proc/{name}")).unwrap_or_default()
 }
 
 fn ticks_to_duration(stat: &[String], at: usize) -> Duration {
@@ -110,7 +116,7 @@ pub fn memory_mib() -> f64 {
 }
 
 fn status_mib(key: &str) -> f64 {
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let status = read_proc("self/status");
     let line = status.lines().find_map(|l| l.strip_prefix(key)).unwrap_or_default();
     let kib = line.split_whitespace().next().and_then(|n| n.parse::<f64>().ok());
     kib.unwrap_or(0.0) / 1_024.0

@@ -7,6 +7,7 @@ use crate::sealed_file::{DATABASE, SealedBackend};
 use crate::{Error, Result};
 use domain::MemoryBudget;
 use domain::lock;
+use platform::process::ProcessLocal;
 use redb::{Durability, ReadableDatabase, StorageBackend, WriteTransaction};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -46,11 +47,11 @@ struct Location {
 }
 
 /// The budget of the process, whose databases are opened in many places.
-static MEMORY: OnceLock<MemoryBudget> = OnceLock::new();
+static MEMORY: ProcessLocal<OnceLock<MemoryBudget>> = ProcessLocal::new(OnceLock::new);
 
 /// Scales the caches of all databases that are opened from now on. Only the first call counts.
 pub fn limit_caches(memory: MemoryBudget) {
-    MEMORY.get_or_init(|| memory);
+    MEMORY.get().get_or_init(|| memory);
 }
 
 /// Returns the builder used for every database.
@@ -60,7 +61,7 @@ pub fn limit_caches(memory: MemoryBudget) {
 /// would gain nothing.
 fn builder(cache: usize) -> redb::Builder {
     let mut b = redb::Database::builder();
-    b.set_cache_size(MEMORY.get().map_or(cache, |memory| memory.scale(cache)))
+    b.set_cache_size(MEMORY.get().get().map_or(cache, |memory| memory.scale(cache)))
         .set_check_integrity_on_open(true);
     b
 }

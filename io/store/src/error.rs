@@ -1,6 +1,7 @@
 //! Storage errors.
 
 use domain::{codec, lock};
+use platform::process::ProcessLocal;
 use std::path::PathBuf;
 use std::sync::Mutex;
 
@@ -10,14 +11,14 @@ const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newe
 
 /// The latest failure to write a real file. Only one caller receives that error, and another, which
 /// learns merely that an earlier operation has failed, may be the one that ends the process.
-static LAST_WRITE_FAILURE: Mutex<Option<String>> = Mutex::new(None);
+static LAST_WRITE_FAILURE: ProcessLocal<Mutex<Option<String>>> = ProcessLocal::new(Mutex::default);
 
 pub(crate) fn remember_write_failure(error: &std::io::Error) {
-    *lock(&LAST_WRITE_FAILURE) = Some(error.to_string());
+    *lock(&LAST_WRITE_FAILURE.get()) = Some(error.to_string());
 }
 
 fn root_cause(error: &redb::Error) -> String {
-    match (error, &*lock(&LAST_WRITE_FAILURE)) {
+    match (error, &*lock(&LAST_WRITE_FAILURE.get())) {
         (redb::Error::PreviousIo, Some(cause)) => format!("an earlier write failed: {cause}"),
         _ => error.to_string(),
     }

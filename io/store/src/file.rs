@@ -39,6 +39,10 @@ impl FileLock {
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
         let mut file = options.open(&name).map_err(Error::files(&name))?;
+        // The kernel would not release the lock when a simulated process is killed.
+        if platform::is_simulated() {
+            return Ok(Self(file));
+        }
         match file.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
@@ -74,7 +78,9 @@ pub(crate) fn create<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) ->
 pub(crate) fn prepare<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
     let new = with_suffix(path, ".new");
     remove_unfinished(path)?;
-    let sync = |created| File::open(&new).and_then(|f| f.sync_all()).map(|()| created);
+    let sync = |created| {
+        File::open(&new).and_then(|file| platform::disk::sync_all(&file)).map(|()| created)
+    };
     let created = create(&new).and_then(|created| sync(created).map_err(Error::files(&new)));
     created.inspect_err(|_| _ = fs::remove_file(&new))
 }
@@ -83,7 +89,7 @@ pub(crate) fn prepare<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) -
 pub(crate) fn install(path: &Path) -> Result<()> {
     fs::rename(with_suffix(path, ".new"), path).map_err(Error::files(path))?;
     let dir = parent_dir(path);
-    File::open(dir).and_then(|f| f.sync_all()).map_err(Error::files(dir))
+    File::open(dir).and_then(|file| platform::disk::sync_all(&file)).map_err(Error::files(dir))
 }
 
 /// Removes what an interrupted [`create`] has left.

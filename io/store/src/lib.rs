@@ -14,6 +14,7 @@
 //! and randomized trees as a labeled model. It also reads the earlier formats.
 
 mod any_table;
+mod backend;
 mod commit;
 pub mod database;
 mod erase;

@@ -9,8 +9,7 @@
 
 use crate::error::remember_write_failure;
 use crate::limits::SECTOR;
-use crate::{Error, Result};
-use redb::backends::FileBackend;
+use crate::{Error, Result, backend};
 use redb::{BackendError, StorageBackend};
 use std::fs::File;
 use std::io::{self, Read as _, Write as _};
@@ -44,7 +43,7 @@ pub(crate) const JOURNAL: Geometry =
 /// A file that is sealed if it has a key.
 #[derive(Debug)]
 pub(crate) struct SealedBackend {
-    file: FileBackend,
+    file: Box<dyn StorageBackend>,
     key: Option<FileKey>,
     geometry: Geometry,
 }
@@ -56,7 +55,7 @@ impl SealedBackend {
         let mut file = file.map_err(Error::files(path))?;
         let header = key.as_ref().map(FileKey::encoded_header).unwrap_or_default();
         file.write_all(header).map_err(Error::files(path))?;
-        Ok(Self { file: FileBackend::new(file)?, key, geometry })
+        Ok(Self { file: backend::for_file(file)?, key, geometry })
     }
 
     pub fn open(path: &Path, policy: &Policy, geometry: Geometry) -> Result<Self> {
@@ -69,7 +68,7 @@ impl SealedBackend {
             }
             _ => Error::files(path)(error.into()),
         })?;
-        Ok(Self { file: FileBackend::new(file)?, key, geometry })
+        Ok(Self { file: backend::for_file(file)?, key, geometry })
     }
 
     pub fn version(&self) -> Option<KeyVersion> {

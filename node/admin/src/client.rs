@@ -11,6 +11,7 @@ use cluster::{BoxFuture, rpc};
 use coordination::control_log::tenants::DEFAULT_TENANT;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use host::entropy::random;
+use platform::process::ProcessLocal;
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::path::Path;
@@ -299,21 +300,21 @@ pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files
     let credentials = cluster_files::credentials(&tls)?;
     let transport = Transport::new(credentials, Arc::new(TcpConnector), None, random());
     if let Some(own) = transport.tenant()
-        && SELECTED_TENANT.get().is_some_and(|name| name == DEFAULT_TENANT)
+        && SELECTED_TENANT.get().get().is_some_and(|name| name == DEFAULT_TENANT)
     {
         let reason = format!("its certificate is for tenant {own}, not for the default tenant");
         return Err(host::files::Error::Content { path: config.to_owned(), reason }.into());
     }
-    Ok((selected_tenant().map(|name| transport.for_tenant(name)).unwrap_or(transport), nodes))
+    Ok((selected_tenant().map(|name| transport.for_tenant(&name)).unwrap_or(transport), nodes))
 }
 
-static SELECTED_TENANT: OnceLock<String> = OnceLock::new();
+static SELECTED_TENANT: ProcessLocal<OnceLock<String>> = ProcessLocal::new(OnceLock::new);
 
 /// Directs all operator clients of this process to a tenant. Only the first call has an effect.
 pub fn select_tenant(name: String) {
-    let _ = SELECTED_TENANT.set(name);
+    let _ = SELECTED_TENANT.get().set(name);
 }
 
-pub fn selected_tenant() -> Option<&'static str> {
-    SELECTED_TENANT.get().map(String::as_str).filter(|name| *name != DEFAULT_TENANT)
+pub fn selected_tenant() -> Option<String> {
+    SELECTED_TENANT.get().get().filter(|name| *name != DEFAULT_TENANT).cloned()
 }

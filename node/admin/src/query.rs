@@ -40,7 +40,7 @@ impl FindingSource {
             records.truncate(filter.limit as usize);
             FindingList { matching, records, ..list }
         };
-        let selected = tokio::task::spawn_blocking(select).await;
+        let selected = platform::task::spawn_blocking(select).await;
         selected.map_err(|error| Error::Unexpected(error.to_string()))
     }
 }

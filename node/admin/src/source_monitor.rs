@@ -228,7 +228,7 @@ impl SourceMonitor {
             SourceRequest::PutTable(table) => {
                 self.adopt(*table);
                 // The task only fails at shutdown.
-                let _ = tokio::task::spawn_blocking(move || self.save()).await;
+                let _ = platform::task::spawn_blocking(move || self.save()).await;
                 SourceResponse::Done
             }
         })

@@ -27,7 +27,7 @@ impl FindingSource {
                 SummaryInputs { findings, filings, incidents: &incidents, targets, sources };
             Summary::new(inputs, days, now)
         };
-        tokio::task::spawn_blocking(build)
+        platform::task::spawn_blocking(build)
             .await
             .map_err(|error| Error::Unexpected(error.to_string()))
     }

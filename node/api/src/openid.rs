@@ -9,7 +9,6 @@ use super::issuer::{DiscoveryDocument, Issuer};
 use super::limits::{OIDC_LOGIN_TTL_SECS, OIDC_SESSION_TTL_SECS};
 use super::problem::Problem;
 use super::{ApiState, SharedState, tokens};
-use actors::ports::ThreadMode;
 use admin::api_config::OidcConfig;
 use admin::{IssuedToken, issue_token};
 use axum::http::header::{HOST, LOCATION, SET_COOKIE};
@@ -145,7 +144,7 @@ pub async fn complete_login(
     let (discovery, settings) = (issuer.discovery()?, issuer.settings.clone());
     let redirect_uri = api.redirect_uri(&settings, headers);
     let request = move || exchange(&discovery, &settings, &code, &verifier, &redirect_uri);
-    let (mut claims, user_info) = match ThreadMode::default().run_blocking(request).await {
+    let (mut claims, user_info) = match platform::task::spawn_waiting(request).await {
         Ok(Ok((token, user_info))) => {
             let header = tokens::parse_header(&token)?;
             issuer.refresh_for(&header).await;

@@ -255,7 +255,7 @@ impl Upload {
 async fn blocking<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, Problem> {
-    tokio::task::spawn_blocking(work).await.map_err(Problem::internal)
+    platform::task::spawn_blocking(work).await.map_err(Problem::internal)
 }
 
 fn is_declared_gzip(headers: &HeaderMap) -> Result<bool, Problem> {

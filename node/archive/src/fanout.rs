@@ -8,6 +8,7 @@ use crate::{Archive, Member};
 use cluster::rpc;
 use domain::{Timestamp, lock};
 use futures_util::future::join_all;
+use platform::task::spawn_blocking;
 use search::{
     Backtest, BacktestReport, BacktestRequest, Collector, Coverage, Filter, Gap, Goal, Query,
     Search, SearchRequest, SearchResponse, TimeRange,
@@ -15,7 +16,6 @@ use search::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 const DEFAULT_TIMEOUT_SECS: u64 = 30;
@@ -264,7 +264,7 @@ impl Archive {
         let selector = selector.map_err(|error| error.0)?;
         // Once the page is full, the later segments need only be counted.
         tasks.sort_by_key(|task| goal.rank_span(task.times));
-        let threads = std::thread::available_parallelism().map_or(1, usize::from).min(tasks.len());
+        let threads = platform::task::cores().min(tasks.len());
         let queue = Mutex::new(tasks.iter());
         let work = || {
             host::usage::lower_thread_priority();
@@ -285,16 +285,11 @@ impl Archive {
             (scanner.found, gaps)
         };
         let (mut all, mut all_gaps) = (Collector::default(), Gaps::new());
-        std::thread::scope(|scope| {
-            let threads: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
-            let results: Vec<_> = threads.into_iter().map(|thread| thread.join()).collect();
-            for result in results {
-                let (found, gaps) = result.map_err(|_| "a segment is damaged")?;
-                all.merge(&goal, found);
-                all_gaps.extend(gaps);
-            }
-            Ok::<_, String>(())
-        })?;
+        for result in platform::task::on_threads(threads, work) {
+            let (found, gaps) = result.map_err(|_| "a segment is damaged")?;
+            all.merge(&goal, found);
+            all_gaps.extend(gaps);
+        }
         all.shrink(&goal);
         Ok((all, all_gaps))
     }

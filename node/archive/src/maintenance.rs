@@ -121,7 +121,7 @@ impl Archive {
         work: impl FnOnce(&Catalog) -> Result<T> + Send + 'static,
     ) -> Result<T> {
         let archive = Arc::clone(self);
-        let result = tokio::task::spawn_blocking(move || work(&archive.catalog)).await;
+        let result = platform::task::spawn_blocking(move || work(&archive.catalog)).await;
         result.map_err(|error| error.to_string())?
     }
 

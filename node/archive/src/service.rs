@@ -7,11 +7,12 @@ use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
 use cluster::transport::{Caller, Permission};
 use domain::lock;
+use platform::task::spawn_blocking;
 use search::{BacktestSubject, SearchRequest, TimeRange};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::task::JoinHandle;
 use tokio::time::timeout;
 
 /// The time for which a request waits for its job.

@@ -62,7 +62,7 @@ impl Writer {
             }
             replies.into_iter().for_each(|reply| _ = reply.send(result.is_ok()));
         };
-        Ok(tokio::task::spawn_blocking(write).await?)
+        Ok(platform::task::spawn_blocking(write).await?)
     }
 }
 

@@ -132,7 +132,7 @@ impl rpc::Service for AuditService {
         request: AuditRequest,
     ) -> BoxFuture<'_, Result<AuditReport, rpc::Error>> {
         Box::pin(async move {
-            tokio::task::spawn_blocking(move || self.report(request))
+            platform::task::spawn_blocking(move || self.report(request))
                 .await
                 .map_err(rpc::Error::rejected)?
         })

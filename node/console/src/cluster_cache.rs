@@ -183,7 +183,7 @@ impl Console {
                 let skills = total_skills(&all.outlooks);
                 (all, skills)
             };
-            tokio::task::spawn_blocking(measure)
+            platform::task::spawn_blocking(measure)
                 .await
                 .map_err(|it| Error::Unexpected(it.to_string()))
         };

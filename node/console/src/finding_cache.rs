@@ -368,7 +368,7 @@ impl FindingCache {
         };
         let (start, filings) = (api.now(), Arc::clone(&last.filings.0));
         // Sorting 100,000 findings is too slow for an async worker.
-        let sort = tokio::task::spawn_blocking(|| FindingSnapshot::new(all, records, filings));
+        let sort = platform::task::spawn_blocking(|| FindingSnapshot::new(all, records, filings));
         let sorted = Arc::new(sort.await.map_err(|error| Error::Unexpected(error.to_string()))?);
         (last.snapshot, last.version) = (Arc::clone(&sorted), Some(version));
         (last.sorted_at, last.sort_time) = (api.now(), api.now().saturating_sub(start));

@@ -53,7 +53,7 @@ impl Matches {
             return Ok(Self { snapshot, query, ids: HashSet::new() });
         }
         // Searching 100,000 findings is too slow for an async worker.
-        let search = tokio::task::spawn_blocking(move || {
+        let search = platform::task::spawn_blocking(move || {
             query.resolve(&snapshot.records);
             let all = snapshot.rows.iter().flat_map(FindingRow::records);
             let matching = all.filter(|it| query.matches(it, snapshot.filings.get(&it.id)));

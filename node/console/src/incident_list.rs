@@ -154,7 +154,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
     // Searching 100,000 findings is too slow for an async worker.
     let searched = Arc::clone(&snapshot);
-    match tokio::task::spawn_blocking(move || search(&searched, query)).await {
+    match platform::task::spawn_blocking(move || search(&searched, query)).await {
         Ok(positions) => {
             let found: Vec<_> =
                 positions.iter().map(|at| &snapshot.records.incidents[*at]).collect();

@@ -442,7 +442,7 @@ const _: () = assert!(
 
 /// Returns the number of shards: `requested`, or one per CPU if that is 0, up to the limit.
 pub fn shard_count(requested: usize) -> usize {
-    let cpus = || std::thread::available_parallelism().map_or(1, usize::from);
+    let cpus = platform::task::cores;
     if requested == 0 { cpus() } else { requested }.clamp(1, MAX_SHARDS)
 }
 

@@ -11,12 +11,12 @@ use coordination::control_log::{ControlLog, Hash};
 use domain::lock;
 use monitor::{Metrics, Reporter};
 use pipeline::adapters::documents::is_private;
+use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
-use tokio::task::spawn_blocking;
 use vault::Scope;
 
 pub const SCOPE_FLAG: &str = "vault.scope";

@@ -204,7 +204,7 @@ async fn analyze(
     response: Bytes,
     sink: Sink<'_>,
 ) -> Result<Cursor, String> {
-    let decoding = tokio::task::spawn_blocking(move || batches::read(response, cursor.next));
+    let decoding = platform::task::spawn_blocking(move || batches::read(response, cursor.next));
     let messages = decoding.await.map_err(|error| error.to_string())?;
 
     if !messages.lines.is_empty() {

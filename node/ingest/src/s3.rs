@@ -211,7 +211,7 @@ async fn read_object(
             return Ok(false);
         }
     };
-    let unpacked = tokio::task::spawn_blocking(|| unpack(content)).await;
+    let unpacked = platform::task::spawn_blocking(|| unpack(content)).await;
     let (records, problems) = unpacked.map_err(|error| error.to_string())?;
     // A key can be as long as the limit for a stream's name.
     let stream = format!("{}/{key:.128}#{:016x}", sink.deps.source, object_id(object));

@@ -88,7 +88,7 @@ impl Api for RemoteApi {
             Ok((response.status(), body))
         };
         Box::pin(async {
-            tokio::task::spawn_blocking(exchange).await.map_err(|it| it.to_string())?
+            platform::task::spawn_waiting(exchange).await.map_err(|it| it.to_string())?
         })
     }
 }

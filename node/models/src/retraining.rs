@@ -34,6 +34,7 @@ use domain::{Verdict, lock};
 use learning::recent::{RecentSamples, SampleRow};
 use message::ModelInsights;
 use new_devices::NewDeviceTracker;
+use platform::task::spawn_blocking;
 use ractor::ActorProcessingErr;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -41,7 +42,6 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
 use tokio::sync::{Notify, Semaphore, watch};
-use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use trainer::{Trainer, TrainerMessage};
 

@@ -195,7 +195,7 @@ impl Notifier {
         act: impl FnOnce(&DeliveryStore) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let notifier = Arc::clone(self);
-        tokio::task::spawn_blocking(move || act(&notifier.store)).await?
+        platform::task::spawn_blocking(move || act(&notifier.store)).await?
     }
 
     /// Replicates an update to all peers, since any of them may take over the channel.

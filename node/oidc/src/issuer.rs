@@ -5,7 +5,7 @@
 
 use super::signatures;
 use crate::adapters::client::get;
-use actors::ports::{Clock, ThreadMode};
+use actors::ports::Clock;
 use admin::api_config::OidcConfig;
 use domain::lock;
 use host::http::{is_local, is_safe};
@@ -137,7 +137,7 @@ impl Issuer {
             return;
         }
         let settings = self.settings.clone();
-        let fetched = ThreadMode::default().run_blocking(move || fetch_metadata(&settings)).await;
+        let fetched = platform::task::spawn_waiting(move || fetch_metadata(&settings)).await;
         let fetched = fetched.unwrap_or_else(|error| Err(error.to_string()));
         *lock(&self.last_contact) = Some(fetched.as_ref().map(drop).map_err(String::clone));
         match fetched {

@@ -2,8 +2,8 @@
 //! one core.
 
 use parsers::Decoder;
+use platform::task::spawn_blocking;
 use tokio::runtime::Handle;
-use tokio::task::spawn_blocking;
 
 /// Decoding is about a quarter of the work. With fewer threads than this, one of them keeps up, and
 /// parsing on more would only cost CPU time.

@@ -170,7 +170,7 @@ impl Recorder for RecorderHandle {
     fn record(&self, record: DetectionRecord) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
-            let written = tokio::task::spawn_blocking(move || this.write(record)).await;
+            let written = platform::task::spawn_blocking(move || this.write(record)).await;
             written.map_err(|e| Error::Panicked(e.to_string()))?
         })
     }

@@ -78,7 +78,7 @@ pub fn train_bundle<'a>(
         let mut warnings: Vec<_> = pipes.iter().map(|it| pipe_warning(&locations[it.1])).collect();
         let blocks = sample.blocks();
         let trained =
-            tokio::task::spawn_blocking(move || learning::train(blocks, &settings, None)).await;
+            platform::task::spawn_blocking(move || learning::train(blocks, &settings, None)).await;
         let mut bundle = trained.map_err(|_| Error::Panicked)??;
         if let Some(windows) = windows {
             warnings.extend(limit_warning(&windows, monitor.status().entities));

@@ -141,7 +141,7 @@ impl CapacityPlanner {
             known.clone_from(&outlooks);
             let measure = move || outlooks.iter().map(Prospect::new).collect();
             // Without accuracy, nothing is triggered.
-            let prospects = tokio::task::spawn_blocking(measure).await.unwrap_or_default();
+            let prospects = platform::task::spawn_blocking(measure).await.unwrap_or_default();
             lock(&self.state).prospects = prospects;
         }
     }

@@ -158,7 +158,7 @@ impl NodeData {
             })
             .await;
         let (archive, filter) = (Arc::clone(&self.archive), Arc::new(filter));
-        let sampled = tokio::task::spawn_blocking(move || archive.sample(&filter)).await??;
+        let sampled = platform::task::spawn_blocking(move || archive.sample(&filter)).await??;
         Ok(Preview { sampled, ..preview })
     }
 
@@ -200,7 +200,7 @@ impl NodeData {
                 "features": row.inputs.numeric,
             })
         }));
-        tokio::task::spawn_blocking(move || self.export_files(&filter, values, &lines)).await?
+        platform::task::spawn_waiting(move || self.export_files(&filter, values, &lines)).await?
     }
 
     fn export_files(
@@ -219,8 +219,8 @@ impl NodeData {
             }
             true
         })?;
-        let send = |value: Option<Value>| match value.map(|it| lines.blocking_send(it.to_string()))
-        {
+        let send_line = |value: Value| platform::task::block_on(lines.send(value.to_string()));
+        let send = |value: Option<Value>| match value.map(send_line) {
             Some(Err(_)) => ControlFlow::Break(()),
             _ if lines.is_closed() => ControlFlow::Break(()),
             _ => ControlFlow::Continue(()),

@@ -9,9 +9,9 @@ use erasure::{Erasures, UNDATED};
 use learning::recent::SampleRow;
 use models::retraining::Retraining;
 use notify::Notifier;
+use platform::task::spawn_blocking;
 use std::sync::Arc;
 use store::{Commit, Store};
-use tokio::task::spawn_blocking;
 use triage::IncidentService;
 
 pub(crate) type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;

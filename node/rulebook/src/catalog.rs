@@ -233,7 +233,7 @@ impl RuleCatalog {
         parsers: Parsers,
     ) -> Result<RuleTest, RuleError> {
         let replay = move || self.replay(&name, draft.as_deref(), &records, parsers);
-        let result = tokio::task::spawn_blocking(replay).await;
+        let result = platform::task::spawn_blocking(replay).await;
         result.map_err(|error| RuleError::Invalid(format!("the test failed: {error}")))?
     }
 

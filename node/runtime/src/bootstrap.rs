@@ -4,6 +4,7 @@ mod archive;
 mod edge_nodes;
 mod exceptions;
 mod first_start;
+mod instrumentation;
 mod model_switch;
 mod networks;
 mod pipeline;
@@ -21,7 +22,7 @@ use admin::progress::ProgressService;
 use admin::{ClusterClient, FindingSource, NodeClient};
 use api::{Api, ApiState, ControlLogHandle, Uploads};
 use cluster::consensus::{ConsensusStorage, MissingVoters};
-use cluster::coordinator::BootClock;
+use cluster::coordinator::{BootClock, Clock, TokioClock};
 use cluster::member::{self, LocalNode, MemberDeps};
 use cluster::rpc::Registry;
 use cluster::tcp::{PeerListener, TcpConnector};
@@ -37,15 +38,17 @@ use host::files;
 use ingest::gateway::Gateway;
 use models::rollout::Rollout;
 use monitor::Monitor;
+use platform::Platform;
 use respond::{FINDING_CHANNEL_CAPACITY, FindingChanges};
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
 use telemetry::FindingTraces;
+use triage::IncidentService;
 
+pub use instrumentation::{Instrumentation, NoInstrumentation};
 pub use pipeline::{PipelineFuture, prepare_pipeline};
-pub use services::services;
 pub use tenants::{TenantHost, TenantRules};
 
 pub use cluster::consensus::FatalHandler;
@@ -161,9 +164,16 @@ pub struct RunningNode {
     registry: Arc<Registry>,
     progress: Arc<ProgressService>,
     identity: NodeIdentity,
+    instrumentation: Arc<dyn Instrumentation>,
+    incidents: OnceLock<Arc<IncidentService>>,
 }
 
 impl RunningNode {
+    /// Returns the node's incidents, once [`prepare_pipeline`] has run.
+    pub fn incidents(&self) -> Option<&Arc<IncidentService>> {
+        self.incidents.get()
+    }
+
     /// Waits until the node is a full member, and then clears its directory's copy flag.
     pub async fn wait_admitted(&self, config: &NodeConfig) -> Result<(), Error> {
         self.member.wait_admitted().await;
@@ -182,15 +192,24 @@ fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
     Ok(credentials)
 }
 
-/// Starts a node. It participates once the future from [`prepare_pipeline`] is polled. `fatal`
-/// terminates the process if the disk fails.
-pub fn start(
-    config: &NodeConfig,
-    vault: Arc<NodeVault>,
-    mode: StartMode,
-    fatal: FatalHandler,
-) -> BoxFuture<'_, Result<RunningNode, Error>> {
-    Box::pin(async move {
+/// The choices of a node's start that are not part of its configuration.
+pub struct StartOptions {
+    pub vault: Arc<NodeVault>,
+    pub mode: StartMode,
+    /// Ends the process if the disk fails.
+    pub fatal: FatalHandler,
+    pub instrumentation: Arc<dyn Instrumentation>,
+}
+
+/// Starts a node, in production, in a chaos experiment or in a test. The caller's runtime must be
+/// that of `platform`. The node participates once the future from [`prepare_pipeline`] is polled.
+pub fn start<'a>(
+    platform: &'a Platform,
+    config: &'a NodeConfig,
+    options: StartOptions,
+) -> BoxFuture<'a, Result<RunningNode, Error>> {
+    let StartOptions { vault, mode, fatal, instrumentation } = options;
+    Box::pin(platform.run(async move {
         let bootstrap = mode == StartMode::Bootstrap;
         let credentials = credentials(config)?;
         let stored = cluster_files::load_identity(config)?;
@@ -230,9 +249,9 @@ pub fn start(
             bulk: subsystems.rollout.clone(),
             services: Arc::clone(&subsystems.registry),
             nonce: random(),
-            clock: Arc::new(BootClock::start()),
+            clock: lease_clock(platform),
         };
-        let member = Member::start(me, parts, bootstrap).await?;
+        let member = Member::start(me, instrumentation.adjust_member(parts), bootstrap).await?;
         if bootstrap {
             // Only once the cluster is on disk, so that `--found` can be retried until then.
             cluster_files::store_identity(config, &identity, false)?;
@@ -249,8 +268,16 @@ pub fn start(
         let (config, log, api) = (config.clone(), node.member.reader(), Arc::downgrade(&node.api));
         let deps = tenants::TenantHostDeps { config, log, api, vault, identity, fatal };
         node.tenants = Some(TenantHost::new(deps));
+        node.instrumentation = instrumentation;
         Ok(node)
-    })
+    }))
+}
+
+fn lease_clock(platform: &Platform) -> Arc<dyn Clock> {
+    match platform {
+        Platform::Host => Arc::new(BootClock::start()),
+        Platform::Simulated(_) => Arc::new(TokioClock::start()),
+    }
 }
 
 /// The handlers of one tenant's requests, which must exist before its member does.
@@ -298,6 +325,8 @@ impl Subsystems {
             rollout,
             actor_admin: Arc::default(),
             tenants: None,
+            instrumentation: Arc::new(NoInstrumentation),
+            incidents: OnceLock::new(),
             vault,
             registry,
             progress,

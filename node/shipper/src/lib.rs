@@ -506,5 +506,5 @@ impl LogShipper {
 async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Error> + Send + 'static,
 ) -> Result<T, Error> {
-    tokio::task::spawn_blocking(work).await.map_err(|_| Error::Panicked)?
+    platform::task::spawn_blocking(work).await.map_err(|_| Error::Panicked)?
 }

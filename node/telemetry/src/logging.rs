@@ -1,7 +1,7 @@
 //! The process's log on standard error, with UTC timestamps and a filter that can change.
 
 use cluster::trace::{self, TraceContext};
-use std::io::IsTerminal as _;
+use platform::process::stderr;
 use std::sync::OnceLock;
 use tracing::{Event, Subscriber};
 use tracing_subscriber::filter::{FilterExt as _, LevelFilter, filter_fn};
@@ -32,22 +32,30 @@ pub enum Error {
     NoLog,
 }
 
-/// Installs the subscriber. `RUST_LOG` overrides `default_filter`.
+/// Installs the subscriber, unless there is one. `RUST_LOG` overrides `default_filter`.
 pub fn init(default_filter: &str, is_json: bool) {
     let filter =
         EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(default_filter));
     let initial = filter.to_string();
     let (filter, handle) = reload::Layer::new(filter);
-    let _ = FILTER.set((initial, handle));
-    let log = fmt::layer().with_writer(std::io::stderr);
+    if FILTER.set((initial, handle)).is_err() {
+        return;
+    }
+    let log = fmt::layer().with_writer(stderr).with_timer(write_time as fn(&mut Writer<'_>) -> _);
     let log = match is_json {
         true => log.json().flatten_event(true).map_event_format(WithTraceId).boxed(),
-        false => log.with_target(false).with_ansi(std::io::stderr().is_terminal()).boxed(),
+        false => log.with_target(false).with_ansi(stderr().is_terminal()).boxed(),
     };
     let is_logged =
         filter_fn(|it| it.target() != trace::TARGET).with_max_level_hint(LevelFilter::TRACE);
     let log = log.with_filter(filter.and(is_logged));
     tracing_subscriber::registry().with(log).with(crate::export::layer()).init();
+}
+
+/// Writes the platform's time in RFC 3339, with microseconds.
+fn write_time(out: &mut Writer<'_>) -> std::fmt::Result {
+    let now = jiff::Timestamp::from_microsecond(platform::clock::wall().micros());
+    write!(out, "{:.6}", now.unwrap_or_default())
 }
 
 /// Applies `directives` on top of the filter at start-up, or restores that one for `default`.

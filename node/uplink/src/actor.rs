@@ -14,11 +14,11 @@ use cluster::replication::Replication;
 use cluster::transport::Transport;
 use domain::lock;
 use monitor::{Monitor, Reporter};
+use platform::task::spawn_blocking;
 use serde::Serialize;
 use std::sync::{Arc, Mutex, Weak};
 use std::time::Duration;
 use store::Store;
-use tokio::task::spawn_blocking;
 
 /// The interval between looks at the queue.
 const INTERVAL: Duration = Duration::from_secs(1);

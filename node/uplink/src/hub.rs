@@ -12,10 +12,10 @@ use domain::limits::MAX_FINDING_EXAMPLES;
 use domain::{Filings, FindingId, Timestamp};
 use host::clock::wall;
 use monitor::{Metrics, Reporter};
+use platform::task::spawn_blocking;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 use store::{Commit, Store};
-use tokio::task::spawn_blocking;
 
 const REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);
 

@@ -65,7 +65,7 @@ fn directory(host: &Host) -> Option<Directory> {
     if host.paused.is_some() {
         return None;
     }
-    host.with_node(|part| part.data.as_ref()?.directory().cloned()).flatten()
+    host.with_node(|node| node.data.directory().cloned()).flatten()
 }
 
 impl InProcessWorld {

@@ -16,6 +16,10 @@ const ROT_STREAM: u64 = 130;
 /// Number of bytes in which bit rot flips a bit.
 const CORRUPT_BYTES: usize = 3;
 
+/// The files that bit rot affects.
+const DATABASES: [&str; 5] =
+    ["raft.redb", "raft.journal", "state.redb", cluster::replication::FILE_NAME, "events.redb"];
+
 #[derive(Debug, Default)]
 pub struct SimDiskFaults {
     /// Nodes that have lost their disk, or may have to replace it.
@@ -37,9 +41,9 @@ impl InProcessWorld {
     /// Ends one disk fault on a node and reapplies those that are still active.
     pub(super) fn recover_disk(&mut self, node: usize) {
         let plan = Arc::clone(&self.env.plan);
-        self.hosts[node].disks.recover(&plan);
+        self.hosts[node].end_disk_faults(&plan);
         for action in self.faults.schedule.actions_on(node) {
-            self.hosts[node].disks.apply_fault(&plan, action);
+            self.hosts[node].apply_disk_fault(&plan, action);
         }
     }
 
@@ -77,19 +81,19 @@ impl InProcessWorld {
 
     fn rot_disk(&mut self, node: usize) {
         let drawn = self.env.plan.draw(ROT_STREAM, node as u64, self.hosts[node].incarnation);
-        let all = self.hosts[node].disks.all();
-        all[drawn as usize % all.len()].rot(CORRUPT_BYTES);
+        let host = &self.hosts[node];
+        let path = host.config.data.join(DATABASES[drawn as usize % DATABASES.len()]);
+        if path.exists() {
+            self.check_harness(lock(&host.disk).rot(&path, CORRUPT_BYTES));
+        }
         self.faults.bad_disks.corrupted.insert(node);
     }
 
     /// Replaces a node's disk if it is corrupted, as an operator would after a failed start.
-    /// Returns whether it did.
-    pub(super) fn replace_corrupted_disk(&mut self, node: usize) -> bool {
-        let corrupted = self.faults.bad_disks.corrupted.contains(&node);
-        if corrupted {
+    pub(super) fn replace_corrupted_disk(&mut self, node: usize) {
+        if self.faults.bad_disks.corrupted.contains(&node) {
             self.replace_disk(node);
         }
-        corrupted
     }
 
     /// Removes nodes from the cluster as if they were lost, then restarts them with their old
@@ -116,7 +120,8 @@ impl InProcessWorld {
     }
 
     fn wipe_disk(&mut self, node: usize) {
-        self.hosts[node].lose_disk(&self.env.plan);
+        let wiped = self.hosts[node].lose_disk(&self.env.plan);
+        self.check_harness(wiped);
         self.faults.bad_disks.zombies.remove(&node);
         self.faults.bad_disks.corrupted.remove(&node);
         self.record(node, JournalEvent::DiskReplaced);
@@ -129,7 +134,7 @@ impl InProcessWorld {
         self.faults.bad_disks.leaving.insert(node, Arc::clone(&removed));
         let (transport, observer) =
             (Arc::clone(&self.clients.transport), Arc::clone(&self.env.observer));
-        self.clients.runtime.spawn(async move {
+        self.clients.process.spawn(async move {
             match remove_member(&transport, &all, &name).await {
                 Ok(()) => removed.store(true, Ordering::Relaxed),
                 Err(reason) => {
@@ -148,16 +153,5 @@ impl InProcessWorld {
             self.faults.bad_disks.leaving.remove(&node);
         }
         may
-    }
-
-    /// Handles a failed start. Retries if the disk was full or corrupted, and otherwise records a
-    /// violation.
-    pub(super) fn handle_start_failure(&mut self, node: usize, message: &str) {
-        if self.hosts[node].disks.are_full() || self.replace_corrupted_disk(node) {
-            self.restart_after(node, RESTART_DELAY);
-        } else {
-            let message = format!("failed to start from its stored state: {message}");
-            self.record_violation("X3", node, message);
-        }
     }
 }

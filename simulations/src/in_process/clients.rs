@@ -43,7 +43,7 @@ pub struct ClientContext {
 pub fn start(clients: &ClientHost, context: &Arc<ClientContext>) {
     for (client, (workload, index_in_workload)) in context.plan.clients().enumerate() {
         let client = Client { context: Arc::clone(context), client, workload, index_in_workload };
-        clients.runtime.spawn(client.run());
+        clients.process.spawn(client.run());
     }
 }
 

@@ -18,7 +18,7 @@ impl InProcessWorld {
     pub(super) fn poll_convergence(&mut self) {
         let Some(mut records) = self.unconverged.take() else { return };
         let has = |host: &Host, record: &ReplicatedFinding| {
-            let own = host.with_node(|node| node.replication.get(record.id)).flatten();
+            let own = host.with_node(|node| node.member.replication().get(record.id)).flatten();
             own.is_some_and(|mut own| own.join(record).is_ok_and(|is_changed| !is_changed))
         };
         while records.pop_if(|record| self.running_hosts().all(|it| has(it, record))).is_some() {}

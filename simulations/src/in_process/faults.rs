@@ -138,7 +138,7 @@ impl InProcessWorld {
                 nodes.iter().for_each(|n| self.terminate(*n, power, *restart));
             }
             FaultAction::DiskError(_, restart) => {
-                nodes.iter().for_each(|n| self.hosts[*n].disks.fail_sync());
+                nodes.iter().for_each(|n| self.hosts[*n].fail_sync());
                 self.faults.disk_restart.extend(nodes.iter().map(|n| (*n, *restart)));
             }
             FaultAction::DiskLost(_, restart) => self.damage_disks(&mut nodes, false, *restart),
@@ -149,10 +149,10 @@ impl InProcessWorld {
                 nodes.iter().for_each(|n| self.hosts[*n].rate = 1.0 + ppm / 1e6)
             }
             FaultAction::DiskSlow(..) | FaultAction::DiskFull(_) => {
-                nodes.iter().for_each(|n| self.hosts[*n].disks.apply_fault(&self.env.plan, action));
+                nodes.iter().for_each(|n| self.hosts[*n].apply_disk_fault(&self.env.plan, action));
             }
             FaultAction::ClockStep(_, by) => {
-                let clocks = nodes.iter().map(|n| &self.hosts[*n].offset);
+                let clocks = nodes.iter().map(|n| &self.hosts[*n].machine.epoch);
                 clocks.for_each(|clock| _ = clock.fetch_add(*by, Ordering::Relaxed));
             }
             FaultAction::Drain(Target::Region(name)) => {
@@ -171,9 +171,6 @@ impl InProcessWorld {
 
     fn pause(&mut self, fault: usize, node: usize) {
         let until = self.now + self.env.plan.faults[fault].lasts;
-        if self.hosts[node].paused.is_none() {
-            self.paused_at[node] = self.now;
-        }
         self.hosts[node].paused = self.hosts[node].paused.max(Some(until));
         self.record(node, JournalEvent::Paused);
         self.push(until, ScheduledEvent::Resume(node));
@@ -209,7 +206,7 @@ impl InProcessWorld {
         let (plan, now) = (Arc::clone(&self.env.plan), self.now);
         let (transport, observer) =
             (Arc::clone(&self.clients.transport), Arc::clone(&self.env.observer));
-        self.clients.runtime.spawn(async move {
+        self.clients.process.spawn(async move {
             if let Some(event) =
                 damaged_logs::send(&transport, plan.node_names(), &plan, (at, now)).await
             {
@@ -221,8 +218,7 @@ impl InProcessWorld {
 
     pub(super) fn resume(&mut self, at: usize) {
         if self.hosts[at].paused.is_some_and(|until| until <= self.now) {
-            let paused = self.now - self.paused_at[at];
-            self.hosts[at].resume(paused, &self.env.net);
+            self.hosts[at].resume();
             self.record(at, JournalEvent::Resumed);
         }
     }

@@ -1,38 +1,27 @@
-//! A simulated machine with its own runtime, disks and clocks. Terminating its process drops the
-//! runtime and all its tasks. The disks survive.
+//! A node's machine. Its disk and its clock outlive its processes.
 
 use super::actors::FaultPoints;
-use super::auth::AuthMode;
-use super::detection::{DetectionDeps, WallClock};
-use super::disks::Disks;
-use super::net::{SharedNetwork, TICK};
-use super::observer::{LogObserver, Observer};
-use super::process::{NodeHandle, ProcessState, run_node};
-use super::stream::{SimConnector, SimListener};
-use crate::analyst;
-use crate::experiment::WorkloadKind;
-use crate::ingest;
+use super::auth::CLUSTER;
+use super::environment::{SetupError, SharedEnv};
+use super::observer::RaftFiles;
+use super::probes::Probes;
+use super::process::{NodeProgram, NodeReport};
 use crate::journal::JournalEvent;
-use crate::plan::{Micros, Plan};
-use crate::world::START_TIME;
-use cluster::consensus::{ConsensusStorage, TimingProfile};
-use cluster::coordinator::{Clock, TokioClock};
-use cluster::member::{LocalNode, MemberDeps};
-use cluster::replication::{self, FindingQuery, FindingRank, ReplicatedFinding};
-use cluster::transport::{Connector, NoopHandler, Transport};
-use datapath::DataPath;
-use detection::bundle::Bundle;
-use detection::rules::RuleSet;
-use domain::{Timestamp, lock};
+use crate::plan::{FaultAction, Micros, Plan};
+use crate::simulator::disk::Disk;
+use crate::simulator::process::{Environment, Exit, Kernel, Machine, Process};
+use crate::{analyst, ingest};
+use admin::adapters::cluster_files::open_vault;
+use admin::config::NodeConfig;
+use cluster::replication::{FindingQuery, FindingRank, ReplicatedFinding};
+use cluster::tcp::TcpConnector;
+use cluster::transport::{Identity, Transport};
+use domain::lock;
 use incidents::IncidentId;
-use std::collections::{BTreeMap, BTreeSet};
-use std::sync::atomic::{AtomicI64, Ordering};
+use node::bootstrap::{RunningNode, StartMode, reload_credentials};
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::runtime::{Builder, Runtime};
-use tokio::time::{advance, sleep};
-
-pub const CLUSTER: &str = "simulated";
 
 const DISK_STREAM: u64 = 110;
 const INCARNATION_STREAM: u64 = 111;
@@ -40,251 +29,172 @@ const INCARNATION_STREAM: u64 = 111;
 /// A machine and its process.
 pub struct Host {
     pub index: usize,
-    pub disks: Disks,
-    runtime: Option<Runtime>,
-    pub process: Arc<ProcessState>,
+    pub config: NodeConfig,
+    pub machine: Machine,
+    pub disk: Arc<Mutex<Disk>>,
+    /// Whether the disk was full at any time since the process started. A process cannot use a file
+    /// again after a write ran out of space.
+    pub was_full: bool,
+    process: Option<Process>,
+    pub report: Arc<NodeReport>,
+    /// The node's ID, once it has joined with its current disk.
     pub id: Option<u64>,
     pub incarnation: u64,
     pub paused: Option<Micros>,
-    /// The clock rate relative to simulation time, and the fraction of a millisecond not yet
-    /// applied.
+    /// The clock rate relative to simulation time.
     pub rate: f64,
-    carry: f64,
-    /// The simulation time up to which this host has been stepped.
-    stepped_to: Micros,
-    /// Wall clock offset, in microseconds.
-    pub offset: Arc<AtomicI64>,
     pub fault_points: Arc<FaultPoints>,
 }
 
-pub struct SharedEnv {
-    pub plan: Arc<Plan>,
-    pub net: SharedNetwork,
-    pub observer: Arc<Mutex<Observer>>,
-    pub trust: AuthMode,
-    pub addresses: Arc<BTreeMap<String, usize>>,
-    pub rules: Arc<RuleSet>,
-    /// The model bundle of all nodes, if the plan ingests events.
-    pub models: Option<Arc<Bundle>>,
+fn new_disk(plan: &Plan, index: usize, incarnation: u64) -> Disk {
+    Disk::new(plan.draw(DISK_STREAM, index as u64, incarnation), sync_latency(plan, 0))
 }
 
-impl SharedEnv {
-    pub fn has_ingest(&self) -> bool {
-        self.plan.has_workload(WorkloadKind::Ingest)
-    }
-
-    pub fn connector(&self, host: usize) -> Arc<dyn Connector> {
-        let (net, addresses) = (Arc::clone(&self.net), Arc::clone(&self.addresses));
-        Arc::new(SimConnector { net, host, addresses })
-    }
+fn sync_latency(plan: &Plan, extra: Micros) -> Duration {
+    Duration::from_micros(plan.tuning.sync.1 + extra)
 }
 
 impl Host {
-    pub fn new(plan: &Plan, index: usize) -> Self {
-        Self {
+    pub fn new(env: &SharedEnv, index: usize) -> Result<Self, SetupError> {
+        let disk = Arc::new(Mutex::new(new_disk(&env.plan, index, 0)));
+        Ok(Self {
             index,
-            disks: Disks::new(plan, plan.draw(DISK_STREAM, index as u64, 0)),
-            runtime: None,
-            process: Arc::default(),
+            config: env.configure(index)?,
+            machine: Machine { disk: Some(Arc::clone(&disk)), ..env.machine(index) },
+            disk,
+            was_full: false,
+            process: None,
+            report: Arc::default(),
             id: None,
             incarnation: 0,
             paused: None,
             rate: 1.0,
-            carry: 0.0,
-            stepped_to: 0,
-            offset: Arc::default(),
             fault_points: Arc::default(),
-        }
+        })
     }
 
     pub const fn is_up(&self) -> bool {
-        self.runtime.is_some()
+        self.process.is_some()
+    }
+
+    /// Returns how the process has ended, if it has and was not cleaned up yet.
+    pub fn exit_status(&self) -> Option<Exit> {
+        self.process.as_ref()?.kernel.exit_status()
     }
 
     /// Starts the process from the current disk contents. The first process of the first node
     /// bootstraps the cluster.
-    pub fn boot(&mut self, env: &SharedEnv) -> Result<(), String> {
+    pub fn boot(&mut self, env: &SharedEnv) {
         self.incarnation += 1;
-        self.disks.on_open();
-        (self.process, self.fault_points) = (Arc::default(), Arc::default());
+        self.was_full = lock(&self.disk).is_full;
+        self.report = Arc::default();
+        self.fault_points = Arc::default();
+
+        let probes = Probes {
+            node: self.index,
+            plan: Arc::clone(&env.plan),
+            observer: Arc::clone(&env.observer),
+            files: RaftFiles {
+                dir: self.config.data.clone(),
+                disk: Arc::clone(&self.disk),
+                inspector: env.inspector(),
+            },
+            fault_points: self.fault_points.clone(),
+        };
+        let is_founder = self.index == 0 && self.incarnation == 1;
+        let program = NodeProgram {
+            config: self.config.clone(),
+            mode: if is_founder { StartMode::Bootstrap } else { StartMode::Join },
+            instrumentation: Arc::new(probes),
+            models: env.models.clone(),
+            report: Arc::clone(&self.report),
+        };
+
         let seed = env.plan.draw(INCARNATION_STREAM, self.index as u64, self.incarnation);
-        let runtime = runtime(seed)?;
-        {
-            let _context = runtime.enter();
-            let started = self.start(env, seed)?;
-            runtime.spawn(started);
-        }
-        let mut net = lock(&env.net);
-        net.listen(self.index);
-        self.stepped_to = net.now();
-        self.runtime = Some(runtime);
-        Ok(())
-    }
-
-    fn open_storage(
-        &self,
-        env: &SharedEnv,
-    ) -> Result<(ConsensusStorage, replication::ReplicaStorage), String> {
-        let (plan, at) = (&env.plan, self.index);
-        let fatal = ProcessState::fatal(&self.process);
-        let Disks { log, journal, state, findings, max_latency, .. } = &self.disks;
-        let backends = [log.backend(), journal.backend(), state.backend()];
-        let storage = ConsensusStorage::with_backends(backends, max_latency.clone(), fatal.clone());
-        let storage = storage.map_err(|e| format!("failed to open the Raft storage: {e}"))?;
-        let disks = [log.clone(), journal.clone()];
-        let log_observer =
-            LogObserver::new(Arc::clone(&env.observer), at, storage.applied(), disks);
-        let storage = storage.with_observer(Arc::new(log_observer));
-        let (backend, latency) = (findings.backend(), max_latency.clone());
-        let findings = replication::ReplicaStorage::with_backend(backend, latency, CLUSTER, fatal);
-        let findings = findings.map_err(|e| format!("failed to open the finding store: {e}"))?;
-        let compare = Duration::from_micros(plan.tuning.compare_every);
-        let all = Arc::clone(&env.observer);
-        let findings = findings
-            .with_retention(Duration::from_micros(plan.tuning.retention))
-            .with_sync_interval(compare, compare * 2)
-            .with_observer(Arc::new(move |id, last| {
-                lock(&all).record(at, JournalEvent::Collected(id, last))
-            }));
-        Ok((storage, findings))
-    }
-
-    fn start(
-        &self,
-        env: &SharedEnv,
-        seed: u64,
-    ) -> Result<impl Future<Output = ()> + Send + 'static + use<>, String> {
-        let (plan, at) = (&env.plan, self.index);
-        let process = Arc::clone(&self.process);
-        let (storage, findings) = self.open_storage(env)?;
-        let transport = env.trust.transport(plan, at, env.connector(at), seed);
-        let transport = Arc::new(transport.map_err(|e| format!("invalid node name: {e}"))?);
-        let (net, offset) = (Arc::clone(&env.net), Arc::clone(&self.offset));
-        let wall: WallClock = Arc::new(move || {
-            let now = START_TIME + lock(&net).now() as i64 + offset.load(Ordering::Relaxed);
-            Timestamp::from_micros(now)
-        });
-        let data = Arc::new(DataPath::default());
-        let kinds = [WorkloadKind::Ingest, WorkloadKind::Responses, WorkloadKind::Incidents];
-        let detection = kinds.into_iter().any(|kind| plan.has_workload(kind)).then(|| {
-            let node_parts = (at, Arc::clone(&data), Arc::clone(&self.fault_points));
-            DetectionDeps::open(node_parts, &self.disks.events, env, Arc::clone(&wall))
-        });
-        let detection =
-            detection.transpose().map_err(|e| format!("failed to open the event store: {e}"))?;
-        let node = &plan.nodes[at];
-        let local = LocalNode {
-            id: self.id.unwrap_or_default(),
-            name: node.name.clone(),
-            region: plan.regions[node.region].clone(),
-            address: node.name.clone(),
-            incarnation: self.incarnation,
-            is_voter: node.voter,
-        };
-        let bootstrap = at == 0 && self.incarnation == 1;
-        let mut seeds = plan.node_names();
-        seeds.retain(|name| *name != local.name && !bootstrap);
-        let first =
-            if self.incarnation > 1 { seeds.clone() } else { vec![plan.nodes[0].name.clone()] };
-        let parts = MemberDeps {
-            transport: Arc::clone(&transport),
-            listener: Box::new(SimListener { net: Arc::clone(&env.net), host: at }),
-            storage,
-            findings,
-            wall,
-            profile: profile(plan),
-            seeds,
-            data,
-            bulk: Arc::new(NoopHandler),
-            services: detection.as_ref().map(|it| Arc::clone(&it.registry)).unwrap_or_default(),
-            nonce: seed,
-            clock: Arc::new(TokioClock::start()) as Arc<dyn Clock>,
-        };
-        Ok(run_node(local, parts, (bootstrap, first), detection, process))
+        let environment = super::environment::logging(&self.config.name);
+        let process = Process::new(Kernel::new(self.machine.clone(), environment, seed));
+        process.spawn(program.run(process.platform()));
+        self.process = Some(process);
     }
 
     /// Runs the process up to simulation time `to`.
-    pub fn step(&mut self, to: Micros, net: &SharedNetwork) {
-        if self.paused.is_some() || to <= self.stepped_to {
-            return;
+    pub fn step(&mut self, to: Micros) {
+        if let (Some(process), None) = (&mut self.process, self.paused) {
+            process.step(to, self.rate);
         }
-        let Some(runtime) = &self.runtime else { return };
-        let from = std::mem::replace(&mut self.stepped_to, to);
-        self.carry += (to - from) as f64 / 1_000.0 * self.rate;
-        let millis = self.carry as u64;
-        self.carry -= millis as f64;
-        runtime.block_on(async {
-            lock(net).start_step((from, to));
-            sleep(Duration::from_millis(millis)).await;
-        });
-        lock(net).end_step();
     }
 
-    /// Resumes the process and advances its clocks by the length of the pause.
-    pub fn resume(&mut self, paused: Micros, net: &SharedNetwork) {
+    pub fn resume(&mut self) {
         self.paused = None;
-        let now = lock(net).now();
-        self.stepped_to = now;
-        if let Some(runtime) = &self.runtime {
-            runtime.block_on(async {
-                lock(net).start_step((now, now + TICK));
-                advance(Duration::from_micros(paused)).await;
-            });
-            lock(net).end_step();
+        if let Some(process) = &mut self.process {
+            process.resume();
         }
     }
 
-    /// Calls `act` inside the process's runtime context, so that it can read the process's clocks.
-    pub fn with_node<R>(&self, act: impl FnOnce(&NodeHandle) -> R) -> Option<R> {
-        let runtime = self.runtime.as_ref()?;
-        let handle = self.process.handle()?;
-        let _context = runtime.enter();
-        Some(act(&handle))
+    fn running(&self) -> Option<(&Process, Arc<RunningNode>)> {
+        let process = self.process.as_ref().filter(|_| self.exit_status().is_none())?;
+        Some((process, lock(&self.report.node).upgrade()?))
     }
 
-    pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
-        if let Some(runtime) = &self.runtime {
-            runtime.spawn(task);
-        }
+    /// Calls `act` as a part of the node's process.
+    pub fn with_node<R>(&self, act: impl FnOnce(&RunningNode) -> R) -> Option<R> {
+        let (process, node) = self.running()?;
+        Some(process.enter(|| act(&node)))
     }
 
     /// Kills the process. With `power_cut`, unsynced data may be lost.
-    pub fn kill(&mut self, power_cut: bool, net: &SharedNetwork) {
-        let Some(runtime) = self.runtime.take() else { return };
-        let id = *lock(&self.process.id);
-        self.id = id.or(self.id);
-        for disk in self.disks.all() {
-            if power_cut { disk.power_cut() } else { disk.kill() }
+    pub fn kill(&mut self, power_cut: bool) -> std::io::Result<()> {
+        if power_cut {
+            lock(&self.machine.net).power_off(self.index);
         }
-        lock(net).start_teardown(self.index, !power_cut);
         self.paused = None;
-        *lock(&self.process.handle) = None;
-        drop(runtime);
-        lock(net).finish_teardown(self.index);
+        self.process = None;
+        if power_cut { lock(&self.disk).power_cut() } else { Ok(()) }
     }
 
-    /// Rotates the node's certificate. The new one is used until the next restart.
-    pub fn rotate_certificate(&self, env: &SharedEnv) -> Result<(), cluster::transport::Error> {
-        if let AuthMode::Tls(pki) = &env.trust {
-            let credentials = pki.issue(&env.plan, self.index)?;
-            self.with_node(|handle| handle.transport.rotate(credentials));
-        }
+    /// Replaces the node's certificate, and has it reloaded as SIGHUP would.
+    pub fn rotate_certificate(&self, env: &SharedEnv) -> Result<(), SetupError> {
+        env.issue_certificate(&self.config)?;
+        self.with_node(|node| reload_credentials(&self.config, &node.member)).transpose()?;
         Ok(())
     }
 
-    /// Replaces the disks with empty ones and forgets the node's identity.
-    pub fn lose_disk(&mut self, plan: &Plan) {
-        self.disks = Disks::new(plan, plan.draw(DISK_STREAM, self.index as u64, self.incarnation));
-        (self.id, self.process) = (None, Arc::default());
+    pub fn apply_disk_fault(&mut self, plan: &Plan, action: &FaultAction) {
+        let mut disk = lock(&self.disk);
+        match action {
+            FaultAction::DiskSlow(_, by) => disk.sync_latency = sync_latency(plan, *by),
+            FaultAction::DiskFull(_) => {
+                disk.is_full = true;
+                self.was_full = true;
+            }
+            _ => {}
+        }
+    }
+
+    /// Makes the next sync of the Raft journal fail.
+    pub fn fail_sync(&self) {
+        lock(&self.disk).failing_sync = Some(self.config.data.join("raft.journal"));
+    }
+
+    pub fn end_disk_faults(&self, plan: &Plan) {
+        let mut disk = lock(&self.disk);
+        disk.sync_latency = sync_latency(plan, 0);
+        disk.is_full = false;
+    }
+
+    /// Replaces the disk with an empty one, so that the node forgets its identity.
+    pub fn lose_disk(&mut self, plan: &Plan) -> Result<(), ::host::files::Error> {
+        *lock(&self.disk) = new_disk(plan, self.index, self.incarnation);
+        self.id = None;
+        ::host::files::remove_dir(&self.config.data)
     }
 
     pub fn findings(&self) -> Vec<ReplicatedFinding> {
-        let Some((runtime, handle)) = self.runtime.as_ref().zip(self.process.handle()) else {
-            return Vec::new();
-        };
-        let (mut query, mut all) = (FindingQuery::default(), Vec::new());
+        let Some((process, node)) = self.running() else { return Vec::new() };
+        let mut query = FindingQuery::default();
+        let mut all = Vec::new();
         loop {
-            let page = runtime.block_on(handle.replication.list(&query));
+            let page = process.block_on(node.member.replication().list(&query));
             query.after = page.records.last().map(FindingRank::from_record);
             let more = page.matching > page.records.len() as u64;
             all.extend(page.records);
@@ -296,10 +206,9 @@ impl Host {
 
     /// Returns a journal event for each of `ids` that this node resolves.
     pub fn resolve_incidents(&self, ids: &BTreeSet<IncidentId>) -> Vec<JournalEvent> {
-        let service = lock(&self.process.incidents).upgrade();
-        let snapshot = self.runtime.as_ref().zip(service).and_then(|(runtime, service)| {
-            runtime.block_on(async move { service.snapshot().await.ok() })
-        });
+        let running = self.running().filter(|_| !ids.is_empty());
+        let snapshot =
+            running.and_then(|(process, node)| process.block_on(node.incidents()?.snapshot()).ok());
         let Some(snapshot) = snapshot else { return Vec::new() };
         let resolve = |id: &IncidentId| {
             let to = snapshot.list.resolve(*id)?.id;
@@ -308,60 +217,33 @@ impl Host {
         ids.iter().filter_map(resolve).collect()
     }
 
-    /// Returns journal events for the verdicts stored on this node's disk.
-    pub fn stored_verdicts(&self) -> store::Result<Vec<JournalEvent>> {
-        ingest::stored_verdicts(&store::Store::with_backend(self.disks.events.backend())?)
+    /// Kills the node, and returns journal events for the verdicts on its disk.
+    pub fn stored_verdicts(&mut self, env: &SharedEnv) -> Result<Vec<JournalEvent>, SetupError> {
+        self.kill(false)?;
+        let path = self.config.data.join("events.redb");
+        if !path.exists() {
+            return Ok(Vec::new());
+        }
+        let _inspector = env.inspector().enter();
+        let _vault = open_vault(&self.config, false)?;
+        let store = store::Store::open(&path)?;
+        Ok(ingest::stored_verdicts(&store)?)
     }
 }
 
-/// Builds a current-thread runtime with a paused clock. With this repository's build settings,
-/// tokio's RNG is seeded from `seed`.
-#[cfg_attr(not(tokio_unstable), expect(unused_variables, reason = "as in `cargo install --git`"))]
-pub fn runtime(seed: u64) -> Result<Runtime, String> {
-    let mut builder = Builder::new_current_thread();
-    builder.enable_time().start_paused(true);
-    #[cfg(tokio_unstable)]
-    builder.rng_seed(tokio::runtime::RngSeed::from_bytes(&seed.to_le_bytes()));
-    builder.build().map_err(|e| format!("failed to start a runtime: {e}"))
-}
-
-fn profile(plan: &Plan) -> TimingProfile {
-    let (heartbeat, election_min, election_max) = plan.tuning.consensus;
-    let micros = Duration::from_micros;
-    TimingProfile {
-        heartbeat: micros(heartbeat),
-        election_min: micros(election_min),
-        election_max: micros(election_max),
-        install_snapshot: Duration::from_secs(5),
-    }
-}
-
-/// The host that runs all clients.
+/// The host that runs all clients, and the services that the cluster calls.
 pub struct ClientHost {
-    pub runtime: Runtime,
+    pub process: Process,
     pub transport: Arc<Transport>,
-    /// The simulation time up to which the clients have been stepped.
-    stepped_to: Micros,
 }
 
 impl ClientHost {
-    pub fn new(env: &SharedEnv) -> Result<Self, String> {
-        let (at, seed) = (env.plan.nodes.len(), env.plan.draw(INCARNATION_STREAM, u64::MAX, 0));
-        lock(&env.net).power_on(at);
-        let transport = env.trust.transport(&env.plan, at, env.connector(at), seed);
-        let transport = Arc::new(transport.map_err(|e| e.to_string())?);
-        Ok(Self { runtime: runtime(seed)?, transport, stepped_to: 0 })
-    }
-
-    pub fn step(&mut self, to: Micros, net: &SharedNetwork) {
-        if to <= self.stepped_to {
-            return;
-        }
-        let from = std::mem::replace(&mut self.stepped_to, to);
-        self.runtime.block_on(async {
-            lock(net).start_step((from, to));
-            sleep(Duration::from_micros(to - from)).await;
-        });
-        lock(net).end_step();
+    pub fn new(env: &SharedEnv) -> Result<Self, SetupError> {
+        let seed = env.plan.draw(INCARNATION_STREAM, u64::MAX, 0);
+        let machine = env.machine(env.plan.nodes.len());
+        let process = Process::new(Kernel::new(machine, Environment::default(), seed));
+        let credentials = env.pki.credentials(&Identity::operator(CLUSTER, "clients")?)?;
+        let transport = Transport::new(credentials, Arc::new(TcpConnector), None, seed);
+        Ok(Self { process, transport: Arc::new(transport) })
     }
 }

@@ -1,26 +1,28 @@
 //! Connection attempts by unauthenticated peers.
 
 use super::InProcessWorld;
-use super::auth::AuthMode;
-use super::host::{CLUSTER, SharedEnv};
+use super::auth::{CLUSTER, start_time};
+use super::environment::SharedEnv;
 use crate::intruders::{ATTEMPT_INTERVAL, IntruderConfig, Intruders, is_served};
 use crate::journal::JournalEvent;
 use crate::plan::Micros;
-use cluster::transport::Error;
+use cluster::tcp::TcpConnector;
+use cluster::transport::{Connector, Error};
 use domain::lock;
 use std::sync::Arc;
 
-/// Creates the unauthenticated peers. Returns `None` if the cluster runs without certificates.
-pub fn intruders(env: &SharedEnv) -> Result<Option<Intruders>, Error> {
-    let AuthMode::Tls(pki) = &env.trust else { return Ok(None) };
+/// Creates the unauthenticated peers.
+pub fn intruders(env: &SharedEnv) -> Result<Intruders, Error> {
+    let pki = &env.pki;
     let config = IntruderConfig {
         cluster: CLUSTER,
         authority: &pki.authority,
         other: &pki.other,
         trusted_roots: &pki.trusted_roots,
-        created: pki.created,
+        created: start_time(),
     };
-    Intruders::new(&config, &env.connector(env.plan.nodes.len()), env.plan.seed).map(Some)
+    let connector: Arc<dyn Connector> = Arc::new(TcpConnector);
+    Intruders::new(&config, &connector, env.plan.seed)
 }
 
 impl InProcessWorld {
@@ -30,7 +32,7 @@ impl InProcessWorld {
         let Some((node, credential, transport)) = next else { return ATTEMPT_INTERVAL };
         let address = self.env.plan.nodes[node].name.clone();
         let observer = Arc::clone(&self.env.observer);
-        self.clients.runtime.spawn(async move {
+        self.clients.process.spawn(async move {
             let served = is_served(transport, address).await;
             lock(&observer).record(node, JournalEvent::Intrusion { credential, served });
         });

@@ -1,18 +1,20 @@
 //! Observes nodes for the journal, through log apply hooks and periodic polling.
 
 use super::actuators::Effects;
-use super::net::SharedNetwork;
 use crate::committed::{CommittedState, hash_words};
 use crate::journal::{Journal, JournalEvent};
 use crate::plan::Plan;
+use crate::simulator::disk::Disk;
+use crate::simulator::net::SharedNetwork;
 use cluster::consensus::{Promise, RaftObserver, RecoveredState};
 use coordination::control_log::{CommandReply, CommandRequest, ControlLog};
 use domain::codec;
 use domain::entropy::mix64;
 use domain::lock;
+use platform::Platform;
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
-use store::sim::SimDisk;
 
 /// The journal and the state needed to write it.
 pub struct Observer {
@@ -84,21 +86,38 @@ pub struct LogObserver {
     node: usize,
     /// Hash chain over all entries applied so far.
     chain: Mutex<u64>,
-    /// The disks of the Raft log and its journal.
-    disks: [SimDisk; 2],
+    files: RaftFiles,
     promised: AtomicU64,
-    inspected: Mutex<DiskSnapshot>,
+    /// The durable state at the last inspection.
+    inspected: Mutex<Option<RecoveredState>>,
 }
 
-/// The durable state at the last inspection, and the disks' change counters at that time.
-#[derive(Default)]
-struct DiskSnapshot {
-    changes: [u64; 2],
-    durable: Option<RecoveredState>,
+/// The Raft log of a node.
+#[derive(Clone)]
+pub struct RaftFiles {
+    pub dir: PathBuf,
+    pub disk: Arc<Mutex<Disk>>,
+    pub inspector: Platform,
 }
 
-/// Sampling interval for verifying log promises after the disks have changed, which takes about a
-/// millisecond.
+impl RaftFiles {
+    /// Returns the state that a restart would find after the loss of all unsynced writes.
+    fn recover(&self) -> Option<RecoveredState> {
+        // Within the node's directory, so that its vault can decrypt the copies.
+        let copies = tempfile::tempdir_in(&self.dir).ok()?;
+        for name in ["raft.redb", "raft.journal"] {
+            lock(&self.disk).copy_durable(&self.dir.join(name), &copies.path().join(name)).ok()?;
+        }
+        let _inspector = self.inspector.enter();
+        RecoveredState::read(copies.path()).ok()
+    }
+
+    fn is_journal_synced(&self) -> bool {
+        lock(&self.disk).is_synced(&self.dir.join("raft.journal"))
+    }
+}
+
+/// Sampling interval for verifying log promises, which takes a few milliseconds.
 ///
 /// Votes are always verified, and so is every promise made while the journal has unsynced data. The
 /// log itself is usually unsynced: it is checkpointed lazily, and the journal covers the
@@ -111,31 +130,30 @@ impl LogObserver {
         observer: Arc<Mutex<Observer>>,
         node: usize,
         applied: u64,
-        disks: [SimDisk; 2],
+        files: RaftFiles,
     ) -> Self {
         let chain = Mutex::new(lock(&observer).committed.chain_at(applied));
         let (promised, inspected) = (AtomicU64::new(0), Mutex::default());
-        Self { observer, node, chain, disks, promised, inspected }
+        Self { observer, node, chain, files, promised, inspected }
     }
 
     /// Checks R4: the promised state would survive an immediate power cut.
     fn is_durable(&self, promise: Promise) -> bool {
         let number = self.promised.fetch_add(1, Ordering::Relaxed);
-        let changes = self.disks.each_ref().map(SimDisk::changes);
+        let honors =
+            |state: Option<RecoveredState>| state.is_some_and(|state| state.honors(promise));
         let mut inspected = lock(&self.inspected);
-        if inspected.durable.is_none() || inspected.changes != changes {
+
+        let is_sampled = number.is_multiple_of(VERIFY_ONE_IN);
+        if is_sampled || !honors(*inspected) {
             let is_vote = matches!(promise, Promise::Vote { .. });
-            let synced = self.disks[1].is_synced();
-            if synced && !is_vote && !number.is_multiple_of(VERIFY_ONE_IN) {
+            if !is_sampled && !is_vote && self.files.is_journal_synced() {
                 return true;
             }
-            let copies = self.disks.each_ref().map(|disk| disk.as_synced().backend());
-            // Files that cannot be opened hold no durable state.
-            *inspected =
-                DiskSnapshot { changes, durable: RecoveredState::from_backends(copies).ok() };
+            *inspected = self.files.recover();
         }
         lock(&self.observer).promises += 1;
-        inspected.durable.is_some_and(|durable| durable.honors(promise))
+        honors(*inspected)
     }
 }
 

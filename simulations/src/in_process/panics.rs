@@ -32,12 +32,11 @@ pub fn take() -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::in_process::host;
 
     #[test]
     fn task_panic_is_captured() {
         capture();
-        let runtime = host::runtime(1).unwrap();
+        let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
         let task = runtime.spawn(async { panic!("no such workload") });
         assert!(runtime.block_on(task).is_err());
         let all = take();

@@ -1,106 +1,91 @@
-//! The main task of a simulated node process: cluster membership and detection.
+//! The main task of a simulated node. It takes the steps of `watchfire node`.
 
-use super::detection::DetectionDeps;
-use cluster::consensus::FatalHandler;
-use cluster::control::NodeStatus;
-use cluster::coordinator::Ownership;
-use cluster::member::{self, ControlLogReader, LocalNode, Member, MemberDeps};
-use cluster::replication::Replication;
-use cluster::transport::Transport;
-use datapath::DataPath;
+use super::environment::SetupError;
+use crate::ingest::RULE;
+use admin::adapters::cluster_files::open_vault;
+use admin::config::NodeConfig;
+use detection::bundle::Bundle;
+use detection::rules::RuleSet;
 use domain::lock;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, Weak};
-use std::time::Duration;
-use triage::IncidentService;
+use node::bootstrap::{self, FatalHandler, Instrumentation, RunningNode, StartMode, StartOptions};
+use pipeline::recorder::{latest_bundle, store_bundle};
+use pipeline::rules::ReloadableRules;
+use platform::Platform;
+use std::sync::{Arc, LazyLock, Mutex, Weak};
 
-const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
-
-/// The harness's handle to a running cluster member.
-#[derive(Clone)]
-pub struct NodeHandle {
-    pub view: ControlLogReader,
-    pub ownership: Ownership,
-    pub replication: Arc<Replication>,
-    pub transport: Arc<Transport>,
-    /// The data path, if the node runs detection.
-    pub data: Option<Arc<DataPath>>,
-    /// Returns the node's status, including its control log digest.
-    pub status: Arc<dyn Fn() -> Option<NodeStatus> + Send + Sync>,
-}
+/// The built-in rules, plus one that matches known-bad events on its own. All runs share them.
+static RULES: LazyLock<Arc<RuleSet>> =
+    LazyLock::new(|| Arc::new(RuleSet::load(true, &[("known-bad.yml".into(), RULE.into())]).0));
 
 /// The state that a process reports to the harness.
 #[derive(Default)]
-pub struct ProcessState {
-    pub handle: Mutex<Option<NodeHandle>>,
-    pub id: Mutex<Option<u64>>,
-    pub incidents: Mutex<Weak<IncidentService>>,
-    /// Set when the disk or the detection pipeline has failed and the process must exit.
-    pub fatal: AtomicBool,
+pub struct NodeReport {
+    /// Weak, so that the node ends with its process.
+    pub node: Mutex<Weak<RunningNode>>,
+    /// The reason for which the process has exited.
     pub error: Mutex<Option<String>>,
-    pub detection_error: Mutex<Option<String>>,
 }
 
-impl ProcessState {
-    /// Returns a handler that marks the process for termination on a disk error.
-    pub fn fatal(state: &Arc<Self>) -> FatalHandler {
-        let state = Arc::clone(state);
-        FatalHandler::new(move |error| {
-            lock(&state.error).get_or_insert_with(|| error.to_string());
-            state.fatal.store(true, Ordering::Relaxed);
-        })
-    }
-
-    /// Returns the node's handle once it has joined the cluster.
-    pub fn handle(&self) -> Option<NodeHandle> {
-        lock(&self.handle).clone()
+impl NodeReport {
+    fn exit(&self, error: &dyn std::fmt::Display) {
+        lock(&self.error).get_or_insert_with(|| error.to_string());
+        platform::process::exit(1);
     }
 }
 
-/// Runs a node until its process is terminated. With `bootstrap`, the node creates the cluster.
-/// Otherwise a node without an ID requests one from `peers`.
-pub async fn run_node(
-    mut local: LocalNode,
-    parts: MemberDeps,
-    (bootstrap, peers): (bool, Vec<String>),
-    detection: Option<DetectionDeps>,
-    state: Arc<ProcessState>,
-) {
-    let transport = Arc::clone(&parts.transport);
-    let id = match local.id {
-        0 if bootstrap => Ok(1),
-        0 => member::reserve_node_id(&transport, &peers, &local.address, JOIN_TIMEOUT).await,
-        id => Ok(id),
-    };
-    let started = match id {
-        Ok(id) => {
-            local.id = id;
-            *lock(&state.id) = Some(id);
-            Member::start(local, parts, bootstrap).await
+pub struct NodeProgram {
+    pub config: NodeConfig,
+    pub mode: StartMode,
+    pub instrumentation: Arc<dyn Instrumentation>,
+    /// The models that a new node gets, as if it had trained them.
+    pub models: Option<Arc<Bundle>>,
+    pub report: Arc<NodeReport>,
+}
+
+impl NodeProgram {
+    pub async fn run(self, platform: Platform) {
+        let node = match self.start(&platform).await {
+            Ok(node) => Arc::new(node),
+            Err(error) => return self.report.exit(&format!("failed to start: {error}")),
+        };
+        match self.serve(&node).await {
+            Ok(()) => self.report.exit(&"detection stopped unexpectedly"),
+            Err(error) => self.report.exit(&error),
         }
-        Err(error) => Err(error),
-    };
-    let member = match started {
-        Ok(member) => Arc::new(member),
-        Err(error) => {
-            *lock(&state.error) = Some(error.to_string());
-            return;
-        }
-    };
-    let weak = Arc::downgrade(&member);
-    let handle = NodeHandle {
-        view: member.reader(),
-        ownership: member.ownership(),
-        replication: Arc::clone(member.replication()),
-        transport: Arc::clone(&transport),
-        data: detection.as_ref().map(|detection| Arc::clone(&detection.data)),
-        status: Arc::new(move || Some(weak.upgrade()?.status())),
-    };
-    *lock(&state.handle) = Some(handle);
-    match detection {
-        Some(detection) => detection.run(&member, transport, state).await,
-        None => drop(member.spawn_services().join_all().await),
     }
-    std::future::pending::<()>().await;
-    drop(member);
+
+    async fn start(&self, platform: &Platform) -> Result<RunningNode, SetupError> {
+        let report = Arc::clone(&self.report);
+        let options = StartOptions {
+            vault: open_vault(&self.config, true)?,
+            mode: self.mode,
+            fatal: FatalHandler::new(move |error| report.exit(error)),
+            instrumentation: Arc::clone(&self.instrumentation),
+        };
+        let node = bootstrap::start(platform, &self.config, options).await?;
+
+        if let Some(models) = &self.models
+            && latest_bundle(&node.events)?.is_none()
+        {
+            store_bundle(&node.events, models)?;
+        }
+        Ok(node)
+    }
+
+    async fn serve(&self, node: &Arc<RunningNode>) -> Result<(), SetupError> {
+        if let Some(tenants) = &node.tenants {
+            tenants.load_rules_with(Arc::new(|_| rules()));
+        }
+        let actors = bootstrap::prepare_pipeline(&self.config, node, Arc::new(rules()?)).await?;
+        *lock(&self.report.node) = Arc::downgrade(node);
+
+        tokio::select! {
+            ended = actors => Ok(ended?),
+            Err(error) = node.wait_admitted(&self.config) => Err(error.into()),
+        }
+    }
+}
+
+fn rules() -> Result<ReloadableRules, String> {
+    ReloadableRules::new(Box::new(|| Ok(Arc::clone(&RULES))))
 }

@@ -1,20 +1,22 @@
 //! Forms the cluster as in production: the first node bootstraps it, and the others request IDs and
 //! join.
 
+use super::environment::SetupError;
 use super::{InProcessWorld, ScheduledEvent, actuators};
 use crate::experiment::WorkloadKind;
 use crate::journal::GroundTruth;
 use crate::operations::prepare_bundles;
 use crate::plan::{MILLI, Micros, SECOND};
 use crate::world::{START_TIME, finding_record};
-use cluster::control::{self, ControlRequest, ControlResponse};
+use admin::ClusterClient;
+use cluster::control::{self, ControlRequest};
 use coordination::control_log::{Client, Command, CommandRequest};
 use coordination::findings::{ReplicatedFinding, SourceCount};
 use coordination::spread::WORKLOADS;
 use domain::lock;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
+use tokio::sync::oneshot;
 
 const HARNESS_CLIENT: Client = Client { opened: 0, nonce: 1 };
 
@@ -37,11 +39,8 @@ impl InProcessWorld {
         self.wait_until("all nodes to join", |world| world.is_formed())?;
         self.register_bundles()?;
         if self.env.plan.has_workload(WorkloadKind::Responses) {
-            for command in actuators::commands() {
-                self.propose(command);
-                let deadline = self.now + SECOND;
-                self.wait_until("the playbook to be published", |world| world.now >= deadline)?;
-            }
+            let observer = Arc::clone(&self.env.observer);
+            self.prepare("the playbook", actuators::set_up(self.cluster_client(), observer))?;
         }
         let findings = self.seed_findings();
         let settled = self.now + SECOND;
@@ -87,7 +86,7 @@ impl InProcessWorld {
         let plan = &self.env.plan;
         let voters = plan.voters().len().max(1);
         let is_ready = |host: &super::Host| {
-            let status = host.with_node(|handle| (handle.status)()).flatten();
+            let status = host.with_node(|node| node.member.status());
             status.is_some_and(|status| {
                 status.members.len() == plan.nodes.len()
                     && status.members.values().all(|member| member.admitted)
@@ -104,17 +103,30 @@ impl InProcessWorld {
     fn register_bundles(&mut self) -> Result<(), String> {
         let ids: Vec<u64> = self.hosts.iter().filter_map(|host| host.id).collect();
         prepare_bundles(&ids).into_iter().for_each(|command| self.propose(command));
-        let (transport, first) =
-            (Arc::clone(&self.clients.transport), vec![self.env.plan.nodes[0].name.clone()]);
-        let done = Arc::new(AtomicBool::new(false));
-        let flag = Arc::clone(&done);
-        self.clients.runtime.spawn(async move {
+        let transport = Arc::clone(&self.clients.transport);
+        let nodes = self.env.plan.node_names();
+        self.prepare("the bundles", async move {
             let request = ControlRequest::Flags { linearizable: true };
-            let response = control::call_leader(&transport, &first, &request, COMMIT_TIMEOUT).await;
-            let ok = matches!(response, Ok(ControlResponse::Flags(..)));
-            flag.store(ok, Ordering::Relaxed);
-        });
-        self.wait_until("bundles to be registered", |_| done.load(Ordering::Relaxed))
+            control::call_leader(&transport, &nodes, &request, COMMIT_TIMEOUT).await?;
+            Ok(())
+        })
+    }
+
+    pub(super) fn cluster_client(&self) -> ClusterClient {
+        ClusterClient::new(Arc::clone(&self.clients.transport), self.env.plan.node_names())
+    }
+
+    /// Runs a task on the client host, and the simulation until the task is done.
+    pub(super) fn prepare<T: Send + 'static>(
+        &mut self,
+        subject: &str,
+        task: impl Future<Output = Result<T, SetupError>> + Send + 'static,
+    ) -> Result<T, String> {
+        let (done, mut outcome) = oneshot::channel();
+        self.clients.process.spawn(async { _ = done.send(task.await) });
+        self.wait_until(subject, |_| !outcome.is_empty())?;
+        let outcome = outcome.try_recv().map_err(|error| error.to_string())?;
+        outcome.map_err(|error| format!("failed to set up {subject}: {error}"))
     }
 
     pub(super) fn propose(&mut self, command: Command) {
@@ -123,7 +135,7 @@ impl InProcessWorld {
         let request = ControlRequest::Propose(Box::new(request));
         let transport = Arc::clone(&self.clients.transport);
         let all: Vec<String> = self.env.plan.node_names();
-        self.clients.runtime.spawn(async move {
+        self.clients.process.spawn(async move {
             // The log shows whether the command was committed.
             let _ = control::call_leader(&transport, &all, &request, COMMIT_TIMEOUT).await;
         });
@@ -139,10 +151,10 @@ impl InProcessWorld {
             let wall = START_TIME + (self.now / MILLI * MILLI) as i64;
             let record = finding_record(key, GroundTruth::KnownBad, wall, count);
             all.push(record.clone());
-            let Some(handle) = self.hosts[at].process.handle() else { continue };
-            self.hosts[at].spawn(async move {
+            self.hosts[at].with_node(|node| {
+                let replication = Arc::clone(node.member.replication());
                 // If this fails, the finding stays unknown and triage updates to it are refused.
-                let _ = handle.replication.merge(vec![record]).await;
+                tokio::spawn(async move { _ = replication.merge(vec![record]).await });
             });
         }
         all

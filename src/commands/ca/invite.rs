@@ -118,7 +118,7 @@ pub async fn run(args: &Arguments) -> Result<()> {
     })?;
     let used = tokio::select! {
         used = timeout(args.within, open.serve()) => used,
-        stopped = crate::commands::detect::stop_signal() => {
+        stopped = platform::process::stop_signal() => {
             stopped?;
             bail!("interrupted; the token is no longer valid");
         }

@@ -60,6 +60,6 @@ pub async fn run(args: &Arguments) -> Result<()> {
     })?;
     tokio::select! {
         never = serving => match never {},
-        stopped = crate::commands::detect::stop_signal() => Ok(stopped?),
+        stopped = platform::process::stop_signal() => Ok(stopped?),
     }
 }

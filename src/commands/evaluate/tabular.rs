@@ -385,7 +385,7 @@ fn write_scores(
     let path = &arguments.scores;
     let write = || -> Result<()> {
         let out: Box<dyn std::io::Write> = match path.as_os_str() == "-" {
-            true => Box::new(std::io::stdout().lock()),
+            true => Box::new(platform::process::stdout()),
             false => Box::new(std::fs::File::create(path)?),
         };
         let mut out = std::io::BufWriter::new(out);

@@ -15,7 +15,7 @@ const MAX_NAME_WIDTH: usize = 48;
 const MAX_SERIES: usize = 40;
 
 pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Result<()> {
-    let mut out = std::io::stdout().lock();
+    let mut out = platform::process::stdout();
     let shown = &results[..results.len().min(MAX_SERIES)];
     let names = shown.iter().map(|result| visible(&result.window.name()).chars().count());
     let width = names.max().unwrap_or_default().clamp(8, MAX_NAME_WIDTH);
@@ -71,7 +71,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
 
 /// Prints the analyst time and compute needed on each day.
 pub fn print_capacity(days: &[DailyCapacity]) -> Result<()> {
-    let mut out = std::io::stdout().lock();
+    let mut out = platform::process::stdout();
     writeln!(
         out,
         "\n{:<8} {:>20} {:>20} {:>20}",

@@ -31,7 +31,7 @@ pub async fn run(
             let file = File::options().write(true).create_new(true).mode(0o600).open(path);
             Box::new(file.with_context(|| path.display().to_string())?)
         }
-        None => Box::new(std::io::stdout()),
+        None => Box::new(platform::process::stdout()),
     };
     let (mut out, mut seen, mut is_complete) = (BufWriter::new(out), HashSet::new(), true);
     let bar = progress_bar(None, "{spinner} {msg}: {pos} records");

@@ -133,7 +133,7 @@ fn interrupt_flag() -> Arc<AtomicBool> {
         // Without a runtime, the signal's default action ends this process, and its children with
         // it.
         if let Ok(runtime) = runtime
-            && runtime.block_on(crate::commands::detect::stop_signal()).is_ok()
+            && runtime.block_on(platform::process::stop_signal()).is_ok()
         {
             flag.store(true, Ordering::Relaxed);
         }

@@ -43,7 +43,7 @@ impl LogHistory {
     pub async fn read(dir: &Path) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
-        let journal = Journal::open(&dir.join("raft.journal"), super::JOURNAL_AREA_BYTES)?;
+        let journal = Journal::open(&dir.join("raft.journal"), super::journal_area_bytes())?;
         let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
         let last = state.checkpoint()?.unwrap_or_default().last;
         let mut log = LogStore::load(log, journal, WriterMode::Thread, FatalHandler::new(|_| ()))?;

@@ -14,7 +14,6 @@ use domain::lock;
 use openraft::AsyncRuntime;
 use openraft::storage::LogFlushed;
 use rand::Rng;
-use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::Duration;
@@ -48,18 +47,23 @@ pub(super) enum WriterMode {
     Task { latency: SimulatedLatency },
 }
 
-/// The maximum write latency of a simulated disk, adjustable at run time.
+/// The maximum write latency of a simulated disk.
 #[derive(Clone, Debug, Default)]
-pub struct SimulatedLatency(Arc<AtomicU64>);
+pub enum SimulatedLatency {
+    /// The current one of the platform's disk.
+    #[default]
+    OfPlatform,
+    Fixed(Duration),
+}
 
 impl SimulatedLatency {
-    pub fn set_max(&self, time: Duration) {
-        self.0.store(time.as_micros() as u64, Ordering::Relaxed);
-    }
-
     /// Sleeps for a random time up to the maximum.
     pub(crate) async fn wait(&self) {
-        let max = Duration::from_micros(self.0.load(Ordering::Relaxed));
+        let max = match self {
+            Self::OfPlatform => platform::simulation::current()
+                .map_or(Duration::ZERO, |simulation| simulation.sync_latency()),
+            Self::Fixed(max) => *max,
+        };
         if !max.is_zero() {
             sleep(max.mul_f64(Runtime::thread_rng().r#gen())).await;
         }
@@ -68,9 +72,7 @@ impl SimulatedLatency {
 
 impl From<Duration> for SimulatedLatency {
     fn from(time: Duration) -> Self {
-        let latency = Self::default();
-        latency.set_max(time);
-        latency
+        Self::Fixed(time)
     }
 }
 

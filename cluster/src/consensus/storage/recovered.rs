@@ -7,7 +7,7 @@ use super::log_writer::WriterMode;
 use super::{FatalHandler, Promise, SimulatedLatency};
 use crate::consensus::limits::SIM_JOURNAL_AREA_BYTES;
 use crate::consensus::types::Vote;
-use redb::StorageBackend;
+use std::path::Path;
 use store::journal::Journal;
 use tokio::sync::mpsc;
 
@@ -19,11 +19,11 @@ pub struct RecoveredState {
 }
 
 impl RecoveredState {
-    /// Runs recovery on the log and journal. Recovery modifies them, so pass copies.
-    pub fn from_backends([log, journal]: [impl StorageBackend; 2]) -> store::Result<Self> {
+    /// Runs recovery on the log and journal in `dir`. Recovery modifies them, so pass copies.
+    pub fn read(dir: &Path) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
-        let log = LogDisk::with_backend(log, alive)?;
-        let journal = Journal::with_backend(journal, SIM_JOURNAL_AREA_BYTES)?;
+        let log = LogDisk::open(&dir.join("raft.redb"), alive)?;
+        let journal = Journal::open(&dir.join("raft.journal"), SIM_JOURNAL_AREA_BYTES)?;
         let latency = SimulatedLatency::default();
         let fatal = FatalHandler::new(|_| ());
         let (vote, last) = LogStore::load(log, journal, WriterMode::Task { latency }, fatal)?

@@ -2,6 +2,7 @@
 
 use domain::lock;
 use ipnet::Ipv4Net;
+use platform::process::{self, ProcessLocal};
 use serde::{Deserialize, Serialize};
 use std::sync::Mutex;
 use ureq::{Proxy, ProxyProtocol};
@@ -13,7 +14,7 @@ const URL_VARIABLES: [&str; 6] =
 const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 
 /// Like the environment variables that it overrides, the setting applies to the whole process.
-static CONFIGURED: Mutex<ProxyConfig> = Mutex::new(ProxyConfig { url: None, bypass: None });
+static CONFIGURED: ProcessLocal<Mutex<ProxyConfig>> = ProcessLocal::new(Mutex::default);
 
 /// The `[proxy]` section of a node's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -38,12 +39,12 @@ impl ProxyConfig {
 
     /// Applies the settings to the clients that this process creates from now on.
     pub fn install(&self) {
-        lock(&CONFIGURED).clone_from(self);
+        lock(&CONFIGURED.get()).clone_from(self);
     }
 }
 
 fn variables(names: &[&str]) -> impl Iterator<Item = String> {
-    names.iter().filter_map(|name| std::env::var(name).ok().filter(|value| !value.is_empty()))
+    names.iter().filter_map(|name| process::variable(name).filter(|value| !value.is_empty()))
 }
 
 /// Translates an entry of `bypass` to ureq's patterns, which have no networks.
@@ -61,7 +62,7 @@ fn patterns(entry: &str) -> Vec<String> {
 }
 
 pub(super) fn current() -> Result<Option<Proxy>, String> {
-    let ProxyConfig { url, bypass } = lock(&CONFIGURED).clone();
+    let ProxyConfig { url, bypass } = lock(&CONFIGURED.get()).clone();
     let bypass = bypass.unwrap_or_else(|| {
         let list = variables(&["NO_PROXY", "no_proxy"]).next().unwrap_or_default();
         list.split(',').map(|host| host.trim().to_owned()).collect()

@@ -84,6 +84,10 @@ impl SessionManager {
         if !deps.view.supports(Feature::RemoteActors) || deps.view.tenant().is_some() {
             return Ok(());
         }
+        // A session announces every actor of the real process, which simulated nodes share.
+        if platform::is_simulated() {
+            return Ok(());
+        }
         let (local, transport) = (deps.local.id, Arc::clone(&deps.transport));
         for peer in self.admin.members().unwrap_or_default() {
             if peer.id <= local || self.sessions.contains_key(&peer.id) {

@@ -35,12 +35,13 @@ pub(crate) async fn write(path: &Path, value: &impl Serialize) -> Result<(), Err
         if let Some(dir) = file.parent().filter(|dir| !dir.exists()) {
             files::create_private_dir(dir)?;
             // The directory itself must survive a power loss too.
-            let parent = fs::File::open(dir.join("..")).and_then(|it| it.sync_all());
+            let parent =
+                fs::File::open(dir.join("..")).and_then(|parent| platform::disk::sync_all(&parent));
             parent.map_err(io_error(dir))?;
         }
         sealed::write(&file, &bytes, Content::Data)
     };
-    tokio::task::spawn_blocking(write).await.map_err(|error| invalid(path, error))?
+    platform::task::spawn_blocking(write).await.map_err(|error| invalid(path, error))?
 }
 
 pub(crate) fn remove(path: &Path) -> Result<(), Error> {

@@ -32,7 +32,8 @@ impl RuleCache {
                 .map_err(|reason| Error::Unexpected(format!("{RULES}: {reason}")))?,
             None => RuleStore::default(),
         };
-        let catalog = tokio::task::spawn_blocking(move || RuleCatalog::new(store, version)).await;
+        let catalog =
+            platform::task::spawn_blocking(move || RuleCatalog::new(store, version)).await;
         let catalog = catalog.map_err(|error| Error::Unexpected(error.to_string()))?;
         Ok(Arc::clone(cached.insert(Arc::new(catalog))))
     }

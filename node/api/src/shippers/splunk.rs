@@ -15,15 +15,15 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use datapath::message::Durability;
 use ingest::protocols::hec::{self, HecCode, InvalidEnvelopes};
+use platform::process::ProcessLocal;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 use utoipa::{IntoParams, ToSchema};
 
 /// Numbers the acknowledged requests. It starts at random, so that nodes issue different IDs.
-static SERIAL: LazyLock<AtomicU64> = LazyLock::new(|| host::entropy::random().into());
+static SERIAL: ProcessLocal<AtomicU64> = ProcessLocal::new(|| host::entropy::random().into());
 
 /// A Splunk HEC response.
 #[derive(Default, Serialize, ToSchema)]
@@ -140,7 +140,7 @@ async fn analyze(
         return refuse(hec::INVALID_FORMAT, Some(0), Some(reason));
     }
     let ack_id =
-        channel.map(|channel| hec::ack_id(channel, SERIAL.fetch_add(1, Ordering::Relaxed)));
+        channel.map(|channel| hec::ack_id(channel, SERIAL.get().fetch_add(1, Ordering::Relaxed)));
     respond(StatusCode::OK, (0, "Success"), HecResponse { ack_id, ..HecResponse::default() })
 }
 

@@ -47,8 +47,10 @@ impl Bucket {
     pub fn new(config: &BucketConfig) -> Result<Self, String> {
         let (name, prefix) = config.location().unwrap_or_default();
         // Without explicit keys, the library would ask the cloud's metadata service.
-        let variable =
-            |name| std::env::var(name).map_err(|_| format!("set {name} in the node's environment"));
+        let variable = |name| {
+            platform::process::variable(name)
+                .ok_or_else(|| format!("set {name} in the node's environment"))
+        };
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(name)
             .with_region(config.region.as_deref().unwrap_or("us-east-1"))
@@ -127,7 +129,7 @@ impl HttpService for Client {
             let body = body.with_config().limit(MAX_OBJECT_BYTES + 1).read_to_vec()?;
             Ok::<_, ureq::Error>(HttpResponse::from_parts(head, body.into()))
         };
-        let response = tokio::task::spawn_blocking(exchange).await;
+        let response = platform::task::spawn_waiting(exchange).await;
         let response = response.map_err(|error| HttpError::new(HttpErrorKind::Unknown, error))?;
         response.map_err(|error| HttpError::new(HttpErrorKind::Request, error))
     }

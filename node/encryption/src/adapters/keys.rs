@@ -41,7 +41,8 @@ pub fn create_key_file(path: &Path) -> Result<(), host::files::Error> {
         linked => linked,
     };
     let dir = Path::new(".").join(path.parent().unwrap_or(path));
-    let synced = fs::remove_file(&draft).and_then(|()| fs::File::open(dir)?.sync_all());
+    let synced =
+        fs::remove_file(&draft).and_then(|()| platform::disk::sync_all(&fs::File::open(dir)?));
     linked.and(synced).map_err(io_error(path))
 }
 
@@ -106,7 +107,8 @@ impl KeySource {
             Self::Default([path, _]) | Self::File(path) => {
                 fs::File::open(self.file().unwrap_or(path)).and_then(read_limited)
             }
-            Self::Credential(name) => match std::env::var_os("CREDENTIALS_DIRECTORY") {
+            Self::Credential(name) => match platform::process::variable_os("CREDENTIALS_DIRECTORY")
+            {
                 Some(dir) => fs::File::open(Path::new(&dir).join(name)).and_then(read_limited),
                 None => Err(io::Error::other(
                     "CREDENTIALS_DIRECTORY is not set; add `LoadCredential=` to the systemd unit",

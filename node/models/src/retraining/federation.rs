@@ -8,13 +8,13 @@ use cluster::transport::{Caller, Permission, Principal};
 use cluster::{BoxFuture, rpc};
 use domain::{EventClass, Text, codec, lock};
 use learning::federation::{self, Request, Response};
+use platform::task::spawn_blocking;
 use ractor::ActorProcessingErr as Error;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::runtime::Handle;
-use tokio::task::spawn_blocking;
 
 /// The version of requests and responses.
 const FORMAT: u8 = 1;
@@ -138,9 +138,10 @@ impl RegionClient {
         }
         let request = RegionRequest { cycle: self.cycle, class, request: request.clone() };
         let transport = &self.retraining.deps.transport;
+        let _entered = self.runtime.enter();
         let call = rpc::call::<RegionalTrainer>(transport, address, &request, REGION_TIMEOUT);
         let RegionResponse { response, missing } =
-            self.runtime.block_on(call).unwrap_or_else(|error| {
+            platform::task::block_on(call).unwrap_or_else(|error| {
                 tracing::warn!(region, %error, "training without a region");
                 RegionResponse { response: None, missing: *nodes }
             });

@@ -12,11 +12,11 @@ use domain::Classification::{FalsePositive, TruePositive};
 use domain::lock;
 use futures_util::future::join_all;
 use learning::insight::{detection_rate, insights};
+use platform::task::spawn_blocking;
 use ractor::ActorProcessingErr as Error;
 use serde_json::to_vec;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::task::spawn_blocking;
 
 /// The time to wait for the training node before answering from local state.
 const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);

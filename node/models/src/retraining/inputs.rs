@@ -15,9 +15,9 @@ use domain::{EventClass, Label};
 use learning::cycle::Cycle;
 use learning::dataset::{FindingSummary, Suspects};
 use learning::recent::{RecentSamples, SampleKey};
+use platform::task::spawn_blocking;
 use ractor::ActorProcessingErr as Error;
 use std::sync::Arc;
-use tokio::task::spawn_blocking;
 
 /// The data that a [`Cycle`] borrows.
 pub(super) struct CycleInputs {

@@ -19,7 +19,6 @@ use learning::federation::FederatedCycle;
 use learning::schedule::{CycleTrigger, MIN_INTERVAL_HOURS};
 use ractor::ActorProcessingErr as Error;
 use std::sync::Arc;
-use std::thread;
 use std::time::Duration;
 use text::truncate;
 use tokio::sync::oneshot;
@@ -172,10 +171,9 @@ impl Retraining {
         gate: Gate,
         job: impl FnOnce(Checkpoint<'_>) -> T + Send + 'static,
     ) -> Result<T, Error> {
-        let pause =
-            state.schedule.pause_ratio(thread::available_parallelism().map_or(1, usize::from));
+        let pause = state.schedule.pause_ratio(platform::task::cores());
         let (all, (tx, rx)) = (Arc::clone(self), oneshot::channel());
-        thread::Builder::new().name("trainer".into()).spawn(move || {
+        platform::task::spawn_thread("trainer", move || {
             usage::deprioritize_thread();
             let clock = &all.deps.clock;
             let mut since = clock.now();
@@ -183,10 +181,10 @@ impl Retraining {
                 let is_wanted = || !tx.is_closed() && all.state_if_current(&state).is_some();
                 let until = clock.now() + (clock.now() - since).mul_f64(pause);
                 while is_wanted() && clock.now() < until {
-                    usage::sleep(until.saturating_sub(clock.now()).min(PAUSE_INTERVAL));
+                    platform::task::sleep(until.saturating_sub(clock.now()).min(PAUSE_INTERVAL));
                 }
                 while is_wanted() && gate.is_suspended() {
-                    usage::sleep(PAUSE_INTERVAL);
+                    platform::task::sleep(PAUSE_INTERVAL);
                 }
                 since = clock.now();
                 is_wanted().then(|| all.set_step(step)).is_some()

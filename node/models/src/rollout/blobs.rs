@@ -32,7 +32,7 @@ impl BlobStore {
             return Ok(Some(bytes));
         }
         let store = Arc::clone(&self.store);
-        let read = tokio::task::spawn_blocking(move || store.view()?.blob(hash)).await;
+        let read = platform::task::spawn_blocking(move || store.view()?.blob(hash)).await;
         // Treat a panicked read as a miss.
         let Some(bytes) = read.unwrap_or(Ok(None))?.map(Arc::new) else { return Ok(None) };
         *lock(&self.cache) = Some((hash, Arc::clone(&bytes)));
@@ -46,7 +46,7 @@ impl BlobStore {
             Some(_) => store.remove_blob(hash).map(drop),
             None => Ok(()),
         };
-        let removed = tokio::task::spawn_blocking(remove).await;
+        let removed = platform::task::spawn_blocking(remove).await;
         lock(&self.cache).take_if(|(known, _)| *known == hash);
         // A panicked removal is retried later.
         removed.unwrap_or(Ok(()))

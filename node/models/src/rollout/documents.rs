@@ -194,7 +194,7 @@ impl RolloutCore {
 
     async fn with_documents(&self, act: impl FnOnce(&mut ClusterDocuments) + Send + 'static) {
         let documents = Arc::clone(&self.deps.documents);
-        let done = tokio::task::spawn_blocking(move || act(&mut lock(&documents))).await;
+        let done = platform::task::spawn_blocking(move || act(&mut lock(&documents))).await;
         if let Err(error) = done {
             tracing::error!(%error, "cannot apply the cluster-wide files");
         }
@@ -221,7 +221,7 @@ impl RolloutCore {
         let documents = Arc::clone(&self.deps.documents);
         let name = name.to_owned();
         let check = move || quota.check(&lock(&documents).files, &name, &text);
-        let checked = tokio::task::spawn_blocking(check).await.map_err(rpc::Error::rejected)?;
+        let checked = platform::task::spawn_blocking(check).await.map_err(rpc::Error::rejected)?;
         checked.map_err(rpc::Error::Rejected)?;
         Ok(Some(guard))
     }
@@ -250,7 +250,7 @@ impl RolloutCore {
         let limit = self.deps.view.tenant().map_or(MAX_BYTES, |_| MAX_TENANT_BYTES);
         let unpack = move || (decompress_within(&bytes, limit), bytes);
         let (text, bytes) =
-            tokio::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
+            platform::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
         let text = text.map_err(|error| rpc::Error::Rejected(format!("{name}: {error}")))?;
         let mut _quota_guard = None;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
@@ -260,7 +260,7 @@ impl RolloutCore {
                 let (documents, tested) =
                     (Arc::clone(&self.deps.documents), (name.clone(), bytes.clone()));
                 let test = move || lock(&documents).validate(&tested.0, &tested.1);
-                tokio::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
+                platform::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
             }
             None => Err(format!("this release does not support the cluster-wide file {name}")),
         };

@@ -127,7 +127,7 @@ impl RolloutCore {
         let store = Arc::clone(&self.deps.store);
         let hashes = |log: &ControlLog| log.bundles().all().values().map(|it| it.hash).collect();
         let referenced: Vec<Hash> = self.deps.view.read(hashes).ok_or(Error::Shutdown)?;
-        let task = tokio::task::spawn_blocking(move || {
+        let task = platform::task::spawn_blocking(move || {
             let bundle = match Bundle::decode(&bytes) {
                 Ok(bundle) => bundle,
                 Err(error) => return Ok(Err(error.to_string())),
@@ -158,13 +158,13 @@ impl RolloutCore {
             return self.put_blob(bytes).await;
         }
         let store = Arc::clone(&self.deps.store);
-        let put = tokio::task::spawn_blocking(move || store.put_secret_blob(&bytes)).await;
+        let put = platform::task::spawn_blocking(move || store.put_secret_blob(&bytes)).await;
         Ok(put.unwrap_or(Ok(()))?)
     }
 
     pub(super) async fn put_blob(&self, bytes: Vec<u8>) -> Result<(), Error> {
         let store = Arc::clone(&self.deps.store);
-        let put = tokio::task::spawn_blocking(move || store.put_blob(&bytes).map(drop)).await;
+        let put = platform::task::spawn_blocking(move || store.put_blob(&bytes).map(drop)).await;
         Ok(put.unwrap_or(Ok(()))?)
     }
 }

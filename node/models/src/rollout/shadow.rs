@@ -111,7 +111,7 @@ impl Shadowing {
                     let (key, sample, clock) =
                         (trial.key(), Arc::clone(&sample), Arc::clone(&self.clock));
                     let version = trial.version;
-                    let task = tokio::task::spawn_blocking(move || {
+                    let task = platform::task::spawn_blocking(move || {
                         let pairs = compare(&mut scorer, &trial, &sample, clock.as_ref());
                         (scorer, pairs)
                     });

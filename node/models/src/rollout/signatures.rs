@@ -159,7 +159,7 @@ impl RolloutCore {
                     self.read_log(|log| signers(log).map(|it| it.key).collect())?;
                 let data = self.deps.data.clone();
                 let signed =
-                    tokio::task::spawn_blocking(move || sign(&data, &hash, &trusted)).await;
+                    platform::task::spawn_blocking(move || sign(&data, &hash, &trusted)).await;
                 let signature =
                     signed.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
                 let (key, name) = (signature.signer, self.deps.me.name.clone());

@@ -16,7 +16,6 @@ use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr, TcpStream, ToSocketAddrs as _};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
-use std::thread;
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 use ureq::http::Request;
@@ -79,10 +78,9 @@ impl ChannelClient {
         payload: Payload,
     ) -> Result<ChannelResponse, String> {
         let (tx, rx) = oneshot::channel();
-        thread::spawn(move || {
-            // The receiver is gone if the channel was reconfigured meanwhile.
-            let _ = tx.send(self.send(&payload));
-        });
+        // The receiver is gone if the channel was reconfigured meanwhile.
+        let deliver = move || _ = tx.send(self.send(&payload));
+        platform::task::spawn_thread("delivery", deliver).map_err(|error| error.to_string())?;
         rx.await.unwrap_or_else(|_| Err("the delivery thread failed".into()))
     }
 
@@ -102,7 +100,7 @@ impl ChannelClient {
                 let opened = OpenOptions::new().create(true).append(true).open(&self.file);
                 let written = opened.and_then(|mut file| {
                     file.write_all(lines.as_bytes())?;
-                    file.sync_data()
+                    platform::disk::sync_data(&file)
                 });
                 written.map(|()| ChannelResponse::default()).map_err(|error| error.to_string())
             }
@@ -145,12 +143,12 @@ impl ChannelClient {
     fn access_token(&self) -> Result<Option<Secret>, String> {
         let Some(client) = &self.oauth else { return Ok(None) };
         let mut cached = lock(&self.token);
-        if cached.as_ref().is_none_or(|(_, until)| Instant::now() >= *until) {
+        if cached.as_ref().is_none_or(|(_, until)| platform::clock::instant() >= *until) {
             let agent = http_client(self.allowed, self.tls.authorities_only())?;
             let response = self.exchange(&agent, &token_request(client));
             let response = response.map_err(|it| format!("cannot obtain an OAuth token: {it}"))?;
             let (token, lifetime) = parse_token(&response)?;
-            *cached = Some((token, Instant::now() + lifetime));
+            *cached = Some((token, platform::clock::instant() + lifetime));
         }
         Ok(cached.as_ref().map(|(token, _)| token.clone()))
     }
@@ -290,6 +288,7 @@ pub(crate) mod tests {
     use std::io::{BufRead as _, BufReader};
     use std::net::TcpListener;
     use std::sync::mpsc::{Receiver, Sender, channel};
+    use std::thread;
     use std::time::SystemTime;
 
     /// The recipients and text of an email.

@@ -6,9 +6,9 @@ use super::Error;
 use domain::{EventBatch, SourceId};
 use flow::reorder::{LogOrder, MAX_REORDER_BYTES, ReorderBuffer};
 use parsers::{Decoder, DecoderOptions, weight};
+use platform::task::spawn_blocking;
 use reverse::ReverseReader;
 use std::path::PathBuf;
-use tokio::task::spawn_blocking;
 
 /// An input is reported as unsorted if more than one record in this many is still late.
 const LATE_RATIO: u64 = 20;

@@ -45,7 +45,8 @@ impl BundleStore for Bundles {
         let store = self.0.clone();
         Box::pin(async move {
             let Some(store) = store else { return Ok(()) };
-            let stored = tokio::task::spawn_blocking(move || store_bundle(&store, &bundle)).await;
+            let stored =
+                platform::task::spawn_blocking(move || store_bundle(&store, &bundle)).await;
             stored.map_err(|e| Error::Panicked(e.to_string()))?
         })
     }

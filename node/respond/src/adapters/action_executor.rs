@@ -8,16 +8,16 @@ use host::address::EgressPolicy;
 use host::http::ClientOptions;
 use host::tls::TlsOptions;
 use pipeline::adapters::documents::{DocumentStore, RESPONSE_CONFIG};
+use platform::task::{spawn_blocking, spawn_waiting};
 use response::actions::{IoReply, IoRequest};
 use std::io::{ErrorKind, Read, Write as _};
-use std::net::{IpAddr, ToSocketAddrs as _};
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
 use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
 use store::Store;
-use tokio::task::spawn_blocking;
 
 const HTTP_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -53,14 +53,14 @@ impl ResponseIo for HostExecutor {
 
     fn perform(&self, request: IoRequest, tls: TlsOptions) -> BoxFuture<'_, IoReply> {
         let perform = if self.log.has_host_access() { perform } else { perform_in_public };
-        let performed = spawn_blocking(move || perform(&request, tls));
+        let performed = spawn_waiting(move || perform(&request, tls));
         Box::pin(async { performed.await.unwrap_or_else(|error| IoReply::Lost(error.to_string())) })
     }
 
     fn resolve(&self, name: String) -> BoxFuture<'_, Option<Vec<IpAddr>>> {
-        let lookup = spawn_blocking(move || (name, 0).to_socket_addrs());
+        let lookup = spawn_blocking(move || platform::net::resolve(&name));
         Box::pin(async {
-            let addresses: Vec<IpAddr> = lookup.await.ok()?.ok()?.map(|found| found.ip()).collect();
+            let addresses = lookup.await.ok()?.ok()?;
             (!addresses.is_empty()).then_some(addresses)
         })
     }

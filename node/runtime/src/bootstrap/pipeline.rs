@@ -4,12 +4,13 @@ use super::archive::{self, DeferredAnalysis};
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::networks::ClusterNetworks;
-use super::{Error, RunningNode, edge_nodes, planning, protection, services};
+use super::services::services;
+use super::{Error, RunningNode, edge_nodes, planning, protection};
 use ::archive::Archive;
 use actors::detection::models::{Learner, ModelHost};
 use actors::detection::observer::NoopObserver;
 use actors::detection::windows::WindowConfig;
-use actors::ports::{Clock, NoFaults, ThreadMode};
+use actors::ports::{Clock, ThreadMode};
 use actors::service::Service;
 use admin::ClusterClient;
 use admin::actor_admin::ActorAdminDeps;
@@ -138,6 +139,7 @@ pub(super) fn prepare(
     let sampler = if learns { retraining.clone() as _ } else { Arc::new(NoopObserver) as _ };
     let sources = SourceNames::default();
     let inspector = inspector(config, running, (&sources, &models), &clock);
+    let probe = running.instrumentation.verdict_observer(&sources, &view);
     let pipeline = PipelineDeps {
         shards: shard_count(settings.shards),
         memory: config.memory_budget(),
@@ -156,9 +158,9 @@ pub(super) fn prepare(
         // The data path substitutes its own recorder, and supplies the forecast data.
         recorder: Arc::new(recorder::NullRecorder),
         forecasts: None,
-        watch: Arc::new(vec![shadowing, sampler, inspector]),
+        watch: Arc::new(vec![shadowing, sampler, inspector, probe]),
         losses: running.monitor.losses().clone(),
-        buggify: Arc::new(NoFaults),
+        buggify: running.instrumentation.fault_points(),
         threads: ThreadMode::default(),
         clock,
     };
@@ -184,7 +186,7 @@ pub(super) fn prepare(
         learning: retraining.services(),
         edge: edge_services(config, running, &notifications, &responses, &archive, others)?,
         archive: Some(Arc::clone(&archive)),
-        checkpoint_interval: datapath::limits::CHECKPOINT_INTERVAL,
+        checkpoint_interval: running.instrumentation.checkpoint_interval(),
         capacity: capacity(config),
     };
     init_admin(running, health, &responses, &incidents, &feedback);
@@ -229,6 +231,7 @@ fn incidents(
     })?;
     incidents.follow_responses(Box::new(move |version| responses.incident_notes(version)));
     running.registry.register(&incidents);
+    running.incidents.get_or_init(|| Arc::clone(&incidents));
     Ok(incidents)
 }
 

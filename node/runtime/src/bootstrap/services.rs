@@ -19,7 +19,7 @@ const COORDINATOR_CREDITS: usize = 64;
 
 /// Returns the `consensus` service, and the children of the `cluster` branch in order, except the
 /// data path's. `local` starts with feedback.
-pub fn services(
+pub(super) fn services(
     member: &Member,
     rollout: &Arc<Rollout>,
     actor_admin: &Arc<ActorAdmin>,

@@ -16,6 +16,7 @@ use domain::{Text, lock};
 use encryption::{NodeVault, TenantFiles};
 use host::{clock, files};
 use monitor::{Monitor, Reporter};
+use platform::task::spawn_blocking;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -23,7 +24,7 @@ use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::Duration;
 use tenancy::{Meters, TenantService, UsageMeter};
 use tokio::sync::watch;
-use tokio::task::{JoinHandle, spawn_blocking};
+use tokio::task::JoinHandle;
 
 const INTERVAL: Duration = Duration::from_millis(100);
 

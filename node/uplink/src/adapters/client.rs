@@ -9,7 +9,6 @@ use host::http::ClientOptions;
 use host::tls::TlsOptions;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
-use std::thread;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
@@ -81,7 +80,8 @@ impl ApiClient {
         request: impl FnOnce(&Self) -> Result<T, String> + Send + 'static,
     ) -> Result<T, String> {
         let ((sender, result), this) = (oneshot::channel(), Arc::clone(self));
-        thread::spawn(move || drop(sender.send(request(&this))));
+        let exchange = move || drop(sender.send(request(&this)));
+        platform::task::spawn_thread("uplink", exchange).map_err(|error| error.to_string())?;
         result.await.unwrap_or_else(|_| Err("the request's thread failed".into()))
     }
 

@@ -10,7 +10,10 @@ use datapath::message::Durability;
 use detection::rules::RuleSet;
 use flow::tree::{TreeDifference, diff};
 use host::ReadError;
-use node::bootstrap::{FatalHandler, Links, RunningNode, StartMode, prepare_pipeline, start};
+use node::bootstrap::{
+    FatalHandler, Links, NoInstrumentation, RunningNode, StartMode, StartOptions, prepare_pipeline,
+    start,
+};
 use pipeline::rules::ReloadableRules;
 use pipeline::supervision_tree::tree_spec;
 use std::path::PathBuf;
@@ -104,7 +107,9 @@ impl TestCluster {
         let fatal = FatalHandler::new(|error| panic!("{error}"));
         let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };
         let vault = admin::adapters::cluster_files::open_vault(&config, true).unwrap();
-        let running = start(&config, vault, mode, fatal).await.unwrap();
+        let instrumentation = Arc::new(NoInstrumentation);
+        let options = StartOptions { vault, mode, fatal, instrumentation };
+        let running = start(&platform::Platform::Host, &config, options).await.unwrap();
         let rules = Arc::clone(&self.rules);
         let rules = ReloadableRules::new(Box::new(move || Ok(Arc::clone(&rules)))).unwrap();
         let detecting = prepare_pipeline(&config, &running, Arc::new(rules)).await.unwrap();

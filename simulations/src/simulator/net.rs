@@ -8,9 +8,10 @@ mod bandwidth;
 mod firewall;
 mod sockets;
 
-use crate::plan::{MILLI, Micros, Plan, SECOND, unit};
+use crate::plan::{MILLI, Micros, PlannedLink, SECOND, unit};
 use crate::schedule::LinkFaults;
 use domain::entropy::mix64;
+use domain::lock;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
 use std::sync::{Arc, Mutex};
@@ -32,9 +33,6 @@ const WINDOW: usize = 256 << 10;
 const MIN_RTO: Micros = 200 * MILLI;
 const MAX_RTO: Micros = 5 * SECOND;
 
-const JITTER_STREAM: u64 = 101;
-const LOSS_STREAM: u64 = 102;
-
 /// One direction of a connection. The ID of the opposite direction differs in the lowest bit.
 #[derive(Debug, Default)]
 struct Pipe {
@@ -50,6 +48,8 @@ struct Pipe {
     closed: bool,
     reset: bool,
     reader_dropped: bool,
+    /// Whether the receiving host has a socket for the connection.
+    is_established: bool,
     /// A middlebox has dropped the flow, so only a reset can pass.
     forgotten: bool,
     reader: Option<Waker>,
@@ -59,8 +59,8 @@ struct Pipe {
 /// A simulated TCP segment.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Segment {
-    /// SYN.
-    Open,
+    /// SYN, with the port.
+    Open(u16),
     /// SYN-ACK.
     Opened,
     Bytes(Vec<u8>),
@@ -80,27 +80,51 @@ struct InFlight {
     segment: Segment,
 }
 
-/// A host's listening socket and power state.
+/// A port that is or was bound. All hosts share one space of ports, so a port identifies its host.
 #[derive(Debug, Default)]
-struct ListenSocket {
-    listening: bool,
-    powered: bool,
+struct Port {
+    host: usize,
+    is_listening: bool,
     /// Connections not yet accepted.
     backlog: VecDeque<u64>,
     waker: Option<Waker>,
 }
 
-/// Tracks the hosts that must be stepped in the current tick.
-pub struct StepSet {
-    /// Whether each host has been stepped up to the current time.
-    pub current: Vec<bool>,
-    /// Whether a segment has arrived for each host.
-    pub reached: Vec<bool>,
+/// One direction between two hosts.
+#[derive(Debug, Default)]
+struct Link {
+    /// Without it, every segment takes one tick.
+    planned: Option<PlannedLink>,
+    faults: LinkFaults,
+    sent: u64,
+    /// The time until which the link is busy, if its bandwidth is limited.
+    busy_until: Micros,
 }
 
-impl StepSet {
-    pub fn new(hosts: usize) -> Self {
-        Self { current: vec![false; hosts], reached: vec![false; hosts] }
+/// Tracks the hosts that must be stepped in the current tick.
+#[derive(Default)]
+struct StepSet {
+    /// The hosts that have been stepped up to the current time.
+    current: Vec<usize>,
+    /// The hosts for which a segment has arrived.
+    reached: Vec<usize>,
+}
+
+/// Advances the time to `now`, and delivers the segments that are due.
+///
+/// `step` runs a host up to a time. A receiver is brought up to `now` before the delivery, and is
+/// then run for one more tick. The caller steps idle hosts every [`MAX_LAG`].
+pub fn advance(net: &SharedNetwork, now: Micros, mut step: impl FnMut(usize, Micros)) {
+    let mut hosts = StepSet::default();
+    loop {
+        // A separate statement, so that the network is not locked while a host runs.
+        let late = lock(net).deliver_due(now, &mut hosts);
+        let Some(late) = late else { break };
+        step(late, now);
+        hosts.current.push(late);
+    }
+    for host in hosts.reached {
+        step(host, now + TICK);
     }
 }
 
@@ -113,29 +137,25 @@ pub enum ConnectState {
 }
 
 /// The simulated network.
+#[derive(Default)]
 pub struct SimNetwork {
-    plan: Arc<Plan>,
-    /// Number of hosts: the nodes, followed by the client host.
-    hosts: usize,
+    seed: u64,
     now: Micros,
     /// The simulation time span of the current host step, and its start on that host's clock.
     current_step: Option<((Micros, Micros), Instant)>,
-    listeners: Vec<ListenSocket>,
-    faults: Vec<LinkFaults>,
-    sent: Vec<u64>,
-    /// The time until which each bandwidth-limited link is busy.
-    busy_until: Vec<Micros>,
+    ports: BTreeMap<u16, Port>,
+    /// The addresses that have no port number.
+    names: BTreeMap<String, u16>,
+    /// By sender and receiver.
+    links: BTreeMap<(usize, usize), Link>,
     pipes: BTreeMap<u64, Pipe>,
     connecting: BTreeMap<u64, ConnectState>,
     queue: BinaryHeap<Reverse<InFlight>>,
     held: Vec<InFlight>,
     next: u64,
     order: u64,
-    /// Hosts that are losing power and therefore send nothing.
+    /// The hosts without power, which neither send nor respond.
     silent: BTreeSet<usize>,
-    /// Connections dropped by the host that is terminating. They are closed afterwards in ID order,
-    /// because tokio drops tasks by task ID, which depends on the other runs in this process.
-    ending: Option<BTreeSet<u64>>,
     /// A hash of all deliveries.
     pub trace: u64,
     /// Number of segments delivered.
@@ -146,28 +166,12 @@ pub struct SimNetwork {
 pub type SharedNetwork = Arc<Mutex<SimNetwork>>;
 
 impl SimNetwork {
-    pub fn new(plan: Arc<Plan>) -> Self {
-        let hosts = plan.nodes.len() + 1;
-        Self {
-            trace: mix64(plan.seed),
-            plan,
-            hosts,
-            now: 0,
-            current_step: None,
-            listeners: (0..hosts).map(|_| ListenSocket::default()).collect(),
-            faults: vec![LinkFaults::default(); hosts * hosts],
-            sent: vec![0; hosts * hosts],
-            busy_until: vec![0; hosts * hosts],
-            pipes: BTreeMap::new(),
-            connecting: BTreeMap::new(),
-            queue: BinaryHeap::new(),
-            held: Vec::new(),
-            next: 0,
-            order: 0,
-            silent: BTreeSet::new(),
-            ending: None,
-            steps: 0,
-        }
+    pub fn new(seed: u64) -> Self {
+        Self { seed, trace: mix64(seed), ..Self::default() }
+    }
+
+    pub fn add_link(&mut self, from: usize, to: usize, planned: PlannedLink) {
+        self.links.entry((from, to)).or_default().planned = Some(planned);
     }
 
     /// Starts a host step that covers `span` of simulation time.
@@ -185,33 +189,34 @@ impl SimNetwork {
         (from + since.elapsed().as_micros() as Micros).min(to - 1)
     }
 
-    fn link(&self, from: usize, to: usize) -> usize {
-        from * self.hosts + to
+    fn is_blocked(&self, pipe: &Pipe) -> bool {
+        let link = self.links.get(&(pipe.from, pipe.to));
+        link.is_some_and(|link| link.faults.cut || link.faults.clogged)
     }
 
     /// Replaces the active link faults, keyed by `(from, to)`.
     pub fn set_faults(&mut self, faults: &BTreeMap<(usize, usize), LinkFaults>) {
-        self.faults.fill(LinkFaults::default());
-        for ((from, to), fault) in faults {
-            let link = self.link(*from, *to);
-            self.faults[link] = *fault;
+        self.links.values_mut().for_each(|link| link.faults = LinkFaults::default());
+        for (hosts, faults) in faults {
+            self.links.entry(*hosts).or_default().faults = *faults;
         }
     }
 
     /// Samples the one-way latency of a segment, including jitter, faults and retransmissions.
     fn sample_latency(&mut self, from: usize, to: usize) -> Micros {
-        let Some(base) = self.plan.link(from, to) else { return TICK };
-        let link = self.link(from, to);
-        let (plan, fault) = (&self.plan, self.faults[link]);
-        let sequence = self.sent[link];
-        self.sent[link] += 1;
-        let drawn = plan.draw(JITTER_STREAM, link as u64, sequence);
-        let mut latency = base.delay + drawn % (base.jitter + 1) + fault.extra_delay;
-        let (mut rto, mut tries) = (MIN_RTO, 0);
-        let loss = base.loss.max(fault.loss);
-        while loss > 0.0
-            && unit(mix64(plan.draw(LOSS_STREAM, link as u64, sequence) ^ tries)) < loss
-        {
+        let Some(Link { planned: Some(base), faults, sent, .. }) = self.links.get_mut(&(from, to))
+        else {
+            return TICK;
+        };
+        *sent += 1;
+        let coordinates = [from as u64, to as u64, *sent];
+        let drawn = coordinates.iter().fold(mix64(self.seed), |hash, value| mix64(hash ^ value));
+
+        let mut latency = base.delay + drawn % (base.jitter + 1) + faults.extra_delay;
+        let mut rto = MIN_RTO;
+        let mut tries = 0;
+        let loss = base.loss.max(faults.loss);
+        while unit(mix64(drawn ^ tries)) < loss {
             latency += rto;
             rto = (rto * 2).min(MAX_RTO);
             tries += 1;
@@ -239,19 +244,18 @@ impl SimNetwork {
     ///
     /// Stops early and returns a receiving host if it has not been stepped up to `to`. The caller
     /// must step that host and call again.
-    pub fn advance(&mut self, to: Micros, hosts: &mut StepSet) -> Option<usize> {
+    fn deliver_due(&mut self, to: Micros, hosts: &mut StepSet) -> Option<usize> {
         self.now = to;
         while let Some(Reverse(next)) = self.queue.peek().filter(|Reverse(next)| next.at <= to) {
             if let Some(host) = self.pipes.get(&next.pipe).map(|pipe| pipe.to) {
-                if !hosts.current[host] {
+                if !hosts.current.contains(&host) {
                     return Some(host);
                 }
-                hosts.reached[host] = true;
+                hosts.reached.push(host);
             }
             let Some(Reverse(flight)) = self.queue.pop() else { break };
             let Some(pipe) = self.pipes.get(&flight.pipe) else { continue };
-            let fault = self.faults[self.link(pipe.from, pipe.to)];
-            if fault.cut || fault.clogged {
+            if self.is_blocked(pipe) {
                 self.held.push(flight);
                 continue;
             }
@@ -269,8 +273,7 @@ impl SimNetwork {
         let held = std::mem::take(&mut self.held);
         for mut flight in held {
             let Some(pipe) = self.pipes.get(&flight.pipe) else { continue };
-            let fault = self.faults[self.link(pipe.from, pipe.to)];
-            if fault.cut || fault.clogged {
+            if self.is_blocked(pipe) {
                 self.held.push(flight);
                 continue;
             }
@@ -290,16 +293,22 @@ impl SimNetwork {
         let Some(pipe) = self.pipes.get_mut(&id) else { return };
         let to = pipe.to;
         let lost = pipe.forgotten && !matches!(segment, Segment::Reset);
-        if !self.listeners[to].powered || lost {
+        if self.silent.contains(&to) || lost {
             return;
         }
         match segment {
-            Segment::Open if self.listeners[to].listening => {
-                self.listeners[to].backlog.push_back(id);
-                wake(&mut self.listeners[to].waker);
-                self.send(id ^ 1, Segment::Opened);
-            }
-            Segment::Open => self.send(id ^ 1, Segment::Reset),
+            Segment::Open(number) => match self.ports.get_mut(&number) {
+                Some(port) if port.is_listening && port.host == to => {
+                    pipe.is_established = true;
+                    port.backlog.push_back(id);
+                    wake(&mut port.waker);
+                    self.send(id ^ 1, Segment::Opened);
+                }
+                _ => {
+                    pipe.reader_dropped = true;
+                    self.send(id ^ 1, Segment::Reset);
+                }
+            },
             Segment::Opened => {
                 self.connecting.insert(id ^ 1, ConnectState::Open);
                 wake(&mut pipe.reader);

@@ -1,55 +1,82 @@
 //! Socket operations on the simulated network.
 
-use super::{ConnectState, ListenSocket, Pipe, Segment, SimNetwork, WINDOW, wake};
-use std::collections::{BTreeSet, VecDeque};
+use super::{ConnectState, Pipe, Port, Segment, SimNetwork, WINDOW, wake};
+use std::collections::VecDeque;
 use std::task::Waker;
 use tokio::io::ReadBuf;
 
+/// The first port that is assigned to a listener that asks for any.
+const FIRST_EPHEMERAL_PORT: u16 = 40_000;
+
 impl SimNetwork {
-    pub fn listen(&mut self, host: usize) {
-        let listener = &mut self.listeners[host];
-        (listener.listening, listener.powered) = (true, true);
-        listener.backlog.clear();
+    /// Makes `name` an address of `port`.
+    pub fn add_name(&mut self, name: &str, port: u16) {
+        self.names.insert(name.to_owned(), port);
     }
 
-    /// Powers on a host that does not listen, such as the client host.
+    /// Binds a port, or any if it is 0. Returns its number, or `None` if it is in use.
+    pub fn listen(&mut self, host: usize, port: u16) -> Option<u16> {
+        let port = match port {
+            0 => (FIRST_EPHEMERAL_PORT..u16::MAX).find(|port| !self.ports.contains_key(port))?,
+            _ => port,
+        };
+        if self.ports.get(&port).is_some_and(|bound| bound.is_listening) {
+            return None;
+        }
+        self.ports.insert(port, Port { host, is_listening: true, ..Port::default() });
+        Some(port)
+    }
+
+    pub fn stop_listening(&mut self, port: u16) {
+        let Some(port) = self.ports.get_mut(&port) else { return };
+        port.is_listening = false;
+        port.waker = None;
+        for incoming in std::mem::take(&mut port.backlog) {
+            self.close(incoming ^ 1);
+        }
+    }
+
     pub fn power_on(&mut self, host: usize) {
-        self.listeners[host].powered = true;
-    }
-
-    /// Starts tearing down a host's process. Without `powered`, its peers are not notified.
-    pub fn start_teardown(&mut self, host: usize, powered: bool) {
-        self.current_step = None;
-        let listener = ListenSocket { powered, ..ListenSocket::default() };
-        let listener = std::mem::replace(&mut self.listeners[host], listener);
-        for id in listener.backlog {
-            if let Some(pipe) = self.pipes.get_mut(&id) {
-                pipe.reader_dropped = true;
-            }
-        }
-        if !powered {
-            self.silent.insert(host);
-        }
-        self.ending = Some(BTreeSet::new());
-    }
-
-    /// Finishes the teardown once the process's sockets are dropped. Later activity belongs to the
-    /// next process.
-    pub fn finish_teardown(&mut self, host: usize) {
-        let closed = self.ending.take();
-        closed.into_iter().flatten().for_each(|id| self.close(id));
         self.silent.remove(&host);
     }
 
-    /// Starts a connection attempt and returns the outgoing pipe.
-    pub fn connect(&mut self, from: usize, to: usize) -> u64 {
+    pub fn power_off(&mut self, host: usize) {
+        self.silent.insert(host);
+    }
+
+    /// Closes the sockets of a host, as its kernel does when the process ends.
+    pub fn close_all(&mut self, host: usize) {
+        let ports = self.ports.iter().filter(|(_, port)| port.host == host);
+        for port in Vec::from_iter(ports.map(|(number, _)| *number)) {
+            self.stop_listening(port);
+        }
+
+        let incoming = self.pipes.iter().filter(|(_, pipe)| pipe.to == host && pipe.is_established);
+        for outgoing in Vec::from_iter(incoming.map(|(id, _)| id ^ 1)) {
+            self.close(outgoing);
+        }
+    }
+
+    /// Starts a connection attempt and returns the outgoing pipe, or `None` for an unknown address.
+    pub fn connect(&mut self, from: usize, address: &str) -> Option<u64> {
+        let port = match address.rsplit_once(':') {
+            Some((_, port)) => port.parse().ok()?,
+            None => *self.names.get(address)?,
+        };
+        let to = self.ports.get(&port)?.host;
+
         let id = self.next;
         self.next += 2;
+        let back = Pipe { from: to, to: from, is_established: true, ..Pipe::default() };
         self.pipes.insert(id, Pipe { from, to, ..Pipe::default() });
-        self.pipes.insert(id ^ 1, Pipe { from: to, to: from, ..Pipe::default() });
+        self.pipes.insert(id ^ 1, back);
         self.connecting.insert(id, ConnectState::Pending);
-        self.send(id, Segment::Open);
-        id
+        self.send(id, Segment::Open(port));
+        Some(id)
+    }
+
+    fn is_closed(&self, outgoing: u64) -> bool {
+        self.pipes.get(&(outgoing ^ 1)).is_none_or(|back| back.reader_dropped)
     }
 
     /// Polls a connection attempt, and registers `waker` if it is still pending.
@@ -68,18 +95,21 @@ impl SimNetwork {
         state
     }
 
-    /// Accepts the next connection on `host` and returns its outgoing pipe.
-    pub fn accept(&mut self, host: usize, waker: &Waker) -> Option<u64> {
-        let listener = &mut self.listeners[host];
+    /// Accepts the next connection on `port` and returns its outgoing pipe and its peer.
+    pub fn accept(&mut self, port: u16, waker: &Waker) -> Option<(u64, usize)> {
+        let listener = self.ports.get_mut(&port)?;
         let accepted = listener.backlog.pop_front().map(|id| id ^ 1);
         if accepted.is_none() {
             listener.waker = Some(waker.clone());
         }
-        accepted
+        accepted.map(|out| (out, self.pipes[&out].to))
     }
 
     /// Sends as many bytes as fit into the window. Returns `None` if the connection was reset.
     pub fn write(&mut self, id: u64, bytes: &[u8], waker: &Waker) -> Option<usize> {
+        if self.is_closed(id) {
+            return None;
+        }
         let pipe = self.pipes.get_mut(&id).filter(|p| !p.reset)?;
         let count = (WINDOW - pipe.in_flight).min(bytes.len());
         if count == 0 {
@@ -125,8 +155,7 @@ impl SimNetwork {
 
     /// Closes both directions. `id` is the caller's outgoing pipe.
     pub fn close(&mut self, id: u64) {
-        if let Some(ending) = &mut self.ending {
-            ending.insert(id);
+        if self.is_closed(id) {
             return;
         }
         self.connecting.remove(&id);
@@ -134,6 +163,7 @@ impl SimNetwork {
         if let Some(back) = self.pipes.get_mut(&(id ^ 1)) {
             back.reader_dropped = true;
             back.ready = VecDeque::new();
+            back.reader = None;
         }
         self.remove_if_closed(id);
     }

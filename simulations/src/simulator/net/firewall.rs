@@ -34,35 +34,24 @@ impl SimNetwork {
 
 #[cfg(test)]
 mod tests {
-    use crate::experiment::Experiment;
-    use crate::in_process::net::{ConnectState, SimNetwork, StepSet, TICK};
-    use crate::plan::{Micros, SECOND, expand};
-    use std::sync::Arc;
+    use crate::plan::{Micros, SECOND};
+    use crate::simulator::net::{ConnectState, SimNetwork, StepSet, TICK};
     use std::task::Waker;
     use tokio::io::ReadBuf;
 
-    const TEXT: &str = r#"
-        format = 1
-        name = "forgotten"
-        world = "in-process"
-        duration = "10s"
-        [topology]
-        regions = { eu = 2 }
-    "#;
-
     fn advance_to(net: &mut SimNetwork, until: Micros) {
-        let mut wakes = StepSet { current: vec![true; 3], reached: vec![false; 3] };
+        let mut wakes = StepSet { current: vec![0, 1], reached: Vec::new() };
         for now in (net.now()..=until).step_by(TICK as usize) {
-            assert_eq!(net.advance(now, &mut wakes), None);
+            assert_eq!(net.deliver_due(now, &mut wakes), None);
         }
     }
 
     /// Connects host 0 to host 1 and returns each side's outgoing pipe.
     fn connect(net: &mut SimNetwork, now: Micros) -> (u64, u64) {
-        let forward = net.connect(0, 1);
+        let forward = net.connect(0, "server:80").unwrap();
         advance_to(net, now + SECOND);
         assert_eq!(net.poll_connect(forward, Waker::noop()), ConnectState::Open);
-        (forward, net.accept(1, Waker::noop()).unwrap())
+        (forward, net.accept(80, Waker::noop()).unwrap().0)
     }
 
     /// Reads from the side that writes to `pipe`. Returns the byte count, `None` if no data is
@@ -78,8 +67,8 @@ mod tests {
     fn dropped_flows_reset_or_hang_while_new_connections_work() {
         let pairs = [(0, 1), (1, 0)];
         for reset in [true, false] {
-            let mut net = SimNetwork::new(Arc::new(expand(&Experiment::parse(TEXT).unwrap(), 1)));
-            (0..2).for_each(|host| net.listen(host));
+            let mut net = SimNetwork::new(1);
+            net.listen(1, 80);
             assert!(!net.forget_connections(&pairs, reset), "no connections exist");
             let (forward, back) = connect(&mut net, 0);
             assert!(net.forget_connections(&pairs, reset));

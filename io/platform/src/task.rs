@@ -1,0 +1,126 @@
+//! Blocking work and threads. In a simulation, computation takes no time, and only one thread runs
+//! at once.
+
+use crate::simulation;
+use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::pin::pin;
+use std::time::Duration;
+use tokio::runtime::{Builder, Handle};
+use tokio::sync::oneshot;
+use tokio::task::JoinHandle;
+
+/// Returns the number of threads that can run at once.
+pub fn cores() -> usize {
+    if simulation::is_simulated() {
+        return 1;
+    }
+    std::thread::available_parallelism().map_or(1, usize::from)
+}
+
+/// Runs work that computes or uses the disk, and waits for nothing else.
+pub fn spawn_blocking<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> JoinHandle<T> {
+    // With the box, tokio's machinery is compiled once per result type instead of once per call.
+    spawn_boxed(Box::new(work))
+}
+
+fn spawn_boxed<T: Send + 'static>(work: Box<dyn FnOnce() -> T + Send>) -> JoinHandle<T> {
+    if simulation::is_simulated() {
+        tokio::spawn(async { work() })
+    } else {
+        tokio::task::spawn_blocking(work)
+    }
+}
+
+/// Runs a computation on each of `count` new threads, and returns their results or panics.
+pub fn on_threads<T: Send>(
+    count: usize,
+    work: impl Fn() -> T + Sync,
+) -> Vec<std::thread::Result<T>> {
+    if simulation::is_simulated() {
+        return (0..count).map(|_| catch_unwind(AssertUnwindSafe(&work))).collect();
+    }
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = (0..count).map(|_| scope.spawn(&work)).collect();
+        threads.into_iter().map(|thread| thread.join()).collect()
+    })
+}
+
+/// Runs blocking work that waits for the network or for a task.
+pub fn spawn_waiting<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> JoinHandle<T> {
+    let Some(simulation) = simulation::current() else { return tokio::task::spawn_blocking(work) };
+
+    let (sender, outcome) = oneshot::channel();
+    simulation.spawn_thread(Box::new(|| _ = sender.send(catch_unwind(AssertUnwindSafe(work)))));
+    tokio::spawn(async {
+        let outcome = outcome.await.unwrap_or_else(|error| Err(Box::new(error)));
+        outcome.unwrap_or_else(|panic| resume_unwind(panic))
+    })
+}
+
+/// Starts a thread for which the runtime does not wait when it shuts down.
+pub fn spawn_thread(name: &str, work: impl FnOnce() + Send + 'static) -> io::Result<()> {
+    match simulation::current() {
+        Some(simulation) => simulation.spawn_thread(Box::new(work)),
+        None => drop(std::thread::Builder::new().name(name.into()).spawn(work)?),
+    }
+    Ok(())
+}
+
+/// Waits for a future in [`spawn_waiting`], or in a [thread](spawn_thread) that entered a runtime.
+pub fn block_on<T>(future: impl Future<Output = T>) -> T {
+    let mut output = None;
+    // The box keeps a large future from being copied on the stack.
+    let future = Box::pin(future);
+    block_on_dyn(pin!(async { output = Some(future.await) }));
+    output.unwrap_or_else(|| unreachable!("the future has completed"))
+}
+
+fn block_on_dyn(future: std::pin::Pin<&mut dyn Future<Output = ()>>) {
+    match simulation::current() {
+        Some(simulation) => simulation.block_on(future),
+        None => Handle::current().block_on(future),
+    }
+}
+
+/// Blocks the thread, which must not be one of the runtime's workers.
+pub fn sleep(time: Duration) {
+    if simulation::is_simulated() {
+        block_on(tokio::time::sleep(time));
+    } else {
+        std::thread::sleep(time);
+    }
+}
+
+/// The runtime of a process's main thread. A simulated process already has one.
+pub struct Runtime(Option<tokio::runtime::Runtime>);
+
+impl Runtime {
+    /// Starts one worker thread per CPU.
+    pub fn new() -> io::Result<Self> {
+        if simulation::is_simulated() {
+            return Ok(Self(None));
+        }
+        Ok(Self(Some(Builder::new_multi_thread().enable_all().build()?)))
+    }
+
+    pub fn handle(&self) -> Handle {
+        self.0.as_ref().map_or_else(Handle::current, |runtime| runtime.handle().clone())
+    }
+
+    pub fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
+        let _entered = self.0.as_ref().map(tokio::runtime::Runtime::enter);
+        block_on(future)
+    }
+
+    /// Shuts down without waiting for blocking work.
+    pub fn shutdown_background(self) {
+        if let Some(runtime) = self.0 {
+            runtime.shutdown_background();
+        }
+    }
+}

@@ -1,0 +1,37 @@
+//! The points at which a chaos experiment observes and tunes a node.
+
+use actors::detection::observer::{NoopObserver, VerdictObserver};
+use actors::ports::{Buggify, NoFaults};
+use cluster::member::MemberDeps;
+use cluster::topology::ClusterView;
+use domain::SourceNames;
+use std::sync::Arc;
+use std::time::Duration;
+
+/// Hooks into the default tenant. They add observers and change timings, and replace no part.
+pub trait Instrumentation: Send + Sync {
+    fn adjust_member(&self, deps: MemberDeps) -> MemberDeps {
+        deps
+    }
+
+    fn verdict_observer(
+        &self,
+        _sources: &SourceNames,
+        _view: &Arc<dyn ClusterView>,
+    ) -> Arc<dyn VerdictObserver> {
+        Arc::new(NoopObserver)
+    }
+
+    fn fault_points(&self) -> Arc<dyn Buggify> {
+        Arc::new(NoFaults)
+    }
+
+    fn checkpoint_interval(&self) -> Duration {
+        datapath::limits::CHECKPOINT_INTERVAL
+    }
+}
+
+/// Leaves the node as it runs in production.
+pub struct NoInstrumentation;
+
+impl Instrumentation for NoInstrumentation {}

@@ -1,0 +1,120 @@
+//! The surroundings that all hosts of a run share, and the files that an operator would write.
+
+use super::auth::{CLUSTER, TestPki};
+use super::observer::Observer;
+use crate::experiment::WorkloadKind;
+use crate::plan::Plan;
+use crate::simulator::net::{SharedNetwork, SimNetwork};
+use crate::simulator::process::{Environment, Kernel, Machine};
+use crate::world::START_TIME;
+use admin::adapters::cluster_files::node_config;
+use admin::config::{NodeConfig, NodeConfigTemplate};
+use cluster::transport::Identity;
+use detection::bundle::Bundle;
+use platform::Platform;
+use std::fs;
+use std::io::{self, Write};
+use std::sync::{Arc, Mutex};
+use tempfile::TempDir;
+
+/// A failure of the harness, which makes a run inconclusive.
+pub type SetupError = Box<dyn std::error::Error + Send + Sync>;
+
+const FIRST_PORT: u16 = 7_000;
+
+pub struct SharedEnv {
+    pub plan: Arc<Plan>,
+    pub net: SharedNetwork,
+    pub observer: Arc<Mutex<Observer>>,
+    pub pki: TestPki,
+    /// The model bundle with which all nodes start, if the plan ingests events.
+    pub models: Option<Arc<Bundle>>,
+    /// Holds the configuration, keys and data of all nodes.
+    pub dir: TempDir,
+}
+
+impl SharedEnv {
+    pub fn new(plan: Arc<Plan>) -> Result<Self, SetupError> {
+        let mut net = SimNetwork::new(plan.seed);
+        for (from, node) in plan.nodes.iter().enumerate() {
+            net.add_name(&node.name, FIRST_PORT + from as u16);
+            for (to, link) in (0..).map_while(|to| plan.link(from, to)).enumerate() {
+                net.add_link(from, to, link);
+            }
+        }
+        let net = Arc::new(Mutex::new(net));
+
+        let pki = TestPki::new()?;
+        let dir = tempfile::Builder::new().prefix("watchfire-simulation-").tempdir()?;
+        fs::write(dir.path().join("ca.pem"), &pki.trusted_roots)?;
+
+        let has_ingest = plan.has_workload(WorkloadKind::Ingest);
+        let models = has_ingest.then(crate::learnt::trained_bundle).transpose()?;
+        let observer = Arc::new(Mutex::new(Observer::new(Arc::clone(&plan), Arc::clone(&net))));
+        Ok(Self { plan, net, observer, pki, models, dir })
+    }
+
+    pub fn has_ingest(&self) -> bool {
+        self.plan.has_workload(WorkloadKind::Ingest)
+    }
+
+    /// Returns a machine whose files never fail.
+    pub fn machine(&self, host: usize) -> Machine {
+        Machine { host, net: Arc::clone(&self.net), disk: None, epoch: Arc::new(START_TIME.into()) }
+    }
+
+    /// Returns the platform on which the harness opens a node's files, free of faults and syncs.
+    pub fn inspector(&self) -> Platform {
+        Platform::Simulated(Kernel::new(self.machine(usize::MAX), Environment::default(), 0))
+    }
+
+    /// Writes the files of a node, and loads its configuration.
+    pub fn configure(&self, at: usize) -> Result<NodeConfig, SetupError> {
+        let node = &self.plan.nodes[at];
+        let template = NodeConfigTemplate {
+            cluster: CLUSTER.into(),
+            region: self.plan.regions[node.region].clone(),
+            name: node.name.clone(),
+            listen: format!("127.0.0.1:{}", FIRST_PORT + at as u16),
+            advertise: None,
+            data: node.name.as_str().into(),
+            seeds: Vec::new(),
+            votes: node.voter,
+            profile: "lan".into(),
+            wan_ms: 0,
+        };
+        let path = self.dir.path().join(format!("{}.toml", node.name));
+        fs::write(&path, template.text())?;
+
+        let mut config = node_config(&path)?;
+        config.advertise = Some(node.name.clone());
+        config.seeds = self.plan.node_names();
+        self.issue_certificate(&config)?;
+        Ok(config)
+    }
+
+    pub fn issue_certificate(&self, config: &NodeConfig) -> Result<(), SetupError> {
+        let issued = self.pki.issue(&Identity::node(CLUSTER, &config.region, &config.name)?)?;
+        fs::write(&config.tls.certificate, issued.certificate)?;
+        Ok(fs::write(&config.tls.key, issued.key)?)
+    }
+}
+
+/// Returns an environment that passes a node's log on to standard error, under its name.
+pub fn logging(name: &str) -> Environment {
+    let log = Arc::new(Mutex::new(NamedLog(name.to_owned())));
+    Environment { stderr: Some(log), ..Environment::default() }
+}
+
+struct NamedLog(String);
+
+impl Write for NamedLog {
+    fn write(&mut self, line: &[u8]) -> io::Result<usize> {
+        io::stderr().write_all(&[self.0.as_bytes(), b" ", line].concat())?;
+        Ok(line.len())
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        Ok(())
+    }
+}
