@@ -1,12 +1,12 @@
 //! Tests of the terminal console, driven by key presses through tmux.
 
+use crate::os::up::TestCluster;
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::logs::log_cleared;
 use crate::support::mock::MockService;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::incident_id;
-use crate::support::up::TestCluster;
 use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::path::Path;

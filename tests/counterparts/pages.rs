@@ -1,15 +1,16 @@
 //! Browser tests of the web console on a multi-process cluster.
 
 use crate::browser::{Browser, Driver};
+use crate::os::signal_process;
+use crate::os::up::{TestCluster, processes};
 use crate::support::cluster::Cluster;
-use crate::support::command::{run, signal_process, text};
+use crate::support::command::{run, text};
 use crate::support::conn::Conn;
 use crate::support::http::API_PORT_OFFSET;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::incident_id;
 use crate::support::scenarios::approvals::{crowdsec, request_block};
 use crate::support::session::invite;
-use crate::support::up::{TestCluster, processes};
 use crate::support::wait::until;
 
 #[test]

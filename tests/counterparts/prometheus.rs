@@ -1,10 +1,10 @@
 //! Tests that a real Prometheus can scrape a cluster using the configuration in `deploy`.
 
+use crate::os::up::TestCluster;
 use crate::support::command::{run, text};
 use crate::support::conn::Conn;
 use crate::support::http::{API_PORT_OFFSET, http_request, metrics};
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::collections::BTreeSet;

@@ -1,12 +1,12 @@
 //! Tests of the web console's work queue, navigation and "not found" page.
 
 use crate::browser::{Browser, Driver};
+use crate::os::up::{TestCluster, kill};
 use crate::support::command::{run, text};
 use crate::support::http::http_request;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::findings;
 use crate::support::session::invite;
-use crate::support::up::{TestCluster, kill};
 use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::fs;

@@ -1,8 +1,9 @@
 //! Tests of response actions against a real firewall, in a dedicated network namespace.
 
-use crate::support::command::{run_ok, signal_process, text};
+use crate::os::signal_process;
+use crate::os::up::processes;
+use crate::support::command::{run_ok, text};
 use crate::support::scenarios::ddos::Log;
-use crate::support::up::processes;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs::{self, File};

@@ -1,9 +1,9 @@
 //! Tests that common log shippers work without any additional software.
 
+use crate::os::up::TestCluster;
 use crate::support::command::{ChildGuard, run, text, watchfire};
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use serde_json::{Value, json};
 use std::io::{BufRead as _, BufReader, Write as _};

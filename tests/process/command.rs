@@ -1,6 +1,7 @@
 //! Tests of one-shot commands: their output, inputs and exit codes.
 
-use crate::support::command::{run, signal, text, wait_for_exit, watchfire};
+use crate::os::signal;
+use crate::support::command::{run, text, wait_for_exit, watchfire};
 use crate::support::conn::{Conn, SCAN_EVERY};
 use crate::support::wait::until;
 use serde_json::Value;

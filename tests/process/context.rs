@@ -1,6 +1,7 @@
 //! Tests context tables: locations, assets, and their use in rules, exceptions and searches.
 
-use crate::support::command::{json, run, run_line, signal, text, watchfire};
+use crate::os::signal;
+use crate::support::command::{json, run, run_line, text, watchfire};
 use crate::support::logs::START;
 use crate::support::queries::{entities, findings, items};
 use crate::support::scenarios::context::{

@@ -1,7 +1,7 @@
 //! Tests of invalid and expired invitation tokens.
 
+use crate::os::invitations::{Invitation, assert_refused, try_join};
 use crate::support::command::{run, text};
-use crate::support::scenarios::invitations::{Invitation, assert_refused, try_join};
 use crate::support::wait::until;
 use admin::adapters::enrollment::JoinToken;
 use std::io::Write as _;

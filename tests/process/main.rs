@@ -3,6 +3,8 @@
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
+#[path = "../support/host/mod.rs"]
+mod os;
 #[path = "../support/mod.rs"]
 mod support;
 

@@ -1,6 +1,7 @@
 //! Tests that `detect` reports the records it could not analyze, and counts all others once.
 
-use crate::support::command::{run, signal, text, wait_for_exit, watchfire};
+use crate::os::signal;
+use crate::support::command::{run, text, wait_for_exit, watchfire};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::io::Write as _;

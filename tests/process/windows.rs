@@ -1,6 +1,7 @@
 //! Tests the detection of hosts and accounts that exceed their baselines.
 
-use crate::support::command::{json, output, run, signal, text, watchfire};
+use crate::os::signal;
+use crate::support::command::{json, output, run, text, watchfire};
 use crate::support::conn::HEADER;
 use crate::support::queries::{findings, items};
 use crate::support::scenarios::windows::{assert_verified, flow, office, write};

@@ -1,5 +1,7 @@
 //! A cluster with an API key.
 
+use crate::os::TcpStream;
+use crate::os::tempdir;
 use crate::support::command::{run, run_ok, watchfire};
 use crate::support::http::{API_PORT_OFFSET, http_request, metrics};
 use crate::support::logs::log_cleared;
@@ -10,9 +12,7 @@ use crate::support::queries::key;
 use crate::support::wait::{settle, settle_all, until};
 use serde_json::{Value, json};
 use std::io::{self, Write as _};
-use std::net::TcpStream;
 use std::path::Path;
-use std::sync::{Arc, Mutex, Weak};
 use tempfile::TempDir;
 
 /// A cluster and an API key for it. Nodes are numbered in the order of their ports.
@@ -36,25 +36,12 @@ impl Cluster {
     }
 
     pub fn start_in(layout: Layout, set_up: impl FnOnce(&mut NodeProcesses)) -> Self {
-        let temp = tempfile::tempdir().unwrap();
+        let temp = tempdir();
         let port = reserve_ports();
         let mut nodes = NodeProcesses::create(temp.path(), port, layout);
         set_up(&mut nodes);
         nodes.found_cluster();
         Self { auth: key(temp.path(), "admin"), nodes, temp, port }
-    }
-
-    /// Returns the cluster of the tests that only read. Those that run at the same time share one,
-    /// and the last of them stops it.
-    pub fn shared() -> Arc<Self> {
-        static SHARED: Mutex<Weak<Cluster>> = Mutex::new(Weak::new());
-
-        let mut shared = SHARED.lock().unwrap();
-        shared.upgrade().unwrap_or_else(|| {
-            let cluster = Arc::new(Self::start());
-            *shared = Arc::downgrade(&cluster);
-            cluster
-        })
     }
 
     /// See [`settle`].

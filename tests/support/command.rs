@@ -1,9 +1,9 @@
 //! Runs the binary and other processes.
 
+use crate::os::{Child, Command, Output};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::path::Path;
-use std::process::{Child, Command, Output};
 
 /// Runs a command. Returns its standard output on success, or all output on failure.
 pub fn try_run(dir: &Path, arguments: &[&str]) -> Result<String, String> {
@@ -20,24 +20,11 @@ pub fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// Returns a command for the binary that keeps its state in `dir` and ignores the caller's
-/// `RUST_LOG`.
+/// Returns a command for the binary that keeps its state in `dir`.
 pub fn watchfire(dir: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
-    command.env_remove("RUST_LOG").env("XDG_STATE_HOME", dir).current_dir(dir);
+    let mut command = crate::os::program();
+    command.env("XDG_STATE_HOME", dir).current_dir(dir);
     command
-}
-
-/// Sends the named signal to `child`.
-pub fn signal(child: &Child, name: &str) {
-    assert!(signal_process(child.id(), name));
-}
-
-/// Sends the named signal to a process and returns whether that succeeded. Uses the shell's
-/// built-in `kill`, because minimal systems lack the program.
-#[must_use]
-pub fn signal_process(id: u32, name: &str) -> bool {
-    Command::new("sh").args(["-c", &format!("kill -s {name} {id}")]).status().unwrap().success()
 }
 
 /// Runs a command that must succeed, and returns only its standard output.

@@ -1,9 +1,9 @@
 //! Requests to the HTTP API, and its metrics.
 
+use crate::os::TcpStream;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::io::{Read as _, Write as _};
-use std::net::TcpStream;
 use std::time::Duration;
 
 /// Offset from a node's port to its API port.

@@ -1,8 +1,9 @@
 //! Services on loopback for a cluster to call.
 
+use crate::os::thread;
+use crate::os::{TcpListener, TcpStream};
 use crate::support::wait::until;
 use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
-use std::net::{TcpListener, TcpStream};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 
@@ -20,7 +21,7 @@ impl MockService {
         let service =
             Self { address: listener.local_addr().unwrap().to_string(), ..Self::default() };
         let shared = service.clone();
-        std::thread::spawn(move || {
+        thread::spawn(move || {
             for socket in listener.incoming().flatten() {
                 // The client may disconnect at any time.
                 let _ = serve(&shared, &socket);

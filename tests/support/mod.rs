@@ -1,10 +1,12 @@
-//! The fixtures that the three tiers of process tests share.
+//! The fixtures that all tests of the program share. They reach the operating system through
+//! `crate::os`, which is the host or a simulation.
 
 #![allow(dead_code, reason = "each tier uses only some of the fixtures")]
 
 pub mod cluster;
 pub mod command;
 pub mod conn;
+pub mod files;
 pub mod http;
 pub mod logs;
 pub mod mock;
@@ -14,6 +16,5 @@ pub mod queries;
 pub mod scenarios;
 pub mod session;
 pub mod three_nodes;
-pub mod up;
 pub mod wait;
 pub mod wiretap;

@@ -1,5 +1,7 @@
 //! The nodes of a cluster as children of the test, which can configure, kill and restart them.
 
+use crate::os::thread;
+use crate::os::{Child, Stdio};
 use crate::support::command::{output, wait_for_exit, watchfire};
 use crate::support::queries::{all_status, items};
 use crate::support::wait::{settle_all, until};
@@ -7,7 +9,6 @@ use admin::config::{NodeConfigTemplate, OperatorConfig};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Stdio};
 use std::sync::Mutex;
 
 /// The nodes of [`Layout::THREE_REGIONS`], in the order of their ports.
@@ -226,7 +227,7 @@ impl Drop for NodeProcesses {
             let _ = child.wait();
         }
 
-        if std::thread::panicking() {
+        if thread::panicking() {
             for name in &self.names {
                 let log = fs::read_to_string(self.log_path(name)).unwrap_or_default();
                 let lines: Vec<&str> = log.lines().collect();

@@ -5,8 +5,8 @@
 //! it owns the block. This excludes other threads, test processes and users, and the kernel
 //! releases the lock however the process ends.
 
+use crate::os::TcpListener;
 use crate::support::http::API_PORT_OFFSET;
-use std::net::TcpListener;
 use std::ops::Range;
 
 /// The number of usable ports in a block, and therefore the size of the largest cluster.

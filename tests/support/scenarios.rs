@@ -1,11 +1,16 @@
 //! The logs and checks of features that have tests in more than one tier.
 
+pub mod actor_control;
 pub mod api_calls;
 pub mod approvals;
 pub mod archive;
 pub mod archive_queries;
+pub mod archive_storage;
+pub mod budgets;
+pub mod bundle;
 pub mod context;
 pub mod ddos;
+pub mod deliveries;
 pub mod digest;
 pub mod evidence;
 pub mod finding_forecast;
@@ -13,14 +18,16 @@ pub mod floods;
 pub mod incident_pages;
 pub mod incidents;
 pub mod ingest;
-pub mod invitations;
+pub mod learning;
 pub mod limits;
 pub mod logons;
 pub mod networks;
 pub mod packets;
 pub mod parsers;
 pub mod reference;
+pub mod regions;
 pub mod search;
+pub mod send;
 pub mod sign_ins;
 pub mod usability;
 pub mod windows;

@@ -1,11 +1,11 @@
 //! Sessions in the web console, without a browser.
 
+use crate::os::TcpStream;
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::http::API_PORT_OFFSET;
-use crate::support::wait::until;
+use crate::support::wait::{settle, until};
 use std::io::{self, Write as _};
-use std::net::TcpStream;
 use std::path::Path;
 
 /// Invites a user and returns the sign-in link.
@@ -13,6 +13,13 @@ pub fn invite(dir: &Path, name: &str, role: &str) -> String {
     let printed = text(&run(dir, &["access", "invite", name, "--role", role]).stdout);
     let link = printed.split_whitespace().find(|word| word.contains("/sign-in#"));
     link.unwrap_or_else(|| panic!("no link: {printed}")).to_owned()
+}
+
+/// Signs in an administrator, and returns the session's `Cookie` header once all nodes know it.
+pub fn admin_cookie(dir: &Path, port: u16) -> String {
+    let session = Session::sign_in(port, &invite(dir, "admin", "admin"));
+    settle(dir);
+    session.cookie
 }
 
 /// A response of the console.

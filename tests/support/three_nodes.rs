@@ -1,6 +1,10 @@
 //! Three nodes that are set up as an operator would, with a shim that injects faults.
 
-use crate::support::command::{run_ok, signal, text, watchfire};
+use crate::os::compile_shim;
+use crate::os::signal;
+use crate::os::tempdir;
+use crate::os::{Child, Command, Stdio};
+use crate::support::command::{run_ok, text, watchfire};
 use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
 use crate::support::wait::{cluster_wait, until};
@@ -9,38 +13,6 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
-
-/// An `LD_PRELOAD` shim. It fails syncs with EIO while the file named by `FAULT` exists, advances
-/// the wall clock by `AHEAD` seconds, and occupies `BALLAST` MiB of memory.
-const SHIM: &str = r#"
-#define _GNU_SOURCE
-#include <dlfcn.h>
-#include <errno.h>
-#include <stdlib.h>
-#include <time.h>
-#include <unistd.h>
-static int bad(void) { const char *f = getenv("FAULT"); return f && access(f, F_OK) == 0; }
-#define SYNC(name) int name(int fd) { \
-    if (bad()) { errno = EIO; return -1; } \
-    int (*real)(int) = (int (*)(int))dlsym(RTLD_NEXT, #name); \
-    return real(fd); }
-SYNC(fsync)
-SYNC(fdatasync)
-__attribute__((constructor)) static void occupy(void) {
-    size_t size = getenv("BALLAST") ? (size_t)atoi(getenv("BALLAST")) << 20 : 0;
-    volatile char *memory = malloc(size);
-    for (size_t at = 0; at < size; at += 4096) memory[at] = 1;
-}
-int clock_gettime(clockid_t clock, struct timespec *now) {
-    static int (*real)(clockid_t, struct timespec *);
-    if (!real) real = (int (*)(clockid_t, struct timespec *))dlsym(RTLD_NEXT, "clock_gettime");
-    const char *ahead = getenv("AHEAD");
-    int failed = real(clock, now);
-    if (ahead && !failed && clock == CLOCK_REALTIME) now->tv_sec += atoi(ahead);
-    return failed;
-}
-"#;
 
 /// Three node processes in three regions.
 pub struct ThreeNodes {
@@ -48,8 +20,8 @@ pub struct ThreeNodes {
     /// The port on which the first node listens.
     pub port: u16,
     pub nodes: BTreeMap<&'static str, Child>,
-    /// The compiled fault injection shim.
-    shim: PathBuf,
+    /// The compiled fault injection shim, which simulated nodes lack.
+    shim: Option<PathBuf>,
     /// The flags whose writes were acknowledged.
     flags: BTreeSet<String>,
 }
@@ -82,7 +54,7 @@ impl ThreeNodes {
 
     /// Writes the files of a cluster whose nodes advertise their port plus `offset`.
     pub fn create(offset: u16) -> Self {
-        let temp = tempfile::tempdir().unwrap();
+        let temp = tempdir();
         let dir = temp.path();
         run_ok(watchfire(dir).args(["config", "template", "3-region", "--cluster", "prod"]));
         run_ok(watchfire(dir).args(["ca", "init", "prod", "--folder", "."]));
@@ -157,7 +129,7 @@ impl ThreeNodes {
         let mut command = watchfire(self.dir());
         command.args(["node", "--config", &format!("{name}.toml")]).stdin(Stdio::null());
         command
-            .env("LD_PRELOAD", &self.shim)
+            .envs(self.shim.iter().map(|shim| ("LD_PRELOAD", shim)))
             .env("FAULT", self.dir().join(format!("{name}.fault")));
         command
     }
@@ -257,12 +229,4 @@ impl ThreeNodes {
         let stored: Value = serde_json::from_slice(&stored).unwrap();
         (stored["id"].as_u64().unwrap(), stored["incarnation"].as_u64().unwrap())
     }
-}
-
-fn compile_shim(dir: &Path) -> PathBuf {
-    let source = dir.join("shim.c");
-    let shim = dir.join("shim.so");
-    fs::write(&source, SHIM).unwrap();
-    run_ok(Command::new("cc").args(["-shared", "-fPIC", "-o"]).arg(&shim).arg(&source).arg("-ldl"));
-    shim
 }

@@ -1,12 +1,13 @@
 //! Waits for conditions.
 
+use crate::os::thread::sleep;
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::queries::items;
 use serde_json::Value;
 use std::path::Path;
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
+use tokio::time::Instant;
 
 /// Ends a test that hangs. It is generous, because no test may depend on the speed of the machine.
 pub const WAIT_TIMEOUT: Duration = Duration::from_secs(180);

@@ -3,12 +3,12 @@
 
 use crate::support::nodes::NODE_NAMES;
 use cluster::transport::{Authenticator as _, Credentials, Principal};
+use platform::net::{self, BoxStream, Listener};
+use platform::task::Runtime;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _, split};
-use tokio::net::{TcpListener, TcpStream};
-use tokio::runtime::Runtime;
 use tokio::sync::watch;
 
 /// The bytes of one direction of a connection.
@@ -42,9 +42,10 @@ impl Wiretap {
         });
         let runtime = Runtime::new().unwrap();
         for (index, node) in (0..).zip(NODE_NAMES) {
-            let listener = runtime.block_on(TcpListener::bind(("127.0.0.1", first + index)));
+            let listener =
+                runtime.block_on(Listener::bind(&format!("127.0.0.1:{}", first + index)));
             let (listener, shared) = (listener.unwrap(), Arc::clone(&shared));
-            runtime.spawn(async move {
+            runtime.handle().spawn(async move {
                 while let Ok((socket, _)) = listener.accept().await {
                     tokio::spawn(Arc::clone(&shared).relay(socket, node, first_node + index));
                 }
@@ -68,15 +69,11 @@ impl Wiretap {
 }
 
 impl Shared {
-    async fn relay(self: Arc<Self>, socket: TcpStream, node: &str, port: u16) -> Option<()> {
-        socket.set_nodelay(true).ok()?;
-        let onward = TcpStream::connect(("127.0.0.1", port)).await.ok()?;
-        onward.set_nodelay(true).ok()?;
-        let (client, peer, _) =
-            self.credentials[node].server_handshake(Box::new(socket)).await.ok()?;
+    async fn relay(self: Arc<Self>, socket: BoxStream, node: &str, port: u16) -> Option<()> {
+        let onward = net::connect(&format!("127.0.0.1:{port}")).await.ok()?;
+        let (client, peer, _) = self.credentials[node].server_handshake(socket).await.ok()?;
         let (Principal::Node { name, .. } | Principal::Operator { name, .. }) = &peer.principal;
-        let (server, ..) =
-            self.credentials[&**name].client_handshake(Box::new(onward)).await.ok()?;
+        let (server, ..) = self.credentials[&**name].client_handshake(onward).await.ok()?;
         let ((from_client, to_client), (from_server, to_server)) = (split(client), split(server));
         tokio::select! {
             end = self.copy([name, node], from_client, to_server) => end,

@@ -1,9 +1,9 @@
 //! Tests of the HTTP API on a multi-process cluster, as used by API clients and browsers.
 
+use crate::os::up::{TestCluster, admin_session, kill};
 use crate::support::command::{run, text};
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
-use crate::support::up::{TestCluster, admin_session, kill};
 use crate::support::wait::settle;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};

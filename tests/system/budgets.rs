@@ -1,6 +1,5 @@
-//! Tests that small requests cannot take large resources from a node.
+//! Tests that a search stops at its deadline, for which computation must take time.
 
-use crate::support::command::try_run;
 use crate::support::scenarios::archive::{assert_records, search, start_region};
 use serde_json::json;
 
@@ -17,25 +16,4 @@ fn expensive_search_stops_within_a_row_group() {
 
     assert!(found["missing"].to_string().contains("reached its deadline"), "{found}");
     assert_records(cluster.dir(), 16_000);
-}
-
-/// Returns a short rule whose patterns take about 50 MB.
-pub fn expensive_rule(title: &str) -> String {
-    let patterns: Vec<String> = (0..10).map(|number| format!(r"'{number}\w{{100}}'")).collect();
-    format!(
-        "title: {title}\nlogsource: {{product: linux}}\nlevel: low\ndetection:\n  \
-         selection: {{message|re: [{}]}}\n  condition: selection\n",
-        patterns.join(", ")
-    )
-}
-
-#[test]
-fn backtest_of_several_expensive_rules_is_refused() {
-    let cluster = start_region(1, "");
-    let rules = ["A", "B", "C"].map(expensive_rule).join("---\n");
-    std::fs::write(cluster.dir().join("rules.yml"), rules).unwrap();
-
-    let refusal = try_run(cluster.dir(), &["rules", "backtest", "rules.yml"]).unwrap_err();
-
-    assert!(refusal.contains("test fewer at once"), "{refusal}");
 }

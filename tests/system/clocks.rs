@@ -1,12 +1,12 @@
 //! Tests that wrong clocks and backfills neither hide attacks nor cause false ones.
 
+use crate::os::up::TestCluster;
 use crate::support::command::{output, run_ok, watchfire};
 use crate::support::http::{loss_count, metrics};
 use crate::support::logs::{DAY, failure, sshd};
 use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{entities, findings, key, warnings};
-use crate::support::up::TestCluster;
 use crate::support::wait::settle;
 use std::path::Path;
 

@@ -1,10 +1,11 @@
 //! Tests of consensus: surviving SIGKILL of the leader, and resuming after a full shutdown.
 
-use crate::support::command::{run, signal, signal_process, text, watchfire};
+use crate::os::up::{TestCluster, processes};
+use crate::os::{signal, signal_process};
+use crate::support::command::{run, text, watchfire};
 use crate::support::nodes::NODE_NAMES;
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{all_status, leader};
-use crate::support::up::{TestCluster, processes};
 use crate::support::wait::{settle, settle_all, until};
 use std::path::Path;
 use std::process::Stdio;

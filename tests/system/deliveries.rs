@@ -1,28 +1,16 @@
 //! Tests that notifications survive recoverable rejections, and that delivery failures are visible.
 
 use crate::support::cluster::Cluster;
-use crate::support::command::{run, text};
 use crate::support::http::{http_request, loss_count, value};
 use crate::support::mock::MockService;
 use crate::support::queries::warnings;
+use crate::support::scenarios::deliveries::webhook;
 use crate::support::wait::until;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 use std::io::{self, BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
-
-/// Echoes the request line, which holds the secret path, and rejects one host permanently.
-fn webhook(service: &MockService, head: &str, body: &str) -> (u16, String) {
-    if service.is_broken() {
-        return (400, format!("WorkflowTriggerIsNotEnabled\x1b\n{}", head.lines().next().unwrap()));
-    }
-    if body.contains("poison.example") {
-        return (400, "cannot parse this one".into());
-    }
-    service.accept(body);
-    (200, String::new())
-}
 
 fn elastic(service: &MockService, _: &str, body: &str) -> (u16, String) {
     let item = |document: &str| {
@@ -35,27 +23,6 @@ fn elastic(service: &MockService, _: &str, body: &str) -> (u16, String) {
     };
     let items: Value = body.lines().skip(1).step_by(2).map(item).collect();
     (200, json!({ "items": items }).to_string())
-}
-
-/// While broken, treats any client without the new token as anonymous, as Jira Cloud does.
-fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
-    let has_new_token = head.contains(&STANDARD.encode("ann@a.example:new-token"));
-    let is_anonymous = service.is_broken() && !has_new_token;
-    if head.starts_with("GET /rest/api/3/myself ") {
-        return if is_anonymous {
-            (401, "must be authenticated".into())
-        } else {
-            (200, "{}".into())
-        };
-    }
-    if head.contains("/search/jql ") {
-        return (200, r#"{"issues": []}"#.into());
-    }
-    if is_anonymous {
-        return (400, r#"{"errors": {"project": "valid project is required"}}"#.into());
-    }
-    service.accept(body);
-    (201, "{}".into())
 }
 
 fn smtp(service: &MockService, mut socket: &TcpStream) -> io::Result<()> {
@@ -77,23 +44,25 @@ fn smtp(service: &MockService, mut socket: &TcpStream) -> io::Result<()> {
     Ok(())
 }
 
-impl Cluster {
-    /// Runs `notify` with space-separated arguments and returns all of its output.
-    fn notify(&self, arguments: &str) -> String {
-        let arguments: Vec<&str> = ["notify"].into_iter().chain(arguments.split(' ')).collect();
-        let output = run(self.dir(), &arguments);
-        text(&output.stdout) + &text(&output.stderr)
+/// While broken, treats any client without the new token as anonymous, as Jira Cloud does.
+fn jira(service: &MockService, head: &str, body: &str) -> (u16, String) {
+    let has_new_token = head.contains(&STANDARD.encode("ann@a.example:new-token"));
+    let is_anonymous = service.is_broken() && !has_new_token;
+    if head.starts_with("GET /rest/api/3/myself ") {
+        return if is_anonymous {
+            (401, "must be authenticated".into())
+        } else {
+            (200, "{}".into())
+        };
     }
-
-    fn add(&self, arguments: &str) {
-        let output = self.notify(&format!("add {arguments} --internal"));
-        assert!(output.contains("notify test"), "{output}");
+    if head.contains("/search/jql ") {
+        return (200, r#"{"issues": []}"#.into());
     }
-
-    fn failing(&self, channel: &str) -> f64 {
-        let series = format!("watchfire_notification_channel_failing{{channel=\"{channel}\"}}");
-        self.sum(|metrics| value(metrics, &series))
+    if is_anonymous {
+        return (400, r#"{"errors": {"project": "valid project is required"}}"#.into());
     }
+    service.accept(body);
+    (201, "{}".into())
 }
 
 #[test]
@@ -142,44 +111,4 @@ fn repairable_rejections_are_shown_and_retried() {
     assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_rejected")), 0.0);
     assert_eq!(cluster.sum(|metrics| loss_count(metrics, "mail_recipient_rejected")), 2.0);
     assert!(cluster.notify("log team").contains("not delivered to gone@a.example"));
-}
-
-#[test]
-fn incidents_over_the_rate_limit_are_counted() {
-    let (cluster, chat) = (Cluster::start(), MockService::http(webhook));
-    // While the channel is failing, incidents accumulate without consuming the rate limit.
-    chat.set_broken(true);
-    cluster.add(&format!("chat slack http://{}/path-secret", chat.address));
-    (0..12).for_each(|n| cluster.attack(&format!("host{n}.example")));
-    let pending =
-        |metrics: &str| value(metrics, "watchfire_notifications_pending{channel=\"chat\"}");
-    until("all notifications are pending", || (cluster.sum(pending) == 12.0).then_some(()));
-    chat.set_broken(false);
-    cluster.settle();
-    assert_eq!(chat.count("3 more incidents"), 1);
-    assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_summarized")), 3.0);
-}
-
-#[test]
-fn faulty_message_is_dropped_visibly_without_blocking_others() {
-    let (cluster, hook) = (Cluster::start(), MockService::http(webhook));
-    cluster.add(&format!("hook webhook http://{}/path-secret", hook.address));
-    cluster.attack("first.example");
-    cluster.settle();
-    cluster.attack("poison.example");
-    until("the message is rejected", || (cluster.failing("hook") == 1.0).then_some(()));
-    cluster.attack("second.example");
-    cluster.settle();
-    assert_eq!(hook.count("second.example"), 1);
-    assert_eq!(cluster.failing("hook"), 0.0);
-    let log = cluster.notify("log");
-    let dropped = log.lines().find(|line| line.contains("REFUSED")).unwrap();
-    assert!(dropped.contains("poison.example (HTTP 400: cannot parse this one)"), "{log}");
-    assert!(warnings(cluster.dir()).contains("(notification_rejected)"));
-    assert_eq!(cluster.sum(|metrics| loss_count(metrics, "notification_rejected")), 1.0);
-    for (outcome, count) in [("sent", 2.0), ("refused", 1.0)] {
-        let series =
-            format!("watchfire_notifications_total{{channel=\"hook\",outcome=\"{outcome}\"}}");
-        assert_eq!(cluster.sum(|metrics| value(metrics, &series)), count, "{outcome}");
-    }
 }

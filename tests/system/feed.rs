@@ -1,8 +1,9 @@
 //! Tests of `up --feed` and of logs that a node follows, including resuming after a restart.
 
-use crate::support::command::{run, signal, text, watchfire};
+use crate::os::signal;
+use crate::os::up::{TestCluster, up_output};
+use crate::support::command::{run, text, watchfire};
 use crate::support::ports::reserve_ports;
-use crate::support::up::{TestCluster, up_output};
 use crate::support::wait::{settle, until};
 use serde_json::Value;
 use std::fmt::Write as _;

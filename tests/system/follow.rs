@@ -1,7 +1,8 @@
 //! Kills `detect --follow` with SIGKILL while its log grows and rotates. Every line must be scored
 //! exactly once, and every finding reported exactly once.
 
-use crate::support::command::{signal, wait_for_exit, watchfire};
+use crate::os::signal;
+use crate::support::command::{wait_for_exit, watchfire};
 use crate::support::conn::{Conn, HEADER};
 use crate::support::wait::until;
 use serde_json::Value;

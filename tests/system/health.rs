@@ -1,9 +1,9 @@
 //! Tests of a node's early warnings: its log, certificate expiry and clock skew.
 
+use crate::os::up::TestCluster;
 use crate::support::command::{run, text, watchfire};
 use crate::support::ports::reserve_ports;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::up::TestCluster;
 use crate::support::wait::{settle, until};
 use admin::adapters::cluster_files::{credentials, node_config, write_key_pair};
 use admin::renewal::CertificateRenewer;

@@ -1,9 +1,9 @@
 //! Measures the cost of idle nodes: CPU time per node, and traffic within and between regions. Uses
 //! `ss`, and needs an otherwise idle machine.
 
+use crate::os::up::{TestCluster, processes};
 use crate::support::command::run;
 use crate::support::ports::{MAX_NODES, reserve_ports};
-use crate::support::up::{TestCluster, processes};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};

@@ -1,9 +1,9 @@
 //! Tests of joining a multi-process cluster with an invitation token.
 
+use crate::os::invitations::{Invitation, assert_refused};
+use crate::os::up::TestCluster;
 use crate::support::command::{run, text, watchfire};
 use crate::support::ports::reserve_ports;
-use crate::support::scenarios::invitations::{Invitation, assert_refused};
-use crate::support::up::TestCluster;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;

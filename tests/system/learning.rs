@@ -1,14 +1,13 @@
 //! Tests that a multi-process cluster trains models for new event classes, even when nodes are
 //! killed along the way.
 
-use crate::bundle::{list, versions_in_use};
+use crate::os::up::{TestCluster, admin_session, kill, processes};
 use crate::support::command::{run_line, try_run, watchfire};
-use crate::support::conn::Conn;
 use crate::support::http::http_request;
 use crate::support::ports::reserve_ports;
-use crate::support::queries::{items, leader};
-use crate::support::scenarios::digest::log;
-use crate::support::up::{TestCluster, admin_session, kill, processes};
+use crate::support::queries::leader;
+use crate::support::scenarios::bundle::{list, versions_in_use};
+use crate::support::scenarios::learning::{activate_manually, status};
 use crate::support::wait::{settle, until};
 use serde_json::{Value, json};
 use std::fs::File;
@@ -72,23 +71,6 @@ fn restart(dir: &Path, node: &str) -> Child {
     command.args(["node", "--while-stdin", "--config", &config]).stdin(Stdio::piped());
     command.stdout(Stdio::null()).stderr(File::options().append(true).open(log).unwrap());
     command.spawn().unwrap()
-}
-
-fn status(dir: &Path) -> Value {
-    let output = try_run(dir, &["learning", "status", "--output", "json"]);
-    serde_json::from_str(&output.unwrap_or_default()).unwrap_or_default()
-}
-
-/// Manually activates a bundle that has models only for flows.
-fn activate_manually(dir: &Path) {
-    std::fs::write(dir.join("good.log"), Conn::log(8, 0.2, false, 3_000)).unwrap();
-    run_line(dir, "train good.log --output good.model");
-    run_line(dir, "bundle register good.model");
-    run_line(dir, "bundle shadow 1");
-    until("a node is ready", || try_run(dir, &["bundle", "canary", "1", "--region", "eu"]).ok());
-    run_line(dir, "bundle activate 1");
-    settle(dir);
-    assert_eq!(versions_in_use(dir), [Some(1); 3]);
 }
 
 #[test]
@@ -190,47 +172,4 @@ fn check_model_api(dir: &Path, port: u16, cookie: &str, version: u64) {
     settle(dir);
     assert_eq!(clear("any"), 204);
     assert_eq!(["learning.mode", "responses-stopped"].map(clear), [403; 2]);
-}
-
-#[test]
-fn schedule_and_labels_trigger_cycles() {
-    let temp = tempfile::tempdir().unwrap();
-    let (dir, port) = (&temp.path().canonicalize().unwrap(), reserve_ports());
-    let _up = TestCluster::start(dir, port, &[]);
-    let cookie = admin_session(dir, port);
-    let ask = |request_line: &str, body| http_request(port, request_line, &cookie, &body).unwrap();
-    activate_manually(dir);
-    std::fs::write(dir.join("new.log"), log("10.77.0.2", 200)).unwrap();
-    run_line(dir, "send new.log --quiet");
-    let printed = run_line(dir, "learning inspect");
-    assert!(printed.contains("10.77.0.2 (200 events): this device is new"), "{printed}");
-
-    // Backdate the last cycle.
-    let expect_cycle_after = |hours: i64, cause: &str| {
-        let mut last = status(dir)["cycles"][0].clone();
-        let number = last["number"].as_u64().unwrap();
-        last["began"] = json!(last["began"].as_i64().unwrap() - hours * 3_600_000_000);
-        let flag = format!("PUT /api/v1/flags/learning.cycle.{number}");
-        assert!(ask(&flag, json!({ "value": last.to_string() })).0 < 300);
-        let next =
-            || Some(status(dir)["cycles"][0].clone()).filter(|it| it["number"] == number + 1);
-        assert_eq!(until("the next cycle", next)["cause"], cause);
-    };
-    run_line(dir, "learning run");
-    expect_cycle_after(25, "schedule");
-    run_line(dir, "generate --out day --hours 0.2 --campaign scan");
-    run_line(dir, "send day/conn.log --quiet");
-    settle(dir);
-    let all = ask("GET /api/v1/findings", Value::Null).2;
-    let scan = items(&all["threats"]).find(|finding| finding.to_string().contains("T1046"));
-    let finding = scan.unwrap()["id"].as_str().unwrap();
-    run_line(dir, &format!("label {finding} tp --cluster watchfire-cluster/operator.toml"));
-    run_line(dir, "learning set --labels 1");
-    until("the label is known", || (status(dir)["truePositives"] == 1).then_some(()));
-    expect_cycle_after(2, "labels");
-
-    let expected = |host| json!({ "finding": finding, "host": host, "reason": "our scanner" });
-    assert_eq!(ask("POST /api/v1/exceptions", expected(Some("10.0.0.1"))).0, 422);
-    let (code, _, added) = ask("POST /api/v1/exceptions", expected(None));
-    assert!(code == 201 && added["scope"].as_str().unwrap().contains("10.20."), "{added}");
 }

@@ -1,11 +1,11 @@
 //! Tests of a node's memory budget.
 
+use crate::os::up::processes;
 use crate::support::cluster::Cluster;
 use crate::support::conn::{Conn, HEADER};
 use crate::support::http::loss_count;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::three_nodes::ThreeNodes;
-use crate::support::up::processes;
 use crate::support::wait::until;
 use std::fmt::Write as _;
 

@@ -1,9 +1,9 @@
 //! Tests that a webhook receives every finding in a signed request, even across outages.
 
+use crate::os::up::TestCluster;
 use crate::support::command::{output, run, text};
 use crate::support::http::http_request;
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
 use crate::support::wait::{settle, until};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

@@ -1,7 +1,8 @@
 //! Chaos experiments with real nodes: a short one passes, and neither it nor an interrupted one
 //! leaves anything behind.
 
-use crate::support::command::{signal, text, watchfire};
+use crate::os::signal;
+use crate::support::command::{text, watchfire};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;

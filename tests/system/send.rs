@@ -1,111 +1,13 @@
-//! Sends events to a multi-process cluster while nodes are killed, and checks that every
-//! acknowledged event has a verdict on the surviving nodes' disks.
+//! Tests of `send` with standard input and with a cluster that does not respond.
 
+use crate::os::up::TestCluster;
 use crate::support::command::{wait_for_exit, watchfire};
-use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
-use crate::support::up::TestCluster;
-use crate::support::wait::until;
 use serde_json::Value;
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
 use std::fs;
 use std::io::Write as _;
 use std::path::Path;
 use std::process::Stdio;
-use std::thread::sleep;
-use std::time::Duration;
-use store::Store;
-
-/// Number of events in the log.
-const EVENTS: u64 = 40_000;
-
-/// Returns a log of failed logons from many hosts.
-fn log(run: u64) -> String {
-    let mut text = String::new();
-    for n in 0..EVENTS {
-        let (minute, second) = (n / 600 % 60, n / 10 % 60);
-        let (host, id, port) = (n * 31 % 250, n + run, 1_024 + n % 60_000);
-        writeln!(
-            text,
-            "Jan 10 10:{minute:02}:{second:02} gate sshd[{id}]: Failed password for root from \
-             10.1.{}.{host} port {port} ssh2",
-            n % 7
-        )
-        .unwrap();
-    }
-    text
-}
-
-/// Counts the distinct events of the matching sources that have a verdict on the disks of `nodes`.
-pub fn scored_events(dir: &Path, nodes: &[&str], matches_source: impl Fn(&str) -> bool) -> u64 {
-    let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
-    for node in nodes {
-        let path = dir.join("watchfire-cluster").join(node).join("events.redb");
-        // A process that another test has forked may still hold a copy of the lock.
-        let store = until("the node releases its store", || match Store::open(&path) {
-            Err(store::Error::InUse { .. }) => None,
-            opened => Some(opened.unwrap()),
-        });
-        let view = store.view().unwrap();
-        for name in view.ledger_sources().unwrap() {
-            if !name.split_once('/').is_some_and(|(_, source)| matches_source(source)) {
-                continue;
-            }
-            let ledger = view.ledger(&name).unwrap();
-            assert!(ledger.folded.is_none(), "the test's log is short enough");
-            for entry in ledger.entries {
-                let known = entries.entry((name.clone(), entry.end)).or_insert(entry.events);
-                assert_eq!(*known, entry.events, "nodes disagree on the count of {name}");
-            }
-        }
-    }
-    entries.values().sum()
-}
-
-/// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
-/// if `after` is even. The surviving nodes must hold every acknowledged event.
-fn send_with_kill(layout: Layout, durability: &str, after: u64) {
-    let temp = tempfile::tempdir().unwrap();
-    let dir = &temp.path().canonicalize().unwrap();
-    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
-    let names = nodes.names().to_vec();
-    fs::write(dir.join("auth.log"), log(after)).unwrap();
-    let send = || {
-        let mut command = watchfire(dir);
-        command.args(["send", "auth.log", "--source", "gate", "--to", "eu-1", "--output", "json"]);
-        command.args(["--year", "2026", "--durability", durability]);
-        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        command
-    };
-    let mut first = send().spawn().unwrap();
-    sleep(Duration::from_millis(after));
-    let victim = &names[1];
-    nodes.kill(victim);
-    if after.is_multiple_of(2) {
-        // Kill the sender too. It resumes from its stored position.
-        let _ = first.kill();
-        first.wait().unwrap();
-        first = send().spawn().unwrap();
-    }
-    let output = first.wait_with_output().unwrap();
-    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
-    let log_result = &result["auth.log"];
-    let errors = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(log_result["acknowledged"], true, "after {after} ms: {result} {errors}");
-    assert_eq!(
-        (&log_result["events"], &log_result["quarantined"]),
-        (&EVENTS.into(), &0.into()),
-        "{result}"
-    );
-    drop(nodes);
-    let survivors: Vec<&str> = names.iter().map(String::as_str).filter(|n| *n != victim).collect();
-    assert_eq!(
-        scored_events(dir, &survivors, |source| source == "gate"),
-        EVENTS,
-        "killed after {after} ms"
-    );
-}
 
 /// Runs `send` for one log, and returns its JSON result and whether it succeeded.
 fn run_send(dir: &Path, arguments: &[&str], input: &str) -> (Value, bool) {
@@ -209,25 +111,4 @@ fn send_times_out_without_acknowledgement() {
     // The thread ends with the test process.
     std::thread::spawn(move || listener.incoming().for_each(drop));
     gives_up("local", "connections are dropped");
-}
-
-#[test]
-fn global_durability_survives_region_loss() {
-    send_with_kill(Layout::THREE_REGIONS, "global", 700);
-}
-
-#[test]
-fn region_durability_survives_node_loss() {
-    send_with_kill(Layout::one_region(3), "region", 451);
-}
-
-#[test]
-#[ignore = "takes half an hour: fifty regions and fifty nodes are killed"]
-fn fifty_regions_and_nodes_killed_without_losing_events() {
-    for round in 0..50 {
-        let after = 50 + round * 37;
-        send_with_kill(Layout::THREE_REGIONS, "global", after);
-        send_with_kill(Layout::one_region(3), "region", after);
-        println!("round {round} passed");
-    }
 }

@@ -2,10 +2,11 @@
 //! line must be scored exactly once.
 
 use crate::follow::writer;
-use crate::send::scored_events;
-use crate::support::command::{run, signal, text, wait_for_exit, watchfire};
+use crate::os::signal;
+use crate::support::command::{run, text, wait_for_exit, watchfire};
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
+use crate::support::scenarios::send::scored_events;
 use crate::support::wait::{settle, until};
 use serde_json::Value;
 use std::fs::File;

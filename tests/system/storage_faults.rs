@@ -2,6 +2,7 @@
 //! instructions, the others must continue, and following the instructions must bring the node back.
 
 use crate::support::command::run_ok;
+use crate::support::files::corrupt;
 use crate::support::nodes::NODE_NAMES;
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::{WAIT_TIMEOUT, until};
@@ -34,13 +35,6 @@ impl ThreeNodes {
         self.assert_converged();
         assert!(self.identity(name).0 > id);
     }
-}
-
-/// Flips one bit in every 64th byte of a file.
-pub fn corrupt(path: &Path) {
-    let mut bytes = fs::read(path).unwrap();
-    bytes.iter_mut().skip(40).step_by(64).for_each(|b| *b ^= 4);
-    fs::write(path, bytes).unwrap();
 }
 
 #[test]

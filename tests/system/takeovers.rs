@@ -2,13 +2,13 @@
 //! documented bounds. Run these tests on an otherwise idle machine.
 
 use crate::kills::WriteLoad;
-use crate::regions::{wait_until_home, workloads};
 use crate::support::command::output;
 use crate::support::conn::HEADER;
 use crate::support::logs::START;
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::{leader, site_owner};
+use crate::support::scenarios::regions::{wait_until_home, workloads};
 use crate::support::wait::until;
 use std::net::Ipv4Addr;
 use std::thread::sleep;

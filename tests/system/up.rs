@@ -1,10 +1,10 @@
 //! Tests that `up` resumes a cluster with the user's edits and without removed nodes.
 
+use crate::os::up::{TestCluster, kill, up_output};
 use crate::support::command::{run, run_line, text};
 use crate::support::http::{API_PORT_OFFSET, http_request};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::leader;
-use crate::support::up::{TestCluster, kill, up_output};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;

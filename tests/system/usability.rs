@@ -1,9 +1,9 @@
 //! Tests of the choice between a cluster and local state.
 
+use crate::os::up::TestCluster;
 use crate::support::command::watchfire;
 use crate::support::ports::reserve_ports;
 use crate::support::scenarios::usability::{detect_scan, run};
-use crate::support::up::TestCluster;
 
 #[test]
 fn commands_use_the_local_cluster_only_while_it_runs() {

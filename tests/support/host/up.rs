@@ -1,6 +1,7 @@
 //! A cluster that `watchfire up` runs.
 
-use crate::support::command::{signal_process, text, watchfire};
+use crate::os::signal_process;
+use crate::support::command::{text, watchfire};
 use crate::support::http::http_request;
 use crate::support::wait::{settle, until};
 use serde_json::json;

@@ -1,5 +1,6 @@
 //! A parser and logs of the API calls of an invented cloud.
 
+use crate::os::tempdir;
 use crate::support::queries::items;
 use serde_json::{Value, json};
 use std::fs;
@@ -74,7 +75,7 @@ pub fn stolen_key() -> String {
 }
 
 pub fn directory() -> TempDir {
-    let temp = tempfile::tempdir().unwrap();
+    let temp = tempdir();
     fs::write(temp.path().join("nimbus.yml"), PARSER).unwrap();
     fs::write(temp.path().join("rules.yml"), RULES).unwrap();
     temp

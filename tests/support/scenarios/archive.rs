@@ -5,6 +5,7 @@ use crate::support::command::{json, output};
 use crate::support::logs::{failure, sshd};
 use crate::support::nodes::Layout;
 use crate::support::wait::settle_all;
+use crate::support::wait::until;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -38,4 +39,16 @@ pub fn send_attack(cluster: &Cluster) {
     std::fs::write(cluster.dir().join("auth.log"), guesses + &others).unwrap();
     cluster.run("send auth.log");
     assert_records(cluster.dir(), 62);
+}
+
+/// Returns the result of a search once it lacks nothing.
+pub fn complete_search(dir: &Path, query: &str, more: &[&str]) -> Value {
+    until("every node answers the search", || {
+        let output = crate::support::command::run(
+            dir,
+            &[&["search", query, "--output", "json"], more].concat(),
+        );
+        let found: Value = serde_json::from_slice(&output.stdout).ok()?;
+        found["missing"].as_array()?.is_empty().then_some(found)
+    })
 }

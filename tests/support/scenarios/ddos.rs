@@ -1,5 +1,6 @@
 //! Connection logs of floods. The floods exist only as log records.
 
+use crate::os::tempdir;
 use crate::support::command::json;
 use crate::support::logs::START;
 use crate::support::queries::items;
@@ -55,7 +56,7 @@ impl Log {
 
     /// Returns the number of findings and the titles of the incidents.
     pub fn detect(self) -> (u64, Vec<String>) {
-        let temp = tempfile::tempdir().unwrap();
+        let temp = tempdir();
         self.write(temp.path());
         let report = json(temp.path(), &["detect", "conn.log", "--no-state", "--json"]);
         (report["findings"].as_u64().unwrap(), titles(&report["incidents"]))

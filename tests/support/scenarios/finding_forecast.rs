@@ -1,9 +1,9 @@
 //! Ten days of logons from which to forecast.
 
+use crate::os::{Output, Stdio};
 use crate::support::command::watchfire;
 use std::fmt::Write as _;
 use std::path::Path;
-use std::process::{Output, Stdio};
 
 /// Returns ten days of logons, with quiet nights and one hour of password guessing per day.
 pub fn log() -> String {

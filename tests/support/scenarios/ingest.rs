@@ -1,5 +1,6 @@
 //! A cluster to which a log shipper pushes records.
 
+use crate::os::TcpStream;
 use crate::support::cluster::Cluster;
 use crate::support::command::run;
 use crate::support::http::{API_PORT_OFFSET, metrics, value};
@@ -8,7 +9,6 @@ use crate::support::queries::key;
 use crate::support::wait::until;
 use serde_json::Value;
 use std::io::{Read as _, Write as _};
-use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 

@@ -1,0 +1,7 @@
+//! Tests of the archive in a cluster: storage, search and replay.
+
+mod pages;
+mod queries;
+mod repair;
+mod replay;
+mod storage;

@@ -1,0 +1,62 @@
+//! Clusters in simulation. Nodes and commands are the production code, which runs in the test's
+//! process on a simulated network and a paused clock.
+//!
+//! A run depends only on its seed, which a failed test prints. `WATCHFIRE_SEED` chooses another.
+
+#![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
+
+mod os;
+#[path = "../support/mod.rs"]
+mod support;
+
+mod access;
+mod actor_control;
+mod api_calls;
+mod approvals;
+mod archive;
+mod budgets;
+mod bundle;
+mod changes;
+mod context;
+mod ddos;
+mod deliveries;
+mod deploy;
+mod evidence;
+mod federation;
+mod field_names;
+mod finding_forecast;
+mod floods;
+mod incident_pages;
+mod incidents;
+mod ingest;
+mod intrusions;
+mod investigations;
+mod learning;
+mod limits;
+mod log_forms;
+mod logons;
+mod long_fields;
+mod membership;
+mod monitoring;
+mod networks;
+mod offline_audit;
+mod parity;
+mod parsers;
+mod regions;
+mod released;
+mod residency;
+mod response_safety;
+mod rule_pages;
+mod search;
+mod selection;
+mod send;
+mod shared_cluster;
+mod simulation;
+mod sites;
+mod source_status;
+mod streams;
+mod tenants;
+mod upgrades;
+mod user_pages;
+mod wait;
+mod windows;

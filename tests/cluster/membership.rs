@@ -1,0 +1,96 @@
+//! Tests of removing members and revoking credentials.
+
+use crate::os::thread;
+use crate::support::cluster::Cluster;
+use crate::support::command::try_run;
+use crate::support::http::http_request;
+use crate::support::queries::{all_status, key, leader};
+use crate::support::wait::until;
+use serde_json::Value;
+use std::fs;
+
+#[test]
+fn demoted_leader_hands_over_and_its_successor_can_be_removed() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    let first = leader(dir).unwrap();
+
+    cluster.run(&format!("cluster demote {first}"));
+    until("it is a learner", || (all_status(dir)[&first]["role"] == "learner").then_some(()));
+    cluster.run(&format!("cluster promote {first}"));
+    cluster.settle();
+
+    let second = leader(dir).unwrap();
+    cluster.run(&format!("cluster remove {second}"));
+    cluster.nodes.kill(&second);
+    cluster.settle();
+    assert!(!cluster.run("cluster members").contains(&second));
+}
+
+#[test]
+fn unbarring_admits_only_newer_certificates() {
+    let cluster = Cluster::start();
+    let folder = cluster.dir().join("watchfire-cluster");
+    let issue = |file: &str| {
+        cluster.run("ca issue ann --operator --folder watchfire-cluster");
+        for extension in ["pem", "key"] {
+            let path = |name: &str| folder.join(name).with_extension(extension);
+            fs::rename(path("ann"), path(file)).unwrap();
+        }
+        let config = fs::read_to_string(folder.join("operator.toml")).unwrap();
+        let config = config.replace("operator.", &format!("{file}."));
+        fs::write(folder.join(file).with_extension("toml"), config).unwrap();
+    };
+    let list_members = |file: &str| {
+        let config = format!("watchfire-cluster/{file}.toml");
+        try_run(cluster.dir(), &["cluster", "members", "--cluster", &config])
+    };
+    issue("stolen");
+    list_members("stolen").unwrap();
+
+    cluster.run("cluster bar ann --operator");
+    // Certificates are dated to the second.
+    thread::sleep(std::time::Duration::from_secs(1));
+    issue("new");
+    cluster.run("cluster unbar ann --operator");
+    cluster.settle();
+    cluster.run("cluster snapshot eu-1");
+    cluster.nodes.restart("eu-1");
+    cluster.settle_all();
+
+    list_members("new").unwrap();
+    let refusal = list_members("stolen").unwrap_err();
+    assert!(refusal.contains("is revoked"), "{refusal}");
+}
+
+#[test]
+fn node_that_is_behind_does_not_call_a_key_invalid() {
+    let cluster = Cluster::start();
+    let status = |auth: &str| {
+        until("us-1 answers", || {
+            http_request(cluster.port + 1, "GET /api/v1/me", auth, &Value::Null)
+        })
+        .0
+    };
+    assert_eq!(status("Authorization: Bearer wfk_0"), 401);
+
+    cluster.nodes.kill("us-1");
+    let auth = key(cluster.dir(), "viewer");
+    cluster.nodes.kill("eu-1");
+    cluster.nodes.kill("ap-1");
+    cluster.nodes.start("us-1");
+
+    assert_eq!(status(&auth), 503);
+}
+
+#[test]
+fn system_health_leads_with_a_dead_node() {
+    let cluster = Cluster::start();
+    cluster.nodes.kill("ap-1");
+
+    let page = until("the page notices", || {
+        Some(cluster.get_text(0, "/actors")?.1).filter(|page| page.contains("cannot be reached"))
+    });
+
+    assert!(page.contains("<h1>ap-1 cannot be reached</h1>") && !page.contains("No problems"));
+}

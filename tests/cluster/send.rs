@@ -1,0 +1,78 @@
+//! Sends events to a multi-process cluster while nodes are killed, and checks that every
+//! acknowledged event has a verdict on the surviving nodes' disks.
+
+use crate::os::Stdio;
+use crate::os::tempdir;
+use crate::os::thread::sleep;
+use crate::support::command::watchfire;
+use crate::support::nodes::{Layout, NodeProcesses};
+use crate::support::ports::reserve_ports;
+use crate::support::scenarios::send::{EVENTS, log, scored_events};
+use serde_json::Value;
+use std::fs;
+use std::time::Duration;
+
+/// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
+/// if `after` is even. The surviving nodes must hold every acknowledged event.
+fn send_with_kill(layout: Layout, durability: &str, after: u64) {
+    let temp = tempdir();
+    let dir = &temp.path().canonicalize().unwrap();
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), layout);
+    let names = nodes.names().to_vec();
+    fs::write(dir.join("auth.log"), log(after)).unwrap();
+    let send = || {
+        let mut command = watchfire(dir);
+        command.args(["send", "auth.log", "--source", "gate", "--to", "eu-1", "--output", "json"]);
+        command.args(["--year", "2026", "--durability", durability]);
+        command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
+        command
+    };
+    let mut first = send().spawn().unwrap();
+    sleep(Duration::from_millis(after));
+    let victim = &names[1];
+    nodes.kill(victim);
+    if after.is_multiple_of(2) {
+        // Kill the sender too. It resumes from its stored position.
+        let _ = first.kill();
+        first.wait().unwrap();
+        first = send().spawn().unwrap();
+    }
+    let output = first.wait_with_output().unwrap();
+    let result: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let log_result = &result["auth.log"];
+    let errors = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(log_result["acknowledged"], true, "after {after} ms: {result} {errors}");
+    assert_eq!(
+        (&log_result["events"], &log_result["quarantined"]),
+        (&EVENTS.into(), &0.into()),
+        "{result}"
+    );
+    drop(nodes);
+    let survivors: Vec<&str> = names.iter().map(String::as_str).filter(|n| *n != victim).collect();
+    assert_eq!(
+        scored_events(dir, &survivors, |source| source == "gate"),
+        EVENTS,
+        "killed after {after} ms"
+    );
+}
+
+#[test]
+fn global_durability_survives_region_loss() {
+    send_with_kill(Layout::THREE_REGIONS, "global", 700);
+}
+
+#[test]
+fn region_durability_survives_node_loss() {
+    send_with_kill(Layout::one_region(3), "region", 451);
+}
+
+#[test]
+#[ignore = "takes half an hour: fifty regions and fifty nodes are killed"]
+fn fifty_regions_and_nodes_killed_without_losing_events() {
+    for round in 0..50 {
+        let after = 50 + round * 37;
+        send_with_kill(Layout::THREE_REGIONS, "global", after);
+        send_with_kill(Layout::one_region(3), "region", after);
+        println!("round {round} passed");
+    }
+}

@@ -1,0 +1,220 @@
+//! Tests of sites: selection, division, accounts across sites, failover, balancing and the upgrade.
+
+use crate::os::tempdir;
+use crate::os::thread;
+use crate::support::cluster::Cluster;
+use crate::support::command::{json, output, run, text};
+use crate::support::conn::{Conn, HEADER};
+use crate::support::http::http_request;
+use crate::support::logs::{START, failure, sshd};
+use crate::support::nodes::{Layout, NODE_NAMES, NodeProcesses};
+use crate::support::ports::reserve_ports;
+use crate::support::queries::{entities, findings, items, list_sites, site_owner};
+use crate::support::three_nodes::ThreeNodes;
+use crate::support::wait::{settle, until};
+use serde_json::{Value, json};
+use std::fs;
+use std::path::Path;
+
+/// Writes and sends a log, and returns the number of events that each node analyzed.
+fn send(dir: &Path, name: &str, log: &str, options: &[&str]) -> Value {
+    fs::write(dir.join(name), log).unwrap();
+    json(dir, &[&["send", name, "--output", "json"], options].concat())[name]["judged_by"].clone()
+}
+
+fn guesses(secs: std::ops::Range<i64>, address: &str) -> String {
+    secs.map(|secs| failure(secs, address)).collect()
+}
+
+#[test]
+fn key_or_option_selects_the_site() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    cluster.run("site add tokyo --home ap");
+    let key = cluster.run("access key tokyo-shipper --role shipper --site tokyo");
+    let auth = format!("Authorization: Bearer {}", key.lines().next().unwrap());
+    cluster.settle();
+    let sites = list_sites(dir);
+    assert_eq!(sites["sites"]["tokyo"]["keys"], json!(["tokyo-shipper"]));
+
+    let flows = |seed| Conn::log(seed, 0.2, false, 100);
+    assert_eq!(send(dir, "a.log", &flows(2), &["--to", "us-1"]), json!({ "us-1": 100 }));
+    assert_eq!(
+        send(dir, "b.log", &flows(4), &["--to", "us-1", "--site", "eu"]),
+        json!({ "eu-1": 100 })
+    );
+    let record = json!({ "message": failure(0, "45.2.0.3") });
+    let post = |path: &str| http_request(cluster.port, &format!("POST {path}"), &auth, &record);
+    assert_eq!(post("/api/v1/logs").unwrap().0, 200);
+    assert_eq!(post("/api/v1/logs?site=eu").unwrap().0, 403);
+    until("the key's site has load", || {
+        (list_sites(dir)["sites"]["tokyo"]["events_per_second"].as_u64()? > 0).then_some(())
+    });
+    assert_eq!(list_sites(dir)["sites"]["ap"]["events_per_second"], 0);
+
+    send(dir, "busy.log", &Conn::log(8, 0.2, false, 8_000), &["--site", "tokyo"]);
+    until("the owner has measured its capacity", || {
+        (list_sites(dir)["nodes"]["ap-1"]["estimated"] == false).then_some(())
+    });
+
+    assert!(cluster.run("site move tokyo --to us-1").contains("us-1 is active"));
+    assert_eq!(send(dir, "c.log", &flows(6), &["--site", "tokyo"]), json!({ "us-1": 100 }));
+    let unknown = run(dir, &["send", "c.log", "--site", "kyoto"]);
+    assert!(text(&unknown.stderr).contains("site kyoto not found"), "{unknown:?}");
+}
+
+#[test]
+fn division_takes_its_network_and_keeps_the_counts() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    let flows = Conn::log(7, 0.2, true, 4_200);
+    let first =
+        &flows[..flows.find("\tC3000\t").and_then(|at| flows[..at].rfind('\n')).unwrap() + 1];
+    assert_eq!(send(dir, "conn.log", first, &[]), json!({ "eu-1": 3_000 }));
+    cluster.run("site add lab --parent eu --network 10.0.9.0/24 --home us");
+    cluster.settle();
+    assert_eq!(send(dir, "conn.log", &flows, &[]), json!({ "eu-1": 1_100, "us-1": 100 }));
+    let counts = || {
+        cluster.settle();
+        let all = findings(dir, &["--node", "us-1"]);
+        all.iter().map(|it| (it["id"].to_string(), it["verdicts"].as_u64())).collect::<Vec<_>>()
+    };
+    let before = counts();
+    assert!(entities(&findings(dir, &["--node", "us-1"])).contains(&"10.0.9.66"));
+    output(dir, &["send", "conn.log", "--again"]);
+    assert_eq!(counts(), before);
+}
+
+#[test]
+fn sites_on_one_node_do_not_share_windows() {
+    let temp = tempdir();
+    let dir = temp.path();
+    let _nodes = NodeProcesses::launch(dir, reserve_ports(), Layout::one_region(1));
+    output(dir, &["site", "add", "branch", "--home", "eu"]);
+    // The same private address probes twelve ports at a time, which is no scan on its own.
+    let flows = Conn::log(7, 0.2, true, 2_100);
+    let probes: Vec<&str> =
+        flows.split_inclusive('\n').filter(|it| it.contains("\tS0\t")).collect();
+    let log = |part: usize| HEADER.to_owned() + &probes[part * 12..][..12].concat();
+    send(dir, "a.log", &log(0), &[]);
+    send(dir, "b.log", &log(1), &["--site", "branch"]);
+    settle(dir);
+    assert_eq!(findings(dir, &[]), [] as [Value; 0]);
+    send(dir, "c.log", &log(2), &["--site", "branch"]);
+    settle(dir);
+    assert_eq!(entities(&findings(dir, &[])), ["10.0.9.66"]);
+}
+
+#[test]
+fn spraying_and_travel_are_detected_across_regions() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    let titles = || {
+        cluster.settle();
+        cluster.json("findings list --node ap-1 --output json").to_string()
+    };
+    for (index, node) in (0..).zip(NODE_NAMES) {
+        assert!(!titles().contains("Password spraying"), "each region sees only three accounts");
+        let attempt = |n| sshd(n, node, &format!("Failed password for user{n} from 45.2.0.3"));
+        let log: String = (3 * index..3 * index + 3).map(attempt).collect();
+        assert_eq!(send(dir, &format!("{node}.log"), &log, &["--to", node]), json!({ node: 3 }));
+    }
+    assert!(titles().contains("Password spraying"), "{}", titles());
+
+    for (node, secs, lat, long) in [("eu-1", 0, 52.5, 13.4), ("ap-1", 900, 35.7, 139.7)] {
+        assert!(!titles().contains("Impossible travel"));
+        let logon = json!({
+            "class_uid": 3002, "category_uid": 3, "activity_id": 1, "status_id": 1,
+            "time": (START + secs) * 1_000, "user": { "name": "ann" },
+            "src_endpoint": { "ip": "198.51.100.7", "location": { "lat": lat, "long": long } },
+            "dst_endpoint": { "hostname": node }, "metadata": { "version": "1.3.0" },
+        });
+        send(dir, &format!("{node}.json"), &format!("{logon}\n"), &["--to", node]);
+    }
+    assert!(titles().contains("Impossible travel"), "{}", titles());
+}
+
+#[test]
+fn killed_owner_is_replaced_without_losing_findings() {
+    let temp = tempdir();
+    let dir = &temp.path().canonicalize().unwrap();
+    let nodes = NodeProcesses::launch(dir, reserve_ports(), Layout::one_region(3));
+    let owner = site_owner(dir, "eu");
+    let durable = ["--durability", "region"];
+    send(dir, "auth.log", &guesses(0..40, "45.2.0.3"), &durable);
+    let acknowledged = findings(dir, &["--node", &owner]);
+    assert_eq!(entities(&acknowledged), ["45.2.0.3"]);
+    nodes.kill(&owner);
+
+    let analyzed = send(dir, "later.log", &guesses(9_000..9_040, "45.2.0.4"), &durable);
+    let (successor, events) = analyzed.as_object().unwrap().iter().next().unwrap();
+    assert!(*successor != owner && *events == 40, "{analyzed}");
+    output(dir, &["send", "auth.log", "--again"]);
+    settle(dir);
+    let same = |it: &Value| ["id", "verdicts"].iter().all(|key| it[key] == acknowledged[0][key]);
+    assert!(findings(dir, &["--node", successor]).iter().any(same));
+}
+
+#[test]
+fn one_of_two_busy_sites_moves_to_an_idle_node() {
+    let temp = tempdir();
+    let dir = &temp.path().canonicalize().unwrap();
+    let nodes = NodeProcesses::create(dir, reserve_ports(), Layout::one_region(3));
+    // A low capacity makes the sites busy on any machine.
+    nodes.edit_all_configs(|config| {
+        config.replace("[detection]\n", "[detection]\ncapacity = 100\n")
+    });
+    nodes.found_cluster();
+    output(dir, &["site", "add", "branch", "--home", "eu"]);
+    let owner = |site: &str| list_sites(dir)["sites"][site]["owner"].as_str().map(str::to_owned);
+    let busy = site_owner(dir, "eu");
+    if owner("branch").as_ref() != Some(&busy) {
+        output(dir, &["site", "move", "branch", "--to", &busy]);
+    }
+    let mut round = 0;
+    until("a site moves", || {
+        round += 2;
+        for site in ["eu", "branch"] {
+            let name = format!("{site}-{round}.log");
+            send(dir, &name, &Conn::log(round, 0.2, false, 200), &["--site", site]);
+        }
+        thread::sleep(std::time::Duration::from_secs(5));
+        (owner("eu") != owner("branch")).then_some(())
+    });
+    let node = &list_sites(dir)["nodes"][&busy];
+    assert!(node["events_per_second"].as_u64() > Some(0), "{node}");
+    assert_eq!(node["round_trips_ms"].as_object().unwrap().len(), 2, "{node}");
+}
+
+#[test]
+fn resending_across_the_switch_to_sites_changes_no_count() {
+    let mut world = ThreeNodes::start_at_level(Some(2));
+    assert_eq!(world.json("site list")["enabled"], false);
+    let log: String =
+        (0..30).map(|n| guesses(n * 900..n * 900 + 30, &format!("45.2.0.{n}"))).collect();
+    fs::write(world.dir().join("auth.log"), log).unwrap();
+    let sent = world.json("send auth.log --durability global");
+    assert_eq!(sent["auth.log"]["judged_by"].as_object().unwrap().len(), 3, "{sent}");
+    let counts = |world: &ThreeNodes| {
+        world.settle_all();
+        let [first, second, third] = NODE_NAMES.map(|node| {
+            let list = world.json(&format!("findings list --limit 1000 --node {node}"));
+            let count = |it: &Value| (it["id"].to_string(), it["verdicts"].as_u64());
+            items(&list["threats"]).map(count).collect::<Vec<_>>()
+        });
+        assert!(first.len() >= 30 && first == second && second == third);
+        first
+    };
+    let before = counts(&world);
+
+    for name in NODE_NAMES {
+        world.stop(name);
+        world.set_level(name, None);
+        world.run(name);
+        world.wait_ready(name);
+    }
+    world.settle_all();
+    let again = world.json("send auth.log --again");
+    assert_eq!(again["auth.log"]["left_out"], 900, "{again}");
+    assert_eq!(counts(&world), before);
+}
