@@ -9,16 +9,19 @@ mod auth;
 mod bad_disks;
 mod clients;
 mod convergence;
+mod edge_node;
 mod environment;
 mod faults;
 mod host;
 mod http;
+mod inspection;
 mod intruders;
 mod observer;
 mod panics;
 mod probes;
 mod process;
 mod responder;
+mod scenarios;
 mod setup;
 mod stepping;
 
@@ -38,7 +41,8 @@ use domain::entropy::mix64;
 use domain::lock;
 use environment::{SetupError, SharedEnv};
 use host::{ClientHost, Host};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
+use std::ffi::OsString;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, Mutex};
 
@@ -59,11 +63,13 @@ enum ScheduledEvent {
     Heal,
     Poll,
     Attempt(usize),
+    Edge(edge_node::EdgeEvent),
 }
 
 pub struct InProcessWorld {
     hosts: Vec<Host>,
     clients: ClientHost,
+    edge: Option<edge_node::EdgeNode>,
     /// Declared after the hosts, so that they end before their files are deleted.
     env: SharedEnv,
     intruders: Option<Intruders>,
@@ -85,6 +91,7 @@ pub struct InProcessWorld {
     sites: Vec<u32>,
     /// The findings from the time of healing that some node may still lack.
     unconverged: Option<Vec<ReplicatedFinding>>,
+    segments_at_healing: BTreeSet<OsString>,
 }
 
 /// Runs a plan.
@@ -131,10 +138,11 @@ impl InProcessWorld {
         let nodes = plan.nodes.len();
         let has_intruders = plan.has_fault(|action| matches!(action, FaultAction::Intruders(_)));
         let intruders = has_intruders.then(|| intruders::intruders(&env)).transpose()?;
+        let new_host = |at| env.configure(at).map(|config| Host::new(&env, at, config));
         Ok(Self {
             clients: ClientHost::new(&env)?,
             intruders,
-            hosts: (0..nodes).map(|at| Host::new(&env, at)).collect::<Result<_, _>>()?,
+            hosts: (0..nodes).map(new_host).collect::<Result<_, _>>()?,
             env,
             client_context: None,
             now: 0,
@@ -148,6 +156,8 @@ impl InProcessWorld {
             failed: actors::FailedActors::default(),
             sites: vec![0; nodes],
             unconverged: None,
+            edge: None,
+            segments_at_healing: BTreeSet::new(),
         })
     }
 
@@ -189,8 +199,10 @@ impl InProcessWorld {
             ScheduledEvent::Resume(at) => self.resume(at),
             ScheduledEvent::Heal => {
                 self.start_convergence();
+                self.segments_at_healing = self.copyable_segments();
                 self.heal();
             }
+            ScheduledEvent::Edge(event) => self.handle_edge_event(event),
             ScheduledEvent::Attempt(fault) => self.next_attempt(fault),
             ScheduledEvent::Poll => {
                 self.poll_nodes();
@@ -211,6 +223,7 @@ impl InProcessWorld {
         }
         let killed = self.hosts[at].kill(power_cut);
         self.check_harness(killed);
+        self.check_encryption(at);
         (self.leader_terms[at], self.acting[at]) = (None, 0);
         if let Some(context) = &self.client_context {
             lock(&context.views)[at] = None;
@@ -250,6 +263,8 @@ impl InProcessWorld {
             self.leader_terms[at] = term;
             self.record_ownership(at, &acting);
         }
+        lock(&self.env.observer).are_all_nodes_up =
+            self.running_hosts().count() == self.hosts.len();
         self.poll_failed_actors();
         let installed = std::mem::take(&mut lock(&self.env.observer).installed);
         installed.into_iter().for_each(|at| self.on_trigger(Trigger::Snapshot, at));
@@ -308,6 +323,7 @@ impl InProcessWorld {
             counted.into_iter().for_each(|event| self.record(host.index, event));
         }
         self.check_supervision_trees();
+        self.check_segment_copies();
         let shown = crate::analyst::shown_incidents(&lock(&self.env.observer).journal);
         for host in &self.hosts {
             host.resolve_incidents(&shown).into_iter().for_each(|it| self.record(host.index, it));
@@ -316,6 +332,7 @@ impl InProcessWorld {
             self.record(None, JournalEvent::Broken { invariant: "X1", message });
         }
         for at in 0..self.hosts.len() {
+            self.check_encryption(at);
             match self.hosts[at].stored_verdicts(&self.env) {
                 Ok(stored) => stored.into_iter().for_each(|event| self.record(at, event)),
                 Err(error) => {

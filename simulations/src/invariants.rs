@@ -38,6 +38,7 @@ mod stable_incident_ids;
 mod stale_replies;
 mod two_of_three;
 mod undo_on_request;
+mod whole_node;
 
 pub use crate::experiment::SOMETIMES;
 
@@ -210,8 +211,8 @@ impl CheckContext<'_> {
 const ANTI_ENTROPY_ROUNDS: Micros = 6;
 
 macro_rules! catalogue {
-    ($($module:ident),+ $(,)?) => {
-        pub const CATALOGUE: &[Invariant] = &[$($module::INVARIANT),+];
+    ($($module:ident,)+ ; $($other:path,)+) => {
+        pub const CATALOGUE: &[Invariant] = &[$($module::INVARIANT,)+ $($other),+];
     };
 }
 
@@ -251,6 +252,15 @@ catalogue![
     undo_on_request,
     no_crashes,
     availability,
+    ;
+    whole_node::COMPLETE_SEARCH,
+    whole_node::ARCHIVE_REPAIR,
+    whole_node::BREAK_IN_REPORTED,
+    whole_node::TENANT_ISOLATION,
+    whole_node::TENANT_FAIRNESS,
+    whole_node::LASTING_ERASURE,
+    whole_node::SEALED_DISK,
+    whole_node::EDGE_DELIVERY,
 ];
 
 /// Invariants that can be checked by observing real processes from outside.
@@ -263,15 +273,18 @@ const PROCESS_INVARIANTS: &[&str] = &[
 const DISK_INVARIANTS: &[&str] = &["E4", "R4"];
 
 /// Invariants about other features that the virtual world lacks: listeners, log bytes, models,
-/// playbooks and incidents.
-const REAL_COMPONENT_INVARIANTS: &[&str] =
-    &["R7", "M3", "A1", "A2", "P1", "P2", "P3", "I1", "I2", "I3"];
+/// playbooks, incidents and the other services of a node.
+const REAL_COMPONENT_INVARIANTS: &[&str] = &[
+    "R7", "M3", "A1", "A2", "P1", "P2", "P3", "I1", "I2", "I3", "S1", "S2", "N1", "Q1", "Q2", "V1",
+    "V2", "G1",
+];
 
 /// Invariants checked in the in-process world. Those about active bundles are excluded, because all
 /// nodes there use one fixed bundle regardless of the control log.
 const IN_PROCESS_INVARIANTS: &[&str] = &[
     "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
-    "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2", "I1", "I2", "I3",
+    "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2", "I1", "I2", "I3", "S1", "S2", "N1",
+    "Q1", "Q2", "V1", "V2", "G1",
 ];
 
 const IN_PROCESS_GOALS: &[&str] = &[

@@ -317,6 +317,8 @@ pub enum JournalEvent {
     Inconclusive(String),
     /// A coverage goal was reached.
     Sometimes(&'static str),
+    /// An inline check of this invariant passed.
+    Checked(&'static str),
     /// An inline check found a violation.
     Broken {
         invariant: &'static str,

@@ -4,7 +4,7 @@ use crate::campaign;
 use crate::experiment::{Experiment, SeedRange};
 use crate::plan::Plan;
 use crate::run::{Run, RunVerdict};
-use domain::mutants::Mutant;
+use domain::mutants::{Mutant, MutantWorld};
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Whether this build includes the injected bugs.
@@ -17,6 +17,15 @@ pub struct MutantResult {
     /// The lowest failing seed and its run, or `None` if no seed failed.
     pub caught_by: Option<(u64, Box<Run>)>,
     pub seeds: u64,
+}
+
+/// Returns the name of the library's experiment that exercises the code of `mutant`.
+pub const fn experiment_for(mutant: Mutant) -> &'static str {
+    match mutant.world() {
+        MutantWorld::Virtual => "explore",
+        MutantWorld::InProcess => "explore-in-process",
+        MutantWorld::WholeNode => "whole-node",
+    }
 }
 
 /// Runs up to `max_seeds` seeds with `mutant` enabled, stopping at the first failure.

@@ -141,8 +141,11 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
 
 fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
     let mut reasons = Vec::new();
-    if plan.has_workload(WorkloadKind::Responses) && plan.world != WorldKind::InProcess {
-        reasons.push("the `responses` workload requires --world in-process".to_owned());
+    for workload in &plan.workloads {
+        if workload.kind.needs_in_process() && plan.world != WorldKind::InProcess {
+            let name = format!("{:?}", workload.kind).to_lowercase();
+            reasons.push(format!("the `{name}` workload requires --world in-process"));
+        }
     }
     if plan.has_workload(WorkloadKind::Incidents) && plan.world == WorldKind::Virtual {
         reasons.push("the `incidents` workload requires --world in-process or processes".into());

@@ -6,10 +6,22 @@ use crate::support::cluster::Cluster;
 use crate::support::command::{run, run_ok, text, watchfire};
 use crate::support::http::http_request;
 use crate::support::queries::key;
-use crate::support::scenarios::actor_control::{RemoteActor, actors, steward, wait_for_sessions};
+use crate::support::scenarios::actor_control::{RemoteActor, actors};
 use crate::support::three_nodes::ThreeNodes;
 use crate::support::wait::until;
 use serde_json::{Value, json};
+
+fn steward(cluster: &Cluster, node: u16) -> Value {
+    let name = NODE_NAMES[usize::from(node)];
+    cluster.json(&format!("actors inspect {name} node/cluster/steward"))["state"].take()
+}
+
+/// Waits until a node holds a remote reference to both of its peers.
+fn wait_for_sessions(cluster: &Cluster, node: u16) {
+    until("both sessions are open", || {
+        (items(&steward(cluster, node)["sessions"]).count() == 2).then_some(())
+    });
+}
 
 #[test]
 fn commands_pass_through_the_remote_mailbox_also_after_its_actor_is_killed() {

@@ -24,7 +24,7 @@ impl RequestHandler for Inner {
         request: Vec<u8>,
     ) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
-            if caller.tenant != self.tenant {
+            if caller.tenant != self.tenant && !is_live(Mutant::TenantIgnored) {
                 // The authorizer has just found the tenant, so this fails only upon its removal.
                 let member = caller.tenant.as_ref().and_then(|name| self.tenant_member(name));
                 let Some(member) = member else { return Vec::new() };

@@ -23,6 +23,8 @@ pub enum MutantWorld {
     Virtual,
     /// The in-process cluster, which adds consensus storage and responses to peers.
     InProcess,
+    /// The in-process cluster with the workloads that use the services of its nodes.
+    WholeNode,
 }
 
 macro_rules! mutants {
@@ -58,9 +60,9 @@ macro_rules! mutants {
                 match (self.class(), self.world()) {
                     (MutantClass::Loud, _) => 20,
                     (MutantClass::Medium, MutantWorld::Virtual) => 200,
-                    (MutantClass::Medium, MutantWorld::InProcess) => 50,
+                    (MutantClass::Medium, _) => 50,
                     (MutantClass::Rare, MutantWorld::Virtual) => 5_000,
-                    (MutantClass::Rare, MutantWorld::InProcess) => 500,
+                    (MutantClass::Rare, _) => 500,
                 }
             }
         }
@@ -108,6 +110,16 @@ mutants! {
     OtherClusterAccepted Loud InProcess "a peer with another cluster's certificate is accepted",
     ClosingHidesRise Medium InProcess "a closed finding stays closed when its severity rises",
     FailedSyncForgotten Rare InProcess "a failed sync is treated as successful",
+    SearchHidesGap Medium WholeNode "a search does not name the records that it cannot reach",
+    CopiesCountTwice Loud WholeNode "a search reads every copy of a record",
+    SegmentsNotRepaired Rare WholeNode "a segment that has lost a copy is not copied again",
+    DeliveryNotRetried Loud WholeNode "a failed notification is treated as delivered",
+    TenantIgnored Loud WholeNode "a request of a tenant is served by the default tenant",
+    QuotaIgnored Loud WholeNode "a tenant may exceed its rate of events",
+    ErasureSkipsArchive Loud WholeNode "an erased name stays in the archive",
+    LogsNotSealed Loud WholeNode "a new log file is written without encryption",
+    UplinkForgetsFailures Loud WholeNode "an edge node treats a failed upload as delivered",
+    UndoSkipsAction Loud WholeNode "an undo is recorded without being performed",
 }
 
 /// Whether this build includes the mutants.

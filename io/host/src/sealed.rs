@@ -9,6 +9,7 @@ pub use reader::Reader;
 pub use vault::Content;
 
 use crate::durable::{self, Error, io_error};
+use domain::mutants::{Mutant, is_live};
 use platform::disk::{self, FileChange};
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Read as _, Write as _};
@@ -127,7 +128,9 @@ impl LogWriter {
     pub fn create(path: &Path) -> io::Result<Self> {
         let vault = Vault::at(path);
         vault.writing(|policy| {
-            let key = policy.new_key(Content::Data, Layout::Log);
+            let key = policy
+                .new_key(Content::Data, Layout::Log)
+                .filter(|_| !is_live(Mutant::LogsNotSealed));
             let (header, new) =
                 (key.as_ref().map(FileKey::encoded_header), path.with_extension("new"));
             let header = header.unwrap_or_default();

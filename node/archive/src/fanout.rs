@@ -6,6 +6,7 @@ use crate::scan::{Scanner, Selector};
 use crate::segment::SegmentInfo;
 use crate::{Archive, Member};
 use cluster::rpc;
+use domain::mutants::{Mutant, is_live};
 use domain::{Timestamp, lock};
 use futures_util::future::join_all;
 use platform::task::spawn_blocking;
@@ -45,6 +46,9 @@ pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, 
     all.sort_by_cached_key(|(node, info)| (info.id.clone(), *node != info.origin));
     let (mut covered, mut tasks) = (Coverage::default(), BTreeMap::<String, Vec<Task>>::new());
     for (node, info) in all {
+        if is_live(Mutant::CopiesCountTwice) {
+            covered = Coverage::default();
+        }
         let own = covered.claim(&info.coverage);
         let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
         // A journal may have grown by the time that it is scanned.
@@ -57,6 +61,9 @@ pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, 
 
 /// Adds gaps, merging those with the same reason.
 fn add_gaps(missing: &mut Vec<Gap>, node: &str, gaps: Gaps, range: TimeRange) {
+    if is_live(Mutant::SearchHidesGap) {
+        return;
+    }
     let mut by_reason: BTreeMap<String, TimeRange> = BTreeMap::new();
     for (reason, times) in gaps {
         if let Some(times) = times.intersection(range) {

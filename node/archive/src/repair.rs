@@ -6,6 +6,7 @@ use crate::inventory::Summary;
 use crate::message::Job;
 use crate::{Archive, Member, client};
 use domain::lock;
+use domain::mutants::{Mutant, is_live};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -122,6 +123,9 @@ impl Archive {
         reachable: &[Member],
         is_alone: bool,
     ) -> Result<bool> {
+        if is_live(Mutant::SegmentsNotRepaired) && segment.origin != self.deps.name {
+            return Ok(false);
+        }
         let mut candidates: Vec<&Member> = reachable
             .iter()
             .filter(|member| member.name != self.deps.name && self.would_keep(member, segment))

@@ -28,6 +28,7 @@ use actors::losses::Loss;
 use cluster::replication::ReplicatedFinding;
 use cluster::trace::{self, TraceContext};
 use domain::entropy::mix64;
+use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Timestamp};
 use host::entropy::random;
 use std::collections::BTreeSet;
@@ -476,6 +477,7 @@ async fn deliver(
         }
         match Arc::clone(client).send_detached(payload).await {
             Ok(response) => responses.push(response),
+            Err(_) if is_live(Mutant::DeliveryNotRetried) => return SendOutcome::Accepted,
             Err(reason) => return redactor.apply(SendOutcome::Retry(reason, None)),
         }
     }

@@ -5,6 +5,7 @@ use super::{POLL_INTERVAL, ResponseService};
 use actors::losses::Loss;
 use cluster::trace::{self, TraceContext};
 use domain::lock;
+use domain::mutants::{Mutant, is_live};
 use response::action_request::{ActionKey, ActionRequest};
 use response::actions::{
     ActionExecution, AppliedEffect, ExecutionMode, ExecutionStep, IoReply, IoRequest, SiteConfig,
@@ -92,6 +93,9 @@ impl ResponseService {
         is_retry: bool,
     ) -> RunInput {
         let (site, now, key) = (self.site(), self.deps.clock.wall(), undo.action.key.clone());
+        if is_live(Mutant::UndoSkipsAction) {
+            return RunInput::Undone { key };
+        }
         if let Some(command) = undo.command.clone() {
             let mut action = undo.action.clone();
             action.key = ActionKey::from_parts(&[key.as_str(), "undo"]);

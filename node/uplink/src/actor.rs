@@ -13,6 +13,7 @@ use cluster::member::{ControlLogReader, LocalNode};
 use cluster::replication::Replication;
 use cluster::transport::Transport;
 use domain::lock;
+use domain::mutants::{Mutant, is_live};
 use monitor::{Monitor, Reporter};
 use platform::task::spawn_blocking;
 use serde::Serialize;
@@ -160,6 +161,9 @@ impl UplinkActor {
             Ok(()) => {
                 self.outbox.mark_delivered(&sent, clock.now());
                 return Ok(queued > 0);
+            }
+            Err(_) if is_live(Mutant::UplinkForgetsFailures) => {
+                self.outbox.mark_delivered(&sent, clock.now());
             }
             Err(error) if !was_offline => {
                 tracing::warn!(error, "cannot report to the cluster; retrying")

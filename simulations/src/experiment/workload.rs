@@ -17,6 +17,27 @@ pub enum WorkloadKind {
     Responses,
     /// Analysts listing incidents, commenting on them and merging them.
     Incidents,
+    /// A log whose records are searched while they arrive.
+    Searches,
+    /// Break-ins after password guessing that an analyst has closed.
+    Attacks,
+    /// A tenant that exceeds its quota beside the default tenant.
+    Tenants,
+    /// People whose names are erased.
+    Erasures,
+    /// Encrypted disks whose keys are rotated, with power cuts in between if there are faults.
+    Rotations,
+    /// Sites that are added and moved.
+    Sites,
+    /// An edge node that detects attacks while its line and its power fail.
+    Edge,
+}
+
+impl WorkloadKind {
+    /// Returns whether only the in-process world runs this workload.
+    pub const fn needs_in_process(self) -> bool {
+        !matches!(self, Self::Ingest | Self::Control | Self::Threats | Self::Incidents)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -99,7 +120,7 @@ impl Workload {
         let total: f64 = match self.kind {
             WorkloadKind::Ingest => benign + known_bad + unusual,
             WorkloadKind::Control => read + write + cas,
-            WorkloadKind::Threats | WorkloadKind::Responses | WorkloadKind::Incidents => 1.0,
+            _ => 1.0,
         };
         if total <= 0.0 {
             return Err(Error::invalid(format!("{field}.mix"), "needs a weight above 0"));

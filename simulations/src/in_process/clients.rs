@@ -88,6 +88,8 @@ impl Client {
                         analyst.operate((&plan, &self.context.transport), number, record).await;
                     }
                     WorkloadKind::Control | WorkloadKind::Threats => self.operate(number).await,
+                    // The others are scenarios, which have no clients.
+                    _ => return,
                 }
             }
             // Operations are sequential, so missed slots are skipped.

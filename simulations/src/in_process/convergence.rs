@@ -6,7 +6,7 @@ use crate::journal::JournalEvent;
 use coordination::findings::ReplicatedFinding;
 
 impl InProcessWorld {
-    fn running_hosts(&self) -> impl Iterator<Item = &Host> {
+    pub(super) fn running_hosts(&self) -> impl Iterator<Item = &Host> {
         self.hosts.iter().filter(|host| host.is_up() && host.paused.is_none())
     }
 

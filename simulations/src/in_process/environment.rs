@@ -8,9 +8,10 @@ use crate::simulator::net::{SharedNetwork, SimNetwork};
 use crate::simulator::process::{Environment, Kernel, Machine};
 use crate::world::START_TIME;
 use admin::adapters::cluster_files::node_config;
-use admin::config::{NodeConfig, NodeConfigTemplate};
+use admin::config::{NodeConfig, NodeConfigTemplate, UplinkConfig};
 use cluster::transport::Identity;
 use detection::bundle::Bundle;
+use domain::lock;
 use platform::Platform;
 use std::fs;
 use std::io::{self, Write};
@@ -21,6 +22,23 @@ use tempfile::TempDir;
 pub type SetupError = Box<dyn std::error::Error + Send + Sync>;
 
 const FIRST_PORT: u16 = 7_000;
+
+const FIRST_API_PORT: u16 = 8_000;
+
+/// The name and the address of the edge node.
+pub const EDGE_NODE: &str = "edge";
+
+/// Makes a run of a minute seal and copy several segments.
+const SEAL_SECS: u64 = 5;
+
+/// Returns the edge node's host, which follows the nodes and the client host.
+pub const fn edge_host(plan: &Plan) -> usize {
+    plan.nodes.len() + 1
+}
+
+pub fn api_address(node: usize) -> String {
+    format!("127.0.0.1:{}", FIRST_API_PORT + node as u16)
+}
 
 pub struct SharedEnv {
     pub plan: Arc<Plan>,
@@ -36,8 +54,7 @@ pub struct SharedEnv {
 impl SharedEnv {
     pub fn new(plan: Arc<Plan>) -> Result<Self, SetupError> {
         let mut net = SimNetwork::new(plan.seed);
-        for (from, node) in plan.nodes.iter().enumerate() {
-            net.add_name(&node.name, FIRST_PORT + from as u16);
+        for from in 0..plan.nodes.len() {
             for (to, link) in (0..).map_while(|to| plan.link(from, to)).enumerate() {
                 net.add_link(from, to, link);
             }
@@ -68,27 +85,55 @@ impl SharedEnv {
         Platform::Simulated(Kernel::new(self.machine(usize::MAX), Environment::default(), 0))
     }
 
-    /// Writes the files of a node, and loads its configuration.
+    /// Writes the files of one of the plan's nodes, and returns its configuration.
     pub fn configure(&self, at: usize) -> Result<NodeConfig, SetupError> {
         let node = &self.plan.nodes[at];
+        let mut config = self.write_files(at, &self.plan.regions[node.region], &node.name)?;
+        config.votes = node.voter;
+        config.seeds = self.plan.node_names();
+
+        if self.plan.has_workload(WorkloadKind::Searches) {
+            config.archive.seal_secs = SEAL_SECS;
+        }
+        if self.plan.has_workload(WorkloadKind::Rotations) {
+            config.vault.seal = Some(vault::Scope::All);
+        }
+        Ok(config)
+    }
+
+    /// Like [`Self::configure`], for an edge node that reports with this API key.
+    pub fn configure_edge(&self, key: &str) -> Result<NodeConfig, SetupError> {
+        let mut config = self.write_files(edge_host(&self.plan), EDGE_NODE, EDGE_NODE)?;
+        let key_file = self.dir.path().join("uplink.key");
+        fs::write(&key_file, key)?;
+
+        let urls = (0..self.plan.nodes.len()).map(|node| format!("http://{}", api_address(node)));
+        config.uplink = Some(UplinkConfig { urls: urls.collect(), key_file, authorities: None });
+        config.api.listen = Some("off".into());
+        Ok(config)
+    }
+
+    fn write_files(&self, host: usize, region: &str, name: &str) -> Result<NodeConfig, SetupError> {
+        let port = FIRST_PORT + host as u16;
         let template = NodeConfigTemplate {
             cluster: CLUSTER.into(),
-            region: self.plan.regions[node.region].clone(),
-            name: node.name.clone(),
-            listen: format!("127.0.0.1:{}", FIRST_PORT + at as u16),
+            region: region.into(),
+            name: name.into(),
+            listen: format!("127.0.0.1:{port}"),
             advertise: None,
-            data: node.name.as_str().into(),
+            data: name.into(),
             seeds: Vec::new(),
-            votes: node.voter,
+            votes: true,
             profile: "lan".into(),
             wan_ms: 0,
         };
-        let path = self.dir.path().join(format!("{}.toml", node.name));
+        let path = self.dir.path().join(format!("{name}.toml"));
         fs::write(&path, template.text())?;
 
         let mut config = node_config(&path)?;
-        config.advertise = Some(node.name.clone());
-        config.seeds = self.plan.node_names();
+        config.api.listen = Some(api_address(host));
+        config.advertise = Some(name.into());
+        lock(&self.net).add_name(name, port);
         self.issue_certificate(&config)?;
         Ok(config)
     }

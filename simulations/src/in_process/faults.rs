@@ -89,8 +89,12 @@ impl FaultInjector for InProcessWorld {
     }
 
     fn set_links(&mut self) {
+        let mut faults = self.faults.schedule.link_faults();
+        if let Some(edge) = &self.edge {
+            edge.add_link_faults(self.hosts.len(), &mut faults);
+        }
         let mut net = lock(&self.env.net);
-        net.set_faults(&self.faults.schedule.link_faults());
+        net.set_faults(&faults);
         net.release();
     }
 }
@@ -228,6 +232,9 @@ impl InProcessWorld {
         let core = healthy_core(&self.env.plan, |_| false);
         let Ok(()) = self.end_faults(&core);
         lock(&self.env.net).reset_half_open();
+        for host in &self.hosts {
+            lock(&host.disk).power_cut_after = None;
+        }
         for &node in &core {
             // A node with a pending disk error still exits, but restarts immediately.
             if let Some(restart) = self.faults.disk_restart.get_mut(&node) {

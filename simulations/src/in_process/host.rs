@@ -18,7 +18,7 @@ use cluster::tcp::TcpConnector;
 use cluster::transport::{Identity, Transport};
 use domain::lock;
 use incidents::IncidentId;
-use node::bootstrap::{RunningNode, StartMode, reload_credentials};
+use node::bootstrap::{NoInstrumentation, RunningNode, StartMode, reload_credentials};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -55,11 +55,11 @@ fn sync_latency(plan: &Plan, extra: Micros) -> Duration {
 }
 
 impl Host {
-    pub fn new(env: &SharedEnv, index: usize) -> Result<Self, SetupError> {
+    pub fn new(env: &SharedEnv, index: usize, config: NodeConfig) -> Self {
         let disk = Arc::new(Mutex::new(new_disk(&env.plan, index, 0)));
-        Ok(Self {
+        Self {
             index,
-            config: env.configure(index)?,
+            config,
             machine: Machine { disk: Some(Arc::clone(&disk)), ..env.machine(index) },
             disk,
             was_full: false,
@@ -70,7 +70,7 @@ impl Host {
             paused: None,
             rate: 1.0,
             fault_points: Arc::default(),
-        })
+        }
     }
 
     pub const fn is_up(&self) -> bool {
@@ -101,11 +101,13 @@ impl Host {
             },
             fault_points: self.fault_points.clone(),
         };
-        let is_founder = self.index == 0 && self.incarnation == 1;
+        // An edge node is a cluster of its own, whose log the journal must not mix with the other.
+        let is_edge = self.config.uplink.is_some();
+        let is_founder = (self.index == 0 || is_edge) && self.incarnation == 1;
         let program = NodeProgram {
             config: self.config.clone(),
             mode: if is_founder { StartMode::Bootstrap } else { StartMode::Join },
-            instrumentation: Arc::new(probes),
+            instrumentation: if is_edge { Arc::new(NoInstrumentation) } else { Arc::new(probes) },
             models: env.models.clone(),
             report: Arc::clone(&self.report),
         };

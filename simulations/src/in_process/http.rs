@@ -1,7 +1,8 @@
-//! The HTTP services that a simulated cluster calls. Unlike a library's server, they can drop a
-//! connection at any point.
+//! HTTP on the simulated network: calls of a node's API, and the services that the cluster calls.
+//! Unlike a library's server, those can drop a connection at any point.
 
-use platform::net::{BoxStream, Listener};
+use platform::net::{self, BoxStream, Listener};
+use serde_json::Value;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -52,4 +53,26 @@ async fn respond(stream: BoxStream, caller: usize, handler: Arc<Handler>) -> Opt
     tokio::time::sleep(reply.delay).await;
     let response = format!("HTTP/1.1 {} \r\ncontent-length: 0\r\n\r\n", reply.status?);
     stream.write_all(response.as_bytes()).await.ok()
+}
+
+/// Sends a request such as `GET /path`. Returns the JSON of a successful response.
+pub async fn call(address: &str, key: &str, line: &str, body: &Value) -> io::Result<Value> {
+    let body = if body.is_null() { String::new() } else { body.to_string() };
+    // With HTTP/1.0, the response is not chunked and ends with the connection.
+    let request = format!(
+        "{line} HTTP/1.0\r\nhost: {address}\r\nauthorization: Bearer {key}\r\n\
+         content-type: application/json\r\ncontent-length: {}\r\n\r\n{body}",
+        body.len()
+    );
+    let mut stream = net::connect(address).await?;
+    stream.write_all(request.as_bytes()).await?;
+
+    let mut response = String::new();
+    stream.read_to_string(&mut response).await?;
+    let (head, body) = response.split_once("\r\n\r\n").ok_or(io::ErrorKind::UnexpectedEof)?;
+    match head.split(' ').nth(1) {
+        Some("204") => Ok(Value::Null),
+        Some(status) if status.starts_with('2') => Ok(serde_json::from_str(body)?),
+        _ => Err(io::Error::other(format!("{line}: {body}"))),
+    }
 }

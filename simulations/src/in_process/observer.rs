@@ -31,6 +31,8 @@ pub struct Observer {
     pub installed: Vec<usize>,
     /// Number of durability promises verified against the disks.
     pub promises: u64,
+    /// Whether every node was running at the last poll.
+    pub are_all_nodes_up: bool,
 }
 
 impl Observer {
@@ -45,6 +47,7 @@ impl Observer {
             committed: CommittedState::default(),
             installed: Vec::new(),
             promises: 0,
+            are_all_nodes_up: false,
         }
     }
 
@@ -56,6 +59,20 @@ impl Observer {
     pub fn record(&mut self, subject: impl Into<Option<usize>>, event: JournalEvent) {
         let now = self.now();
         self.journal.record(now, subject, event);
+    }
+
+    /// Records the result of an inline check.
+    pub fn record_check(
+        &mut self,
+        subject: impl Into<Option<usize>>,
+        invariant: &'static str,
+        result: Result<(), String>,
+    ) {
+        let event = match result {
+            Ok(()) => JournalEvent::Checked(invariant),
+            Err(message) => JournalEvent::Broken { invariant, message },
+        };
+        self.record(subject, event);
     }
 
     /// Returns the plan index of the node with this ID.

@@ -1,17 +1,20 @@
 //! Forms the cluster as in production: the first node bootstraps it, and the others request IDs and
 //! join.
 
-use super::environment::SetupError;
-use super::{InProcessWorld, ScheduledEvent, actuators};
+use super::environment::{EDGE_NODE, SetupError};
+use super::{InProcessWorld, ScheduledEvent, actuators, scenarios};
 use crate::experiment::WorkloadKind;
 use crate::journal::GroundTruth;
 use crate::operations::prepare_bundles;
 use crate::plan::{MILLI, Micros, SECOND};
 use crate::world::{START_TIME, finding_record};
 use admin::ClusterClient;
+use cluster::BoxFuture;
 use cluster::control::{self, ControlRequest};
+use coordination::control_log::access::TokenKind;
 use coordination::control_log::{Client, Command, CommandRequest};
 use coordination::findings::{ReplicatedFinding, SourceCount};
+use coordination::roles::Role;
 use coordination::spread::WORKLOADS;
 use domain::lock;
 use std::sync::Arc;
@@ -23,6 +26,8 @@ const HARNESS_CLIENT: Client = Client { opened: 0, nonce: 1 };
 const SETUP_TIMEOUT: Micros = 120 * SECOND;
 
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
+
+const KEY_LIFETIME_SECS: f64 = 90.0 * 86_400.0;
 
 /// Maximum number of findings that analysts triage.
 const MAX_FINDINGS: u32 = 256;
@@ -37,11 +42,14 @@ impl InProcessWorld {
             self.wait_until("a node to receive its ID", |world| world.hosts[at].id.is_some())?;
         }
         self.wait_until("all nodes to join", |world| world.is_formed())?;
-        self.register_bundles()?;
+        if self.env.plan.has_workload(WorkloadKind::Control) {
+            self.register_bundles()?;
+        }
         if self.env.plan.has_workload(WorkloadKind::Responses) {
             let observer = Arc::clone(&self.env.observer);
             self.prepare("the playbook", actuators::set_up(self.cluster_client(), observer))?;
         }
+        let scenarios = self.set_up_scenarios()?;
         let findings = self.seed_findings();
         let settled = self.now + SECOND;
         self.wait_until("findings to replicate", |world| world.now >= settled)?;
@@ -49,10 +57,39 @@ impl InProcessWorld {
         self.now = 0;
         self.due.clear();
         self.schedule_faults();
+        self.schedule_edge_outage();
         self.push(self.env.plan.duration, ScheduledEvent::Heal);
         self.push(0, ScheduledEvent::Poll);
         self.start_clients(findings.iter().map(|record| record.id).collect());
+        for scenario in scenarios {
+            self.clients.process.spawn(scenario);
+        }
         Ok(())
+    }
+
+    fn set_up_scenarios(&mut self) -> Result<Vec<BoxFuture<'static, ()>>, String> {
+        if self.env.plan.has_workload(WorkloadKind::Edge) {
+            let key = self.create_key(EDGE_NODE, Role::Edge)?;
+            self.start_edge_node(&key)?;
+        }
+        let context = scenarios::Context {
+            plan: Arc::clone(&self.env.plan),
+            observer: Arc::clone(&self.env.observer),
+            cluster: self.cluster_client(),
+            key: self.create_key("scenarios", Role::Admin)?,
+            disks: self.hosts.iter().map(|host| Arc::clone(&host.disk)).collect(),
+        };
+        self.prepare("the scenarios", scenarios::set_up(context))
+    }
+
+    fn create_key(&mut self, name: &'static str, role: Role) -> Result<String, String> {
+        let cluster = self.cluster_client();
+        self.prepare("an API key", async move {
+            Ok(cluster
+                .create_token(TokenKind::Key, name, role, KEY_LIFETIME_SECS, &[])
+                .await?
+                .secret)
+        })
     }
 
     fn wait_until(
@@ -143,7 +180,11 @@ impl InProcessWorld {
 
     /// Seeds the nodes with findings, which they then replicate to each other.
     fn seed_findings(&self) -> Vec<ReplicatedFinding> {
-        let keys = self.env.plan.workloads.iter().map(|w| w.keys).max().unwrap_or_default();
+        let workloads = self.env.plan.workloads.iter();
+        let triaging = workloads.filter(|workload| {
+            matches!(workload.kind, WorkloadKind::Threats | WorkloadKind::Incidents)
+        });
+        let keys = triaging.map(|workload| workload.keys).max().unwrap_or_default();
         let mut all = Vec::new();
         for key in 0..keys.min(MAX_FINDINGS) {
             let at = key as usize % self.hosts.len();

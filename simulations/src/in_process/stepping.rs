@@ -1,5 +1,6 @@
 //! The simulation loop: delivers segments, steps hosts, and starts and ends faults.
 
+use super::environment::edge_host;
 use super::{InProcessWorld, RESTART_DELAY};
 use crate::journal::JournalEvent;
 use crate::plan::Micros;
@@ -57,16 +58,18 @@ impl InProcessWorld {
     fn step_hosts(&mut self, now: Micros) {
         let event_due = self.due.first_key_value().is_some_and(|((at, _), _)| *at <= self.now);
         if event_due || now.is_multiple_of(MAX_LAG) {
-            (0..=self.hosts.len()).for_each(|at| self.step_host(at, now));
+            (0..=edge_host(&self.env.plan)).for_each(|at| self.step_host(at, now));
         }
         net::advance(&Arc::clone(&self.env.net), now, |at, to| self.step_host(at, to));
     }
 
-    /// Steps a node, or the client host if `at` is past the last node.
     fn step_host(&mut self, at: usize, to: Micros) {
-        match self.hosts.get_mut(at) {
-            Some(host) => host.step(to),
-            None => self.clients.process.step(to, 1.0),
+        if let Some(host) = self.hosts.get_mut(at) {
+            host.step(to);
+        } else if at != edge_host(&self.env.plan) {
+            self.clients.process.step(to, 1.0);
+        } else if let Some(edge) = &mut self.edge {
+            edge.host.step(to);
         }
     }
 

@@ -12,9 +12,9 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     for (pos, entry) in case.entries() {
-        // R4 violations are reported by their own checker.
+        // These invariants report their inline checks themselves.
         if let JournalEvent::Broken { invariant, message } = &entry.event
-            && *invariant != "R4"
+            && !["R4", "S1", "S2", "N1", "Q1", "Q2", "V1", "V2", "G1"].contains(invariant)
         {
             return CheckResult::broken(entry.at, format!("{invariant}: {message}"), [pos]);
         }

@@ -76,7 +76,14 @@ impl Client {
                 record_invocation(operation.clone());
                 self.control(&request, &operation).await
             }
-            WorkloadKind::Responses => return,
+            WorkloadKind::Responses
+            | WorkloadKind::Searches
+            | WorkloadKind::Attacks
+            | WorkloadKind::Tenants
+            | WorkloadKind::Erasures
+            | WorkloadKind::Rotations
+            | WorkloadKind::Sites
+            | WorkloadKind::Edge => return,
             WorkloadKind::Incidents => {
                 let record = |event| self.shared.recorder.record(subject, event);
                 return analyst.operate((&self.plan, &self.transport), number, record).await;

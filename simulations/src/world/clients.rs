@@ -115,7 +115,7 @@ impl VirtualWorld<'_> {
                 let message = NodeRequest::Propose(Rc::new(request(client, number, command)));
                 Some((message, Operation::Activate))
             }
-            WorkloadKind::Responses | WorkloadKind::Incidents => None,
+            _ => None,
             WorkloadKind::Threats => {
                 let id = *self.findings.get(key as usize % self.findings.len().max(1))?;
                 let payload = triage_update(drawn);

@@ -335,18 +335,13 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     if !mutants::COMPILED {
         bail!("this build has no mutants: build it with `--features mutants`");
     }
-    let (explore, in_process) =
-        (exploration(WorldKind::Virtual)?, exploration(WorldKind::InProcess)?);
     let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let (mut caught, mut all) = (0, 0);
     println!("mutant                   caught at    seed limit  invariant  description");
     for mutant in Mutant::ALL.iter().filter(fits) {
         let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
-        let experiment = match mutant.world() {
-            domain::mutants::MutantWorld::Virtual => &explore,
-            domain::mutants::MutantWorld::InProcess => &in_process,
-        };
+        let experiment = &load_experiment(mutants::experiment_for(*mutant))?;
         let found = mutants::hunt(experiment, *mutant, max_seeds, threads);
         all += 1;
         caught += u64::from(found.caught_by.is_some());

@@ -73,7 +73,6 @@ impl RemoteActor<'_> {
             nodes.start(self.name());
         }
         self.cluster.wait_ready(self.node);
-        wait_for_sessions(self.cluster, self.via());
     }
 }
 
@@ -85,16 +84,4 @@ pub fn actors(cluster: &Cluster, via: u16, node: &str) -> Vec<Value> {
         .flat_map(|it| items(&it["actors"]))
         .cloned()
         .collect()
-}
-
-pub fn steward(cluster: &Cluster, node: u16) -> Value {
-    let name = NODE_NAMES[usize::from(node)];
-    cluster.json(&format!("actors inspect {name} node/cluster/steward"))["state"].take()
-}
-
-/// Waits until a node holds a remote reference to both of its peers.
-pub fn wait_for_sessions(cluster: &Cluster, node: u16) {
-    until("both sessions are open", || {
-        (items(&steward(cluster, node)["sessions"]).count() == 2).then_some(())
-    });
 }

@@ -4,6 +4,7 @@ use super::{Catalog, Entry, Result, State, reason};
 use crate::adapters::files::CHECKED;
 use crate::segment::filter::{self, RowFilter};
 use domain::lock;
+use domain::mutants::{Mutant, is_live};
 use erasure::Erasures;
 use search::TimeRange;
 use std::sync::Arc;
@@ -22,6 +23,9 @@ impl State {
 
 impl Catalog {
     pub fn set_erasures(&self, erasures: Arc<Erasures>) {
+        if is_live(Mutant::ErasureSkipsArchive) {
+            return;
+        }
         lock(&self.state).erasures = erasures;
     }
 

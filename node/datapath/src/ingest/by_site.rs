@@ -10,6 +10,7 @@ use crate::message::{
 use crate::split::{Portion, group_by_part, split_by};
 use cluster::topology::{Owner, SiteRoute};
 use coordination::control_log::sites::IDENTITY_SITE;
+use domain::mutants::{Mutant, is_live};
 use domain::{Endpoint, Event, EventBatch, Host, Text, lock};
 use futures_util::future::try_join_all;
 use std::collections::BTreeMap;
@@ -69,7 +70,7 @@ impl Ingest {
     fn check_quota(&self) -> Result<(), String> {
         let Some(rate) = self.view.quotas().map(|it| it.records_per_second) else { return Ok(()) };
         let (received, now) = (self.stats.received(), self.local.engine.clock.now());
-        if lock(&self.quota).delay(received, rate, now).is_zero() {
+        if lock(&self.quota).delay(received, rate, now).is_zero() || is_live(Mutant::QuotaIgnored) {
             return Ok(());
         }
         let reason =

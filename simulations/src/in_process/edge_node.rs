@@ -1,0 +1,72 @@
+//! The edge node of the `edge` workload. Its line is down for the middle half of the safety phase,
+//! and its power fails once during that outage.
+
+use super::environment::edge_host;
+use super::host::Host;
+use super::{InProcessWorld, ScheduledEvent};
+use crate::journal::JournalEvent;
+use crate::schedule::{FaultInjector as _, LinkFaults};
+use domain::lock;
+use std::collections::BTreeMap;
+
+#[derive(Clone, Copy, Debug)]
+pub enum EdgeEvent {
+    LineDown,
+    PowerCut,
+    LineUp,
+}
+
+pub struct EdgeNode {
+    pub host: Host,
+    is_cut_off: bool,
+}
+
+impl EdgeNode {
+    pub fn add_link_faults(&self, nodes: usize, faults: &mut BTreeMap<(usize, usize), LinkFaults>) {
+        if !self.is_cut_off {
+            return;
+        }
+        for node in 0..nodes {
+            for link in [(node, self.host.index), (self.host.index, node)] {
+                faults.entry(link).or_default().cut = true;
+            }
+        }
+    }
+}
+
+impl InProcessWorld {
+    pub(super) fn start_edge_node(&mut self, key: &str) -> Result<(), String> {
+        let config = self.env.configure_edge(key).map_err(|error| error.to_string())?;
+        let mut host = Host::new(&self.env, edge_host(&self.env.plan), config);
+        host.boot(&self.env);
+        self.edge = Some(EdgeNode { host, is_cut_off: false });
+        Ok(())
+    }
+
+    pub(super) fn schedule_edge_outage(&mut self) {
+        let events = [EdgeEvent::LineDown, EdgeEvent::PowerCut, EdgeEvent::LineUp];
+        for (quarter, event) in (1..).zip(events) {
+            self.push(self.env.plan.duration * quarter / 4, ScheduledEvent::Edge(event));
+        }
+    }
+
+    pub(super) fn handle_edge_event(&mut self, event: EdgeEvent) {
+        let Some(edge) = &mut self.edge else { return };
+        if let Some(error) = lock(&edge.host.report.error).take() {
+            let message = format!("the edge node exited: {error}");
+            lock(&self.env.observer)
+                .record(None, JournalEvent::Broken { invariant: "X1", message });
+        }
+
+        match event {
+            EdgeEvent::LineDown => edge.is_cut_off = true,
+            EdgeEvent::LineUp => edge.is_cut_off = false,
+            EdgeEvent::PowerCut => {
+                let killed = edge.host.kill(true);
+                edge.host.boot(&self.env);
+                self.check_harness(killed);
+            }
+        }
+        self.set_links();
+    }
+}
