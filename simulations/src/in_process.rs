@@ -13,7 +13,6 @@ mod edge_node;
 mod environment;
 mod faults;
 mod host;
-mod http;
 mod inspection;
 mod intruders;
 mod observer;

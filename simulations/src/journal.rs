@@ -4,9 +4,11 @@
 //! the same in every world, and identifies nodes and clients by index.
 
 mod playbook;
+mod probe;
 mod verdict;
 
 pub use playbook::{PlaybookAction, PlaybookEvent};
+pub use probe::{Probe, Resources, Service};
 pub use verdict::{Decider, GroundTruth, VerdictRecord};
 
 use crate::plan::Micros;
@@ -317,6 +319,8 @@ pub enum JournalEvent {
     Inconclusive(String),
     /// A coverage goal was reached.
     Sometimes(&'static str),
+    Probed(Probe),
+    Used(Resources),
     /// An inline check of this invariant passed.
     Checked(&'static str),
     /// An inline check found a violation.

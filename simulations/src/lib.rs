@@ -13,6 +13,7 @@ pub mod campaign;
 mod committed;
 mod damaged_logs;
 pub mod experiment;
+mod http;
 pub mod in_process;
 mod ingest;
 mod intruders;

@@ -8,6 +8,7 @@
 //! Only directories and cgroups can outlive this process. Namespaces, devices and mounts disappear
 //! with their threads and child processes, and the children are killed however this process exits.
 
+mod availability;
 mod bad_disks;
 mod bad_input;
 mod capabilities;
@@ -27,6 +28,7 @@ mod orders;
 pub mod probe;
 mod programs;
 mod queue;
+mod resources;
 mod state;
 mod sync_delay;
 mod sys;

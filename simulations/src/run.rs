@@ -1,5 +1,7 @@
 //! Runs one plan and evaluates the result.
 
+mod service_levels;
+
 use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKind};
 use crate::in_process;
 use crate::invariants::{self, CheckResult};
@@ -147,6 +149,9 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             reasons.push(format!("the `{name}` workload requires --world in-process"));
         }
     }
+    if plan.has_workload(WorkloadKind::Availability) && plan.world != WorldKind::Processes {
+        reasons.push("the `availability` workload requires --world processes".into());
+    }
     if plan.has_workload(WorkloadKind::Incidents) && plan.world == WorldKind::Virtual {
         reasons.push("the `incidents` workload requires --world in-process or processes".into());
     }
@@ -195,7 +200,7 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
         let found = measure(journal, &probe.check.measure, until);
         if found >= probe.check.below {
             let (id, check) = (&probe.id, &probe.check);
-            let is_share = check.measure == "failed_share";
+            let is_share = check.measure.ends_with("_share");
             let (value, unit) = if is_share { (found, "%") } else { (found / 1e3, " ms") };
             reasons.push(format!("steady state `{id}`: expected {check}, got {value:.1}{unit}"));
         }
@@ -245,6 +250,9 @@ fn detection_delay<'a>(entries: impl Iterator<Item = &'a JournalEntry>) -> f64 {
 /// Computes the metric `name` over the journal up to `until`.
 fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
     let entries = || journal.entries.iter().take_while(|e| e.at <= until);
+    if let Some(value) = service_levels::measure(name, entries()) {
+        return value;
+    }
     match name {
         "verdict_gap_max" => {
             let mut last = None;

@@ -52,11 +52,6 @@ fn key_or_option_selects_the_site() {
     });
     assert_eq!(list_sites(dir)["sites"]["ap"]["events_per_second"], 0);
 
-    send(dir, "busy.log", &Conn::log(8, 0.2, false, 8_000), &["--site", "tokyo"]);
-    until("the owner has measured its capacity", || {
-        (list_sites(dir)["nodes"]["ap-1"]["estimated"] == false).then_some(())
-    });
-
     assert!(cluster.run("site move tokyo --to us-1").contains("us-1 is active"));
     assert_eq!(send(dir, "c.log", &flows(6), &["--site", "tokyo"]), json!({ "us-1": 100 }));
     let unknown = run(dir, &["send", "c.log", "--site", "kyoto"]);

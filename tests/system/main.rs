@@ -14,6 +14,7 @@ mod actor_control;
 mod api;
 mod archive;
 mod budgets;
+mod capacity;
 mod clocks;
 mod cluster;
 mod config;

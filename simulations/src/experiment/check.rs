@@ -65,13 +65,22 @@ impl Threshold {
     /// The longest time without a verdict, the acknowledgement latencies of events and of commands,
     /// the percentage of operations that failed or have an unknown outcome, the longest time until
     /// an attack is flagged, and the time from healing until all nodes have each other's findings.
-    pub(crate) const MEASURES: [&str; 6] = [
+    pub(crate) const MEASURES: [&str; 15] = [
         "verdict_gap_max",
         "verdict_latency_p99",
         "command_latency_p99",
         "failed_share",
         "detection_delay_max",
         "convergence_time",
+        "ingest_failed_share",
+        "search_failed_share",
+        "api_failed_share",
+        "notification_missed_share",
+        "notification_delay_p50",
+        "notification_delay_p99",
+        "memory_growth_share",
+        "disk_growth_share",
+        "thread_growth_share",
     ];
 }
 
@@ -90,7 +99,7 @@ impl FromStr for Threshold {
             ));
         }
         let below = below.trim();
-        let below = if measure == "failed_share" {
+        let below = if measure.ends_with("_share") {
             let percent = below.strip_suffix('%').and_then(|number| number.parse().ok());
             percent.ok_or_else(|| format!("`{below}` is not a percentage, such as 1%"))?
         } else {
@@ -102,7 +111,7 @@ impl FromStr for Threshold {
 
 impl std::fmt::Display for Threshold {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        if self.measure == "failed_share" {
+        if self.measure.ends_with("_share") {
             write!(f, "{} < {}%", self.measure, self.below)
         } else {
             let below = units::format(Duration::from_micros(self.below as u64));

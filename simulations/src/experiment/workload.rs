@@ -31,12 +31,17 @@ pub enum WorkloadKind {
     Sites,
     /// An edge node that detects attacks while its line and its power fail.
     Edge,
+    /// A client that measures ingest, search, the API and notifications from outside.
+    Availability,
 }
 
 impl WorkloadKind {
     /// Returns whether only the in-process world runs this workload.
     pub const fn needs_in_process(self) -> bool {
-        !matches!(self, Self::Ingest | Self::Control | Self::Threats | Self::Incidents)
+        !matches!(
+            self,
+            Self::Ingest | Self::Control | Self::Threats | Self::Incidents | Self::Availability
+        )
     }
 }
 

@@ -2,8 +2,8 @@
 //! replies, and record every effect. All nodes share one playbook.
 
 use super::environment::SetupError;
-use super::http::{self, Reply, Request};
 use super::observer::Observer;
+use crate::http::{self, Reply, Request};
 use crate::journal::{JournalEvent, PlaybookAction, PlaybookEvent};
 use crate::plan::MILLI;
 use admin::ClusterClient;
@@ -30,7 +30,9 @@ pub async fn set_up(
     cluster: ClusterClient,
     observer: Arc<Mutex<Observer>>,
 ) -> Result<(), SetupError> {
-    let url = http::serve(Arc::new(move |request| handle(&request, &mut lock(&observer)))).await?;
+    let url =
+        http::serve("127.0.0.1", Arc::new(move |request| handle(&request, &mut lock(&observer))))
+            .await?;
     let playbook = include_str!("playbook.json").replace("https://actuators.example", &url);
 
     cluster.configure_responses(CONFIG.as_bytes()).await?;

@@ -83,7 +83,8 @@ impl Client {
             | WorkloadKind::Erasures
             | WorkloadKind::Rotations
             | WorkloadKind::Sites
-            | WorkloadKind::Edge => return,
+            | WorkloadKind::Edge
+            | WorkloadKind::Availability => return,
             WorkloadKind::Incidents => {
                 let record = |event| self.shared.recorder.record(subject, event);
                 return analyst.operate((&self.plan, &self.transport), number, record).await;

@@ -1,5 +1,6 @@
 //! The main loop of a run: fires scheduled events and supervises the node processes.
 
+use super::availability::AvailabilityClient;
 use super::bad_disks::DiskFaults;
 use super::capabilities::HostCapabilities;
 use super::clients::Client;
@@ -8,6 +9,7 @@ use super::disk::Disk;
 use super::state::SharedState;
 use super::watch::watch;
 use super::{Error, ProcessOptions, Progress};
+use crate::experiment::WorkloadKind;
 use crate::intruders::Intruders;
 use crate::journal::JournalEvent;
 use crate::plan::{MILLI, Micros, Plan, SECOND};
@@ -213,6 +215,29 @@ impl<'a> Harness<'a> {
             };
             self.cluster.clients.spawn(client.run());
         }
+        self.start_probes()
+    }
+
+    fn start_probes(&self) -> Result<(), Error> {
+        let mut workloads = self.plan.workloads.iter();
+        let Some(planned) = workloads.find(|planned| planned.kind == WorkloadKind::Availability)
+        else {
+            return Ok(());
+        };
+
+        let Cluster { nodes, clients, addresses, .. } = &*self.cluster;
+        let client = AvailabilityClient {
+            shared: Arc::clone(&self.shared),
+            cluster: admin::ClusterClient::new(self.cluster.new_transport()?, addresses.to_vec()),
+            address: super::emulator::address(nodes.len()),
+            nodes: nodes.iter().map(|node| Arc::downgrade(&node.namespace)).collect(),
+            every: planned.every / u64::from(planned.clients),
+            until: self.plan.duration,
+        };
+        clients.spawn(client.run());
+
+        let dirs = nodes.iter().map(|node| node.disk.dir.clone()).collect();
+        clients.spawn(super::resources::sample(Arc::clone(&self.shared), dirs));
         Ok(())
     }
 

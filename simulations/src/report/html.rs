@@ -169,7 +169,7 @@ fn numbers(file: &RunReport) -> Markup {
         ("Outcome unknown", operations.unknown, control.map(|c| c.operations.unknown)),
     ];
     let measure = |name: &str, value: f64| match name {
-        "failed_share" => format!("{value:.2} %"),
+        _ if name.ends_with("_share") => format!("{value:.2} %"),
         _ => format!("{:.1} ms", value / 1e3),
     };
     html! {

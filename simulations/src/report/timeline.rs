@@ -117,3 +117,42 @@ pub fn seconds(run: &Run) -> Vec<SecondStats> {
     }
     seconds
 }
+
+/// One quantity that the `availability` workload has observed.
+pub struct ProbeSeries {
+    pub name: &'static str,
+    pub unit: &'static str,
+    pub points: Vec<(Micros, f64)>,
+    pub failures: Vec<(Micros, String)>,
+}
+
+pub fn probe_series(run: &Run) -> Vec<ProbeSeries> {
+    const MIB: f64 = 1_048_576.0;
+
+    let series = |name, unit| ProbeSeries { name, unit, points: Vec::new(), failures: Vec::new() };
+    // In the order of the variants of `Service`.
+    let mut services =
+        ["ingest", "search", "API", "notification"].map(|name| series(name, "ms; red: failed"));
+    let mut memory = series("memory", "MiB, largest node");
+    let mut disk = series("disk", "MiB, largest node");
+    let mut threads = series("threads", "largest node");
+
+    for entry in &run.journal.entries {
+        match &entry.event {
+            JournalEvent::Probed(probe) => {
+                let service = &mut services[probe.service as usize];
+                service.points.push((entry.at, probe.took as f64 / 1e3));
+                service.failures.extend(probe.error.clone().map(|error| (entry.at, error)));
+            }
+            JournalEvent::Used(used) => {
+                memory.points.push((entry.at, used.memory_bytes as f64 / MIB));
+                disk.points.push((entry.at, used.disk_bytes as f64 / MIB));
+                threads.points.push((entry.at, used.threads as f64));
+            }
+            _ => {}
+        }
+    }
+
+    let all = services.into_iter().chain([memory, disk, threads]);
+    all.filter(|series| !series.points.is_empty()).collect()
+}

@@ -115,7 +115,16 @@ impl VirtualWorld<'_> {
                 let message = NodeRequest::Propose(Rc::new(request(client, number, command)));
                 Some((message, Operation::Activate))
             }
-            _ => None,
+            WorkloadKind::Responses
+            | WorkloadKind::Incidents
+            | WorkloadKind::Searches
+            | WorkloadKind::Attacks
+            | WorkloadKind::Tenants
+            | WorkloadKind::Erasures
+            | WorkloadKind::Rotations
+            | WorkloadKind::Sites
+            | WorkloadKind::Edge
+            | WorkloadKind::Availability => None,
             WorkloadKind::Threats => {
                 let id = *self.findings.get(key as usize % self.findings.len().max(1))?;
                 let payload = triage_update(drawn);

@@ -3,8 +3,8 @@
 
 use super::context::{Context, Scenario};
 use super::log::{Log, Logon};
+use crate::http::{self, Reply, Request};
 use crate::in_process::environment::SetupError;
-use crate::in_process::http::{self, Reply, Request};
 use domain::lock;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -15,9 +15,6 @@ use tokio::time::timeout;
 
 /// Leaves time for the analyst while the log cannot be acknowledged.
 const SHIP_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// The key with which notifications are signed.
-const SECRET: &str = "whsec_c2ltdWxhdGVkIHdlYmhvb2sgc2lnbmluZyBrZXk=";
 
 pub struct Attacks {
     log: Log,
@@ -33,10 +30,8 @@ impl Scenario for Attacks {
 
     async fn set_up(cx: &Context) -> Result<Self, SetupError> {
         let notifications = Arc::<Mutex<Vec<String>>>::default();
-        let url = http::serve(Arc::new(webhook(Arc::clone(&notifications)))).await?;
-        let channel = json!({ "target": { "kind": "webhook", "url": url, "secret": SECRET }, "internal": true });
-        cx.cluster.put_channel("pager", serde_json::from_value(channel)?, "clients").await?;
-        cx.cluster.wait_for_documents().await?;
+        let url = http::serve("127.0.0.1", Arc::new(webhook(Arc::clone(&notifications)))).await?;
+        http::add_webhook(&cx.cluster, &url).await?;
 
         let log = Log::new(cx, "attacks");
         Ok(Self { log, break_ins: Vec::new(), notifications, knowingly_closed: BTreeSet::new() })

@@ -1,7 +1,7 @@
 //! The interface of a scenario, and its means to reach the cluster and the journal.
 
+use crate::http;
 use crate::in_process::environment::{SetupError, api_address};
-use crate::in_process::http;
 use crate::in_process::observer::Observer;
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, Plan};
@@ -73,8 +73,11 @@ impl Context {
     }
 
     pub(super) async fn call(&self, node: usize, line: &str, body: Value) -> Result<Value, String> {
-        let response = http::call(&api_address(node), &self.key, line, &body).await;
-        response.map_err(|error| error.to_string())
+        let exchange = async {
+            let stream = platform::net::connect(&api_address(node)).await?;
+            http::call(stream, &format!("authorization: Bearer {}", self.key), line, &body).await
+        };
+        exchange.await.map_err(|error| error.to_string())
     }
 
     pub(super) async fn get(&self, node: usize, path: &str) -> Result<Value, String> {

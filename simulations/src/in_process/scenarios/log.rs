@@ -99,7 +99,10 @@ impl Log {
         if rest.is_empty() {
             return Ok(());
         }
-        let read = |buffer: &mut Vec<u8>| std::io::Read::read_to_end(&mut rest, buffer);
+        let read = |buffer: &mut Vec<u8>| {
+            buffer.extend_from_slice(rest);
+            Ok(std::mem::take(&mut rest).len())
+        };
         let sent = sender.send(&mut self.progress, read, |_, _| {}).await;
         sent.map_err(|error| format!("{} was not accepted: {error}", self.name))
     }

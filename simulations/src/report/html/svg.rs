@@ -4,7 +4,7 @@
 use crate::invariants::CheckResult;
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
-use crate::report::timeline::{self, SecondStats};
+use crate::report::timeline::{self, ProbeSeries, SecondStats};
 use crate::run::Run;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
@@ -53,7 +53,11 @@ pub fn timeline(run: &Run) -> Markup {
     let (lanes, bottom) = lanes(run);
     let seconds = timeline::seconds(run);
     let strips = bottom + 16.0;
-    let height = strips + 4.0 * (STRIP + 18.0) + 20.0;
+    let probed = timeline::probe_series(run);
+    let chart_y = |index: usize| strips + index as f64 * (STRIP + 18.0);
+    let height = chart_y(4 + probed.len()) + 20.0;
+    // The probes' charts are far below the nodes, so the faults extend behind them.
+    let bottom = if probed.is_empty() { bottom } else { height - 22.0 };
     let view = format!("0 0 {} {height}", LEFT + WIDTH + 12.0);
     let label = format!("timeline of {} seed {}", run.plan.experiment, run.plan.seed);
     html! {
@@ -69,6 +73,9 @@ pub fn timeline(run: &Run) -> Markup {
                 |s| [("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
             (curve(&scale, strips + 3.0 * (STRIP + 18.0), "in flight", "operations", &seconds,
                 |s| s.open as f64))
+            @for (index, series) in probed.iter().enumerate() {
+                (probe_chart(&scale, chart_y(4 + index), series))
+            }
             (axis(&scale, height - 8.0))
             (pins(run, &scale, height - 22.0))
         }
@@ -231,6 +238,23 @@ fn curve(
     html! {
         (titles(y, name, unit, max))
         polyline.curve points=(points.join(" ")) {}
+    }
+}
+
+fn probe_chart(scale: &Scale, y: f64, series: &ProbeSeries) -> Markup {
+    let max = series.points.iter().map(|(_, value)| *value).fold(1.0, f64::max);
+    let point = |(at, value): &(Micros, f64)| {
+        format!("{:.1},{:.1}", scale.x(*at), y + STRIP - value / max * STRIP)
+    };
+    let points: Vec<String> = series.points.iter().map(point).collect();
+    html! {
+        (titles(y, series.name, series.unit, max))
+        polyline.curve points=(points.join(" ")) {}
+        @for (at, error) in &series.failures {
+            rect.lost x=(scale.x(*at)) y=(y) width="1.5" height=(STRIP) {
+                title { "at " (at / SECOND) " s: " (error) }
+            }
+        }
     }
 }
 

@@ -1,15 +1,19 @@
-//! HTTP on the simulated network: calls of a node's API, and the services that the cluster calls.
+//! HTTP for workloads: calls of a node's API, and the services that the cluster calls.
 //! Unlike a library's server, those can drop a connection at any point.
 
-use platform::net::{self, BoxStream, Listener};
-use serde_json::Value;
+use admin::ClusterClient;
+use platform::net::{BoxStream, Listener};
+use serde_json::{Value, json};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 
+/// The key with which notifications are signed.
+const SECRET: &str = "whsec_c2ltdWxhdGVkIHdlYmhvb2sgc2lnbmluZyBrZXk=";
+
 pub struct Request {
-    /// The host that sent it.
+    /// The host that sent it, on a simulated network.
     pub caller: usize,
     pub method: String,
     pub path: String,
@@ -25,8 +29,8 @@ pub struct Reply {
 type Handler = dyn Fn(Request) -> Reply + Send + Sync;
 
 /// Serves requests for as long as the process runs, and returns the service's URL.
-pub async fn serve(handler: Arc<Handler>) -> io::Result<String> {
-    let listener = Listener::bind("127.0.0.1:0").await?;
+pub async fn serve(ip: &str, handler: Arc<Handler>) -> io::Result<String> {
+    let listener = Listener::bind(&format!("{ip}:0")).await?;
     let url = format!("http://{}", listener.address()?);
     tokio::spawn(async move {
         while let Ok((stream, peer)) = listener.accept().await {
@@ -56,15 +60,19 @@ async fn respond(stream: BoxStream, caller: usize, handler: Arc<Handler>) -> Opt
 }
 
 /// Sends a request such as `GET /path`. Returns the JSON of a successful response.
-pub async fn call(address: &str, key: &str, line: &str, body: &Value) -> io::Result<Value> {
+pub async fn call(
+    mut stream: BoxStream,
+    headers: &str,
+    line: &str,
+    body: &Value,
+) -> io::Result<Value> {
     let body = if body.is_null() { String::new() } else { body.to_string() };
     // With HTTP/1.0, the response is not chunked and ends with the connection.
     let request = format!(
-        "{line} HTTP/1.0\r\nhost: {address}\r\nauthorization: Bearer {key}\r\n\
+        "{line} HTTP/1.0\r\nhost: node\r\n{headers}\r\n\
          content-type: application/json\r\ncontent-length: {}\r\n\r\n{body}",
         body.len()
     );
-    let mut stream = net::connect(address).await?;
     stream.write_all(request.as_bytes()).await?;
 
     let mut response = String::new();
@@ -75,4 +83,12 @@ pub async fn call(address: &str, key: &str, line: &str, body: &Value) -> io::Res
         Some(status) if status.starts_with('2') => Ok(serde_json::from_str(body)?),
         _ => Err(io::Error::other(format!("{line}: {body}"))),
     }
+}
+
+/// Makes a cluster send its findings to a service.
+pub async fn add_webhook(cluster: &ClusterClient, url: &str) -> io::Result<()> {
+    let target = json!({ "kind": "webhook", "url": url, "secret": SECRET });
+    let channel = json!({ "target": target, "internal": true, "plain": true });
+    let added = cluster.put_channel("pager", serde_json::from_value(channel)?, "clients").await;
+    added.and(cluster.wait_for_documents().await).map(drop).map_err(io::Error::other)
 }
