@@ -205,6 +205,11 @@ impl NodeProcesses {
         child.wait().unwrap();
     }
 
+    /// Sends the named signal to a node.
+    pub fn signal(&self, name: &str, signal: &str) {
+        crate::os::signal(&self.running.lock().unwrap()[name], signal);
+    }
+
     /// Kills a node and starts it again, without waiting for it.
     pub fn restart(&self, name: &str) {
         self.kill(name);

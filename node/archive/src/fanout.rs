@@ -17,13 +17,20 @@ use search::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 const DEFAULT_TIMEOUT_SECS: u64 = 30;
 const MAX_TIMEOUT_SECS: u64 = 3_600;
 
 /// The events that a backtest fetches at once.
 const BACKTEST_PAGE: usize = 10_000;
+
+/// The time in which a node that has just come back can answer, although it still counts as failed.
+const GRACE_PERIOD: Duration = Duration::from_secs(1);
+
+const LIVENESS_INTERVAL: Duration = Duration::from_millis(100);
+
+const UNREACHABLE: &str = "the node is unreachable";
 
 const DEADLINE: &str = "the search reached its deadline; narrow it or raise its timeout";
 
@@ -145,9 +152,21 @@ impl Archive {
             return self.serve(request).await;
         }
         let transport = &self.deps.transport;
-        rpc::call::<Self>(transport, &member.address, &request, CALL_TIMEOUT)
-            .await
-            .map_err(describe)
+        let call = rpc::call::<Self>(transport, &member.address, &request, CALL_TIMEOUT);
+        tokio::select! {
+            response = call => response.map_err(describe),
+            reason = self.failure_of(member) => Err(reason),
+        }
+    }
+
+    /// Waits until the failure detector has given up on a member. Otherwise a node that hangs or is
+    /// cut off would delay every search by a whole timeout.
+    async fn failure_of(&self, member: &Member) -> String {
+        sleep(GRACE_PERIOD).await;
+        while self.deps.view.live_peers().iter().any(|peer| peer.address == member.address) {
+            sleep(LIVENESS_INTERVAL).await;
+        }
+        UNREACHABLE.into()
     }
 
     async fn list(
@@ -221,7 +240,12 @@ impl Archive {
             if member.name == self.deps.name {
                 return self.scan(scan).await;
             }
-            client::scan(&self.deps.transport, &member.address, scan).await.map_err(describe)
+            tokio::select! {
+                found = client::scan(&self.deps.transport, &member.address, scan) => {
+                    found.map_err(describe)
+                }
+                reason = self.failure_of(member) => Err(reason),
+            }
         };
         let (results, mut all) = (join_all(plan.parts.iter().map(run)).await, Collector::default());
         for ((member, tasks), result) in plan.parts.iter().zip(results) {
@@ -304,7 +328,7 @@ impl Archive {
 
 fn describe(error: rpc::Error) -> String {
     match error {
-        rpc::Error::Transport(_) => "the node is unreachable".into(),
+        rpc::Error::Transport(_) => UNREACHABLE.into(),
         other => other.to_string(),
     }
 }

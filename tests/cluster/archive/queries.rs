@@ -6,8 +6,9 @@ use crate::support::scenarios::archive::complete_search;
 use crate::support::scenarios::archive::{assert_records, files, search, start_region};
 use crate::support::scenarios::archive_queries::{LOGS, Queries, count, generate};
 use crate::support::wait::until;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::Path;
+use tokio::time::Instant;
 
 const PIPELINES: [&str; 6] = [
     "* | stats count, dc(dst_ip), max(dst_port), earliest(src_port), latest(time) by src_ip",
@@ -120,4 +121,23 @@ fn three_nodes_find_each_record_once_after_retries_and_a_failover() {
     // A search needs no quorum.
     region.nodes.kill("eu-2");
     assert_eq!(items(&search(dir, "* | count", &[])["missing"]).count(), 2);
+}
+
+#[test]
+fn search_names_a_frozen_node_without_waiting_for_it() {
+    let cluster = start_region(3, "");
+    cluster.attack("ws1");
+    let search = || cluster.request(0, "POST /api/v1/search", &json!({ "query": "*" })).1;
+
+    cluster.nodes.signal("eu-3", "STOP");
+    for limit_ms in [3_500, 1_500, 1_500, 1_500] {
+        // Simulated time, which does not depend on the machine.
+        let started = Instant::now();
+        assert_eq!(search()["missing"][0]["node"], "eu-3");
+        assert!(started.elapsed().as_millis() < limit_ms, "{:?}", started.elapsed());
+    }
+
+    cluster.nodes.signal("eu-3", "CONT");
+    cluster.settle_all();
+    assert_eq!(search()["missing"], json!([]));
 }
