@@ -6,7 +6,6 @@
 //! rejects barred names and peers that claim another node's id. This module opens no sockets; byte
 //! streams come from a [`Connector`] and a [`Listener`].
 
-mod authenticator;
 pub mod authority;
 mod client;
 pub mod enrollment;
@@ -25,7 +24,6 @@ mod validity;
 mod writer;
 
 #[cfg(any(test, feature = "sim"))]
-pub use authenticator::{AuthenticatedStream, Authenticator};
 pub use client::{RegionDelay, Transport};
 pub use coordination::roles::{Permission, Resource, Role};
 pub use error::Error;

@@ -2,7 +2,7 @@
 //! plain text. It can also cut a node off.
 
 use crate::support::nodes::NODE_NAMES;
-use cluster::transport::{Authenticator as _, Credentials, Principal};
+use cluster::transport::{Credentials, Principal};
 use platform::net::{self, BoxStream, Listener};
 use platform::task::Runtime;
 use std::collections::BTreeMap;

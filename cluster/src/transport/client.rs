@@ -1,6 +1,5 @@
 //! The client side of the transport. Connections are opened on demand and reopened after failures.
 
-use super::authenticator::Authenticator;
 use super::error::Error;
 use super::frame::{self, Frame, RESPONSE_BIT};
 use super::hello::{self, Caller, PeerAuthorizer};
@@ -39,7 +38,7 @@ pub trait RegionDelay: Send + Sync + 'static {
 /// State shared by all connections of a node.
 pub(super) struct TransportState {
     node: AtomicU64,
-    credentials: RwLock<Arc<dyn Authenticator>>,
+    credentials: RwLock<Arc<Credentials>>,
     connector: Arc<dyn Connector>,
     delay: Option<Arc<dyn RegionDelay>>,
     authorizer: OnceLock<Box<dyn PeerAuthorizer>>,
@@ -52,7 +51,7 @@ impl TransportState {
         self.authorizer.get()?.rejection_reason(peer)
     }
 
-    pub(super) fn credentials(&self) -> Arc<dyn Authenticator> {
+    pub(super) fn credentials(&self) -> Arc<Credentials> {
         // Nothing panics while holding this lock.
         Arc::clone(&self.credentials.read().unwrap_or_else(PoisonError::into_inner))
     }
@@ -97,28 +96,8 @@ impl Transport {
         delay: Option<Arc<dyn RegionDelay>>,
         seed: u64,
     ) -> Self {
-        Self::from_parts(Arc::new(credentials), connector, delay, seed)
-    }
-
-    /// Creates a client that authenticates without TLS, or not at all.
-    #[cfg(any(test, feature = "sim"))]
-    pub fn with_authenticator(
-        authenticator: Arc<dyn Authenticator>,
-        connector: Arc<dyn Connector>,
-        delay: Option<Arc<dyn RegionDelay>>,
-        seed: u64,
-    ) -> Self {
-        Self::from_parts(authenticator, connector, delay, seed)
-    }
-
-    fn from_parts(
-        authenticator: Arc<dyn Authenticator>,
-        connector: Arc<dyn Connector>,
-        delay: Option<Arc<dyn RegionDelay>>,
-        seed: u64,
-    ) -> Self {
-        let tenant = authenticator.identity().tenant.as_deref().map(Text::from);
-        let credentials = RwLock::new(authenticator);
+        let tenant = credentials.identity().tenant.as_deref().map(Text::from);
+        let credentials = RwLock::new(Arc::new(credentials));
         let (node, authorizer, can_propagate) = Default::default();
         let shared =
             TransportState { node, credentials, connector, delay, authorizer, can_propagate };
@@ -176,9 +155,9 @@ impl Transport {
         self.shared.credentials().identity().clone()
     }
 
-    /// Returns the validity period of the local certificate, or `None` if it does not expire.
-    pub fn validity(&self) -> Option<Range<SystemTime>> {
-        self.shared.credentials().validity().cloned()
+    /// Returns the validity period of the current certificate.
+    pub fn validity(&self) -> Range<SystemTime> {
+        self.shared.credentials().validity().clone()
     }
 
     /// Sends a request to node `expected` (0 for any) at `address` and returns the response. After

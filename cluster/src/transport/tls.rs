@@ -1,12 +1,12 @@
 //! Mutual TLS 1.3. Session resumption is disabled, because a resumed session could outlive its
 //! certificate.
 
-use super::authenticator::{AuthenticatedStream, Authenticator};
 use super::error::Error;
 use super::identity::Identity;
 use super::stream::BoxStream;
 use super::validity::{issue_time, validity};
 use crate::BoxFuture;
+use domain::Timestamp;
 use domain::mutants::{Mutant, is_live};
 use rustls::CertificateError::{BadSignature, UnknownIssuer};
 use rustls::client::Resumption;
@@ -181,16 +181,11 @@ impl Credentials {
     }
 }
 
-impl Authenticator for Credentials {
-    fn identity(&self) -> &Identity {
-        &self.identity
-    }
+/// An encrypted stream, the peer's identity, and the time at which its certificate was issued.
+type AuthenticatedStream = (BoxStream, Identity, Timestamp);
 
-    fn validity(&self) -> Option<&Range<SystemTime>> {
-        Some(&self.valid)
-    }
-
-    fn client_handshake(
+impl Credentials {
+    pub fn client_handshake(
         &self,
         stream: BoxStream,
     ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>> {
@@ -202,7 +197,7 @@ impl Authenticator for Credentials {
         })
     }
 
-    fn server_handshake(
+    pub fn server_handshake(
         &self,
         stream: BoxStream,
     ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>> {

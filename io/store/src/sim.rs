@@ -35,7 +35,6 @@ struct Inner {
     full: bool,
     ignore_sync: bool,
     syncs: u64,
-    changes: u64,
 }
 
 /// A simulated disk that outlives the stores on it.
@@ -56,7 +55,6 @@ impl SimDisk {
             full: false,
             ignore_sync: false,
             syncs: 0,
-            changes: 0,
         })))
     }
 
@@ -105,34 +103,9 @@ impl SimDisk {
         self.lock().full = full;
     }
 
-    pub fn is_full(&self) -> bool {
-        self.lock().full
-    }
-
     /// Makes syncs succeed without persisting anything, to verify that the tests detect it.
     pub fn ignore_sync(&self, ignore: bool) {
         self.lock().ignore_sync = ignore;
-    }
-
-    /// Returns a copy of the disk as it would be after losing all unsynced writes.
-    pub fn as_synced(&self) -> Self {
-        let copy = Self::new(0);
-        {
-            let mut disk = copy.lock();
-            disk.durable.clone_from(&self.lock().durable);
-            disk.current = disk.durable.clone();
-        }
-        copy
-    }
-
-    pub fn is_synced(&self) -> bool {
-        self.lock().unsynced.is_empty()
-    }
-
-    /// Returns the total number of writes, syncs and length changes. While it is constant, so are
-    /// the possible results of a power cut.
-    pub fn changes(&self) -> u64 {
-        self.lock().changes
     }
 
     pub fn syncs(&self) -> u64 {
@@ -227,7 +200,6 @@ impl Inner {
 
     /// Counts an operation, and fails if the power is off.
     fn step(&mut self) -> Result<()> {
-        self.changes += 1;
         match self.cut_in {
             Some(0) => self.is_off = true,
             Some(n) => self.cut_in = Some(n - 1),

@@ -46,10 +46,8 @@ pub struct HealthChecker {
 impl HealthChecker {
     fn vitals(&self) -> Vitals {
         let until = |end: SystemTime, from| end.duration_since(from).unwrap_or_default();
-        let certificate = self
-            .transport
-            .validity()
-            .map(|valid| (until(valid.end, clock::now()), until(valid.end, valid.start)));
+        let valid = self.transport.validity();
+        let certificate = Some((until(valid.end, clock::now()), until(valid.end, valid.start)));
         Vitals {
             certificate,
             renewal_error: lock(&self.renewal_error).clone(),

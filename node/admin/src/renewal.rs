@@ -70,9 +70,10 @@ impl CertificateRenewer {
     /// # Errors
     /// Returns an error if renewal fails. The node then keeps its current certificate.
     pub async fn renew(&self, transport: &Transport) -> Result<(), Error> {
-        let (Some(address), Some(valid)) = (&self.tls.renew, transport.validity()) else {
+        let Some(address) = &self.tls.renew else {
             return Ok(());
         };
+        let valid = transport.validity();
         let lifetime = valid.end.duration_since(valid.start).unwrap_or_default();
         if clock::now() < valid.end - lifetime / 3 {
             return Ok(());
