@@ -18,3 +18,4 @@ pub mod session;
 pub mod three_nodes;
 pub mod wait;
 pub mod wiretap;
+pub mod write_load;

@@ -29,5 +29,6 @@ pub mod regions;
 pub mod search;
 pub mod send;
 pub mod sign_ins;
+pub mod storage_faults;
 pub mod usability;
 pub mod windows;

@@ -5,6 +5,8 @@ use crate::os::up::processes;
 use crate::support::cluster::Cluster;
 use crate::support::command::{run, run_ok, text, watchfire};
 use crate::support::http::http_request;
+use crate::support::nodes::NODE_NAMES;
+use crate::support::queries::items;
 use crate::support::queries::key;
 use crate::support::scenarios::actor_control::{RemoteActor, actors};
 use crate::support::three_nodes::ThreeNodes;

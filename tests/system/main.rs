@@ -1,4 +1,4 @@
-//! The system tier: real clusters, signals, disk faults and upgrades.
+//! The system tier: real clusters, for what `tests/cluster` cannot simulate.
 //!
 //! These tests need Linux, root, a C compiler, util-linux and tzdata. `.ci/run system` runs them.
 //! The ignored ones take minutes or measure time, and `.ci/run full` runs those.
@@ -31,13 +31,11 @@ mod learning;
 mod limits;
 mod memory;
 mod monitoring;
-mod notify;
 mod packets;
 mod parallel_decoding;
 #[cfg(feature = "simulate")]
 mod real_nodes;
 mod response_safety;
-mod restores;
 mod send;
 mod send_follow;
 mod storage_faults;

@@ -2,7 +2,7 @@
 //! leaves anything behind.
 
 use crate::os::signal;
-use crate::support::command::{text, watchfire};
+use crate::support::command::{run_ok, text, watchfire};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;
@@ -129,4 +129,27 @@ fn interrupted_run_leaves_no_processes() {
         // A killed run leaves one directory behind, which the next run removes.
         assert_eq!(fs::read_dir(&scratch).unwrap().count(), usize::from(signal_name == "KILL"));
     }
+}
+
+#[test]
+fn availability_is_measured_through_the_api_and_plotted() {
+    let temp = tempfile::tempdir().unwrap();
+    let dir = temp.path();
+    require_real_nodes(dir);
+    let (cluster, _) = EXPERIMENT.split_once("[[workload]]").unwrap();
+    let probes = "[[workload]]\nkind = 'availability'\nrate = '2/s'\nclients = 1\n";
+    fs::write(dir.join("probes.toml"), cluster.replace("9s", "15s") + probes).unwrap();
+
+    run_ok(watchfire(dir).args(["simulate", "run", "probes.toml", "--seeds", "1"]));
+
+    let read = |kind| fs::read_to_string(dir.join(format!("simulate-reports/short-1.{kind}")));
+    let report: Value = serde_json::from_str(&read("json").unwrap()).unwrap();
+    let measures = &report["measures"];
+    for service in ["ingest", "search", "api"] {
+        // A busy machine may miss some deadlines.
+        let failed = measures[format!("{service}_failed_share")].as_f64().unwrap();
+        assert!(failed < 100.0, "{measures}");
+    }
+    assert!(measures["notification_delay_p50"].as_f64().unwrap() > 0.0);
+    assert!(read("html").unwrap().contains("MiB, largest node"));
 }

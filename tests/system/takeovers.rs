@@ -1,7 +1,6 @@
 //! Measures leader election and region failover times over many kills, and checks them against the
 //! documented bounds. Run these tests on an otherwise idle machine.
 
-use crate::kills::WriteLoad;
 use crate::support::command::output;
 use crate::support::conn::HEADER;
 use crate::support::logs::START;
@@ -10,6 +9,7 @@ use crate::support::ports::reserve_ports;
 use crate::support::queries::{leader, site_owner};
 use crate::support::scenarios::regions::{wait_until_home, workloads};
 use crate::support::wait::until;
+use crate::support::write_load::WriteLoad;
 use std::net::Ipv4Addr;
 use std::thread::sleep;
 use std::time::{Duration, Instant};

@@ -8,8 +8,8 @@ use std::net::{SocketAddr, ToSocketAddrs};
 use std::time::Duration;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
-/// Ends a read that would hang forever.
-const DEFAULT_READ_TIMEOUT: Duration = Duration::from_secs(600);
+/// Ends a wait that would hang forever.
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(600);
 
 fn address_text(address: impl ToSocketAddrs) -> String {
     address.to_socket_addrs().unwrap().next().unwrap().to_string()
@@ -37,7 +37,7 @@ impl TcpStream {
 
 impl Read for &TcpStream {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        let timeout = self.read_timeout.get().unwrap_or(DEFAULT_READ_TIMEOUT);
+        let timeout = self.read_timeout.get().unwrap_or(DEFAULT_TIMEOUT);
         block_on(tokio::time::timeout(timeout, self.stream.borrow_mut().read(buffer)))?
     }
 }
@@ -80,8 +80,12 @@ impl TcpListener {
         self.0.address()
     }
 
+    pub fn accept(&self) -> io::Result<TcpStream> {
+        let (stream, _) = block_on(tokio::time::timeout(DEFAULT_TIMEOUT, self.0.accept()))??;
+        Ok(TcpStream::new(stream))
+    }
+
     pub fn incoming(&self) -> impl Iterator<Item = io::Result<TcpStream>> {
-        let accept = || block_on(self.0.accept()).map(|(stream, _)| TcpStream::new(stream));
-        std::iter::repeat_with(accept)
+        std::iter::repeat_with(|| self.accept())
     }
 }

@@ -1,5 +1,4 @@
-//! The tests that only read from a cluster. They are in one module so that they run at the same
-//! time, and share one.
+//! Tests of the permissions and metrics of a new cluster.
 
 use crate::rule_pages::{ID, User, read_rule};
 use crate::support::cluster::Cluster;

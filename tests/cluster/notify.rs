@@ -1,8 +1,10 @@
 //! Tests that a webhook receives every finding in a signed request, even across outages.
 
-use crate::os::up::TestCluster;
+use crate::os::TcpListener;
+use crate::os::tempdir;
 use crate::support::command::{output, run, text};
 use crate::support::http::http_request;
+use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::wait::{settle, until};
 use base64::Engine as _;
@@ -11,7 +13,6 @@ use ring::hmac;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io::{Read as _, Write as _};
-use std::net::TcpListener;
 use std::path::Path;
 
 /// A request received by the mock webhook.
@@ -29,9 +30,7 @@ impl Delivery {
 /// Accepts the next webhook request and verifies its signature. Unless `respond` is set, closes the
 /// connection without a response.
 fn next_delivery(webhook: &TcpListener, secret: &str, respond: bool) -> Delivery {
-    webhook.set_nonblocking(true).unwrap();
-    let (mut stream, _) = until("a request", || webhook.accept().ok());
-    stream.set_nonblocking(false).unwrap();
+    let mut stream = webhook.accept().unwrap();
     let (mut read, mut buffer) = (Vec::new(), [0; 4096]);
     let (head, body) = loop {
         let count = stream.read(&mut buffer).unwrap();
@@ -121,11 +120,11 @@ fn assert_no_secret_leaks(dir: &Path, secrets: &[&str]) {
 
 #[test]
 fn signed_webhook_gets_every_finding_despite_outage() {
-    let temp = tempfile::tempdir().unwrap();
+    let temp = tempdir();
     let dir = &temp.path().canonicalize().unwrap();
     // The webhook closes its port for a while, so an ephemeral one could be taken in the meantime.
     let (first, webhook_port) = (reserve_ports(), reserve_ports());
-    let _up = TestCluster::start(dir, first, &[]);
+    let _nodes = NodeProcesses::launch(dir, first, Layout::THREE_REGIONS);
     let created =
         text(&run(dir, &["access", "key", "shipper", "--role", "platform-operator"]).stdout);
     let key = format!("Authorization: Bearer {}", created.lines().next().unwrap());

@@ -1,17 +1,18 @@
 //! Tests that acknowledged control log writes survive lost disks and restores from old backups
 //! under write load.
 
-use crate::kills::WriteLoad;
+use crate::os::tempdir;
 use crate::support::command::{run, text};
 use crate::support::nodes::{Layout, NodeProcesses};
 use crate::support::ports::reserve_ports;
 use crate::support::queries::all_status;
 use crate::support::wait::until;
+use crate::support::write_load::WriteLoad;
 use domain::entropy::Rng;
 use serde_json::Value;
 use std::fs;
 use std::path::Path;
-use std::time::Instant;
+use tokio::time::Instant;
 
 /// The number of elections that a node must lose to show that it cannot become the leader.
 const LOST_ELECTIONS: u64 = 3;
@@ -28,7 +29,7 @@ fn twenty_old_backups_and_lost_disks_lose_no_write() {
 }
 
 fn run_cycles(port: u16, cycles: usize) {
-    let temp = tempfile::tempdir().unwrap();
+    let temp = tempdir();
     let dir = &temp.path().canonicalize().unwrap();
     let nodes = NodeProcesses::launch(dir, port, Layout::THREE_REGIONS);
     let load = WriteLoad::start(dir);
