@@ -28,6 +28,7 @@ pub mod plan;
 pub mod processes;
 pub mod report;
 pub mod run;
+mod run_dir;
 mod schedule;
 pub mod shrink;
 pub mod simulator;

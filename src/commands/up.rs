@@ -263,7 +263,7 @@ async fn send_feed(arguments: &Arguments) -> Result<()> {
         let dir = arguments.folder.join("generated");
         *path = dir.clone();
         if !dir.exists() {
-            tokio::task::spawn_blocking(move || generate_day(&dir)).await??;
+            platform::task::spawn_blocking(move || generate_day(&dir)).await??;
         }
     }
     let (cluster, state) = (arguments.folder.join("operator.toml"), arguments.folder.join("sent"));

@@ -36,6 +36,7 @@ pub enum FileChange {
     SetLength(u64),
 }
 
+/// One of the two streams to which a process prints.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum OutputStream {
     Stdout,

@@ -1,6 +1,8 @@
 //! Blocking work and threads. In a simulation, computation takes no time, and only one thread runs
 //! at once.
 
+#![expect(clippy::disallowed_methods, reason = "this module is their replacement")]
+
 use crate::simulation;
 use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};

@@ -83,7 +83,7 @@ impl TestServer {
         let (address, until) = (self.address, until.to_owned());
         let request =
             format!("GET /api/v1/events?after={after} HTTP/1.1\r\nHost: a\r\n{key}\r\n\r\n");
-        let received = tokio::task::spawn_blocking(move || {
+        let received = platform::task::spawn_blocking(move || {
             let (mut stream, mut received) = (TcpStream::connect(address).unwrap(), Vec::new());
             stream.set_read_timeout(Some(Duration::from_secs(20))).unwrap();
             stream.write_all(request.as_bytes()).unwrap();
@@ -104,7 +104,7 @@ impl TestServer {
 
     async fn send(&self, request: String) -> TestResponse {
         let address = self.address;
-        let received = tokio::task::spawn_blocking(move || {
+        let received = platform::task::spawn_blocking(move || {
             let (mut stream, mut received) = (TcpStream::connect(address).unwrap(), Vec::new());
             stream.write_all(request.as_bytes()).unwrap();
             stream.read_to_end(&mut received).unwrap();

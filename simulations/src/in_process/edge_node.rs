@@ -9,6 +9,7 @@ use crate::schedule::{FaultInjector as _, LinkFaults};
 use domain::lock;
 use std::collections::BTreeMap;
 
+/// A step of the outage.
 #[derive(Clone, Copy, Debug)]
 pub enum EdgeEvent {
     LineDown,
@@ -16,6 +17,7 @@ pub enum EdgeEvent {
     LineUp,
 }
 
+/// The edge node's machine and the state of its line.
 pub struct EdgeNode {
     pub host: Host,
     is_cut_off: bool,

@@ -4,6 +4,7 @@ use super::auth::{CLUSTER, TestPki};
 use super::observer::Observer;
 use crate::experiment::WorkloadKind;
 use crate::plan::Plan;
+use crate::run_dir::{DIR_PREFIX, sweep};
 use crate::simulator::net::{SharedNetwork, SimNetwork};
 use crate::simulator::process::{Environment, Kernel, Machine};
 use crate::world::START_TIME;
@@ -62,7 +63,9 @@ impl SharedEnv {
         let net = Arc::new(Mutex::new(net));
 
         let pki = TestPki::new()?;
-        let dir = tempfile::Builder::new().prefix("watchfire-simulation-").tempdir()?;
+        host::usage::raise_file_limit();
+        sweep(&std::env::temp_dir(), |stale| fs::remove_dir_all(stale));
+        let dir = TempDir::with_prefix(format!("{DIR_PREFIX}{}-", std::process::id()))?;
         fs::write(dir.path().join("ca.pem"), &pki.trusted_roots)?;
 
         let has_ingest = plan.has_workload(WorkloadKind::Ingest);

@@ -4,7 +4,9 @@ use super::InProcessWorld;
 use super::host::Host;
 use super::scenarios::RECOVERY_BOUND;
 use crate::experiment::WorkloadKind;
+use bytes::Bytes;
 use domain::lock;
+use parquet::file::reader::{FileReader as _, SerializedFileReader};
 use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::fs;
@@ -34,9 +36,17 @@ fn is_readable(path: &Path) -> bool {
     content.starts_with(PARQUET_MAGIC) || CLEAR_TEXTS.into_iter().any(contains)
 }
 
+/// Returns whether erasures have removed all records of a segment, which then needs no copy.
+fn is_empty_segment(path: &Path) -> bool {
+    let content = Bytes::from(::host::sealed::read(path).unwrap_or_default());
+    SerializedFileReader::new(content)
+        .is_ok_and(|file| file.metadata().file_metadata().num_rows() == 0)
+}
+
 fn segments(host: &Host) -> BTreeSet<OsString> {
     let mut files = files_below(&host.config.archive_dir());
     files.retain(|path| path.extension().is_some_and(|extension| extension == "parquet"));
+    files.retain(|path| !is_empty_segment(path));
     files.iter().filter_map(|path| Some(path.file_name()?.to_owned())).collect()
 }
 

@@ -17,6 +17,7 @@ use node::bootstrap::Instrumentation;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+/// The instrumentation of one process.
 pub struct Probes {
     pub node: usize,
     pub plan: Arc<Plan>,

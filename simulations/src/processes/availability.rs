@@ -11,6 +11,7 @@ use crate::plan::Micros;
 use admin::ClusterClient;
 use coordination::control_log::access::TokenKind;
 use coordination::roles::Role;
+use platform::task::spawn_blocking;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io;
@@ -19,7 +20,7 @@ use std::sync::{Arc, Weak};
 use std::time::Duration;
 use tokio::net::TcpSocket;
 use tokio::sync::watch;
-use tokio::task::{JoinSet, spawn_blocking};
+use tokio::task::JoinSet;
 use tokio::time::{interval, sleep, timeout};
 
 /// The default port of the API, which listens only within its node's namespace.
@@ -140,8 +141,10 @@ impl Prober {
     /// Sends a request to one node after another, until one of them has served it.
     async fn request(&self, service: Service, number: u64, last_error: &mut String) {
         let (line, body) = request_for(service, number);
-        let headers =
-            format!("authorization: Bearer {}\r\nidempotency-key: {service:?}-{number}", self.key);
+        let mut headers = format!("authorization: Bearer {}", self.key);
+        if matches!(service, Service::Ingest | Service::Notification) {
+            headers += &format!("\r\nidempotency-key: {service:?}-{number}");
+        }
 
         let nodes = &self.client.nodes;
         let mut attempts = JoinSet::new();

@@ -4,7 +4,7 @@
 //! the next run removes it.
 
 use super::Error;
-use super::cluster::{DIR_PREFIX, sweep};
+use crate::run_dir::{DIR_PREFIX, sweep};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -12,6 +12,7 @@ use super::sync_delay::SyncDelay;
 use super::{Error, sys};
 use crate::intruders::{IntruderConfig, Intruders, OTHER_CLUSTER};
 use crate::plan::{Micros, Plan, PlannedLink};
+use crate::run_dir::{RunDir, sweep};
 use admin::adapters::cluster_files::write_key_pair;
 use admin::config::NodeConfigTemplate;
 use admin::operator;
@@ -22,9 +23,8 @@ use host::clock::now;
 use host::files;
 use rustix::process::Signal;
 use std::fmt::Display;
-use std::io;
 use std::os::fd::OwnedFd;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -42,45 +42,6 @@ const READY_TIMEOUT: Duration = Duration::from_secs(90);
 const CLIENT_LINK: PlannedLink = PlannedLink { delay: 120, jitter: 0, loss: 0.0 };
 
 const BOOTSTRAP_STREAM: u64 = 72;
-
-/// Name prefix of directories and cgroups. It is followed by the harness's PID, and then the seed
-/// or node name.
-pub const DIR_PREFIX: &str = "watchfire-simulate-";
-
-/// The temporary directory of a run or a probe. It is removed on drop unless `keep` is set.
-pub struct RunDir {
-    pub path: PathBuf,
-    pub keep: bool,
-}
-
-impl RunDir {
-    /// Creates a directory whose name ends in `suffix`.
-    pub fn create(suffix: impl Display) -> io::Result<Self> {
-        let path =
-            std::env::temp_dir().join(format!("{DIR_PREFIX}{}-{suffix}", std::process::id()));
-        std::fs::create_dir_all(&path).map(|()| Self { path, keep: false })
-    }
-}
-
-impl Drop for RunDir {
-    fn drop(&mut self) {
-        if !self.keep {
-            let _gone = std::fs::remove_dir_all(&self.path);
-        }
-    }
-}
-
-/// Removes the directories under `root` whose harness has exited. Its namespaces, mounts and
-/// processes are already gone.
-pub fn sweep(root: &Path, remove: fn(&Path) -> io::Result<()>) {
-    for entry in std::fs::read_dir(root).into_iter().flatten().flatten() {
-        let name = entry.file_name();
-        let owner = name.to_str().and_then(|n| n.strip_prefix(DIR_PREFIX)?.split('-').next());
-        if owner.is_some_and(|process| !Path::new("/proc").join(process).exists()) {
-            let _gone = remove(&entry.path());
-        }
-    }
-}
 
 /// Real nodes and the emulated network between them.
 pub struct Cluster {
@@ -298,24 +259,4 @@ fn operator_config(addresses: &[String]) -> String {
         "nodes = {addresses:?}\n\n[tls]\nauthorities = \"ca.pem\"\ncertificate = \"operator.pem\"\n\
          key = \"operator.key\"\n"
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn sweep_removes_only_stale_directories() {
-        let root = std::env::temp_dir().join(format!("sweep-{}", std::process::id()));
-        // This is above the maximum PID.
-        let (stale, own) =
-            (format!("{DIR_PREFIX}4194999-1"), format!("{DIR_PREFIX}{}-1", std::process::id()));
-        for name in [&stale, &own, &"other".to_owned()] {
-            std::fs::create_dir_all(root.join(name)).unwrap();
-        }
-        sweep(&root, |dir| std::fs::remove_dir_all(dir));
-        let exists = |name: &str| root.join(name).exists();
-        assert!(!exists(&stale) && exists(&own) && exists("other"));
-        std::fs::remove_dir_all(&root).unwrap();
-    }
 }

@@ -237,7 +237,7 @@ impl<'a> Harness<'a> {
         clients.spawn(client.run());
 
         let dirs = nodes.iter().map(|node| node.disk.dir.clone()).collect();
-        clients.spawn(super::resources::sample(Arc::clone(&self.shared), dirs));
+        clients.spawn(super::resources::sample(Arc::clone(&self.shared), dirs, self.plan.end()));
         Ok(())
     }
 

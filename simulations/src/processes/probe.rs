@@ -2,13 +2,13 @@
 //! temporary namespace and directory.
 
 use super::cgroup::CpuCgroup;
-use super::cluster::RunDir;
 use super::disk::{Disk, run};
 use super::emulator::address;
 use super::namespace::Namespace;
 use super::sync_delay::SyncDelay;
 use super::sys;
 use crate::experiment::host_available_memory;
+use crate::run_dir::RunDir;
 use rustix::process::{Pid, Signal, geteuid, kill_process};
 use serde::Serialize;
 use std::fs::File;

@@ -3,6 +3,7 @@
 use super::state::SharedState;
 use crate::experiment::parse_proc_bytes;
 use crate::journal::{JournalEvent, Resources};
+use crate::plan::Micros;
 use std::fs;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
@@ -14,9 +15,9 @@ const INTERVAL: Duration = Duration::from_secs(5);
 /// The unit in which the kernel reports the space of a file.
 const BLOCK_BYTES: u64 = 512;
 
-/// Records samples until the task is cancelled. `dirs` has the data directory of each node.
-pub async fn sample(shared: Arc<SharedState>, dirs: Vec<PathBuf>) {
-    loop {
+/// Records samples until the time `end`. `dirs` has the data directory of each node.
+pub async fn sample(shared: Arc<SharedState>, dirs: Vec<PathBuf>, end: Micros) {
+    while shared.recorder.now() < end {
         let nodes = shared.observed().nodes.clone();
         let mut peak = Resources::default();
         for (node, dir) in nodes.iter().zip(&dirs) {

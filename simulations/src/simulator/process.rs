@@ -39,6 +39,7 @@ pub struct Machine {
 /// The destination of an output stream, or `None` to discard it.
 pub type Sink = Option<Arc<Mutex<dyn Write + Send>>>;
 
+/// The variables and output streams that a process inherits.
 #[derive(Clone, Default)]
 pub struct Environment {
     pub variables: BTreeMap<String, OsString>,
@@ -46,6 +47,7 @@ pub struct Environment {
     pub stderr: Sink,
 }
 
+/// The way in which a process has ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
     Code(u8),

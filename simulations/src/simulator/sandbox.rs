@@ -38,6 +38,7 @@ enum Request {
     Signal(Signal),
 }
 
+/// The equivalents of SIGKILL, SIGTERM, SIGSTOP and SIGCONT.
 #[derive(Clone, Copy, Debug)]
 pub enum Signal {
     Kill,

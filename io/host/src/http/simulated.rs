@@ -48,8 +48,11 @@ impl<In: Transport> Connector<In> for Network {
         }
 
         let address = details.addrs.first().ok_or(Error::HostNotFound)?.to_string();
-        let deadline = Instant::now() + self.timeout;
-        let stream = Mutex::new(wait(deadline, net::connect(&address))?);
+        // A request may have timeouts of its own.
+        let timeouts = details.config.timeouts();
+        let deadline = Instant::now() + timeouts.global.unwrap_or(self.timeout);
+        let connect_by = timeouts.connect.map_or(deadline, |limit| Instant::now() + limit);
+        let stream = Mutex::new(wait(connect_by, net::connect(&address))?);
         let config = details.config;
         let buffers = LazyBuffers::new(config.input_buffer_size(), config.output_buffer_size());
         Ok(Some(Either::B(Connection { stream, buffers, deadline })))

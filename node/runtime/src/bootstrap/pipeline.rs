@@ -168,8 +168,7 @@ pub(super) fn prepare(
     let health = Arc::new(health(config, running, source_monitor(config, running, &notifications)));
     let logs = group("logs", log_follower(config, running).services());
     let own = [Arc::clone(&feedback).service(), health.service(), logs, incidents.service()];
-    let (consensus, services) =
-        services(&running.member, &running.rollout, &running.actor_admin, own);
+    let (consensus, services) = services(running, own);
     let archive = archive::open(config, running, &view, &pipeline)?;
     let stores = (&incidents, &retraining, &notifications, &archive);
     let others = [planning, protection::services(config, running, stores, &pipeline.clock)];

@@ -1,30 +1,22 @@
 //! Adapts a node's cluster services to its supervision tree.
 
+use super::RunningNode;
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::{Inbox, MailboxMetrics};
 use actors::service::{Service, observe_state, observe_work};
 use actors::supervise::ChildContext;
-use admin::actor_admin::ActorAdmin;
 use cluster::control::NodeStatus;
-use cluster::member::{
-    ControlLogReader, CoordinatorMessage, Member, MemberService, RegionCoordinator,
-};
-use models::rollout::Rollout;
+use cluster::member::{ControlLogReader, CoordinatorMessage, MemberService, RegionCoordinator};
 use pipeline::supervision_tree::idle;
 use serde::Serialize;
-use std::sync::Arc;
 
 /// The messages in the coordinator's mailbox. Further requests wait in the member's bounded queue.
 const COORDINATOR_CREDITS: usize = 64;
 
 /// Returns the `consensus` service, and the children of the `cluster` branch in order, except the
 /// data path's. `local` starts with feedback.
-pub(super) fn services(
-    member: &Member,
-    rollout: &Arc<Rollout>,
-    actor_admin: &Arc<ActorAdmin>,
-    local: [Service; 4],
-) -> (Service, Vec<Service>) {
+pub(super) fn services(running: &RunningNode, local: [Service; 4]) -> (Service, Vec<Service>) {
+    let RunningNode { member, rollout, actor_admin, .. } = running;
     let [consensus, listener, membership, replication, _without_mailbox] =
         member.services().map(service);
     if member.tenant().is_some() {

@@ -111,7 +111,7 @@ fn webhook(accepted: Arc<Mutex<Vec<String>>>) -> impl Fn(Request) -> Reply {
 }
 
 fn is_urgent(notification: &str) -> bool {
-    notification.contains(r#""severity":"Critical""#)
+    notification.contains(r#""severity":"critical""#)
 }
 
 fn incidents(list: &Value) -> impl Iterator<Item = &Value> {

@@ -7,6 +7,7 @@ use crate::in_process::environment::SetupError;
 use datapath::client::SingleLogSender;
 use datapath::message::Durability;
 
+/// The log of a branch office, and the attacks in it.
 pub struct Edge {
     log: Log,
     attacks: Vec<Logon>,

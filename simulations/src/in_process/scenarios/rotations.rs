@@ -9,6 +9,7 @@ use domain::lock;
 /// About the number of writes and syncs that a rotation takes on a small node.
 const OPERATIONS_PER_ROTATION: usize = 400;
 
+/// A log that gives the disks something to hide, and the latest generation of keys.
 pub struct Rotations {
     log: Log,
     generation: u64,

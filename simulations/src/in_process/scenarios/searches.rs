@@ -15,6 +15,7 @@ const RECORDS_PER_OPERATION: usize = 3;
 /// Leaves time for the search, which matters most while the log cannot be shipped.
 const SHIP_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The log of one account, all of whose records fit on a page of results.
 pub struct Searches {
     logon: Logon,
     log: Log,

@@ -6,6 +6,7 @@ use crate::in_process::environment::SetupError;
 use admin::NewSite;
 use coordination::control_log::sites::default_site;
 
+/// An operator who rearranges the sites at random.
 pub struct Sites;
 
 impl Scenario for Sites {

@@ -15,10 +15,11 @@ const SAFETY: &str = "1s";
 const LIVENESS: &str = "40s";
 
 fn experiment(workload: &str, topology: &str, heal: &str, faults: &str) -> Experiment {
+    let rate = if workload == "searches" { 3.0 } else { 0.5 };
     let text = format!(
         "format = 1\nname = 'test'\nworld = 'in-process'\nduration = '16s'\nheal = '{heal}'\n\
          [topology]\n{topology}\n\
-         [[workload]]\nkind = '{workload}'\nrate = '0.5/s'\nclients = 1\n{faults}"
+         [[workload]]\nkind = '{workload}'\nrate = '{rate}/s'\nclients = 1\n{faults}"
     );
     Experiment::parse(&text).unwrap()
 }
@@ -44,7 +45,8 @@ fn on_each_node(kind: &str) -> String {
     let fault = |node: u32| {
         let at = 4 + 3 * node;
         format!(
-            "[[fault]]\nkind = '{kind}'\nat = '{at}s'\ntarget = 'node:eu-{node}'\nrestart = '2900ms'\n"
+            "[[fault]]\nkind = '{kind}'\nat = '{at}s'\n\
+             target = 'node:eu-{node}'\nrestart = '2900ms'\n"
         )
     };
     (1..=3).map(fault).collect()
