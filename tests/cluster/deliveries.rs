@@ -6,7 +6,6 @@ use crate::support::mock::MockService;
 use crate::support::queries::warnings;
 use crate::support::scenarios::deliveries::webhook;
 use crate::support::wait::until;
-use std::io::BufRead as _;
 
 #[test]
 fn incidents_over_the_rate_limit_are_counted() {

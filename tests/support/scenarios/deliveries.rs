@@ -4,7 +4,6 @@ use crate::support::cluster::Cluster;
 use crate::support::command::{run, text};
 use crate::support::http::value;
 use crate::support::mock::MockService;
-use std::io::BufRead as _;
 
 /// Echoes the request line, which holds the secret path, and rejects one host permanently.
 pub fn webhook(service: &MockService, head: &str, body: &str) -> (u16, String) {

@@ -3,7 +3,6 @@
 use crate::support::wait::until;
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
-use std::io::Write as _;
 use std::path::Path;
 use store::Store;
 
