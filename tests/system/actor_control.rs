@@ -31,12 +31,17 @@ fn commands_pass_through_the_remote_mailbox_also_after_its_actor_is_killed() {
     let remote_calls = || steward(&cluster, 1)["remote_calls"].as_u64().unwrap();
 
     for path in ["node/cluster/steward", "node/cluster/listener", "node/cluster/replication"] {
-        wait_for_sessions(&cluster, 1);
-        let before = remote_calls();
         let actor = RemoteActor { cluster: &cluster, node: 0, path };
-        actor.suspend_and_resume();
+        wait_for_sessions(&cluster, 1);
+        // The steward samples its status once a second, so the first rise may be from older calls.
+        for _ in 0..2 {
+            let before = remote_calls();
+            until("commands pass through the session", || {
+                actor.suspend_and_resume();
+                (remote_calls() > before).then_some(())
+            });
+        }
         actor.kill();
-        assert!(remote_calls() > before, "{path}");
     }
 }
 
