@@ -105,7 +105,6 @@ impl Page {
 #[derive(Clone, Default, Serialize, Deserialize)]
 struct Holdings {
     holder: Holder,
-    listed_at: Timestamp,
     days: BTreeMap<Day, Vec<Summary>>,
 }
 
@@ -155,13 +154,12 @@ impl Inventory {
 
     /// Applies the listings of several nodes together, so that a segment that has moved between
     /// two of them never appears lost.
-    pub fn update(&mut self, pages: Vec<(&str, Page)>, now: Timestamp) {
+    pub fn update(&mut self, pages: Vec<(&str, Page)>) {
         let mut suspects = Vec::new();
         for (node, page) in pages {
             let holdings = self.nodes.entry(node.to_owned()).or_default();
             self.has_unsaved_changes |= holdings.holder != page.holder || !page.days.is_empty();
             holdings.holder = page.holder;
-            holdings.listed_at = now;
 
             for (day, segments) in page.days {
                 // The node passes on the losses that it knows, so that they outlive their
@@ -184,7 +182,8 @@ impl Inventory {
                 id: format!("member-{}", holdings.holder.member_id),
                 origin: name,
                 created: now,
-                times: Some(TimeRange { from: holdings.listed_at.min(now), to: now }),
+                // A record that arrived last may be of any age.
+                times: Some(TimeRange { to: now, ..TimeRange::ALL }),
                 rows: 0,
                 state: SegmentState::Unlisted,
             });
@@ -238,7 +237,7 @@ mod tests {
             pages.push((node, page));
         }
         let transferred = pages.iter().flat_map(|(_, page)| page.days.values()).flatten().count();
-        inventory.update(pages, Timestamp::default());
+        inventory.update(pages);
         transferred
     }
 

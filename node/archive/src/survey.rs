@@ -34,7 +34,7 @@ impl Archive {
 
         let now = self.deps.clock.wall();
         let mut inventory = self.inventory();
-        inventory.update(pages, now);
+        inventory.update(pages);
         inventory.expire(now.plus_secs(-86_400.0 * f64::from(self.deps.config.retention_days)));
         let lost_rows = inventory.lost().map(|segment| segment.rows).sum();
         self.deps.losses.raise_to(Loss::ArchiveRecordLost, lost_rows);

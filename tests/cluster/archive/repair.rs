@@ -73,7 +73,10 @@ fn lone_node_copies_only_what_may_leave_and_the_rest_is_named_when_lost() {
 
     let found = search(dir, "*", &["--until", "2026-01-06T00:00:00Z"]);
     let gaps: Vec<_> = items(&found["missing"]).map(|gap| [&gap["node"], &gap["to"]]).collect();
-    assert_eq!(gaps, [["us-1", "2026-01-05T08:00:49Z"]], "{found}");
+    assert_eq!(gaps.len(), 2, "{found}");
+    assert!(gaps.iter().any(|gap| *gap == ["us-1", "2026-01-05T08:00:49Z"]), "{found}");
+    // Nobody knows the times of the records that the node received after its last listing.
+    assert!(items(&found["missing"]).any(|gap| gap["from"].is_null()), "{found}");
     assert_eq!(found["matched"], 50);
     until("the loss is counted", || warnings(dir).contains("last copy: 50").then_some(()));
 }
