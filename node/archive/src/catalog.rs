@@ -3,6 +3,7 @@
 mod erase;
 mod gap_marker;
 mod journals;
+mod readers;
 mod reparse;
 
 use crate::adapters::files::{
@@ -15,7 +16,7 @@ use actors::losses::{Loss, Losses};
 use bytes::Bytes;
 use domain::{Timestamp, lock};
 use erasure::Erasures;
-use parquet::file::reader::{FileReader, SerializedFileReader};
+use parquet::file::reader::SerializedFileReader;
 use search::TimeRange;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -121,13 +122,12 @@ pub(crate) struct Catalog {
     journals: Mutex<[Option<journals::Journal>; 2]>,
     /// Held while a segment is replaced, or marked as uploaded.
     rewriting: Mutex<()>,
-    /// The last journal that was searched, as an uncompressed segment, with its ID and rows.
-    snapshot: Mutex<Option<(String, u64, Bytes)>>,
+    /// The journals that were searched last.
+    snapshots: Mutex<Vec<readers::Snapshot>>,
 }
 
 impl Catalog {
     pub fn new(dir: PathBuf, node: String, journal_bytes: u64, losses: Losses) -> Self {
-        let (state, journals, rewriting, snapshot) = Default::default();
         Self {
             dir: Directory(dir),
             inventory: Mutex::default(),
@@ -135,10 +135,10 @@ impl Catalog {
             node,
             journal_bytes,
             losses,
-            state,
-            journals,
-            rewriting,
-            snapshot,
+            state: Mutex::default(),
+            journals: Mutex::default(),
+            rewriting: Mutex::default(),
+            snapshots: Mutex::default(),
         }
     }
 
@@ -325,31 +325,6 @@ impl Catalog {
         Ok(())
     }
 
-    /// Opens a segment, or a journal with at least `rows` rows, for a search.
-    pub fn open(&self, id: &str, rows: u64) -> Result<Box<dyn FileReader>> {
-        let sealed = || {
-            let file = self.dir.open(id).map_err(reason)?;
-            Ok(Box::new(SerializedFileReader::new(file).map_err(reason)?) as _)
-        };
-        let entry = lock(&self.state).entries.get(id).map(|it| it.info.is_sealed);
-        if entry.ok_or("it was deleted during the search")? {
-            return sealed();
-        }
-        let mut snapshot = lock(&self.snapshot);
-        let bytes = match snapshot.take().filter(|it| it.0 == id && it.1 >= rows) {
-            Some(known) => snapshot.insert(known).2.clone(),
-            None => {
-                // The journal disappears when it is sealed.
-                let Ok((journal, _)) = self.dir.read_journal(id) else { return sealed() };
-                let info = self.new_info(id);
-                let (_, bytes) =
-                    segment::write(info, &frame::decode(&journal), false).map_err(reason)?;
-                snapshot.insert((id.to_owned(), rows, bytes.into())).2.clone()
-            }
-        };
-        Ok(Box::new(SerializedFileReader::new(bytes).map_err(reason)?))
-    }
-
     /// Returns the creation time of the newest deleted segment.
     pub fn deleted_until(&self) -> Option<Timestamp> {
         lock(&self.state).history.deleted_until
@@ -362,7 +337,7 @@ impl Catalog {
             return Ok(sites);
         }
 
-        let file = self.open(id, 0)?;
+        let file = self.open(id)?;
         let mut sites = BTreeSet::new();
         for index in 0..file.num_row_groups() {
             let group = read::Group::open(&*file, index)?;

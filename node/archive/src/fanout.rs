@@ -304,9 +304,12 @@ impl Archive {
             while let Some(task) = { lock(&queue).next() } {
                 if goal.is_counting || scanner.found.wants_range(&goal, task.times) {
                     let erased = self.catalog.row_filter(&task.id);
-                    let file = check().and_then(|()| self.catalog.open(&task.id, task.rows));
-                    let result =
-                        file.and_then(|it| scanner.scan(&*it, task.only.as_ref(), erased.as_ref()));
+                    let result = check().and_then(|()| {
+                        let files = self.catalog.open_for_search(&task.id, task.rows)?;
+                        files.iter().try_for_each(|file| {
+                            scanner.scan(&**file, task.only.as_ref(), erased.as_ref())
+                        })
+                    });
                     gaps.extend(result.err().map(|reason| match &*reason {
                         DEADLINE => (reason, task.times),
                         _ => (format!("segment {} is unreadable: {reason}", task.id), task.times),

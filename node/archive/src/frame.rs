@@ -182,6 +182,19 @@ pub(crate) fn decode(mut journal: &[u8]) -> Contents<'_> {
     contents
 }
 
+/// Returns the length of the fewest whole frames at the start of a journal that take `min_bytes`.
+pub(crate) fn prefix_len(journal: &[u8], min_bytes: usize) -> Option<usize> {
+    let mut end = 0;
+    while end < min_bytes {
+        let length = u32::from_le_bytes(*journal.get(end..)?.first_chunk()?);
+        if length == 0 {
+            return None;
+        }
+        end += PREFIX_BYTES + length as usize;
+    }
+    (end <= journal.len()).then_some(end)
+}
+
 /// Decodes the rows of a frame, each with its schema.
 pub(crate) fn rows<'a>(
     header: &'a Header,

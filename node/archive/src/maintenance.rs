@@ -237,7 +237,7 @@ fn read_batches(
     id: &str,
     index: usize,
 ) -> Result<Option<BTreeMap<Text, Batches>>> {
-    let file = catalog.open(id, 0)?;
+    let file = catalog.open(id)?;
     if index == file.num_row_groups() {
         return Ok(None);
     }

@@ -57,7 +57,7 @@ impl Archive {
             self.catalog.select("", usize::MAX, |it| (it.info.rows > 0).then(|| it.info.clone()));
         let (mut covered, mut rows) = (0, 0);
         for info in all.iter().step_by(all.len().div_ceil(SAMPLED_SEGMENTS).max(1)) {
-            let Ok(file) = self.catalog.open(&info.id, 0) else { continue };
+            let Ok(file) = self.catalog.open(&info.id) else { continue };
             if file.num_row_groups() > 0 {
                 let filter = RowFilter { erasures: Arc::clone(erasures), arrived: info.created };
                 let group = Group::open(&*file, 0)?;
@@ -78,7 +78,7 @@ impl Archive {
         self.load_if_present()?;
         for info in self.catalog.select("", usize::MAX, |it| Some(it.info.clone())) {
             let filter = RowFilter { erasures: Arc::clone(erasures), arrived: info.created };
-            let file = match self.catalog.open(&info.id, info.rows) {
+            let file = match self.catalog.open(&info.id) {
                 // Retention has deleted it.
                 Err(_) if self.catalog.first(|it| it.info.id == info.id).is_none() => continue,
                 file => file?,

@@ -91,11 +91,23 @@ struct Record<'a> {
 pub(crate) fn write(
     mut info: SegmentInfo,
     journal: &Contents<'_>,
-    is_compressed: bool,
 ) -> Result<(SegmentInfo, Vec<u8>)> {
-    let rows = journal.frames.iter().map(|(header, bytes)| bytes.len().min(header.rows as usize));
+    let records = new_records(&mut info, &journal.frames);
+    write_records(info, &records, true)
+}
+
+/// Converts frames to an uncompressed segment, without the rows that `seen` already covers.
+pub(crate) fn write_piece(seen: &mut SegmentInfo, frames: &[(Header, &[u8])]) -> Result<Vec<u8>> {
+    let info = SegmentInfo::new(seen.id.clone(), seen.origin.clone(), seen.created);
+    let (_, bytes) = write_records(info, &new_records(seen, frames), false)?;
+    Ok(bytes)
+}
+
+/// Adds frames to `info`, and returns their records that it did not cover before.
+fn new_records<'a>(info: &mut SegmentInfo, frames: &'a [(Header, &[u8])]) -> Vec<Record<'a>> {
+    let rows = frames.iter().map(|(header, bytes)| bytes.len().min(header.rows as usize));
     let mut records = Vec::with_capacity(rows.sum());
-    for (header, bytes) in &journal.frames {
+    for (header, bytes) in frames {
         let ranges = info.add(header);
         let is_new = |row: &Row<'_>| ranges.iter().any(|it| (it.0..it.1).contains(&row.offset));
         let rows = frame::rows(header, bytes).filter(|(_, row)| is_new(row));
@@ -106,7 +118,7 @@ pub(crate) fn write(
             row,
         }));
     }
-    write_records(info, &records, is_compressed)
+    records
 }
 
 fn write_records(

@@ -41,7 +41,7 @@ fn open(dir: &Path) -> Catalog {
 fn rows(catalog: &Catalog) -> Vec<StoredRow> {
     let mut rows = Vec::new();
     for info in catalog.select("", usize::MAX, |entry| Some(entry.info.clone())) {
-        let file = catalog.open(&info.id, info.rows).unwrap();
+        let file = catalog.open(&info.id).unwrap();
         for index in 0..file.num_row_groups() {
             let group = Group::open(&*file, index).unwrap();
             rows.extend((0..group.len()).map(|at| group.row(at).unwrap()));
@@ -177,4 +177,27 @@ fn files_of_format_1_are_readable() {
         std::fs::copy(fixtures.join(name), temp.path().join(name)).unwrap();
         assert_restores(&rows(&open(temp.path())), encode(LOG, false).1, name);
     }
+}
+
+#[test]
+fn search_converts_only_the_end_of_a_growing_journal() {
+    let line = |number| {
+        format!("Jan  5 08:00:00 web1 sshd[{number}]: Invalid user ann from 192.0.2.1 port 22\n")
+    };
+    let temp = tempfile::tempdir().unwrap();
+    let catalog = open(temp.path());
+
+    let mut oldest_pieces = Vec::new();
+    for lines in [5_000, 5_001, 8_000] {
+        // Each request repeats the earlier ones, as a retry does.
+        let log: String = (0..lines).map(line).collect();
+        catalog.append(&encode(log.as_bytes(), false).0, false, NOW).unwrap();
+
+        let journal = catalog.first(|_| true).unwrap();
+        let mut pieces = catalog.open_for_search(&journal.id, journal.rows).unwrap();
+        let rows = pieces.iter().map(|piece| piece.metadata().file_metadata().num_rows());
+        assert_eq!(rows.sum::<i64>(), lines);
+        oldest_pieces.extend(pieces.pop());
+    }
+    assert!(std::sync::Arc::ptr_eq(&oldest_pieces[0], &oldest_pieces[2]));
 }

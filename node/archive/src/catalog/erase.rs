@@ -81,7 +81,7 @@ impl Catalog {
     }
 
     fn erase(&self, id: &str, filter: &RowFilter) -> Result<()> {
-        if let Some((info, content)) = filter::without_covered(&*self.open(id, 0)?, filter)? {
+        if let Some((info, content)) = filter::without_covered(&*self.open(id)?, filter)? {
             self.replace(id, info, &content)?;
         }
         let digest = filter.erasures.digest();

@@ -106,10 +106,10 @@ impl Catalog {
             self.add_gap("a journal was damaged", times.unwrap_or(TimeRange::ALL));
             self.losses.record(actors::losses::Loss::ArchiveFrameDamaged, journal.damaged);
         }
-        let (info, content) = segment::write(self.new_info(&id), &journal, true).map_err(reason)?;
+        let (info, content) = segment::write(self.new_info(&id), &journal).map_err(reason)?;
         self.dir.write(&id, SEGMENT, &content).map_err(reason)?;
         self.update(&id, |entry| entry.info = info);
-        lock(&self.snapshot).take_if(|snapshot| snapshot.0 == id);
+        self.drop_snapshot(&id);
         self.dir.remove(&id, JOURNAL).map_err(reason).map(|()| true)
     }
 }

@@ -55,11 +55,11 @@ impl Catalog {
             if first.id == id {
                 return None;
             }
-            let file = self.open(&first.id, first.rows).ok()?;
+            let file = self.open(&first.id).ok()?;
             reparse::rejected_header(&*file, source, parsers).ok()?
         };
 
-        let file = self.open(id, 0)?;
+        let file = self.open(id)?;
         if let Some((info, content)) = reparse::with_parsers(&*file, parsers, &find_header)? {
             self.check_space()?;
             // The parsed fields may reveal an erased name that the raw text had encoded.
