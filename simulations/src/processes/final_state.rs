@@ -6,6 +6,7 @@ use super::cluster::Cluster;
 use super::state::SharedState;
 use crate::analyst::{resolution, shown_incidents};
 use crate::committed::{KEY_PREFIX, digest_prefix, hash_words};
+use crate::experiment::WorkloadKind;
 use crate::ingest::stored_verdicts;
 use crate::journal::{JournalEntry, JournalEvent};
 use crate::plan::{Micros, Plan};
@@ -204,7 +205,7 @@ pub fn inspect_disks(
             Err(error) => broken("X3", format!("failed to read the node's disk: {error}")),
         }
     }
-    record_histories(&histories, emit, shared);
+    record_histories(&histories, emit, shared, plan);
     Ok(())
 }
 
@@ -230,6 +231,7 @@ fn record_histories(
     histories: &[(usize, LogHistory)],
     emit: impl Fn(Option<usize>, JournalEvent),
     shared: &SharedState,
+    plan: &Plan,
 ) {
     let mut merged: BTreeMap<u64, &HistoryEntry> = BTreeMap::new();
     for (_, history) in histories {
@@ -238,7 +240,11 @@ fn record_histories(
     }
     let first = merged.keys().next().copied().unwrap_or_default();
     let gap = merged.keys().zip(first..).find(|(is, should)| **is != *should);
-    if merged.is_empty() || first > 1 || gap.is_some() {
+    // The nodes' logs and states can be compared without the start of the log. Only the reads and
+    // writes of the `control` workload need all of it.
+    let is_compacted = first > 1;
+    let needs_start = plan.workloads.iter().any(|workload| workload.kind == WorkloadKind::Control);
+    if merged.is_empty() || gap.is_some() || (is_compacted && needs_start) {
         let event =
             "the control log was compacted before the check; shorten the run or lower `rate`";
         return emit(None, JournalEvent::Inconclusive(event.into()));
@@ -261,7 +267,9 @@ fn record_histories(
             emit(Some(*node), JournalEvent::Applied { index: entry.index, chain: own });
         }
     }
-    replay_log(&merged, emit, shared);
+    if !is_compacted {
+        replay_log(&merged, emit, shared);
+    }
 }
 
 fn hash(entry: &HistoryEntry) -> u64 {
