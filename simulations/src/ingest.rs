@@ -178,14 +178,9 @@ pub fn verdict_counts(plan: &Plan, findings: &[ReplicatedFinding]) -> Vec<Journa
     let logs: BTreeMap<u64, u32> = (0..clients).map(|client| (log(client), client)).collect();
     let mut all = Vec::new();
     for finding in findings {
-        let mut sums: BTreeMap<u32, u64> = BTreeMap::new();
-        for count in finding.counts() {
-            if let Some(source) = logs.get(&count.source) {
-                *sums.entry(*source).or_default() += count.verdicts;
-            }
-        }
         let host = host_of(&finding.entity);
-        for (source, verdicts) in sums {
+        for (log, verdicts) in finding.verdicts_by_source() {
+            let Some(&source) = logs.get(&log) else { continue };
             all.push(JournalEvent::Counted { host, known_bad: false, source, verdicts });
         }
     }

@@ -5,6 +5,7 @@
 //! or reordered, and regions may be partitioned for days. Nothing depends on exactly-once or
 //! in-order delivery.
 
+mod counts;
 mod erase;
 pub mod gc;
 pub mod limits;
@@ -12,7 +13,8 @@ mod record;
 mod sample;
 mod triage;
 
-pub use record::{Error, ReplicatedFinding, SourceCount};
+pub use counts::{MAX_COUNTS, RangeCount, SitePart, SourceCount};
+pub use record::{Error, ReplicatedFinding};
 pub use sample::{SAMPLE_SIZE, TextSample};
 pub use triage::{LwwRegister, TriageState, TriageStatus, TriageUpdate};
 

@@ -61,7 +61,7 @@ impl FindingTraces {
     /// Records on all nodes that the span `context` is about to change these findings.
     pub fn announce(&self, context: TraceContext, records: &[ReplicatedFinding]) {
         let position = |record: &ReplicatedFinding| {
-            let count = record.counts().first()?;
+            let count = record.counts().last()?;
             Some((record.id, (count.source, count.offset)))
         };
         let findings: Vec<_> = records.iter().filter_map(position).take(MAX_FINDINGS).collect();

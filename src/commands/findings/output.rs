@@ -45,7 +45,7 @@ pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
     row("severity", if effective == detected { detected } else { overridden });
     row("score", value(r.score));
     row("seen", span(r.first_seen, r.last_seen));
-    let logs = text::plural(r.counts().len() as u64, "log", "logs");
+    let logs = text::plural(r.verdicts_by_source().count() as u64, "log", "logs");
     row("events", format!("{} from {logs}", number(r.verdicts())));
     row("detectors", list(&mut voters(r).iter().map(|v| (*v).to_owned())));
     let targets = list(&mut r.targets.iter().map(|t| visible(t)));

@@ -1,6 +1,7 @@
 //! The CRDT for one finding. Every field has a join, so the result does not depend on the merge
 //! order.
 
+use super::counts::{self, MAX_COUNTS, SourceCount, log_key};
 use super::limits::{MAX_ASSIGNEE_BYTES, MAX_ENTITY_BYTES, MAX_TEXT_BYTES};
 use super::sample::{TextSample, truncate};
 use super::triage::{TriageState, TriageStatus};
@@ -22,11 +23,6 @@ const FORMAT: u8 = 1;
 /// The time for which events may still be in flight when a finding is closed, in seconds.
 const REOPEN_GRACE_SECS: f64 = 60.0;
 
-/// Maximum number of (source, segment) counters per finding. A log has one segment for each of the
-/// 64 workloads that its events belong to: a host's finding uses one, and an account's up to one
-/// per host. Excess counters are dropped, but the record is not.
-pub const MAX_COUNTS: usize = 256;
-
 /// The reason why a record or an update was rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -40,20 +36,6 @@ pub enum Error {
     Ahead(#[from] StampTooFarAhead),
     #[error(transparent)]
     Codec(#[from] codec::Error),
-}
-
-/// The number of verdicts that one log contributed to a finding. Counts are tied to offsets, so
-/// rereading a log never counts an event twice.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct SourceCount {
-    /// The cluster-wide source id.
-    pub source: u64,
-    /// The part of the source: one file of a followed log, or a subset of its events.
-    pub segment: u64,
-    /// The byte offset reached.
-    pub offset: u64,
-    /// Number of verdicts up to `offset`.
-    pub verdicts: u64,
 }
 
 /// The replicated state of one finding.
@@ -166,7 +148,13 @@ impl ReplicatedFinding {
     }
 
     pub fn verdicts(&self) -> u64 {
-        self.counts.iter().fold(0, |sum, c| sum.saturating_add(c.verdicts))
+        counts::total(&self.counts)
+    }
+
+    /// Returns each source with the number of verdicts that it contributed.
+    pub fn verdicts_by_source(&self) -> impl Iterator<Item = (u64, u64)> {
+        let sources = self.counts.chunk_by(|a, b| a.source == b.source);
+        sources.map(|source| (source[0].source, counts::total(source)))
     }
 
     /// Returns the quota holder, which is based on the record's first source.
@@ -343,24 +331,7 @@ impl ReplicatedFinding {
 
     /// Merges a log's counter if it is ahead of the current one, and returns whether it was.
     pub fn merge_count(&mut self, count: SourceCount) -> bool {
-        match self.counts.binary_search_by(|c| log_key(c).cmp(&log_key(&count))) {
-            Ok(at) => {
-                let existing = &mut self.counts[at];
-                let farther = (count.offset, count.verdicts) > (existing.offset, existing.verdicts);
-                if farther {
-                    *existing = count;
-                }
-                farther
-            }
-            // Evict the greatest keys, so that the result does not depend on the merge order.
-            Err(at) if at < MAX_COUNTS => {
-                self.counts.truncate(MAX_COUNTS - 1);
-                self.counts.reserve_exact(1);
-                self.counts.insert(at, count);
-                true
-            }
-            Err(_) => false,
-        }
+        counts::merge(&mut self.counts, count)
     }
 
     /// Returns the canonical encoding, which is equal for equal records.
@@ -381,10 +352,6 @@ impl ReplicatedFinding {
 
 fn is_too_long(assignee: &Option<Text>) -> bool {
     assignee.as_ref().is_some_and(|name| name.len() > MAX_ASSIGNEE_BYTES)
-}
-
-const fn log_key(count: &SourceCount) -> (u64, u64) {
-    (count.source, count.segment)
 }
 
 fn merge_max<T: Ord + Clone>(mine: &mut T, theirs: &T) -> bool {
