@@ -106,6 +106,11 @@ pub trait ClusterView: Send + Sync {
         Vec::new()
     }
 
+    /// Returns the name of a workload's site or, if that is a division, of its parent.
+    fn top_site(&self, _workload: u32) -> Option<Text> {
+        None
+    }
+
     /// Returns the epoch of every workload whose events this node may analyze now.
     fn analysis_epochs(&self) -> BTreeMap<u32, u64> {
         self.leased_workloads()
@@ -228,6 +233,15 @@ impl ClusterView for MemberClusterView {
             all.map(|(number, site)| self.site_route(log, number, site)).collect()
         });
         routes.flatten().unwrap_or_default()
+    }
+
+    fn top_site(&self, workload: u32) -> Option<Text> {
+        let name = self.view.read(|log| {
+            let sites = log.sites().all();
+            let top = sites.get(&workload)?.parent.unwrap_or(workload);
+            Some(sites.get(&top)?.name.clone())
+        });
+        name.flatten()
     }
 
     fn analysis_epochs(&self) -> BTreeMap<u32, u64> {

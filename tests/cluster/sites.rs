@@ -80,6 +80,84 @@ fn division_takes_its_network_and_keeps_the_counts() {
     assert_eq!(counts(), before);
 }
 
+/// Interrupts a request after the division `lab` has analyzed its share, runs a command, and sends
+/// the request again.
+fn assert_retry_counts_once_after(change: &str) {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    cluster.run("site add lab --parent eu --network 45.2.0.0/16 --home us");
+    cluster.run("site add annex --parent eu --network 45.4.0.0/16 --home ap --failover none");
+    cluster.settle();
+    let attackers = ["45.2.0.3", "45.3.0.3", "45.4.0.3"];
+    let guess = |secs, address: &str| {
+        let name = format!("target-{}", address.replace('.', "-"));
+        sshd(secs, &name, &format!("Failed password for {name} from {address}"))
+    };
+    let log: String =
+        (0..60).flat_map(|secs| attackers.map(|address| guess(secs, address))).collect();
+    fs::write(dir.join("auth.log"), log).unwrap();
+    let counts = || {
+        cluster.settle();
+        let all = findings(dir, &[]);
+        attackers.map(|address| {
+            let own = all.iter().filter(|finding| finding["entity"]["name"] == address);
+            own.filter_map(|finding| finding["verdicts"].as_u64()).sum::<u64>()
+        })
+    };
+
+    cluster.nodes.kill("ap-1");
+    let interrupted = run(dir, &["send", "auth.log", "--to", "eu-1", "--patience", "3"]);
+    assert!(!interrupted.status.success(), "{interrupted:?}");
+    // The node goes on trying after the sender has given up.
+    thread::sleep(datapath::limits::APPEND_TIMEOUT);
+    let [once @ (1..), 0, 0] = counts() else { panic!("expected only `lab`: {:?}", counts()) };
+
+    cluster.run(change);
+    cluster.run("site remove annex");
+    cluster.run("send auth.log --to eu-1 --again");
+    assert_eq!(counts(), [once; 3]);
+}
+
+#[test]
+fn division_that_grows_during_a_retry_skips_no_event() {
+    assert_retry_counts_once_after("site set lab --network 45.2.0.0/15");
+}
+
+#[test]
+fn division_that_is_removed_during_a_retry_repeats_no_event() {
+    assert_retry_counts_once_after("site remove lab");
+}
+
+#[test]
+fn counts_from_both_sides_of_a_failover_add_up() {
+    let cluster = Cluster::start();
+    let dir = cluster.dir();
+    let cleared = |record: u32| {
+        let event = json!({
+            "EventTime": format!("2026-01-05T08:00:{record:02}Z"), "Hostname": "ws1",
+            "EventID": 1102, "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
+            "SubjectUserName": "ann",
+        });
+        format!("{event}\n")
+    };
+    let send_until = |records: u32, node: &str| {
+        let log: String = (0..records).map(cleared).collect();
+        send(dir, "security.json", &log, &["--site", "eu", "--to", node]);
+    };
+    let others = ["us-1", "ap-1"];
+
+    others.iter().for_each(|node| cluster.nodes.kill(node));
+    send_until(20, "eu-1");
+    cluster.nodes.kill("eu-1");
+    others.iter().for_each(|node| cluster.nodes.start(node));
+    cluster.settle();
+    send_until(25, "us-1");
+    cluster.nodes.start("eu-1");
+    cluster.settle_all();
+
+    assert_eq!(findings(dir, &[])[0]["verdicts"], 25);
+}
+
 #[test]
 fn sites_on_one_node_do_not_share_windows() {
     let temp = tempdir();

@@ -11,7 +11,7 @@ pub use load::NodeCapacity;
 use super::checkpoint_replication::StateDelta;
 use super::checkpoints::CheckpointStore;
 use super::identity::IdentitySite;
-use super::job::{Job, JobOrigin};
+use super::job::{Assignment, Job, JobOrigin};
 use super::ledger::{Ledger, WHOLE_SOURCE, entity_slice};
 use super::limits::{
     CLAIM_INTERVAL, LIVE_PRIORITY, LOAD_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS,
@@ -31,6 +31,7 @@ use cluster::topology::ClusterView;
 use cluster::trace::TraceContext;
 use cluster::transport::Transport;
 use coordination::features::Feature;
+use detection::features::identity::GlobalWindows;
 use domain::{EventBatch, SiteId, SourceId, SourceNames, Text};
 use entity_state::LoadedState;
 use load::LoadMeter;
@@ -38,7 +39,7 @@ use parsers::RecentRecords;
 use pipeline::dispatcher::ShardDispatcher;
 use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
 use sources::{SourceState, SourceTable};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
@@ -50,7 +51,7 @@ use tokio::time::{MissedTickBehavior, interval};
 #[derive(Debug)]
 pub struct AnalyzeRequest {
     /// The site of the events, or `None` if they were routed by entity.
-    pub target: Option<SiteTarget>,
+    pub work: Option<Assignment>,
     pub durability: Durability,
     /// The events, by source. Each share becomes one job.
     pub shares: Vec<Share>,
@@ -146,7 +147,7 @@ impl Engine {
     /// Submits events for analysis, waiting while the queue is full.
     pub fn submit(
         &self,
-        target: Option<SiteTarget>,
+        work: Option<Assignment>,
         durability: Durability,
         shares: Vec<Share>,
     ) -> BoxFuture<'_, Admission> {
@@ -157,7 +158,7 @@ impl Engine {
                 JobOrigin { received_at: self.clock.now(), trace: TraceContext::current() };
             if self
                 .requests
-                .send(AnalyzeRequest { target, durability, shares, origin, reply })
+                .send(AnalyzeRequest { work, durability, shares, origin, reply })
                 .await
                 .is_err()
             {
@@ -170,6 +171,9 @@ impl Engine {
 
 /// The ledger slice of each event, by batch.
 type Slices = Vec<Vec<u32>>;
+
+/// The batches of one source, each with the identity site's values for its logons.
+type SourceQueue = VecDeque<(EventBatch, BTreeMap<u64, GlobalWindows>)>;
 
 /// The timers of the dispatch loop. The first tick of each is immediate.
 enum Timer {
@@ -264,7 +268,8 @@ impl DispatchLoop {
     }
 
     async fn handle_request(&mut self, request: AnalyzeRequest) -> Result<(), Error> {
-        let AnalyzeRequest { target, durability, shares, origin, reply } = request;
+        let AnalyzeRequest { work, durability, shares, origin, reply } = request;
+        let target = work.as_ref().map(|work| work.target);
         // The work proceeds even if the caller has gone away.
         let Some(admitted) = self.admit(target, durability, &shares).await? else {
             let _gone = reply.send(Admission::NotOwner);
@@ -276,6 +281,10 @@ impl DispatchLoop {
         for ((source, mut batches), (id, slices)) in shares.into_iter().zip(admitted) {
             let range =
                 batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
+            let scope = match &work {
+                Some(work) if !batches.is_empty() => self.count_scope(work, &source, range)?,
+                _ => None,
+            };
             let (copies, slices) =
                 self.remove_duplicates(site, (&source, range), durability, &mut batches, slices)?;
             let (reply, done) = oneshot::channel();
@@ -293,7 +302,20 @@ impl DispatchLoop {
                 known.job = self.jobs;
             }
             self.open.insert(source.clone());
-            let job = Job { source, id, range, events, slice, durability, copies, origin, reply };
+            let _layout = work.as_ref().and_then(|work| Some(Arc::clone(&work.part.as_ref()?.0)));
+            let job = Job {
+                source,
+                id,
+                range,
+                events,
+                slice,
+                scope,
+                _layout,
+                durability,
+                copies,
+                origin,
+                reply,
+            };
             self.deps.writer.register(self.jobs, job);
             let batch = |mut batch: OwnerBatch| {
                 let global = std::mem::take(&mut batch.global);
@@ -302,8 +324,13 @@ impl DispatchLoop {
             queues.push(batches.into_iter().map(batch).collect());
         }
         let _gone = reply.send(Admission::Accepted(pending));
-        let (now, is_replay) =
-            (self.deps.pipeline.clock.now(), target.is_some_and(|it| it.is_replay));
+        self.dispatch(site, target.is_some_and(|target| target.is_replay), queues).await;
+        Ok(())
+    }
+
+    /// Dispatches the batches of several sources in time order.
+    async fn dispatch(&mut self, site: SiteId, is_replay: bool, queues: Vec<SourceQueue>) {
+        let now = self.deps.pipeline.clock.now();
         if !is_replay {
             self.live_until = now + LIVE_PRIORITY;
         }
@@ -316,7 +343,6 @@ impl DispatchLoop {
             self.dispatcher.dispatch_with(batch, &global).await;
         }
         self.dispatcher.flush().await;
-        Ok(())
     }
 
     /// Returns the slice in which findings count each event, and its offset.

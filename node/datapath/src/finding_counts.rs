@@ -1,28 +1,22 @@
 //! Converts local findings into replicated records whose verdict counts are idempotent.
 //!
-//! A record counts verdicts per source and [slice](super::ledger), since a slice of a source has
-//! one owner at a time. Most findings fall into one slice; those of an account can span several. A
-//! count is the number of verdicts before a source offset, regardless of which node produced them,
-//! and the count with the greater offset wins a merge. An owner therefore starts from the known
-//! count and adds only its verdicts beyond the known offset.
+//! After a takeover, the new owner often analyzes the last request again, together with newer
+//! events, because its response was lost. It may not have received its predecessor's counts either.
+//! An owner therefore counts only the ranges of a source that it has analyzed itself, and keeps two
+//! per finding: the latest request, and everything before it. If the latest request is analyzed
+//! again, the successor's range contains it and replaces it. Otherwise the ranges add up.
 //!
-//! A new owner often analyzes old events again together with new ones, because the response was
-//! lost with the previous owner and the sender retried with more data. The previous owner's count
-//! may have arrived without its ledger entry. Its offset then splits the new batch, and each
-//! verdict counts once. If the count did not arrive, the new owner counts the same events from the
-//! same start and reaches a greater offset.
-//!
-//! The new owner must know the counts of acknowledged events. Findings are replicated ten times a
-//! second, and before the acknowledgement for classes above `local`; both are faster than a
-//! takeover. Verdicts that a partitioned owner acknowledged as `local` are unknown to other nodes,
-//! so the later count omits them and wins.
+//! A node without peers, and a cluster with nodes of 0.2.0, keep one cumulative counter per source
+//! and [slice](super::ledger) instead. A verdict that a known counter of either kind covers is not
+//! counted again.
 //!
 //! This module has no state: one job's records are merged before the next job's are built. They are
 //! durable before the ledger marks their events as analyzed. A node that crashes in between
 //! analyzes the events again and adds nothing.
 
+use crate::sorted::count_unit;
 use cluster::replication::Replication;
-use coordination::findings::{ReplicatedFinding, SourceCount};
+use coordination::findings::{MAX_COUNTS, RangeCount, ReplicatedFinding, SitePart, SourceCount};
 use domain::entity::hash_bytes;
 use domain::{Finding, FindingId};
 use std::collections::BTreeMap;
@@ -30,6 +24,9 @@ use std::collections::BTreeMap;
 /// Added to a slice's number to form its segment ID. Earlier releases used node IDs or 0 as
 /// segment IDs; their counts cover other events and must stay separate.
 const SLICE_SEGMENT_BASE: u64 = 1 << 32;
+
+/// A finding with this many counters extends its ranges, to leave room for further sources.
+const CROWDED_COUNTS: usize = MAX_COUNTS / 4;
 
 /// A verdict that was merged into a finding.
 #[derive(Clone, Copy, Debug)]
@@ -39,36 +36,130 @@ pub struct FindingHit {
     pub offset: u64,
 }
 
+impl FindingHit {
+    fn segment(&self) -> u64 {
+        SLICE_SEGMENT_BASE + u64::from(self.slice)
+    }
+}
+
+/// The range of a source for which a job's owner can vouch.
+#[derive(Clone, Copy, Debug)]
+pub struct CountScope {
+    pub part: SitePart,
+    /// The offset from which this process has analyzed all events of the part.
+    pub tenure_start: u64,
+    /// The offset at which a retry of the job's request would start.
+    pub request_start: u64,
+}
+
 /// Builds the records of the findings changed by a job's `hits`. It ends at `end` of `source`.
 pub fn records(
     findings: &[Finding],
     hits: &[FindingHit],
     (source, end): (&str, u64),
+    scope: Option<CountScope>,
     known: &Replication,
 ) -> Vec<ReplicatedFinding> {
-    let source = hash_bytes(source.as_bytes());
-    let mut parts: BTreeMap<(FindingId, u32), Vec<u64>> = BTreeMap::new();
-    for FindingHit { finding, slice, offset } in hits {
-        parts.entry((*finding, *slice)).or_default().push(*offset);
+    let counter =
+        Counter { source: hash_bytes(source.as_bytes()), unit: count_unit(source), end, scope };
+    let mut by_finding: BTreeMap<FindingId, Vec<FindingHit>> = BTreeMap::new();
+    for hit in hits {
+        by_finding.entry(hit.finding).or_default().push(*hit);
     }
+
     let record = |finding: &Finding| {
-        let known = known.counts(finding.id);
-        let segments = parts.range((finding.id, 0)..=(finding.id, u32::MAX));
-        let mut counts = segments.map(|((_, slice), offsets)| {
-            let segment = SLICE_SEGMENT_BASE + u64::from(*slice);
-            let known = known.iter().find(|c| (c.source, c.segment) == (source, segment));
-            let zero = SourceCount { source, segment, offset: 0, verdicts: 0 };
-            extend_count(known.copied().unwrap_or(zero), offsets, end)
-        });
-        let mut record = ReplicatedFinding::from_finding(finding, counts.next()?);
-        counts.for_each(|count| _ = record.merge_count(count));
+        let counts = counter.count(by_finding.get(&finding.id)?, known.counts(finding.id));
+        let (first, others) = counts.split_first()?;
+        let mut record = ReplicatedFinding::from_finding(finding, *first);
+        for count in others {
+            record.merge_count(*count);
+        }
         Some(record)
     };
     findings.iter().filter_map(record).collect()
 }
 
-/// Extends a count to `end`, adding the hits that it does not cover yet.
-fn extend_count(known: SourceCount, hits: &[u64], end: u64) -> SourceCount {
-    let new = hits.iter().filter(|offset| **offset >= known.offset).count() as u64;
-    SourceCount { offset: known.offset.max(end), verdicts: known.verdicts + new, ..known }
+/// Counts the hits of one job.
+struct Counter {
+    source: u64,
+    /// The number of offsets per position in a range.
+    unit: u64,
+    end: u64,
+    scope: Option<CountScope>,
+}
+
+impl Counter {
+    /// Returns the counters to merge into a finding that has the `known` ones.
+    fn count(&self, hits: &[FindingHit], mut known: Vec<SourceCount>) -> Vec<SourceCount> {
+        let is_crowded = known.len() >= CROWDED_COUNTS;
+        known.retain(|count| count.source == self.source);
+        let ranges: Vec<RangeCount> = known.iter().filter_map(SourceCount::range).collect();
+        let cumulative = |segment: u64| {
+            let zero = SourceCount { source: self.source, segment, offset: 0, verdicts: 0 };
+            known.iter().copied().find(|count| count.segment == segment).unwrap_or(zero)
+        };
+
+        // A site finishes a range after its divisions, so its counts imply theirs.
+        let part = self.scope.map(|scope| scope.part);
+        let covering =
+            ranges.iter().filter(|range| range.part.index == 0 || Some(range.part) == part);
+        let counted_until = covering.map(|range| range.end).max().unwrap_or(0);
+        let is_new = |hit: &FindingHit| {
+            hit.offset / self.unit >= counted_until
+                && hit.offset >= cumulative(hit.segment()).offset
+        };
+
+        let Some(scope) = self.scope.filter(|_| self.end / self.unit < RangeCount::MAX_START)
+        else {
+            let mut counts = BTreeMap::new();
+            for hit in hits {
+                let count = counts.entry(hit.slice).or_insert_with(|| cumulative(hit.segment()));
+                count.offset = count.offset.max(self.end);
+                count.verdicts += u64::from(is_new(hit));
+            }
+            return counts.into_values().collect();
+        };
+
+        let verdicts = hits.iter().filter(|hit| is_new(hit)).count() as u64;
+        if verdicts == 0 {
+            return known;
+        }
+        let new = RangeCount {
+            part: scope.part,
+            start: scope
+                .request_start
+                .max(scope.tenure_start)
+                .div_ceil(self.unit)
+                .max(counted_until),
+            end: self.end / self.unit,
+            verdicts,
+        };
+        let own = ranges.into_iter().filter(|range| range.part == scope.part).collect();
+        self.combine(own, new, scope, is_crowded)
+    }
+
+    /// Combines the ranges of a part into one for the latest request and one for the tenure before
+    /// it. Earlier tenures stay apart, because their owners may have counted more than is known.
+    fn combine(
+        &self,
+        mut known: Vec<RangeCount>,
+        mut latest: RangeCount,
+        scope: CountScope,
+        is_crowded: bool,
+    ) -> Vec<SourceCount> {
+        let request_start = scope.request_start / self.unit;
+        let is_same_request =
+            |range: &RangeCount| range.end > request_start && range.end >= latest.start;
+        if let Some(previous) = known.pop_if(|range| is_crowded || is_same_request(range)) {
+            latest = join(previous, latest);
+        }
+
+        let tenure_start = scope.tenure_start.div_ceil(self.unit);
+        let earlier = known.into_iter().filter(|range| range.start >= tenure_start).reduce(join);
+        earlier.into_iter().chain([latest]).map(|range| range.in_source(self.source)).collect()
+    }
+}
+
+fn join(first: RangeCount, second: RangeCount) -> RangeCount {
+    RangeCount { end: second.end, verdicts: first.verdicts + second.verdicts, ..first }
 }

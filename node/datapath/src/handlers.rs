@@ -106,8 +106,12 @@ impl RunningState {
             DataRequest::SiteMark { target, durability, range } => {
                 local.mark(target, durability, range).await
             }
-            DataRequest::LedgerEnds { slice, sources } => {
-                local.peer_ledgers.serve(slice, sources).await
+            DataRequest::LedgerEnds { sources, .. } => local.peer_ledgers.serve(sources).await,
+            DataRequest::LedgerEndsInLayout { site, layout, sources } => {
+                local.peer_ledgers.serve_in_layout(site, layout, sources).await
+            }
+            DataRequest::Verdicts { source, from } => {
+                local.peer_ledgers.copies.read(source, from).await
             }
             DataRequest::Logons { site, logons } => local.identity.serve(site, &logons),
             DataRequest::CompareFilings(digests) => self.filings.compare(&digests),
@@ -125,7 +129,7 @@ impl RunningState {
             }
             DataRequest::ReadRegisters { prefix } => self.registers.serve_read(&prefix).await,
             DataRequest::WriteRegister(register) => self.registers.serve_write(register).await,
-            DataRequest::Replicate(copies) => self.store_copies(copies).await,
+            DataRequest::Replicate(copies) => local.peer_ledgers.copies.store(copies).await,
             DataRequest::Checkpoint(part) => self.store_checkpoint(part).await,
             DataRequest::CheckpointVersions => {
                 DataResponse::CheckpointVersions(self.checkpoints.versions().into_iter().collect())
@@ -163,6 +167,8 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         | DataRequest::SiteParts { .. }
         | DataRequest::SiteMark { .. }
         | DataRequest::LedgerEnds { .. }
+        | DataRequest::LedgerEndsInLayout { .. }
+        | DataRequest::Verdicts { .. }
         | DataRequest::Logons { .. }
         | DataRequest::CompareFilings(_)
         | DataRequest::StoreFilings(_)
@@ -207,16 +213,6 @@ impl RunningState {
             Ok(shares) => self.ingest.local.analyze(target, durability, shares).await,
             Err(error) => DataResponse::Refused(format!("malformed message: {error}")),
         }
-    }
-
-    async fn store_copies(&self, copies: message::VerdictCopies) -> DataResponse {
-        // Findings first: a ledger entry implies that its findings are stored.
-        if let Err(error) = self.findings.merge(copies.findings).await {
-            return DataResponse::Refused(error.to_string());
-        }
-        let ledger = Arc::clone(&self.ledger);
-        let stored = self.threads.run_blocking(move || ledger.merge_remote(copies.ledger)).await;
-        respond(stored, |()| DataResponse::Stored)
     }
 
     async fn store_checkpoint(&self, part: Box<message::CheckpointPart>) -> DataResponse {

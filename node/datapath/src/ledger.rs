@@ -4,21 +4,20 @@
 //! so events that are retried after a lost response are recognized and counted once. A slice is:
 //!
 //! - [`WHOLE_SOURCE`] for a site, whose divisions have always analyzed a range before it does;
-//! - the site's workload for a division, which receives only some of a source's events;
+//! - a part of a [layout](crate::layout) for a division, which receives only some of the events;
+//! - the workload of a division that a sender has named itself, or that a node of 0.2.0 routed to;
 //! - the [entity's slice](entity_slice) for events that were routed by entity, before sites.
+
+pub use super::layout::WHOLE_SOURCE;
 
 use super::job::Job;
 use actors::detection::recorder::BatchReceipt;
-use coordination::control_log::limits::MAX_WORKLOADS;
-use coordination::spread::{SHARDS_PER_WORKLOAD, WORKLOADS};
+use coordination::spread::SHARDS_PER_WORKLOAD;
 use domain::{Event, lock};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex, MutexGuard};
 use store::{Commit, LedgerEntry, Store, StoreView};
-
-/// The slice of all events of a source. No workload has this number.
-pub const WHOLE_SOURCE: u32 = MAX_WORKLOADS as u32;
 
 /// Returns the number of the shared workload that contains an event's entity, among `shards`
 /// shards.
@@ -142,11 +141,24 @@ impl LedgerGuard<'_> {
     }
 }
 
+/// Returns the slices that have entries. It skips over their sources, which are far more.
+pub fn slices(view: &StoreView) -> Result<Vec<u32>, store::Error> {
+    let mut slices = Vec::new();
+    let mut from = String::new();
+    while let Some(key) = view.next_ledger_source(&from)? {
+        let slice = key.split_once('/').map_or(&*key, |(slice, _)| slice);
+        slices.extend(slice.parse::<u32>());
+        // `0` is the character after `/`.
+        from = format!("{slice}0");
+    }
+    slices.sort_unstable();
+    Ok(slices)
+}
+
 /// Returns one summary entry per slice for a source.
 pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
     let mut sums = Vec::new();
-    // Look up by key, since there are more sources than slices.
-    for slice in 0..=WHOLE_SOURCE {
+    for slice in slices(view)? {
         let name = ledger_key(slice, source);
         if view.ledger_end(&name)? == 0 {
             continue;
@@ -165,15 +177,34 @@ pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, sto
     Ok(sums)
 }
 
-/// Returns the ends of a source's slices that can cover an event of the site with `own` slice.
-pub fn ends(view: &StoreView, source: &str, own: u32) -> Result<BTreeMap<u32, u64>, store::Error> {
+/// Returns the end of a source in each of the `slices` that has entries for it.
+pub fn ends(
+    view: &StoreView,
+    source: &str,
+    slices: &[u32],
+) -> Result<BTreeMap<u32, u64>, store::Error> {
     let mut ends = BTreeMap::new();
-    for slice in (0..WORKLOADS).chain([own, WHOLE_SOURCE]) {
-        ends.extend(
-            Some((slice, view.ledger_end(&ledger_key(slice, source))?)).filter(|it| it.1 > 0),
-        );
+    for &slice in slices {
+        let end = view.ledger_end(&ledger_key(slice, source))?;
+        if end > 0 {
+            ends.insert(slice, end);
+        }
     }
     Ok(ends)
+}
+
+/// Returns the entries of a source that end after the offset `from`, in all slices.
+pub fn entries_after(
+    view: &StoreView,
+    source: &str,
+    from: u64,
+) -> Result<Vec<LedgerEntry>, store::Error> {
+    let mut all = Vec::new();
+    for slice in slices(view)? {
+        let entries = view.ledger(&ledger_key(slice, source))?.entries;
+        all.extend(entries.into_iter().filter(|entry| entry.end > from));
+    }
+    Ok(all)
 }
 
 /// Returns the part of the last `remote` entry that lies beyond the local `end`.

@@ -33,6 +33,7 @@ mod ingest;
 pub mod inspection;
 mod job;
 mod lane;
+mod layout;
 mod ledger;
 pub mod limits;
 mod merge;
@@ -47,11 +48,13 @@ pub mod sorted;
 mod split;
 mod startup;
 mod triage_time;
+mod verdict_copies;
 mod verdict_replication;
 mod verdict_writer;
 
 pub use engine::{Error, NodeCapacity};
 pub use hourly_counts::history;
+pub use layout::Layout;
 pub use ledger::WHOLE_SOURCE;
 pub use message::events::read as read_events;
 pub use split::{Portion, Route, group_by_part, parts, split};
@@ -72,7 +75,6 @@ use detection::rules::RuleSet;
 use domain::{EventBatch, Text};
 use filing_replication::FilingReplicator;
 use ingest::Ingest;
-use ledger::Ledger;
 use limits::{ANALYZE_ATTEMPTS, MAX_CONCURRENT_APPENDS};
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps};
@@ -100,7 +102,6 @@ struct RunningState {
     ingest: Arc<Ingest>,
     registers: Arc<Registers>,
     store: Arc<Store>,
-    ledger: Arc<Ledger>,
     findings: Arc<Replication>,
     filings: FilingReplicator,
     checkpoints: Arc<CheckpointStore>,

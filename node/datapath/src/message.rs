@@ -158,7 +158,7 @@ pub enum DataRequest {
         durability: Durability,
         range: AnalyzedRange,
     },
-    /// Returns the ledger ends of these sources that concern a site with this slice.
+    /// Returns the ledger ends of these sources. Nodes of 0.2.0 omit other divisions than `slice`.
     LedgerEnds {
         slice: u32,
         sources: Vec<Text>,
@@ -184,6 +184,18 @@ pub enum DataRequest {
     /// Says that the user has named the time zone of the records in the payload's request. Its
     /// options cannot tell a configured UTC from the default. Nodes of 0.2.0 reject it.
     InConfiguredZone,
+    /// Like [`Self::LedgerEnds`], for the site with this workload. The response is
+    /// [`DataResponse::NotOwner`] while the node may still analyze its events in another layout.
+    LedgerEndsInLayout {
+        site: u32,
+        layout: u32,
+        sources: Vec<Text>,
+    },
+    /// Returns the node's verdicts for the events of a source after an offset.
+    Verdicts {
+        source: Text,
+        from: u64,
+    },
 }
 
 impl DataRequest {
@@ -329,6 +341,7 @@ pub enum DataResponse {
     Logons(Vec<GlobalWindows>),
     FilingBuckets(Vec<u8>),
     Filings(Filings),
+    Verdicts(VerdictCopies),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -1,139 +1,319 @@
 //! Recognizes events that other nodes have analyzed, by consulting their ledgers.
 //!
-//! A log may be sent again after its site has moved, to another site, or after an upgrade. The new
-//! owner has no ledger entries for it, and would count its events a second time. So an owner
-//! queries its peers when it first sees a source, and again whenever the source goes back. The
-//! ledger of an unreachable peer is unknown; findings still count each event once, by its offset.
+//! A log may be sent again after its site has moved or been divided, to another site, or after an
+//! upgrade. The new owner has no ledger entries for it, and would count its events a second time.
+//! So an owner queries its peers when it first sees a source, and again whenever the source goes
+//! back or the [layout](crate::layout) changes. The ledger of an unreachable peer is unknown;
+//! findings still count each event once, by its offset.
 
+use super::job::Assignment;
 use super::lane::call;
+use super::layout::{Layout, LayoutHistory};
 use super::ledger::{self, WHOLE_SOURCE, entity_slice};
-use super::limits::{LEDGER_QUERY_TIMEOUT, MAX_TRACKED_SOURCES};
-use super::message::{DataRequest, DataResponse, Durability, Share, SiteTarget};
-use actors::ports::ThreadMode;
-use cluster::topology::ClusterView;
+use super::limits::{LEDGER_QUERY_TIMEOUT, MAX_TRACKED_SOURCES, REPLICATION_TIMEOUT};
+use super::message::{DataRequest, DataResponse, Durability, OwnerBatch, Share};
+use super::verdict_copies::CopyStore;
+use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
 use domain::{Event, Text, lock};
 use futures_util::future::join_all;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Arc, Mutex};
-use store::Store;
+use std::sync::{Arc, Mutex, Weak};
 
 /// The end offsets of a source, by slice.
 type Ends = BTreeMap<u32, u64>;
 
-/// The analyzed offsets of a source at the time of the query.
-struct KnownSource {
-    /// The site's epoch at that time.
+/// One node's ledger for a source. This node has no `peer`.
+struct Holder {
+    peer: Option<Peer>,
+    ends: Ends,
+}
+
+/// The events of a source that had verdicts at the time of a query.
+struct Analyzed {
+    ends: Ends,
+    /// The divisions of other layouts that were ahead of their site, each with its index and end.
+    former_divisions: Vec<(Layout, usize, u64)>,
+}
+
+impl Analyzed {
+    fn end(&self, slice: u32) -> u64 {
+        self.ends.get(&slice).copied().unwrap_or(0)
+    }
+
+    /// Removes the analyzed events. Returns whether a former division had begun the rest.
+    fn remove_from(&self, batches: &mut Vec<OwnerBatch>, work: &Assignment, shards: usize) -> bool {
+        let complete = self
+            .end(WHOLE_SOURCE)
+            .max(self.end(work.target.slice))
+            .max(self.end(work.target.workload));
+        let farthest = self.ends.values().copied().max().unwrap_or(0);
+        let is_new = |event: &Event| {
+            let offset = event.position.offset;
+            let mut former = self.former_divisions.iter();
+            offset >= complete.max(self.end(entity_slice(event, shards)))
+                && !former
+                    .any(|(layout, index, end)| offset < *end && layout.index_of(event) == *index)
+        };
+        for batch in batches.iter_mut().filter(|batch| batch.start < farthest) {
+            batch.events.retain(is_new);
+            batch.start = complete.clamp(batch.start, batch.end.max(batch.start));
+        }
+
+        let skipped = batches.iter().take_while(|batch| batch.end <= complete).count();
+        batches.drain(..skipped);
+        let Some(first) = batches.first() else { return false };
+        self.former_divisions.iter().any(|(_, _, end)| first.start < *end)
+    }
+}
+
+/// The circumstances of a query. Its result is valid while they stay the same.
+#[derive(Clone, Copy, PartialEq)]
+struct QueryScope {
     epoch: u64,
+    layout: Option<u32>,
+    durability: Durability,
+}
+
+struct KnownSource {
+    scope: QueryScope,
     /// The end of the source's latest range at this node.
     next: u64,
-    /// The ends that have each [`Durability`].
-    ends: [Ends; Durability::ALL.len()],
+    analyzed: Arc<Analyzed>,
 }
 
 pub struct PeerLedgers {
     transport: Arc<Transport>,
     view: Arc<dyn ClusterView>,
-    store: Arc<Store>,
-    threads: ThreadMode,
+    pub copies: CopyStore,
+    pub layouts: LayoutHistory,
     /// By site and source.
     known: Mutex<BTreeMap<(u32, Text), KnownSource>>,
+    /// The layouts of the messages whose verdicts are not in the ledger yet.
+    in_use: Mutex<Vec<Weak<Layout>>>,
 }
 
 impl PeerLedgers {
     pub fn new(
         transport: Arc<Transport>,
         view: Arc<dyn ClusterView>,
-        store: Arc<Store>,
-        threads: ThreadMode,
+        copies: CopyStore,
+        layouts: LayoutHistory,
     ) -> Self {
-        Self { transport, view, store, threads, known: Mutex::default() }
+        Self { transport, view, copies, layouts, known: Mutex::default(), in_use: Mutex::default() }
     }
 
-    /// Returns this node's ledger ends for a site with the given slice.
-    pub async fn serve(&self, slice: u32, sources: Vec<Text>) -> DataResponse {
-        let store = Arc::clone(&self.store);
+    /// Returns the current layout of a site or division, and its index there. Until the layout is
+    /// dropped, this node answers no query in another one.
+    pub fn hold_layout(&self, workload: u32) -> Option<(Arc<Layout>, usize)> {
+        let mut in_use = lock(&self.in_use);
+        let (layout, index) = Layout::containing(&*self.view, workload)?;
+        let layout = Arc::new(layout);
+        in_use.retain(|layout| layout.strong_count() > 0);
+        in_use.push(Arc::downgrade(&layout));
+        Some((layout, index))
+    }
+
+    /// Returns this node's ledger ends.
+    pub async fn serve(&self, sources: Vec<Text>) -> DataResponse {
+        let store = Arc::clone(&self.copies.store);
         let read = move || {
             let view = store.view()?;
+            let slices = ledger::slices(&view)?;
             sources
                 .iter()
-                .map(|source| ledger::ends(&view, source, slice))
+                .map(|source| ledger::ends(&view, source, &slices))
                 .collect::<store::Result<_>>()
         };
-        super::lane::respond(self.threads.run_blocking(read).await, DataResponse::LedgerEnds)
+        super::lane::respond(self.copies.threads.run_blocking(read).await, DataResponse::LedgerEnds)
     }
 
-    /// Removes the events whose verdicts already have the requested durability.
+    /// Returns this node's ledger ends, once those of the site's other layouts are final.
+    pub async fn serve_in_layout(&self, site: u32, id: u32, sources: Vec<Text>) -> DataResponse {
+        let Some((current, _)) = Layout::containing(&*self.view, site) else {
+            return self.serve(sources).await;
+        };
+        let owned = self.view.analysis_epochs();
+        let accepts_other =
+            current.id() != id && current.workloads().any(|part| owned.contains_key(&part));
+        let is_other = |layout: Arc<Layout>| layout.site() == site && layout.id() != id;
+        if accepts_other || lock(&self.in_use).iter().filter_map(Weak::upgrade).any(is_other) {
+            return DataResponse::NotOwner;
+        }
+
+        // The change may be undone before this node sees the sources again.
+        for workload in current.workloads() {
+            let mut known = lock(&self.known);
+            for key in sources.iter().map(|source| (workload, source.clone())) {
+                if known.get(&key).is_some_and(|source| source.scope.layout != Some(id)) {
+                    known.remove(&key);
+                }
+            }
+        }
+        self.serve(sources).await
+    }
+
+    /// Removes the events whose verdicts already have the requested durability. Returns the sources
+    /// whose remaining range was begun in another layout, or the reason for a retry.
     pub async fn remove_analyzed(
         &self,
-        (target, epoch): (SiteTarget, u64),
+        work: &Assignment,
         durability: Durability,
         shares: &mut [Share],
-    ) {
-        let key = |source: &Text| (target.workload, source.clone());
-        let is_unknown = |(source, batches): &&Share| {
-            let start = batches.first().map_or(0, |batch| batch.start);
-            lock(&self.known)
-                .get(&key(source))
-                .is_none_or(|it| it.epoch != epoch || start < it.next)
-        };
-        let unknown: Vec<Text> = shares.iter().filter(is_unknown).map(|it| it.0.clone()).collect();
-        let found = self.query(target.slice, &unknown).await;
-        let (mut known, shards) = (lock(&self.known), self.view.shards());
-        known.extend(
-            unknown
-                .iter()
-                .zip(found)
-                .map(|(it, ends)| (key(it), KnownSource { epoch, next: 0, ends })),
-        );
-        for (source, batches) in shares {
-            let Some(known) = known.get_mut(&key(source)) else { continue };
-            known.next = batches.last().map_or(known.next, |batch| batch.end);
-            let end =
-                |slice: u32| known.ends[durability as usize].get(&slice).copied().unwrap_or(0);
-            let all = end(WHOLE_SOURCE).max(end(target.slice));
-            let any = known.ends[durability as usize].values().copied().max().unwrap_or(0);
-            for batch in batches.iter_mut().filter(|batch| batch.start < any) {
-                let is_new =
-                    |it: &Event| it.position.offset >= all.max(end(entity_slice(it, shards)));
-                batch.events.retain(is_new);
-                batch.start = all.clamp(batch.start, batch.end.max(batch.start));
+    ) -> Result<BTreeSet<Text>, String> {
+        let scope =
+            QueryScope { epoch: work.epoch, layout: work.layout().map(Layout::id), durability };
+        let key = |source: &Text| (work.target.workload, source.clone());
+
+        let mut results = BTreeMap::new();
+        let mut unknown = Vec::new();
+        for (source, _) in &*shares {
+            match lock(&self.known).get(&key(source)) {
+                Some(known) if known.scope == scope && known.next <= work.start_of(source) => {
+                    results.insert(source.clone(), Arc::clone(&known.analyzed));
+                }
+                _ => unknown.push(source.clone()),
             }
-            let skipped = batches.iter().take_while(|batch| batch.end <= all).count();
-            batches.drain(..skipped);
+        }
+        for (source, holders) in unknown.iter().zip(self.query(work, &unknown).await?) {
+            let analyzed = self.evaluate(work, durability, source, &holders).await?;
+            results.insert(source.clone(), Arc::new(analyzed));
+        }
+
+        let shards = self.view.shards();
+        let mut begun = BTreeSet::new();
+        let mut known = lock(&self.known);
+        for (source, batches) in shares {
+            let Some(analyzed) = results.remove(source) else { continue };
+            let next = batches.last().map_or(0, |batch| batch.end);
+            if analyzed.remove_from(batches, work, shards) {
+                begun.insert(source.clone());
+            }
+            known.insert(key(source), KnownSource { scope, next, analyzed });
         }
         if known.len() >= MAX_TRACKED_SOURCES {
             // Forgetting a source costs one more query.
             known.clear();
         }
+        Ok(begun)
     }
 
-    /// Queries all reachable nodes, and returns each source's ends by durability.
-    async fn query(&self, slice: u32, sources: &[Text]) -> Vec<[Ends; Durability::ALL.len()]> {
+    /// Queries all reachable nodes, and returns their ledgers for each source.
+    async fn query(&self, work: &Assignment, sources: &[Text]) -> Result<Vec<Vec<Holder>>, String> {
         if sources.is_empty() {
-            return Vec::new();
+            return Ok(Vec::new());
         }
-        let request = &DataRequest::LedgerEnds { slice, sources: sources.to_vec() };
+        let request = &match work.layout() {
+            Some(layout) => DataRequest::LedgerEndsInLayout {
+                site: layout.site(),
+                layout: layout.id(),
+                sources: sources.to_vec(),
+            },
+            None => DataRequest::LedgerEnds { slice: work.target.slice, sources: sources.to_vec() },
+        };
+        let own = async {
+            match work.layout() {
+                Some(layout) => {
+                    self.serve_in_layout(layout.site(), layout.id(), sources.to_vec()).await
+                }
+                None => self.serve(sources.to_vec()).await,
+            }
+        };
         let query = |peer| async move {
             let response = call(&self.transport, &peer, request, LEDGER_QUERY_TIMEOUT).await;
-            Some((peer.region, response.ok()?))
+            Some((Some(peer), response.ok()?))
         };
-        let remote = join_all(self.view.live_peers().into_iter().map(query));
-        let (own, remote) = tokio::join!(self.serve(slice, sources.to_vec()), remote);
-        let responses: Vec<_> =
-            remote.into_iter().flatten().chain([(self.view.region(), own)]).collect();
-        let mut sizes: BTreeMap<String, usize> = BTreeMap::new();
-        let regions = self.view.peers().into_iter().map(|it| it.region).chain([self.view.region()]);
-        regions.for_each(|region| *sizes.entry(region).or_default() += 1);
-        let source_ends = |index: usize| {
-            let held = responses.iter().filter_map(|(region, response)| match response {
-                DataResponse::LedgerEnds(all) => Some((region.as_str(), all.get(index)?)),
-                _ => None,
-            });
-            let held: Vec<_> = held.collect();
-            Durability::ALL.map(|durability| durable_ends(&held, &sizes, durability))
+        let (own, remote) =
+            tokio::join!(own, join_all(self.view.live_peers().into_iter().map(query)));
+
+        let mut by_source: Vec<Vec<Holder>> = sources.iter().map(|_| Vec::new()).collect();
+        for (peer, response) in remote.into_iter().flatten().chain([(None, own)]) {
+            let all = match response {
+                DataResponse::LedgerEnds(all) => all,
+                DataResponse::NotOwner => return Err("the site's divisions are changing".into()),
+                _ => continue,
+            };
+            for (holders, ends) in by_source.iter_mut().zip(all) {
+                holders.push(Holder { peer: peer.clone(), ends });
+            }
+        }
+        Ok(by_source)
+    }
+
+    /// Decides which events of a source need no analysis.
+    async fn evaluate(
+        &self,
+        work: &Assignment,
+        durability: Durability,
+        source: &Text,
+        holders: &[Holder],
+    ) -> Result<Analyzed, String> {
+        let mut ends = self.ends_with(holders, durability);
+        let Some(layout) = work.layout() else {
+            return Ok(Analyzed { ends, former_divisions: Vec::new() });
         };
-        (0..sources.len()).map(source_ends).collect()
+        let start = work.start_of(source).max(ends.get(&WHOLE_SOURCE).copied().unwrap_or(0));
+        let former_part = |slice| Layout::parse_slice(slice).filter(|(id, _)| *id != layout.id());
+
+        // A retry makes an owner replicate its verdicts again, but in a new layout other owners get
+        // those events. All of them must skip the same ones, so they take the verdicts over.
+        for holder in holders {
+            let is_stranded = |(&slice, &end): (&u32, &u64)| {
+                let may_have_moved =
+                    former_part(slice).is_some() || (slice == WHOLE_SOURCE && layout.is_divided());
+                may_have_moved && end > start && Some(&end) > ends.get(&slice)
+            };
+            if holder.ends.iter().any(is_stranded)
+                && self.adopt(holder, source, start, durability).await?
+            {
+                for (&slice, &end) in &holder.ends {
+                    let known = ends.entry(slice).or_default();
+                    *known = end.max(*known);
+                }
+            }
+        }
+
+        let mut former_divisions = Vec::new();
+        for (&slice, &end) in ends.iter().filter(|(_, end)| **end > start) {
+            let Some((id, index)) = former_part(slice) else { continue };
+            let former = self.layouts.get(id).await.map_err(|error| error.to_string())?;
+            former_divisions.extend(former.map(|layout| (layout, index, end)));
+        }
+        Ok(Analyzed { ends, former_divisions })
+    }
+
+    /// Gives a node's verdicts the requested durability. Returns `false` if it does not send them.
+    async fn adopt(
+        &self,
+        holder: &Holder,
+        source: &Text,
+        from: u64,
+        durability: Durability,
+    ) -> Result<bool, String> {
+        let request = DataRequest::Verdicts { source: source.clone(), from };
+        let response = match &holder.peer {
+            Some(peer) => call(&self.transport, peer, &request, REPLICATION_TIMEOUT).await,
+            None => Ok(self.copies.read(source.clone(), from).await),
+        };
+        let Ok(DataResponse::Verdicts(copies)) = response else { return Ok(false) };
+        match self.copies.adopt(copies, durability).await {
+            DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
+            _ => Ok(true),
+        }
+    }
+
+    fn ends_with(&self, holders: &[Holder], durability: Durability) -> Ends {
+        let home = self.view.region();
+        let mut sizes = BTreeMap::from([(home.clone(), 1)]);
+        for peer in self.view.peers() {
+            *sizes.entry(peer.region).or_default() += 1;
+        }
+
+        let held: Vec<_> = holders
+            .iter()
+            .map(|holder| (holder.peer.as_ref().map_or(&*home, |peer| &peer.region), &holder.ends))
+            .collect();
+        durable_ends(&held, &sizes, durability)
     }
 }
 

@@ -9,7 +9,6 @@
 //! In a detached region, a majority of the region suffices. A retry that crosses the cut is then
 //! not recognized.
 
-use super::ingest::Ingest;
 use super::lane::call_encoded;
 use super::limits::REPLICATION_TIMEOUT;
 use super::message::{DataRequest, DataResponse, Register, encode};
@@ -137,12 +136,12 @@ pub struct Registers {
 impl Registers {
     pub(super) fn new(
         store: Arc<Store>,
-        ingest: &Ingest,
+        transport: Arc<Transport>,
+        view: Arc<dyn ClusterView>,
         threads: ThreadMode,
         clock: Arc<dyn Clock>,
     ) -> Self {
         let local = Arc::new(Replica { store, clock, swept: Mutex::default() });
-        let (transport, view) = (Arc::clone(&ingest.transport), Arc::clone(&ingest.view));
         Self { local, transport, view, threads, latest: AtomicI64::new(0) }
     }
 

@@ -2,19 +2,21 @@
 
 use super::engine::{Admission, Engine};
 use super::identity::IdentitySite;
-use super::ledger::{Ledger, ledger_key};
-use super::message::{AnalyzedRange, DataResponse, Durability, Share, SiteTarget, VerdictCopies};
+use super::job::{Assignment, wait_for};
+use super::layout::Layout;
+use super::ledger::{WHOLE_SOURCE, ledger_key};
+use super::message::{
+    AnalyzedRange, DataResponse, Durability, OwnerBatch, Share, SiteTarget, VerdictCopies,
+};
 use super::peer_ledgers::PeerLedgers;
-use super::verdict_writer::{CompletedJob, VerdictWriter};
 use actors::detection::provider::ValueProvider;
-use actors::ports::ThreadMode;
 use cluster::topology::ClusterView;
 use cluster::trace;
 use detection::rules::RuleSet;
 use domain::SiteId;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use store::LedgerEntry;
-use tokio::sync::oneshot;
 use tracing::{Instrument as _, info_span};
 
 /// The steps between the arrival of events at their owner and the engine.
@@ -23,9 +25,6 @@ pub struct SiteOwner {
     pub view: Arc<dyn ClusterView>,
     pub identity: Arc<IdentitySite>,
     pub peer_ledgers: PeerLedgers,
-    pub ledger: Arc<Ledger>,
-    pub writer: Arc<VerdictWriter>,
-    pub threads: ThreadMode,
     pub rules: Arc<dyn ValueProvider<RuleSet>>,
 }
 
@@ -54,14 +53,85 @@ impl SiteOwner {
         durability: Durability,
         mut shares: Vec<Share>,
     ) -> DataResponse {
-        // These steps wait for other nodes, so they must not run in the engine's loop.
-        if let Some(target) = target {
-            let Some(epoch) = self.epoch(target) else { return DataResponse::NotOwner };
-            self.peer_ledgers.remove_analyzed((target, epoch), durability, &mut shares).await;
-            let tables = self.rules.current().context.current();
-            self.identity.annotate(SiteId(target.workload as u16), &mut shares, &tables).await;
+        let Some(target) = target else { return self.run_engine(None, durability, shares).await };
+        let Some(mut work) = self.assignment(target, &shares) else {
+            return DataResponse::NotOwner;
+        };
+        if let Err(reason) = self.prepare(&mut work, durability, &mut shares).await {
+            return DataResponse::Retry(reason);
         }
-        match self.engine.submit(target, durability, shares).await {
+
+        // A site records every range, even one whose events its former divisions have all analyzed.
+        let mut finished = Vec::new();
+        for (source, batches) in &shares {
+            if work.target.slice == WHOLE_SOURCE
+                && work.begun_elsewhere.contains(source)
+                && batches.iter().all(|batch| batch.events.is_empty())
+                && let Some((first, last)) = batches.first().zip(batches.last())
+            {
+                let source = source.clone();
+                finished.push(AnalyzedRange {
+                    source,
+                    start: first.start,
+                    end: last.end,
+                    events: 0,
+                });
+            }
+        }
+
+        let mut response = self.run_engine(Some(work), durability, shares).await;
+        while let (DataResponse::Analyzed, Some(range)) = (&response, finished.pop()) {
+            response = self.record_range(target, durability, range).await;
+        }
+        response
+    }
+
+    /// Returns `None` unless this node owns the site, and agrees with the sender on its layout.
+    fn assignment(&self, target: SiteTarget, shares: &[Share]) -> Option<Assignment> {
+        let epoch = self.epoch(target)?;
+        let is_routed_by_layout = Layout::parse_slice(target.slice).is_some()
+            || (target.slice == WHOLE_SOURCE && Layout::is_supported(&*self.view));
+        let part = if is_routed_by_layout {
+            let held = self.peer_ledgers.hold_layout(target.workload);
+            Some(held.filter(|(layout, index)| layout.slice(*index) == target.slice)?)
+        } else {
+            None
+        };
+
+        let start = |(source, batches): &Share| Some((source.clone(), batches.first()?.start));
+        Some(Assignment {
+            target: SiteTarget { slice: Layout::ledger_slice(target.slice), ..target },
+            epoch,
+            part,
+            starts: shares.iter().filter_map(start).collect(),
+            begun_elsewhere: BTreeSet::new(),
+        })
+    }
+
+    /// Runs the steps that wait for other nodes, which must not happen in the engine's loop.
+    async fn prepare(
+        &self,
+        work: &mut Assignment,
+        durability: Durability,
+        shares: &mut [Share],
+    ) -> Result<(), String> {
+        if let Some((layout, 1..)) = &work.part {
+            self.peer_ledgers.layouts.publish(layout).await.map_err(|error| error.to_string())?;
+        }
+        work.begun_elsewhere = self.peer_ledgers.remove_analyzed(work, durability, shares).await?;
+
+        let tables = self.rules.current().context.current();
+        self.identity.annotate(SiteId(work.target.workload as u16), shares, &tables).await;
+        Ok(())
+    }
+
+    async fn run_engine(
+        &self,
+        work: Option<Assignment>,
+        durability: Durability,
+        shares: Vec<Share>,
+    ) -> DataResponse {
+        match self.engine.submit(work, durability, shares).await {
             Admission::Accepted(jobs) => wait_for(jobs).await,
             Admission::NotOwner => DataResponse::NotOwner,
             Admission::Refused(reason) => DataResponse::Refused(reason),
@@ -77,36 +147,42 @@ impl SiteOwner {
         &self,
         target: SiteTarget,
         durability: Durability,
-        range: AnalyzedRange,
+        mut range: AnalyzedRange,
     ) -> DataResponse {
         if self.epoch(target).is_none() {
             return DataResponse::NotOwner;
         }
-        let AnalyzedRange { source, start, end, events } = range;
-        let source = ledger_key(target.slice, &source);
-        let entries =
-            vec![LedgerEntry { source, start, end, events, flagged: 0, verdicts: [0; 32] }];
-        let (ledger, copies) = (
-            Arc::clone(&self.ledger),
-            VerdictCopies { ledger: entries.clone(), findings: Vec::new() },
-        );
-        let stored = self.threads.run_blocking(move || ledger.merge_remote(entries)).await;
-        if let failure @ DataResponse::Refused(_) =
-            super::lane::respond(stored, |()| DataResponse::Stored)
-        {
-            return failure;
-        }
-        let (reply, done) = oneshot::channel();
-        self.writer.enqueue_empty(CompletedJob { copies, durability, reply }).await;
-        wait_for(vec![done]).await
-    }
-}
 
-async fn wait_for(jobs: Vec<oneshot::Receiver<Result<(), String>>>) -> DataResponse {
-    for done in jobs {
-        if let Err(reason) = done.await.unwrap_or(Err("this node is shutting down".into())) {
-            return DataResponse::Retry(reason);
+        // A site may have had events in this range before its divisions took them all. An empty
+        // entry would hide that one from the nodes that have no copy of it yet.
+        if range.events == 0 && matches!(Layout::parse_slice(target.slice), Some((_, 0))) {
+            let empty = OwnerBatch { start: range.start, end: range.end, ..OwnerBatch::default() };
+            let mut shares = [(range.source.clone(), vec![empty])];
+            let Some(work) = self.assignment(target, &shares) else {
+                return DataResponse::NotOwner;
+            };
+            if let Err(reason) =
+                self.peer_ledgers.remove_analyzed(&work, durability, &mut shares).await
+            {
+                return DataResponse::Retry(reason);
+            }
+            let [(_, remaining)] = shares;
+            let Some(remaining) = remaining.first() else { return DataResponse::Analyzed };
+            range.start = remaining.start;
         }
+        self.record_range(target, durability, range).await
     }
-    DataResponse::Analyzed
+
+    async fn record_range(
+        &self,
+        target: SiteTarget,
+        durability: Durability,
+        range: AnalyzedRange,
+    ) -> DataResponse {
+        let AnalyzedRange { source, start, end, events } = range;
+        let source = ledger_key(Layout::ledger_slice(target.slice), &source);
+        let entry = LedgerEntry { source, start, end, events, flagged: 0, verdicts: [0; 32] };
+        let copies = VerdictCopies { ledger: vec![entry], findings: Vec::new() };
+        self.peer_ledgers.copies.adopt(copies, durability).await
+    }
 }

@@ -28,6 +28,12 @@ pub(crate) fn log_name(source: &str) -> &str {
     source.rsplit_once(SEPARATOR).map_or(source, |(log, _)| log)
 }
 
+/// Returns the unit in which findings store the ranges of a source. The offsets of a stream would
+/// be too large. Half a batch leaves a position between the starts of two batches.
+pub(crate) fn count_unit(source: &str) -> u64 {
+    if log_name(source) == source { 1 } else { 1 << (OFFSET_BITS - 1) }
+}
+
 /// Appends the encoding of a stream's batch with this number to `out`.
 pub(crate) fn encode(
     mut batch: EventBatch,

@@ -8,6 +8,7 @@ use super::filing_replication::FilingReplicator;
 use super::hourly_counts::HourlyCounts;
 use super::identity::IdentitySite;
 use super::ingest::Ingest;
+use super::layout::LayoutHistory;
 use super::ledger::Ledger;
 use super::limits::{
     MAX_COMPLETED_JOBS, MAX_CONCURRENT_EXPLANATIONS, MAX_CONCURRENT_FORECASTS, MAX_QUEUED_DELTAS,
@@ -15,6 +16,7 @@ use super::limits::{
 use super::peer_ledgers::PeerLedgers;
 use super::registers::Registers;
 use super::site_owner::SiteOwner;
+use super::verdict_copies::CopyStore;
 use super::verdict_writer::{VerdictWriter, WriterHandle};
 use super::{DataPathDeps, Error, RunningState, verdict_replication};
 use actors::mailbox::Inbox;
@@ -46,15 +48,21 @@ pub(super) async fn start(
     };
     let node = start_all(parts.pipeline.clone(), actors, Some(services)).await;
     let node = node.map_err(|error| Error::Terminated(error.to_string()))?;
-    let ingest =
-        Arc::new(Ingest { archive: deps.archive, ..ingest(&parts, engine, &deps.store, stats) });
-    let EngineDeps { pipeline, writer, ledger, findings, checkpoints, capacity, .. } = parts;
-    let (store, threads, clock) = (deps.store, pipeline.threads, Arc::clone(&pipeline.clock));
+    let store = deps.store;
+    let threads = parts.pipeline.threads;
+    let registers = Arc::new(Registers::new(
+        Arc::clone(&store),
+        Arc::clone(&parts.transport),
+        Arc::clone(&parts.view),
+        threads,
+        Arc::clone(&parts.pipeline.clock),
+    ));
+    let ingest = ingest(&parts, engine, &store, &registers, stats);
+    let EngineDeps { pipeline, writer, findings, checkpoints, capacity, .. } = parts;
     let running = RunningState {
-        registers: Registers::new(Arc::clone(&store), &ingest, threads, clock).into(),
-        ingest,
+        registers,
+        ingest: Arc::new(Ingest { archive: deps.archive, ..ingest }),
         store,
-        ledger,
         findings,
         checkpoints,
         writer,
@@ -134,19 +142,20 @@ fn ingest(
     parts: &EngineDeps,
     engine: Engine,
     store: &Arc<Store>,
+    registers: &Arc<Registers>,
     stats: Arc<IngestStats>,
 ) -> Ingest {
-    let EngineDeps { pipeline, transport, view, identity, ledger, writer, .. } = parts.clone();
-    let threads = pipeline.threads;
-    let peer_ledgers = PeerLedgers::new(transport.clone(), view.clone(), store.clone(), threads);
+    let EngineDeps { pipeline, transport, view, identity, ledger, writer, findings, .. } =
+        parts.clone();
+    let copies =
+        CopyStore { store: Arc::clone(store), ledger, findings, writer, threads: pipeline.threads };
+    let layouts = LayoutHistory::new(Arc::clone(registers), Arc::clone(&pipeline.clock));
+    let peer_ledgers = PeerLedgers::new(transport.clone(), view.clone(), copies, layouts);
     let local = SiteOwner {
         engine,
         view: view.clone(),
         identity,
         peer_ledgers,
-        ledger,
-        writer,
-        threads,
         rules: Arc::clone(&pipeline.rules),
     };
     let (in_flight, failed_over_at, quota, archive) = Default::default();

@@ -164,7 +164,13 @@ impl VerdictWriter {
             let state = lock(&self.state);
             let of_job = |(job, accounted): (&Job, &[BatchReceipt])| {
                 let (hits, log) = (finding_hits(job, accounted), (&*job.source, job.range.1));
-                let changed = finding_counts::records(&record.findings, &hits, log, &self.findings);
+                let changed = finding_counts::records(
+                    &record.findings,
+                    &hits,
+                    log,
+                    job.scope,
+                    &self.findings,
+                );
                 arrivals.extend((!changed.is_empty()).then_some(job.origin.received_at));
                 job.origin
                     .trace

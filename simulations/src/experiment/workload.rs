@@ -27,7 +27,7 @@ pub enum WorkloadKind {
     Erasures,
     /// Encrypted disks whose keys are rotated, with power cuts in between if there are faults.
     Rotations,
-    /// Sites that are added and moved.
+    /// Sites that are added, moved and divided.
     Sites,
     /// An edge node that detects attacks while its line and its power fail.
     Edge,

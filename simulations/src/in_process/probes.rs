@@ -10,7 +10,7 @@ use actors::ports::Buggify;
 use cluster::consensus::TimingProfile;
 use cluster::member::MemberDeps;
 use cluster::topology::ClusterView;
-use datapath::WHOLE_SOURCE;
+use datapath::Layout;
 use detection::features::FeatureBatch;
 use domain::{Ballot, SourceNames, Verdict, lock};
 use node::bootstrap::Instrumentation;
@@ -89,6 +89,10 @@ impl VerdictObserver for VerdictRecorder {
         let mut seen = lock(&self.observer);
         let (plan, now) = (Arc::clone(&seen.plan), seen.now());
         let epoch = self.view.analysis_epochs().get(&batch.site.0.into()).copied();
+        // Events are in order only within a part of one layout.
+        let site = u32::from(batch.site.0);
+        let slice = Layout::containing(&*self.view, site)
+            .map_or(site, |(layout, index)| layout.slice(index));
         for verdict in verdicts {
             let source = self.sources.get(batch.source_of(verdict.event));
             let Some(client) = source.and_then(|s| client_of(&s)) else { continue };
@@ -102,7 +106,7 @@ impl VerdictObserver for VerdictRecorder {
             let record = VerdictRecord {
                 source: client,
                 offset: line + 1,
-                workload: WHOLE_SOURCE,
+                workload: slice,
                 epoch: epoch.unwrap_or_default(),
                 taken: dispatched,
                 dispatched,

@@ -3,7 +3,7 @@
 
 use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::{JournalEvent, Operation, OperationResult};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const INVARIANT: Invariant = Invariant {
     id: "E4",
@@ -34,10 +34,20 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => {}
         }
     }
+    let rescored = rescored_in_other_slices(case);
+    let rescored_in = |source: u32, start: u64, end: u64| {
+        let range = (source, start + 1)..=(source, end);
+        rescored.iter().filter(|event| range.contains(event)).count() as i64
+    };
+
     let mut verdicts: BTreeMap<u32, Vec<BTreeMap<u64, CumulativeCount>>> = BTreeMap::new();
     for ((source, _), ranges) in stored {
         match cumulative_counts(&ranges) {
             Ok(counts) => verdicts.entry(source).or_default().push(counts),
+            // The site's share of these events differed between two attempts.
+            Err(range) if rescored_in(source, range.start, range.end) > 0 => {
+                acknowledged.remove(&source);
+            }
             Err(Range { start, end, events, at }) => {
                 let message = format!(
                     "a disk has {events} results for events {start} to {end} of source {source}, \
@@ -53,6 +63,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         let bounds =
             verdicts.get(&source).into_iter().flatten().map(|counts| count_bounds(counts, end));
         let (min, max) = bounds.fold((0, 0), |sum, (min, max)| (sum.0 + min, sum.1 + max));
+        let min = min - rescored_in(source, 0, end);
         if min > end as i64 || (max < end as i64 && !may_lack) {
             let found = if max < end as i64 { max } else { min };
             let message = format!(
@@ -63,6 +74,20 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         checked += end;
     }
     CheckResult::Held(checked)
+}
+
+/// Returns the source and offset of an event for each further slice in which it was scored.
+///
+/// The ranges of two owners normally overlap in one slice. If the site was divided differently
+/// between their attempts, they lie in two. E2 limits such rescoring, and C5 checks the counts.
+fn rescored_in_other_slices(case: &CheckContext<'_>) -> Vec<(u32, u64)> {
+    let mut slices: BTreeMap<(u32, u64), BTreeSet<u32>> = BTreeMap::new();
+    for (_, entry) in case.entries() {
+        if let JournalEvent::Verdict(verdict) = &entry.event {
+            slices.entry((verdict.source, verdict.offset)).or_default().insert(verdict.workload);
+        }
+    }
+    slices.into_iter().flat_map(|(event, all)| std::iter::repeat_n(event, all.len() - 1)).collect()
 }
 
 /// A ledger range of one source and workload on one disk.

@@ -47,7 +47,9 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         return CheckResult::Held(checked);
     }
     for ((workload, source), (offset, pos)) in acknowledged {
-        let ledger_end = ledger.get(&(workload, source)).copied().unwrap_or_default();
+        // A site's entries also cover the events of its divisions.
+        let end_in = |slice: u32| ledger.get(&(slice, source)).copied().unwrap_or_default();
+        let ledger_end = end_in(workload).max(end_in(datapath::WHOLE_SOURCE));
         if ledger_end < offset {
             let message = format!(
                 "event {offset} of source {source} was acknowledged, but the stored results \

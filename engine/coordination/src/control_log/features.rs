@@ -75,6 +75,7 @@ pub enum Feature {
     IncidentGrowth,
     Investigations,
     ExceptionFilters,
+    SiteLayouts,
 }
 
 impl Feature {
@@ -108,7 +109,8 @@ impl Feature {
             | Self::LastingRuns
             | Self::IncidentGrowth
             | Self::Investigations
-            | Self::ExceptionFilters => 4,
+            | Self::ExceptionFilters
+            | Self::SiteLayouts => 4,
         })
     }
 
@@ -149,6 +151,7 @@ impl fmt::Display for Feature {
             Self::IncidentGrowth => "escalations in the history of incidents",
             Self::Investigations => "tags, pinned events and chosen severities of incidents",
             Self::ExceptionFilters => "filters in exceptions",
+            Self::SiteLayouts => "exact counts while sites move or are divided",
             Self::LastingRuns => "keeping playbook runs that are in effect",
             Self::Revocation => "permanent revocation of certificates",
             Self::ManyUsers => "more than 256 users",

@@ -150,6 +150,13 @@ impl StoreView {
         table.iter()?.map(|e| Ok(e?.0.value().to_owned())).collect()
     }
 
+    /// Returns the first name in the ledger that does not sort before `from`.
+    pub fn next_ledger_source(&self, from: &str) -> Result<Option<String>> {
+        let table = self.txn.open_table(HEADS)?;
+        let first = table.range(from..)?.next().transpose()?;
+        Ok(first.map(|(name, _)| name.value().to_owned()))
+    }
+
     /// Returns the end of a source's accounted range, or 0 for an unknown source.
     pub fn ledger_end(&self, source: &str) -> Result<u64> {
         Ok(head(&self.txn.open_table(HEADS)?, source)?.map_or(0, |h| h.end))

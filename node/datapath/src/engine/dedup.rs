@@ -1,10 +1,14 @@
 //! Deduplicates events that a sender retries after a lost response, and records that a source
 //! delivers twice.
 
+use super::sources::Tenure;
 use super::{DispatchLoop, Error};
+use crate::finding_counts::CountScope;
 use crate::inspection::SCORED_SUFFIX;
+use crate::job::Assignment;
 use crate::message::{Durability, OwnerBatch, VerdictCopies};
 use domain::entity::Entity;
+use domain::mutants::{Mutant, is_live};
 use domain::{FindingClass, FindingId, SiteId, Text};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
@@ -33,6 +37,49 @@ impl DispatchLoop {
             }
         }
         Ok(false)
+    }
+
+    /// Extends this node's tenure by a range that is about to be dispatched, or begins a new one.
+    pub(super) fn count_scope(
+        &mut self,
+        work: &Assignment,
+        source: &str,
+        (from, to): (u64, u64),
+    ) -> Result<Option<CountScope>, Error> {
+        let view = &self.deps.view;
+        let Some((layout, index)) = &work.part else { return Ok(None) };
+        // A single owner needs no ranges, and it may be an edge node whose hub cannot merge them.
+        let is_only_owner = !layout.is_divided() && view.peers().is_empty();
+        if is_only_owner || is_live(Mutant::CountsIgnoreTakeover) {
+            return Ok(None);
+        }
+
+        let slice = work.target.slice;
+        let first_new = from
+            .max(self.deps.ledger.end(slice, source)?)
+            .max(self.dispatched_offset(source, slice));
+        let Some(state) = self.sources.get_mut(source).filter(|_| first_new < to) else {
+            return Ok(None);
+        };
+
+        let part = layout.part(*index);
+        let is_completion = work.begun_elsewhere.contains(source);
+        let continues = |tenure: &&Tenure| {
+            // A part gets no message for a range without its events. While its lease lasts, no
+            // other node gets one either.
+            let is_gap_empty =
+                layout.is_divided() && tenure.epoch == work.epoch && !view.is_detached();
+            tenure.part == part && !is_completion && (first_new <= tenure.end || is_gap_empty)
+        };
+        let start = match state.tenures.get(&work.target.workload).filter(continues) {
+            Some(tenure) => tenure.start,
+            // The same start would mean that this layout repeats the other one's events.
+            None => first_new + u64::from(is_completion),
+        };
+        state
+            .tenures
+            .insert(work.target.workload, Tenure { part, epoch: work.epoch, start, end: to });
+        Ok(Some(CountScope { part, tenure_start: start, request_start: work.start_of(source) }))
     }
 
     /// Removes events that were already analyzed. Returns the ledger entries and findings of the

@@ -1,5 +1,6 @@
 //! Tracks the sources seen by a node and their dispatch offsets.
 
+use coordination::findings::SitePart;
 use domain::{SourceId, Text};
 use std::collections::BTreeMap;
 
@@ -12,6 +13,17 @@ pub struct SourceState {
     pub job: u64,
     /// The dispatched offset, by slice. The stored ledger may be ahead.
     pub ends: BTreeMap<u32, u64>,
+    /// By the workload of a site.
+    pub tenures: BTreeMap<u32, Tenure>,
+}
+
+/// A range of a source in which this process has analyzed all events of a site's part.
+#[derive(Clone, Copy, Debug)]
+pub struct Tenure {
+    pub part: SitePart,
+    pub epoch: u64,
+    pub start: u64,
+    pub end: u64,
 }
 
 /// A bounded table of sources with LRU eviction.

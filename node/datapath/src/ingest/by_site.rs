@@ -1,6 +1,7 @@
 //! Routes events to the owner of their site, and of its divisions if it has any.
 
 use super::{AnalyzedBy, Ingest, OwnerMessage, share};
+use crate::layout::Layout;
 use crate::ledger::WHOLE_SOURCE;
 use crate::limits::{APPEND_TIMEOUT, FAILBACK_WAIT, RETRY_DELAY};
 use crate::message::{
@@ -11,7 +12,7 @@ use crate::split::{Portion, group_by_part, split_by};
 use cluster::topology::{Owner, SiteRoute};
 use coordination::control_log::sites::IDENTITY_SITE;
 use domain::mutants::{Mutant, is_live};
-use domain::{Endpoint, Event, EventBatch, Host, Text, lock};
+use domain::{Event, EventBatch, Text, lock};
 use futures_util::future::try_join_all;
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -20,24 +21,6 @@ use tokio::time::{sleep, timeout};
 
 /// The batches of one source, each with its start offset, that fit into one message together.
 pub(super) type SourceRange<'a> = (&'a Text, &'a [(EventBatch, u64)]);
-
-/// Returns the index of the division with the longest network that contains the event's source or,
-/// failing that, its destination. The first route, the site itself, takes all other events.
-fn route_index(routes: &[SiteRoute], event: &Event) -> usize {
-    let division = |endpoint: &Option<Endpoint>| {
-        let Host::Ip(address) = &endpoint.as_ref()?.host else { return None };
-        let divisions = routes.iter().enumerate().skip(1);
-        let networks =
-            divisions.flat_map(|(index, it)| it.networks.iter().map(move |net| (index, net)));
-        networks.filter(|(_, net)| net.contains(address)).max_by_key(|(_, net)| net.prefix_len())
-    };
-    division(&event.src).or_else(|| division(&event.dst)).map_or(0, |(index, _)| index)
-}
-
-fn target(route: &SiteRoute, is_replay: bool) -> SiteTarget {
-    let slice = if route.networks.is_empty() { WHOLE_SOURCE } else { route.workload };
-    SiteTarget { workload: route.workload, slice, is_replay }
-}
 
 /// Repeats `attempt` until it succeeds. Returns the last reason if that takes longer than `limit`.
 async fn retry<T, F>(limit: Duration, attempt: impl Fn() -> F) -> Result<T, String>
@@ -133,6 +116,11 @@ impl Ingest {
         sources: &[SourceRange<'_>],
     ) -> Result<Vec<AnalyzedBy>, String> {
         let routes = self.routes(&choice.site)?;
+        let layout = Layout::new(&routes);
+        let target = |index: usize| SiteTarget {
+            is_replay: choice.is_replay,
+            ..self.target(&routes[index], &layout, index)
+        };
         let mut by_route: BTreeMap<usize, Vec<(&Text, Vec<Portion<'_>>)>> = BTreeMap::new();
         let mut analyzed = vec![AnalyzedBy::new(); sources.len()];
         let mut bypassed = Vec::new();
@@ -142,7 +130,7 @@ impl Ingest {
             for (batch, start) in *batches {
                 let route = |event: &Event| {
                     let is_new = event.position.offset >= sorted_until;
-                    Ok::<_, Infallible>(is_new.then(|| route_index(&routes, event) as u64))
+                    Ok::<_, Infallible>(is_new.then(|| layout.index_of(event) as u64))
                 };
                 let Ok(split) = split_by(batch, *start, route);
                 split
@@ -164,10 +152,8 @@ impl Ingest {
         }
         let routes = &routes;
         let send = |(index, own): (usize, Vec<(&Text, Vec<Portion<'_>>)>)| {
-            let (owner, target) = (
-                self.current_owner(&routes[index])?,
-                Some(target(&routes[index], choice.is_replay)),
-            );
+            let owner = self.current_owner(&routes[index])?;
+            let target = Some(target(index));
             let message = if owner.node == self.view.node_id() {
                 OwnerMessage::Local(
                     target,
@@ -184,7 +170,9 @@ impl Ingest {
         for stage in [by_route.split_off(&1), by_route] {
             try_join_all(stage.into_iter().map(send).collect::<Result<Vec<_>, _>>()?).await?;
         }
-        let marks = bypassed.into_iter().map(|range| self.send_mark(&routes[0], durability, range));
+        let marks = bypassed
+            .into_iter()
+            .map(|range| self.send_mark(&routes[0], target(0), durability, range));
         try_join_all(marks).await?;
         Ok(analyzed)
     }
@@ -197,23 +185,43 @@ impl Ingest {
         range: &AnalyzedRange,
     ) -> Result<(), String> {
         let attempt = || async {
-            for (index, route) in self.routes(&choice.site)?.iter().enumerate().rev() {
+            let routes = self.routes(&choice.site)?;
+            let layout = Layout::new(&routes);
+            for (index, route) in routes.iter().enumerate().rev() {
                 let events = if index == 0 { range.events } else { 0 };
-                self.send_mark(route, durability, AnalyzedRange { events, ..range.clone() })
-                    .await?;
+                let target = self.target(route, &layout, index);
+                self.send_mark(
+                    route,
+                    target,
+                    durability,
+                    AnalyzedRange { events, ..range.clone() },
+                )
+                .await?;
             }
             Ok(())
         };
         retry(APPEND_TIMEOUT, attempt).await
     }
 
+    fn target(&self, route: &SiteRoute, layout: &Layout, index: usize) -> SiteTarget {
+        let slice = if layout.is_divided() && Layout::is_supported(&*self.view) {
+            layout.slice(index)
+        } else if route.networks.is_empty() {
+            WHOLE_SOURCE
+        } else {
+            route.workload
+        };
+        SiteTarget { workload: route.workload, slice, is_replay: false }
+    }
+
     async fn send_mark(
         &self,
         route: &SiteRoute,
+        target: SiteTarget,
         durability: Durability,
         range: AnalyzedRange,
     ) -> Result<(), String> {
-        let (owner, target) = (self.current_owner(route)?, target(route, false));
+        let owner = self.current_owner(route)?;
         let message = if owner.node == self.view.node_id() {
             OwnerMessage::LocalMark(target, range)
         } else {
@@ -257,35 +265,5 @@ impl Ingest {
             .owner
             .as_ref()
             .ok_or_else(|| format!("site {name} has no owner in a permitted region"))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use domain::event::Origin;
-    use domain::{Body, Timestamp};
-
-    #[test]
-    fn longest_network_of_the_source_wins_over_the_destination() {
-        let routes = [&[][..], &["10.0.0.0/8"], &["10.2.0.0/16"]].map(|networks| SiteRoute {
-            name: Text::default(),
-            workload: 0,
-            owner: None,
-            is_returning: false,
-            networks: networks.iter().map(|it| it.parse().unwrap()).collect(),
-        });
-        for (src, dst, route) in [
-            ("10.2.0.1", "10.1.0.1", 2),
-            ("10.1.0.1", "10.2.0.1", 1),
-            ("203.0.113.9", "10.2.0.1", 2),
-            ("192.168.0.1", "gate", 0),
-        ] {
-            let mut event =
-                Event::new(Timestamp::default(), Origin::new("zeek", "conn"), Body::Generic);
-            [event.src, event.dst] =
-                [src, dst].map(|it| Some(Endpoint { host: Host::parse(it), port: None }));
-            assert_eq!(route_index(&routes, &event), route, "{src} {dst}");
-        }
     }
 }

@@ -1,8 +1,9 @@
 //! Tests findings on accounts, whose events span hosts with different owners.
 
 use super::*;
+use coordination::findings::SitePart;
 use domain::entity::Entity;
-use finding_counts::FindingHit;
+use finding_counts::{CountScope, FindingHit};
 
 /// Returns an insider misuse finding on an account.
 pub fn misuse() -> domain::Finding {
@@ -35,7 +36,8 @@ async fn account_verdicts_sum_across_workloads_without_duplicates() {
         let finding = misuse();
         let hits = |offset: &u64| FindingHit { finding: finding.id, slice, offset: *offset };
         let hits: Vec<FindingHit> = offsets.iter().map(hits).collect();
-        let records = finding_counts::records(&[misuse()], &hits, ("log", end), &node.findings);
+        let records =
+            finding_counts::records(&[misuse()], &hits, ("log", end), None, &node.findings);
         node.findings.merge(records).await.unwrap();
         node.findings.get(finding.id).unwrap().verdicts()
     };
@@ -54,4 +56,46 @@ async fn account_verdicts_sum_across_workloads_without_duplicates() {
     assert_eq!(counted(1, &[250], 300).await, 8);
     assert_eq!(counted(2, &[30, 150], 300).await, 9);
     node.kill().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn owners_that_know_nothing_of_each_other_count_each_verdict_once() {
+    let cluster = TestCluster::new(&[(1, "eu")]);
+    let node = cluster.start(1).await;
+    // Analyzes the requests between `bounds`, with a hit at every tenth offset. Each owner has a
+    // finding of its own, so that it knows no other counts.
+    let analyze = async |owner: String, part: SitePart, bounds: &[u64]| {
+        let mut finding = misuse();
+        finding.entity = Entity::User(owner.into());
+        finding.id = domain::FindingId::new(&finding.entity, finding.class, 0);
+        for request in bounds.windows(2) {
+            let hit = |offset| FindingHit { finding: finding.id, slice: 0, offset };
+            let hits: Vec<_> = (request[0]..request[1]).step_by(10).map(hit).collect();
+            let scope = CountScope { part, tenure_start: bounds[0], request_start: request[0] };
+            let changed = std::slice::from_ref(&finding);
+            let records = finding_counts::records(
+                changed,
+                &hits,
+                ("log", request[1]),
+                Some(scope),
+                &node.findings,
+            );
+            node.findings.merge(records).await.unwrap();
+        }
+        node.findings.get(finding.id).unwrap()
+    };
+
+    let first = analyze("first".into(), SitePart::default(), &[0, 100, 200, 300]).await;
+    assert_eq!(first.counts().len(), 2);
+    for part in [SitePart::default(), SitePart { layout: 7, index: 1 }] {
+        // The last request has been acknowledged, or is retried with more events.
+        for start in [300, 200] {
+            let mut second =
+                analyze(format!("{}-{start}", part.index), part, &[start, 400, 500]).await;
+            for count in first.counts() {
+                second.merge_count(*count);
+            }
+            assert_eq!(second.verdicts(), 50, "{part:?} from {start}");
+        }
+    }
 }

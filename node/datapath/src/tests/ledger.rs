@@ -3,6 +3,7 @@
 
 use super::*;
 use crate::job::{Job, JobOrigin};
+use crate::ledger::Ledger;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord};
 use proptest::prelude::*;
 use store::Commit;
@@ -62,6 +63,8 @@ fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionRecord) {
         verdicts: 1,
     };
     let job = Job {
+        scope: None,
+        _layout: None,
         source: "log".into(),
         id: domain::SourceId(0),
         origin: JobOrigin { received_at: Duration::ZERO, trace: None },

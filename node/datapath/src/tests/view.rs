@@ -69,6 +69,12 @@ impl ClusterView for FakeView {
         vec![SiteRoute { name, workload, owner, is_returning: false, networks }]
     }
 
+    fn top_site(&self, workload: u32) -> Option<domain::Text> {
+        let state = self.log.0.lock().unwrap();
+        let (name, _) = state.sites.iter().find(|(_, number)| **number == workload)?;
+        Some(name.to_string().into())
+    }
+
     fn is_assigned(&self, workload: u32) -> bool {
         self.has_lease(workload)
     }
