@@ -44,6 +44,7 @@ struct Pipe {
     in_flight: usize,
     /// Arrival time of the most recently sent segment.
     last_arrival: Micros,
+    segments_sent: u64,
     /// Whether the stream was closed cleanly, and whether it was reset.
     closed: bool,
     reset: bool,
@@ -231,11 +232,12 @@ impl SimNetwork {
             return;
         }
         let sent = self.now();
-        let at = (self.departure_time(sent, (from, to), &segment) + self.sample_latency(from, to))
-            .max(last);
+        let at =
+            (self.departure_time(sent, pipe, &segment) + self.sample_latency(from, to)).max(last);
         self.order += 1;
         if let Some(pipe) = self.pipes.get_mut(&pipe) {
             pipe.last_arrival = at;
+            pipe.segments_sent += 1;
         }
         self.queue.push(Reverse(InFlight { at, order: self.order, sent, pipe, segment }));
     }

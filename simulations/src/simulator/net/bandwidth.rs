@@ -6,17 +6,23 @@ use crate::plan::{MILLI, Micros};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+/// The first segments of a connection take a nominal time. Those of a TLS handshake hold
+/// signatures, whose length does not follow from the seed.
+const HANDSHAKE_SEGMENTS: u64 = 8;
+const MAX_HANDSHAKE_BYTES: usize = 4_096;
+const NOMINAL_HANDSHAKE_BYTES: usize = 250;
+
 impl SimNetwork {
     /// Reserves the link for `segment` and returns the time at which its transmission completes.
-    pub(super) fn departure_time(
-        &mut self,
-        now: Micros,
-        (from, to): (usize, usize),
-        segment: &Segment,
-    ) -> Micros {
-        let Some(link) = self.links.get_mut(&(from, to)) else { return now };
+    pub(super) fn departure_time(&mut self, now: Micros, pipe: u64, segment: &Segment) -> Micros {
+        let Some(pipe) = self.pipes.get(&pipe) else { return now };
+        let Some(link) = self.links.get_mut(&(pipe.from, pipe.to)) else { return now };
         let (Some(kbit), Segment::Bytes(bytes)) = (link.faults.kbit, segment) else { return now };
-        link.busy_until = link.busy_until.max(now) + bytes.len() as Micros * 8 * MILLI / kbit;
+
+        let may_be_handshake =
+            pipe.segments_sent < HANDSHAKE_SEGMENTS && bytes.len() <= MAX_HANDSHAKE_BYTES;
+        let size = if may_be_handshake { NOMINAL_HANDSHAKE_BYTES } else { bytes.len() };
+        link.busy_until = link.busy_until.max(now) + size as Micros * 8 * MILLI / kbit;
         link.busy_until
     }
 
@@ -69,9 +75,21 @@ mod tests {
     }
 
     #[test]
+    fn length_of_a_signature_does_not_affect_the_timing() {
+        let departure = |bytes: usize| {
+            let mut net = SimNetwork::new(1);
+            net.pipes.insert(2, Pipe { from: 0, to: 1, ..Pipe::default() });
+            let limit = LinkFaults { kbit: Some(80), ..LinkFaults::default() };
+            net.set_faults(&[((0, 1), limit)].into());
+            net.departure_time(0, 2, &Segment::Bytes(vec![0; bytes]))
+        };
+        assert_eq!(departure(700), departure(701));
+    }
+
+    #[test]
     fn bytes_queue_only_while_bandwidth_is_limited() {
         let mut net = SimNetwork::new(1);
-        net.pipes.insert(2, Pipe { from: 0, to: 1, ..Pipe::default() });
+        net.pipes.insert(2, Pipe { from: 0, to: 1, segments_sent: 100, ..Pipe::default() });
         net.set_faults(&[((0, 1), LinkFaults { kbit: Some(80), ..LinkFaults::default() })].into());
         for n in 0..20 {
             // Each segment takes 100 ms.
