@@ -84,6 +84,8 @@ pub struct InProcessWorld {
     fences: SharedFence,
     /// Sequence number of the last control log request made by the harness.
     requests: u64,
+    /// Closes when that request has been answered.
+    last_proposal: Option<tokio::sync::oneshot::Receiver<()>>,
     /// Failed actors that have not been seen to restart yet.
     failed: actors::FailedActors,
     /// The number of sites for which each node holds a lease.
@@ -152,6 +154,7 @@ impl InProcessWorld {
             acting: vec![0; nodes],
             fences: SharedFence::default(),
             requests: 0,
+            last_proposal: None,
             failed: actors::FailedActors::default(),
             sites: vec![0; nodes],
             unconverged: None,

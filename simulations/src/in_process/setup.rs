@@ -25,6 +25,8 @@ const HARNESS_CLIENT: Client = Client { opened: 0, nonce: 1 };
 
 const SETUP_TIMEOUT: Micros = 120 * SECOND;
 
+const PROPOSAL_RETRY_DELAY: Duration = Duration::from_millis(100);
+
 const COMMIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 const KEY_LIFETIME_SECS: f64 = 90.0 * 86_400.0;
@@ -166,15 +168,25 @@ impl InProcessWorld {
         outcome.map_err(|error| format!("failed to set up {subject}: {error}"))
     }
 
+    /// Commits a command after the earlier ones, however long the cluster has no leader. Otherwise
+    /// a drain could outlast its fault.
     pub(super) fn propose(&mut self, command: Command) {
         self.requests += 1;
         let request = CommandRequest { client: HARNESS_CLIENT, sequence: self.requests, command };
         let request = ControlRequest::Propose(Box::new(request));
         let transport = Arc::clone(&self.clients.transport);
         let all: Vec<String> = self.env.plan.node_names();
+        let (answered, next) = oneshot::channel();
+        let previous = self.last_proposal.replace(next);
         self.clients.process.spawn(async move {
-            // The log shows whether the command was committed.
-            let _ = control::call_leader(&transport, &all, &request, COMMIT_TIMEOUT).await;
+            if let Some(previous) = previous {
+                let _closed = previous.await;
+            }
+            let call = || control::call_leader(&transport, &all, &request, COMMIT_TIMEOUT);
+            while !matches!(call().await, Ok(control::ControlResponse::Reply(_))) {
+                tokio::time::sleep(PROPOSAL_RETRY_DELAY).await;
+            }
+            drop(answered);
         });
     }
 
