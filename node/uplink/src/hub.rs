@@ -95,15 +95,17 @@ impl EdgeHub {
             }
             result => result?,
         }
-        // Peers apply no quota, so they get only the records that passed this node's.
-        let accepted = ids.into_iter().filter_map(|id| findings.get(id)).collect();
-        let peers: Vec<u64> = self.view.live_peers().iter().map(|peer| peer.node).collect();
-        findings
-            .merge_replicated(accepted, &peers, peers.len().min(1), REPLICATION_TIMEOUT)
-            .await?;
         for before in closed {
             findings.reopen_if_active(&before).await;
         }
+
+        // Peers apply no quota, so they get only the records that passed this node's.
+        let accepted = ids.into_iter().filter_map(|id| findings.get(id)).collect();
+        // If all peers are down, the edge node must keep its copy and report again.
+        let peers: Vec<u64> = self.view.peers().iter().map(|peer| peer.node).collect();
+        findings
+            .merge_replicated(accepted, &peers, peers.len().min(1), REPLICATION_TIMEOUT)
+            .await?;
         Ok(())
     }
 
