@@ -281,6 +281,7 @@ impl Archive {
         Scan { selection, goal, mut tasks, .. }: Scan,
         check: &(dyn Fn() -> Result<()> + Sync),
     ) -> Result<(Collector, Gaps)> {
+        self.check_searchable()?;
         let rules = self.deps.rules.current();
         let filter = |text: &str| Query::parse(text).and_then(|it| Filter::compile(&it));
         let selector = match selection {

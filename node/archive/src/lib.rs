@@ -94,6 +94,8 @@ pub struct Archive {
     appends: CreditedRef<writer::Message>,
     /// Set while the writer is too slow for requests to wait for it.
     is_stalled: AtomicBool,
+    /// Set while the node may not know all erasures.
+    are_searches_suspended: AtomicBool,
     /// Each append holds a clone until the writer takes it.
     queued: Arc<()>,
     load: load::Load,
@@ -115,6 +117,7 @@ impl Archive {
             appends: inbox.credited(MAX_QUEUED_APPENDS),
             inbox,
             is_stalled: AtomicBool::new(false),
+            are_searches_suspended: AtomicBool::new(false),
             queued: Arc::default(),
             load: load::Load::default(),
             scans: Arc::new(Semaphore::new(MAX_SCANS)),

@@ -8,6 +8,7 @@ use erasure::Erasures;
 use search::StoredRow;
 use std::ops::ControlFlow;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 /// The segments of which a sample takes one row group each.
 const SAMPLED_SEGMENTS: usize = 8;
@@ -16,6 +17,18 @@ impl Archive {
     /// Hides the covered records at once. They leave the files in the background.
     pub fn set_erasures(&self, erasures: Arc<Erasures>) {
         self.catalog.set_erasures(erasures);
+    }
+
+    /// Makes searches name this node's records as missing, because some of them may be erased.
+    pub fn suspend_searches(&self, is_suspended: bool) {
+        self.are_searches_suspended.store(is_suspended, Ordering::Release);
+    }
+
+    pub(crate) fn check_searchable(&self) -> Result<(), String> {
+        if self.are_searches_suspended.load(Ordering::Acquire) {
+            return Err("the node is still joining the cluster".into());
+        }
+        Ok(())
     }
 
     /// Keeps segments beyond their retention, but not beyond the size limit.

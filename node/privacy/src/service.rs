@@ -139,6 +139,8 @@ impl PrivacyService {
     /// Applies the control log's erasures and holds to all writes, and returns their version.
     fn update_filters(&self) -> Option<u64> {
         let mut progress = lock(&self.progress);
+        // Once the log shows this node, it has every erasure that was completed without it.
+        let has_joined = self.log.read(|log| log.nodes().members().contains_key(&self.me.id))?;
         let changed = self.log.read(|log| {
             Some(log.privacy()).filter(|it| Some(it.version()) != progress.filtered).cloned()
         });
@@ -146,6 +148,7 @@ impl PrivacyService {
             self.data.set_erasures(&privacy.filter().into());
             progress.filtered = Some(privacy.version());
         }
+        self.data.archive.suspend_searches(!has_joined);
         self.data.archive.suspend_expiry(self.log.read(|log| self.may_expire(log)) != Some(true));
         progress.filtered
     }
@@ -235,6 +238,15 @@ impl Behavior for PrivacyActor {
 
     fn start(&mut self, cx: &mut Context<Message>) {
         cx.schedule(Duration::ZERO, Message::Tick);
+
+        // A new node can catch up with the log and take over a site between two ticks.
+        let Some(mut changes) = self.service.log.changes() else { return };
+        let service = Arc::clone(&self.service);
+        cx.spawn(async move {
+            while changes.changed().await.is_ok() {
+                service.update_filters();
+            }
+        });
     }
 
     async fn handle(&mut self, message: Message, cx: &mut Context<Message>) -> Handled {
