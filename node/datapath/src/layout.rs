@@ -181,7 +181,7 @@ mod tests {
             workload: 0,
             owner: None,
             is_returning: false,
-            networks: networks.iter().map(|it| it.parse().unwrap()).collect(),
+            networks: networks.iter().map(|network| network.parse().unwrap()).collect(),
         });
         for (src, dst, route) in [
             ("10.2.0.1", "10.1.0.1", 2),
@@ -192,7 +192,7 @@ mod tests {
             let mut event =
                 Event::new(Timestamp::default(), Origin::new("zeek", "conn"), Body::Generic);
             [event.src, event.dst] =
-                [src, dst].map(|it| Some(Endpoint { host: Host::parse(it), port: None }));
+                [src, dst].map(|name| Some(Endpoint { host: Host::parse(name), port: None }));
             assert_eq!(Layout::new(&routes).index_of(&event), route, "{src} {dst}");
         }
     }
