@@ -4,6 +4,7 @@ use crate::os::thread;
 use crate::support::cluster::Cluster;
 use crate::support::command::try_run;
 use crate::support::http::http_request;
+use crate::support::ports::reserve_ports;
 use crate::support::queries::{all_status, key, leader};
 use crate::support::wait::until;
 use serde_json::Value;
@@ -25,6 +26,36 @@ fn demoted_leader_hands_over_and_its_successor_can_be_removed() {
     cluster.nodes.kill(&second);
     cluster.settle();
     assert!(!cluster.run("cluster members").contains(&second));
+}
+
+#[test]
+fn cluster_resumes_after_all_nodes_have_moved_at_once() {
+    let mut cluster = Cluster::start();
+
+    let new_port = reserve_ports();
+    let moved = |config: String| {
+        (0..3).fold(config, |config, node| {
+            config.replace(&format!(":{}", cluster.port + node), &format!(":{}", new_port + node))
+        })
+    };
+    cluster.nodes.edit_all_configs(moved);
+    cluster.nodes.edit_config("operator", moved);
+    cluster.port = new_port;
+    for name in cluster.nodes.names() {
+        cluster.nodes.kill(name);
+    }
+    for name in cluster.nodes.names() {
+        cluster.nodes.start(name);
+    }
+
+    until("the control log has the new addresses", || {
+        let members = try_run(cluster.dir(), &["cluster", "members"]).ok()?;
+        (0..3).all(|node| members.contains(&format!(":{}", new_port + node))).then_some(())
+    });
+    cluster.settle_all();
+    cluster.attack("ws-1");
+    cluster.settle_all();
+    assert!(cluster.run("findings list --node ap-1").contains("ws-1"));
 }
 
 #[test]

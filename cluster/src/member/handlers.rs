@@ -265,6 +265,10 @@ impl Inner {
             ControlRequest::Load(report) => self.on_load_report(caller, *report),
             ControlRequest::Regions => self.regions(),
             ControlRequest::Sites => ControlResponse::Sites(Box::new(self.sites_view())),
+            ControlRequest::Arrive { id, address, incarnation, votes: is_voter } => {
+                self.on_join_request(joining_node(caller, (id, address, incarnation, is_voter))?)
+                    .await?
+            }
             _ if self.consensus.leader_term().is_none() => self.redirect(),
             ControlRequest::Flags { .. } => self.committed_flags().await?,
             ControlRequest::Exceptions
@@ -273,11 +277,6 @@ impl Inner {
             | ControlRequest::Audit { .. } => self.read_committed(&request).await?,
             ControlRequest::Id { address } => {
                 ControlResponse::Id(self.reserve_id(caller, address).await?)
-            }
-            ControlRequest::Arrive { id, address, incarnation, votes: is_voter } => {
-                let node = joining_node(caller, (id, address, incarnation, is_voter))?;
-                let level = self.probe_joining(&node).await?;
-                done(self.admit_node(node, level).await?)
             }
             ControlRequest::Promote(name) => done(self.set_voter(&name, true).await?),
             ControlRequest::Demote(name) => done(self.set_voter(&name, false).await?),
@@ -487,6 +486,17 @@ impl Inner {
             tracing::warn!(%reason, "failed to admit node");
         }
         Err(HandlerError::Refused(reason))
+    }
+
+    async fn on_join_request(&self, node: LocalNode) -> Result<ControlResponse, HandlerError> {
+        self.links.follow_move(&node).await;
+        if self.consensus.leader_term().is_none() {
+            return Ok(self.redirect());
+        }
+
+        let level = self.probe_joining(&node).await?;
+        self.admit_node(node, level).await?;
+        Ok(ControlResponse::Done)
     }
 
     /// Admits a new or restarted node. Every step is idempotent.
