@@ -1,6 +1,6 @@
 //! Tests of consensus: surviving SIGKILL of the leader, and resuming after a full shutdown.
 
-use crate::os::up::{TestCluster, processes};
+use crate::os::up::{TestCluster, processes, up_output};
 use crate::os::{signal, signal_process};
 use crate::support::command::{run, text, watchfire};
 use crate::support::nodes::NODE_NAMES;
@@ -74,10 +74,12 @@ fn cluster_survives_leader_kill_and_full_restart() {
     assert!(cluster(dir, &["status"]).is_ok());
     signal(&restarted, "TERM");
     assert!(restarted.wait().unwrap().success());
-    // Committed state survives a shutdown of all nodes.
+    // Committed state survives a shutdown of all nodes, and their move to other ports.
     up.stop();
     assert!(NODE_NAMES.iter().all(|name| processes(dir, name).is_empty()));
-    let mut up = TestCluster::start(dir, port, &[]);
+    let mut up = TestCluster::start(dir, reserve_ports(), &[]);
+    let printed = up_output(dir);
+    assert!(!printed.contains("unreachable"), "{printed}");
     let flags = cluster(dir, &["flag"]).unwrap();
     assert_eq!(flags, "first = 1\nsecond = 2\n");
     // No node outlives `up`, even when `up` is killed.

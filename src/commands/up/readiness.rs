@@ -40,6 +40,15 @@ impl Poll {
         let newest = statuses.max_by_key(|status| status.applied);
         newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
     }
+
+    /// Returns whether a member would direct clients to an earlier address of `node`.
+    fn has_outdated_address(&self, node: &NodeStatus) -> bool {
+        self.joined
+            .iter()
+            .filter(|(_, status)| self.is_member(&status.name))
+            .filter_map(|(_, status)| status.members.get(&node.id))
+            .any(|member| member.address != node.address)
+    }
 }
 
 /// Waits until every running node is a member and its API answers, and stops nodes that were
@@ -108,6 +117,8 @@ async fn poll_nodes(transport: &Arc<Transport>, nodes: &[PlannedNode]) -> Poll {
         // A removed node may be unaware of its removal and still report that it is ready.
         if !poll.is_member(&status.name) {
             unready.push((*index, None));
+        } else if poll.has_outdated_address(status) {
+            unready.push((*index, Some("the cluster has not recorded its new address".to_owned())));
         } else if let Some(part) = starting_part(&node).await {
             unready.push((*index, Some(part)));
         }
