@@ -108,9 +108,15 @@ impl InProcessWorld {
 
     /// Gives a zombie a new identity, unless it already has one.
     pub(super) fn replace_zombie(&mut self, node: usize) {
-        if self.faults.bad_disks.zombies.contains(&node) {
-            self.terminate(node, false, Some(RESTART_DELAY));
-            self.wipe_disk(node);
+        if !self.faults.bad_disks.zombies.contains(&node) {
+            return;
+        }
+        self.terminate(node, false, Some(RESTART_DELAY));
+        self.wipe_disk(node);
+
+        // A node that was not yet a member at its removal may have joined since.
+        if !self.faults.bad_disks.leaving.contains_key(&node) {
+            self.remove(node);
         }
     }
 

@@ -77,7 +77,8 @@ impl Harness<'_> {
         }
         if self.cluster.nodes[node].is_alive() {
             self.kill(node);
-            self.restart_all(&[node], Some(SECOND));
+            // A node that was not yet a member at its removal may have joined since.
+            self.remove(node, Some(SECOND))?;
         }
         self.wipe_disk(node)
     }
