@@ -33,8 +33,9 @@ impl InProcessWorld {
     /// Restarts a node that has exited, and records a violation unless it had a reason.
     fn handle_exit(&mut self, at: usize) {
         let was_full = self.hosts[at].was_full;
-        // If the node exited because its disk was full, an injected fsync failure is still pending.
-        let restart = match was_full {
+        // If the node exited for another reason, an injected fsync failure is still pending.
+        let is_pending = was_full || lock(&self.hosts[at].disk).failing_sync.is_some();
+        let restart = match is_pending {
             true => self.faults.disk_restart.get(&at).copied(),
             false => self.faults.disk_restart.remove(&at),
         };
