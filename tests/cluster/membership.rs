@@ -9,6 +9,7 @@ use crate::support::queries::{all_status, key, leader};
 use crate::support::wait::until;
 use serde_json::Value;
 use std::fs;
+use std::time::Duration;
 
 #[test]
 fn demoted_leader_hands_over_and_its_successor_can_be_removed() {
@@ -59,6 +60,29 @@ fn cluster_resumes_after_all_nodes_have_moved_at_once() {
 }
 
 #[test]
+fn new_node_waits_for_the_leader_to_regain_its_quorum() {
+    let cluster = Cluster::start();
+    let leader = leader(cluster.dir()).unwrap();
+    let mut followers = cluster.nodes.names().iter().filter(|name| **name != leader);
+    let replaced = followers.next().unwrap();
+    let absent = followers.next().unwrap();
+
+    cluster.nodes.kill(replaced);
+    cluster.run(&format!("cluster remove {replaced}"));
+    fs::remove_dir_all(cluster.dir().join("watchfire-cluster").join(replaced)).unwrap();
+
+    cluster.nodes.kill(absent);
+    cluster.nodes.start(replaced);
+    thread::sleep(Duration::from_secs(30));
+    cluster.nodes.start(absent);
+
+    until("the new node is a member", || {
+        let members = try_run(cluster.dir(), &["cluster", "members"]).ok()?;
+        members.contains(replaced).then_some(())
+    });
+}
+
+#[test]
 fn unbarring_admits_only_newer_certificates() {
     let cluster = Cluster::start();
     let folder = cluster.dir().join("watchfire-cluster");
@@ -81,7 +105,7 @@ fn unbarring_admits_only_newer_certificates() {
 
     cluster.run("cluster bar ann --operator");
     // Certificates are dated to the second.
-    thread::sleep(std::time::Duration::from_secs(1));
+    thread::sleep(Duration::from_secs(1));
     issue("new");
     cluster.run("cluster unbar ann --operator");
     cluster.settle();

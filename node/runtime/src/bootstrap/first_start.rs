@@ -8,14 +8,18 @@ use cluster::transport::{Error as LinkError, Transport};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
+use tokio::time::sleep;
 
 const BOOTSTRAP_NODE_ID: u64 = 1;
 
-/// The duration of one attempt to obtain an ID. Each failure is logged.
+/// The time limit of one attempt to obtain an ID. Each failure is logged.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Attempts before the node exits, so that the failure is noticed.
-const MAX_ATTEMPTS: u32 = 6;
+/// The pause between attempts. A leader without a quorum fails them at once.
+const RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// The time after which a node without an ID exits, so that the failure is noticed.
+const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The time a seed has to report whether it belongs to a cluster.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -39,17 +43,20 @@ pub(super) async fn obtain_id(
     if others.is_empty() {
         return Err(Error::NoSeeds(config.name.clone()));
     }
-    let mut remaining = MAX_ATTEMPTS;
+
+    let deadline = platform::clock::instant() + JOIN_TIMEOUT;
+    let time_left = || deadline.saturating_duration_since(platform::clock::instant());
     loop {
-        remaining -= 1;
-        match member::reserve_node_id(transport, &others, address, ATTEMPT_TIMEOUT).await {
+        let timeout = time_left().clamp(RETRY_DELAY, ATTEMPT_TIMEOUT);
+        match member::reserve_node_id(transport, &others, address, timeout).await {
             Err(error @ (member::Error::Control(_) | member::Error::Undecided(_)))
-                if remaining > 0 =>
+                if time_left() > RETRY_DELAY =>
             {
-                let seconds = remaining * ATTEMPT_TIMEOUT.as_secs() as u32;
+                let seconds = time_left().as_secs();
                 tracing::warn!(
                     node = config.name, exit_in_secs = seconds, %error, "cannot join a cluster yet"
                 );
+                sleep(RETRY_DELAY).await;
             }
             Err(error @ member::Error::Control(control::Error::Unreachable(_))) => {
                 return Err(Error::SeedsUnreachable(error));
