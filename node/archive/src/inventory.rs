@@ -7,6 +7,7 @@ use crate::segment::SegmentInfo;
 use domain::Timestamp;
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
+use host::clock::MAX_CLOCK_AHEAD_SECS;
 use search::TimeRange;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -182,8 +183,11 @@ impl Inventory {
                 id: format!("member-{}", holdings.holder.member_id),
                 origin: name,
                 created: now,
-                // A record that arrived last may be of any age.
-                times: Some(TimeRange { to: now, ..TimeRange::ALL }),
+                // A record that arrived last may be of any age, or dated by a clock that is ahead.
+                times: Some(TimeRange {
+                    to: now.plus_secs(MAX_CLOCK_AHEAD_SECS),
+                    ..TimeRange::ALL
+                }),
                 rows: 0,
                 state: SegmentState::Unlisted,
             });
