@@ -80,42 +80,78 @@ fn division_takes_its_network_and_keeps_the_counts() {
     assert_eq!(counts(), before);
 }
 
-/// Interrupts a request after the division `lab` has analyzed its share, runs a command, and sends
-/// the request again.
-fn assert_retry_counts_once_after(change: &str) {
-    let cluster = Cluster::start();
+/// The addresses in `lab`, in the rest of the site, and in `annex`.
+const ATTACKERS: [&str; 3] = ["45.2.0.3", "45.3.0.3", "45.4.0.3"];
+
+/// Adds the divisions `lab` and `annex`, and sends a request that `annex` fails to analyze.
+fn interrupt_request(cluster: &Cluster) {
     let dir = cluster.dir();
     cluster.run("site add lab --parent eu --network 45.2.0.0/16 --home us");
     cluster.run("site add annex --parent eu --network 45.4.0.0/16 --home ap --failover none");
     cluster.settle();
-    let attackers = ["45.2.0.3", "45.3.0.3", "45.4.0.3"];
+
     let guess = |secs, address: &str| {
         let name = format!("target-{}", address.replace('.', "-"));
         sshd(secs, &name, &format!("Failed password for {name} from {address}"))
     };
     let log: String =
-        (0..60).flat_map(|secs| attackers.map(|address| guess(secs, address))).collect();
+        (0..60).flat_map(|secs| ATTACKERS.map(|address| guess(secs, address))).collect();
     fs::write(dir.join("auth.log"), log).unwrap();
-    let counts = || {
-        cluster.settle();
-        let all = findings(dir, &[]);
-        attackers.map(|address| {
-            let own = all.iter().filter(|finding| finding["entity"]["name"] == address);
-            own.filter_map(|finding| finding["verdicts"].as_u64()).sum::<u64>()
-        })
-    };
 
-    cluster.nodes.kill("ap-1");
+    // A refused connection would end the attempt before the other divisions have begun.
+    cluster.nodes.signal("ap-1", "STOP");
     let interrupted = run(dir, &["send", "auth.log", "--to", "eu-1", "--patience", "3"]);
     assert!(!interrupted.status.success(), "{interrupted:?}");
+    cluster.nodes.kill("ap-1");
     // The node goes on trying after the sender has given up.
     thread::sleep(datapath::limits::APPEND_TIMEOUT);
-    let [once @ (1..), 0, 0] = counts() else { panic!("expected only `lab`: {:?}", counts()) };
+}
+
+fn verdicts_by_attacker(cluster: &Cluster) -> [u64; 3] {
+    cluster.settle();
+    let all = findings(cluster.dir(), &[]);
+    ATTACKERS.map(|address| {
+        let own = all.iter().filter(|finding| finding["entity"]["name"] == address);
+        own.filter_map(|finding| finding["verdicts"].as_u64()).sum()
+    })
+}
+
+/// Interrupts a request after `lab` has analyzed its share, runs a command, and sends it again.
+fn assert_retry_counts_once_after(change: &str) {
+    let cluster = Cluster::start();
+    interrupt_request(&cluster);
+    let before = verdicts_by_attacker(&cluster);
+    let [once @ (1..), 0, 0] = before else { panic!("expected only `lab`: {before:?}") };
 
     cluster.run(change);
     cluster.run("site remove annex");
     cluster.run("send auth.log --to eu-1 --again");
-    assert_eq!(counts(), [once; 3]);
+    assert_eq!(verdicts_by_attacker(&cluster), [once; 3]);
+}
+
+#[test]
+fn retry_that_reaches_only_one_former_division_is_recounted() {
+    let cluster = Cluster::start();
+    cluster.run("site add shop --parent eu --network 45.3.0.0/16");
+    interrupt_request(&cluster);
+    let before = verdicts_by_attacker(&cluster);
+    let [once @ (1..), (1..), 0] = before else { panic!("expected `lab` and `shop`: {before:?}") };
+
+    cluster.nodes.start("ap-1");
+    cluster.settle_all();
+    cluster.nodes.kill("us-1");
+    cluster.settle();
+    for division in ["lab", "shop", "annex"] {
+        cluster.run(&format!("site remove {division}"));
+    }
+    cluster.run("send auth.log --to eu-1 --again");
+    let [estimate, ..] = verdicts_by_attacker(&cluster);
+    // The identity site remembers the attacker, so the second analysis flags all 60 guesses.
+    assert_eq!(estimate, once + 60, "the events of `lab` must have been analyzed again");
+
+    cluster.nodes.start("us-1");
+    let exact = [60, once, once];
+    until("each event counts once", || (verdicts_by_attacker(&cluster) == exact).then_some(()));
 }
 
 #[test]

@@ -13,7 +13,7 @@ mod record;
 mod sample;
 mod triage;
 
-pub use counts::{MAX_COUNTS, RangeCount, SitePart, SourceCount};
+pub use counts::{MAX_COUNTS, Overlap, RangeCount, SitePart, SourceCount};
 pub use record::{Error, ReplicatedFinding};
 pub use sample::{SAMPLE_SIZE, TextSample};
 pub use triage::{LwwRegister, TriageState, TriageStatus, TriageUpdate};

@@ -1,11 +1,11 @@
 //! The single write path, which applies all changes of a batch in one transaction.
 
-use crate::limits::{MAX_FINDINGS, MAX_MATCHES};
+use crate::limits::{MAX_FINDINGS, MAX_HIT_LISTS, MAX_MATCHES};
 use crate::tables::{
-    checkpoints, counts, entities, examples, exceptions, filings, findings, hours, incidents,
+    checkpoints, counts, entities, examples, exceptions, filings, findings, hits, hours, incidents,
     ledger, matches,
 };
-use crate::{EntityState, LedgerEntry, Result, SegmentCount};
+use crate::{EntityState, HitList, LedgerEntry, Result, SegmentCount};
 use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::timeline::Match;
 use domain::{Example, Filings, Finding, FindingId, HourCounts};
@@ -30,6 +30,8 @@ pub struct Commit {
     pub examples: Vec<(FindingId, u32, Example)>,
     /// Events for the timelines of findings. Beyond [`MAX_MATCHES`], the oldest are evicted.
     pub matches: Vec<Match>,
+    /// The offsets that findings have counted. Beyond [`MAX_HIT_LISTS`], the oldest are evicted.
+    pub hits: Vec<HitList>,
     /// Filings, which are merged into the stored ones.
     pub filings: Filings,
     /// Filings to delete, of findings that were replicated from other nodes.
@@ -94,6 +96,9 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     if !commit.examples.is_empty() {
         examples::write(txn, &commit.examples)?;
     }
+    if !commit.hits.is_empty() {
+        hits::write(txn, &commit.hits, MAX_HIT_LISTS)?;
+    }
     if !commit.matches.is_empty() {
         matches::write(txn, &commit.matches, MAX_MATCHES)?;
     }
@@ -110,6 +115,7 @@ pub(crate) fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Resu
         findings::remove(txn, ids)?;
         counts::remove(txn, ids)?;
         examples::remove(txn, ids)?;
+        hits::remove(txn, ids)?;
         matches::remove(txn, ids)?;
         filings::remove(txn, ids)?;
         incidents::remove_triage(txn, ids)?;

@@ -44,6 +44,7 @@ pub use tables::bundles::BundleEntry;
 pub use tables::counts::SegmentCount;
 pub use tables::entities::EntityState;
 pub use tables::findings::{FindingKey, FindingOrder, FindingQuery};
+pub use tables::hits::HitList;
 pub use tables::ledger::{Ledger, LedgerEntry};
 pub use view::StoreView;
 

@@ -50,6 +50,9 @@ pub const MAX_FINDINGS: u64 = 1 << 20;
 /// The maximum number of events in the timelines of findings. They usually take about 1 GB.
 pub const MAX_MATCHES: u64 = 500_000;
 
+/// The maximum number of lists of counted offsets. Each takes between 100 and 700 bytes.
+pub const MAX_HIT_LISTS: u64 = 250_000;
+
 /// The maximum number of findings per query. Paginate with the last finding's key.
 pub const MAX_LISTED_FINDINGS: usize = 10_000;
 

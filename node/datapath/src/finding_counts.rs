@@ -4,7 +4,8 @@
 //! events, because its response was lost. It may not have received its predecessor's counts either.
 //! An owner therefore counts only the ranges of a source that it has analyzed itself, and keeps two
 //! per finding: the latest request, and everything before it. If the latest request is analyzed
-//! again, the successor's range contains it and replaces it. Otherwise the ranges add up.
+//! again, the successor's range contains it and replaces it. Otherwise the ranges add up. Those
+//! that overlap in any other way are [recounted](crate::recount).
 //!
 //! A node without peers, and a cluster with nodes of 0.2.0, keep one cumulative counter per source
 //! and [slice](super::ledger) instead. A verdict that a known counter of either kind covers is not
@@ -14,12 +15,14 @@
 //! durable before the ledger marks their events as analyzed. A node that crashes in between
 //! analyzes the events again and adds nothing.
 
+use crate::limits::MAX_RECORDS_PER_HIT_LIST;
 use crate::sorted::count_unit;
 use cluster::replication::Replication;
 use coordination::findings::{MAX_COUNTS, RangeCount, ReplicatedFinding, SitePart, SourceCount};
 use domain::entity::hash_bytes;
 use domain::{Finding, FindingId};
 use std::collections::BTreeMap;
+use store::HitList;
 
 /// Added to a slice's number to form its segment ID. Earlier releases used node IDs or 0 as
 /// segment IDs; their counts cover other events and must stay separate.
@@ -79,6 +82,28 @@ pub fn records(
     findings.iter().filter_map(record).collect()
 }
 
+/// Returns the offsets of a job's hits, in the form in which they are stored for a recount.
+pub fn hit_lists(mut hits: Vec<FindingHit>, source: &str, part: SitePart) -> Vec<HitList> {
+    hits.sort_unstable_by_key(|hit| (hit.finding, hit.offset));
+
+    let mut lists = Vec::new();
+    for same_finding in hits.chunk_by(|a, b| a.finding == b.finding) {
+        let records: Vec<(u64, u32)> = same_finding
+            .chunk_by(|a, b| a.offset == b.offset)
+            .map(|same_record| (same_record[0].offset, same_record.len() as u32))
+            .collect();
+        lists.extend(records.chunks(MAX_RECORDS_PER_HIT_LIST).map(|records| HitList {
+            finding: same_finding[0].finding,
+            source: hash_bytes(source.as_bytes()),
+            unit: count_unit(source),
+            layout: part.layout,
+            index: part.index,
+            records: records.to_vec(),
+        }));
+    }
+    lists
+}
+
 /// Counts the hits of one job.
 struct Counter {
     source: u64,
@@ -134,7 +159,13 @@ impl Counter {
             end: self.end / self.unit,
             verdicts,
         };
-        let own = ranges.into_iter().filter(|range| range.part == scope.part).collect();
+
+        // Extending a range that has been recounted would outdate the recount.
+        let recounted_until = known.iter().find_map(SourceCount::recounted_until).unwrap_or(0);
+        let own = ranges
+            .into_iter()
+            .filter(|range| range.part == scope.part && range.end > recounted_until)
+            .collect();
         self.combine(own, new, scope, is_crowded)
     }
 

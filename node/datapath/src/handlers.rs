@@ -3,7 +3,7 @@
 use super::checkpoints::{CheckpointStore, CheckpointVersion};
 use super::ingest::{self, AppendRequest};
 use super::lane::respond;
-use super::limits::{MAX_HOUR_DIGESTS, MIN_EVENTS_FOR_COST};
+use super::limits::{MAX_HIT_LISTS_PER_PAGE, MAX_HOUR_DIGESTS, MIN_EVENTS_FOR_COST};
 use super::message::{self, DataRequest, DataResponse, SiteChoice, SiteTarget};
 use super::{DataPath, DataPathUnavailable, RunningState, ledger, triage_time};
 use actors::response::forecaster::{ForecasterMessage, OutlookQuery};
@@ -113,6 +113,12 @@ impl RunningState {
             DataRequest::Verdicts { source, from } => {
                 local.peer_ledgers.copies.read(source, from).await
             }
+            DataRequest::HitLists { finding, source, from } => {
+                let page = move |view: store::StoreView| {
+                    view.hit_lists(finding, source, from, MAX_HIT_LISTS_PER_PAGE)
+                };
+                self.read(page, DataResponse::HitLists).await
+            }
             DataRequest::Logons { site, logons } => local.identity.serve(site, &logons),
             DataRequest::CompareFilings(digests) => self.filings.compare(&digests),
             DataRequest::StoreFilings(filings) => self.filings.merge(filings).await,
@@ -169,6 +175,7 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         | DataRequest::LedgerEnds { .. }
         | DataRequest::LedgerEndsInLayout { .. }
         | DataRequest::Verdicts { .. }
+        | DataRequest::HitLists { .. }
         | DataRequest::Logons { .. }
         | DataRequest::CompareFilings(_)
         | DataRequest::StoreFilings(_)

@@ -42,6 +42,7 @@ mod monitoring;
 mod peer_ledgers;
 pub mod quality;
 mod quota;
+mod recount;
 pub mod registers;
 mod site_owner;
 pub mod sorted;

@@ -137,6 +137,18 @@ pub const LOAD_WINDOW: Duration = Duration::from_secs(60);
 /// idle work would dominate.
 pub const MIN_EVENTS_FOR_CAPACITY: u64 = 2_000;
 
+/// The interval at which findings are searched for overlapping counts, if any finding has changed.
+pub const RECOUNT_INTERVAL: Duration = Duration::from_secs(2);
+
+/// The longest delay between attempts at a recount for which offsets are missing.
+pub const RECOUNT_RETRY_INTERVAL: Duration = Duration::from_secs(3_600);
+
+/// Records per list of counted offsets. The store limits the number of lists.
+pub const MAX_RECORDS_PER_HIT_LIST: usize = 64;
+
+/// Lists of counted offsets per response, which is then below a megabyte.
+pub const MAX_HIT_LISTS_PER_PAGE: usize = 1_024;
+
 /// The interval at which changed filings are sent to the peers. It costs nothing without changes.
 pub const FILING_SYNC_INTERVAL: Duration = Duration::from_millis(250);
 

@@ -18,7 +18,7 @@ use forecast::Outlook;
 use pipeline::explanation::ExplainedVerdict;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use store::{EntityState, LedgerEntry};
+use store::{EntityState, HitList, LedgerEntry};
 
 /// The start of the reason for a [`DataResponse::Retry`] that needs nothing but patience.
 pub const OVER_QUOTA: &str = "the tenant has exceeded its quota";
@@ -196,6 +196,12 @@ pub enum DataRequest {
         source: Text,
         from: u64,
     },
+    /// Returns one page of the offsets that the node has counted, from a sequence number on.
+    HitLists {
+        finding: FindingId,
+        source: u64,
+        from: u64,
+    },
 }
 
 impl DataRequest {
@@ -342,6 +348,8 @@ pub enum DataResponse {
     FilingBuckets(Vec<u8>),
     Filings(Filings),
     Verdicts(VerdictCopies),
+    /// Each list has its sequence number.
+    HitLists(Vec<(u64, HitList)>),
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

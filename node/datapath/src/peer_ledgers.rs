@@ -4,7 +4,7 @@
 //! upgrade. The new owner has no ledger entries for it, and would count its events a second time.
 //! So an owner queries its peers when it first sees a source, and again whenever the source goes
 //! back or the [layout](crate::layout) changes. The ledger of an unreachable peer is unknown;
-//! findings still count each event once, by its offset.
+//! its events are analyzed again, and their findings are [recounted](crate::recount) if necessary.
 
 use super::job::Assignment;
 use super::lane::call;

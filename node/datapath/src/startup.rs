@@ -14,6 +14,7 @@ use super::limits::{
     MAX_COMPLETED_JOBS, MAX_CONCURRENT_EXPLANATIONS, MAX_CONCURRENT_FORECASTS, MAX_QUEUED_DELTAS,
 };
 use super::peer_ledgers::PeerLedgers;
+use super::recount::Recounter;
 use super::registers::Registers;
 use super::site_owner::SiteOwner;
 use super::verdict_copies::CopyStore;
@@ -37,9 +38,22 @@ pub(super) async fn start(
     let (parts, filings, replicators) = open(&mut deps)?;
     let actors = ActorHandles::new(parts.pipeline.shards);
     let (engine, dispatch_loop) = Engine::new(parts.clone(), &actors);
+    let recounter = Recounter {
+        transport: Arc::clone(&parts.transport),
+        view: Arc::clone(&parts.view),
+        findings: Arc::clone(&parts.findings),
+        store: Arc::clone(&deps.store),
+        threads: parts.pipeline.threads,
+        clock: Arc::clone(&parts.pipeline.clock),
+    };
     let services = ClusterServices {
         consensus: deps.consensus,
-        cluster: deps.services.into_iter().chain(replicators).collect(),
+        cluster: deps
+            .services
+            .into_iter()
+            .chain(replicators)
+            .chain([recounter.service()])
+            .collect(),
         dispatcher: Service::once("dealer", Box::pin(async { Ok(dispatch_loop.await?) }))
             .with_observer(engine.queue_gauge())
             .with_observer(observe_state(parts.writer.progress_reader())),

@@ -18,6 +18,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
+use store::Commit;
 use telemetry::FindingTraces;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -210,7 +211,12 @@ impl VerdictWriter {
         let (commit, ledgers) = {
             let state = &mut *lock(&self.state);
             let (mut ledgers, mut names) = (Vec::new(), BTreeMap::new());
+            let mut hits = Vec::new();
             for (job, accounted) in split(state.jobs_of(&record), &record.receipts) {
+                if let Some(scope) = job.scope {
+                    let own = finding_hits(job, accounted);
+                    hits.extend(finding_counts::hit_lists(own, &job.source, scope.part));
+                }
                 let ledger = guard.entries_for(job, accounted).map_err(failed)?;
                 // Events already in the ledger were counted by another node.
                 let source = accounted.first().filter(|_| !ledger.is_empty()).map(|a| a.source);
@@ -221,7 +227,8 @@ impl VerdictWriter {
             // A job number is not a resume position.
             record.checkpoints.clear();
             let name = |id| names.get(&id).cloned().unwrap_or_default();
-            (state.commits.build(record, ledgers.concat(), name)?, ledgers)
+            let commit = state.commits.build(record, ledgers.concat(), name)?;
+            (Commit { hits, ..commit }, ledgers)
         };
         // A fully duplicate job changes nothing. The state lock is free, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {

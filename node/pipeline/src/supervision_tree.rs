@@ -75,7 +75,7 @@ pub const CLUSTER_POLICY: SupervisorPolicy = SupervisorPolicy {
 };
 
 /// The children of the `cluster` branch, in start order.
-pub const SERVICES: [&str; 13] = [
+pub const SERVICES: [&str; 14] = [
     "listener",
     "membership",
     "replication",
@@ -89,6 +89,7 @@ pub const SERVICES: [&str; 13] = [
     "copies",
     "filings",
     "checkpoints",
+    "recounts",
 ];
 
 /// The children of the `learning` branch, in start order.

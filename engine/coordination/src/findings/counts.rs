@@ -3,7 +3,8 @@
 //! A *cumulative* counter holds the verdicts before an offset of a log, and the greater offset wins
 //! a merge. That is exact only if each writer knows its predecessor's count. A [`RangeCount`] also
 //! has a start, so the counts of nodes that could not reach each other add up. A merge drops a
-//! range that another one contains.
+//! range that another one contains. Other ranges that may share events form an [`Overlap`], whose
+//! total is an estimate until the finding has a *recount* for it.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +13,9 @@ pub const MAX_COUNTS: usize = 256;
 
 /// Marks the segment of a [`RangeCount`]. Its start and then its part fill the lower bits.
 const RANGE_FLAG: u64 = 1 << 63;
+
+/// The segment of a recount: the number of distinct verdicts in the ranges before its offset.
+const RECOUNT_SEGMENT: u64 = RANGE_FLAG - 1;
 
 /// The number of verdicts that one log contributed to a finding. Counts are tied to offsets, so
 /// rereading a log never counts an event twice.
@@ -28,7 +32,7 @@ pub struct SourceCount {
 }
 
 /// The events of a site that one owner analyzes.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SitePart {
     /// Identifies the way in which the site is divided. It is 0 for an undivided site.
     pub layout: u16,
@@ -59,9 +63,66 @@ impl RangeCount {
         let segment = RANGE_FLAG | self.start << SitePart::BITS | part;
         SourceCount { source, segment, offset: self.end, verdicts: self.verdicts }
     }
+
+    fn may_share_events(&self, other: &Self) -> bool {
+        let are_siblings = self.part.layout == other.part.layout && self.part != other.part;
+        !are_siblings && self.start < other.end && other.start < self.end
+    }
+
+    const fn crosses(&self, position: u64) -> bool {
+        self.start < position && position < self.end
+    }
+}
+
+/// The beginning of a source, up to the last ranges that may have counted the same events.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Overlap {
+    pub source: u64,
+    /// A position that no range crosses.
+    pub end: u64,
+    /// All ranges before `end`.
+    pub ranges: Vec<RangeCount>,
+}
+
+impl Overlap {
+    /// Returns the overlaps in a finding's counters, whether or not they have been recounted.
+    pub fn all_in(counts: &[SourceCount]) -> impl Iterator<Item = Self> {
+        counts.chunk_by(|a, b| a.source == b.source).filter_map(Self::in_source)
+    }
+
+    fn in_source(counts: &[SourceCount]) -> Option<Self> {
+        // Nobody knows which events a cumulative counter includes.
+        if counts.iter().any(|count| count.segment < RECOUNT_SEGMENT) {
+            return None;
+        }
+
+        let ranges = || counts.iter().filter_map(SourceCount::range);
+        let mut end = counts.iter().find_map(SourceCount::recounted_until);
+        for (index, range) in ranges().enumerate() {
+            if ranges().take(index).any(|earlier| earlier.may_share_events(&range)) {
+                end = end.max(Some(range.end));
+            }
+        }
+
+        // The ranges are sorted by their start, so one pass suffices.
+        let end =
+            ranges().fold(end?, |end, range| if range.crosses(end) { range.end } else { end });
+        let ranges = ranges().filter(|range| range.end <= end).collect();
+        Some(Self { source: counts[0].source, end, ranges })
+    }
+
+    /// Returns the counter which says that these ranges hold `verdicts` distinct verdicts.
+    pub const fn recount(&self, verdicts: u64) -> SourceCount {
+        SourceCount { source: self.source, segment: RECOUNT_SEGMENT, offset: self.end, verdicts }
+    }
 }
 
 impl SourceCount {
+    /// Returns the position before which this counter replaces all ranges, if it is a recount.
+    pub fn recounted_until(&self) -> Option<u64> {
+        (self.segment == RECOUNT_SEGMENT).then_some(self.offset)
+    }
+
     /// Returns the range, unless this counter is cumulative.
     pub fn range(&self) -> Option<RangeCount> {
         let bits = self.segment.checked_sub(RANGE_FLAG)?;
@@ -112,11 +173,31 @@ pub(super) fn merge(counts: &mut Vec<SourceCount>, new: SourceCount) -> bool {
 }
 
 /// Returns the number of distinct verdicts in a sorted list.
+pub(super) fn total(counts: &[SourceCount]) -> u64 {
+    counts.chunk_by(|a, b| a.source == b.source).map(source_total).fold(0, u64::saturating_add)
+}
+
+fn source_total(counts: &[SourceCount]) -> u64 {
+    let Some(end) = counts.iter().find_map(SourceCount::recounted_until) else {
+        return estimate(counts);
+    };
+
+    // An owner may have extended a range before it received the recount.
+    let is_outdated = counts.iter().filter_map(SourceCount::range).any(|range| range.crosses(end));
+    let applies = |count: &SourceCount| match count.range() {
+        Some(range) => is_outdated || range.end > end,
+        None => !is_outdated || count.segment != RECOUNT_SEGMENT,
+    };
+    let applicable: Vec<SourceCount> = counts.iter().copied().filter(applies).collect();
+    estimate(&applicable)
+}
+
+/// Adds up the counters of one source. The result is exact unless they have an [`Overlap`].
 ///
 /// Ranges that start at the same offset in different layouts stem from a request that was analyzed
 /// again after its site had been divided differently. The fullest attempt counts.
-pub(super) fn total(counts: &[SourceCount]) -> u64 {
-    let origin = |count: &SourceCount| (count.source, count.range().map(|range| range.start));
+fn estimate(counts: &[SourceCount]) -> u64 {
+    let origin = |count: &SourceCount| count.range().map(|range| range.start);
     let layout = |count: &SourceCount| count.range().map(|range| range.part.layout);
     let sum = |attempt: &[SourceCount]| {
         attempt.iter().map(|count| count.verdicts).fold(0, u64::saturating_add)
@@ -154,6 +235,31 @@ mod tests {
         let part = SitePart { layout: SitePart::MAX_LAYOUT, index: u8::MAX - 1 };
         let range = RangeCount { part, start: RangeCount::MAX_START, end: u64::MAX, verdicts: 7 };
         assert_eq!(range.in_source(1).range(), Some(range));
+    }
+
+    fn range(layout: u16, index: u8, start: u64, end: u64) -> SourceCount {
+        RangeCount { part: SitePart { layout, index }, start, end, verdicts: 10 }.in_source(1)
+    }
+
+    #[test]
+    fn parts_of_one_layout_and_adjacent_ranges_have_no_overlap() {
+        let counts = merged([range(0, 0, 0, 50), range(1, 0, 50, 90), range(1, 1, 50, 90)]);
+        assert_eq!(Overlap::all_in(&counts).next(), None);
+    }
+
+    #[test]
+    fn recount_replaces_its_ranges_until_one_grows_beyond_it() {
+        let mut counts = merged([range(1, 1, 0, 50), range(2, 0, 1, 40), range(2, 0, 50, 90)]);
+        let overlap = Overlap::all_in(&counts).next().unwrap();
+        assert_eq!((overlap.end, overlap.ranges.len()), (50, 2));
+
+        merge(&mut counts, overlap.recount(13));
+        assert_eq!(total(&counts), 23);
+        assert_eq!(Overlap::all_in(&counts).next(), Some(overlap));
+
+        merge(&mut counts, SourceCount { verdicts: 20, ..range(2, 0, 1, 90) });
+        assert_eq!(total(&counts), 30);
+        assert_eq!(Overlap::all_in(&counts).next().unwrap().end, 90);
     }
 
     proptest! {

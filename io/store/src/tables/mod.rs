@@ -11,6 +11,7 @@ pub mod examples;
 pub mod exceptions;
 pub mod filings;
 pub mod findings;
+pub mod hits;
 pub mod hours;
 pub mod incidents;
 pub mod labels;
@@ -51,6 +52,8 @@ pub(crate) const ALL: &[&dyn AnyTable] = &[
     &exceptions::TABLE,
     &exceptions::SUPPRESSED,
     &filings::TABLE,
+    &hits::TABLE,
+    &hits::ORDER,
     &hours::TABLE,
     &incidents::TABLE,
     &incidents::TRIAGE,
