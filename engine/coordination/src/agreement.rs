@@ -92,12 +92,17 @@ pub struct VoteTally {
     pub failed: BTreeSet<Subject>,
 }
 
+#[derive(Clone, Debug)]
+struct ReceivedReport {
+    received_at: Duration,
+    report: FailureReport,
+}
+
 /// The latest report of each voter. Without reports, nothing counts as failed.
 #[derive(Clone, Debug, Default)]
 pub struct FailureAgreement {
     voters: BTreeSet<Subject>,
-    /// Arrival time and report, by voter.
-    reports: BTreeMap<Subject, (Duration, FailureReport)>,
+    reports: BTreeMap<Subject, ReceivedReport>,
     rejected: u64,
 }
 
@@ -128,7 +133,7 @@ impl FailureAgreement {
             self.rejected += 1;
             return Err(error);
         }
-        self.reports.insert(report.voter.clone(), (now, report));
+        self.reports.insert(report.voter.clone(), ReceivedReport { received_at: now, report });
         Ok(())
     }
 
@@ -145,18 +150,22 @@ impl FailureAgreement {
     pub fn tally(&self, now: Duration) -> VoteTally {
         let mut tally = VoteTally { majority: self.majority(), ..VoteTally::default() };
         for voter in &self.voters {
-            match self.fresh_report(now, voter) {
-                None => drop(tally.silent.insert(voter.clone())),
-                Some(report) if self.is_deaf(report) => drop(tally.deaf.insert(voter.clone())),
-                Some(report) => {
-                    tally.sound += 1;
-                    for subject in report.dead.iter().filter(|s| *s != voter) {
-                        *tally.dead_votes.entry(subject.clone()).or_default() += 1;
-                    }
-                }
+            let Some(report) = self.fresh_report(now, voter) else {
+                tally.silent.insert(voter.clone());
+                continue;
+            };
+            if self.is_deaf(report) {
+                tally.deaf.insert(voter.clone());
+                continue;
+            }
+
+            tally.sound += 1;
+            for subject in report.dead.iter().filter(|subject| *subject != voter) {
+                *tally.dead_votes.entry(subject.clone()).or_default() += 1;
             }
         }
-        let agreed = tally.dead_votes.iter().filter(|(_, n)| **n >= tally.majority);
+
+        let agreed = tally.dead_votes.iter().filter(|(_, votes)| **votes >= tally.majority);
         tally.failed = agreed.map(|(subject, _)| subject.clone()).collect();
         if tally.sound >= tally.majority {
             tally.failed.extend(tally.deaf.iter().cloned());
@@ -189,14 +198,15 @@ impl FailureAgreement {
         if report.dead.len() > MAX_SUBJECTS {
             return Some(Error::TooMany(report.dead.len()));
         }
-        let known = self.reports.get(&report.voter).map(|(_, r)| r.number);
-        let known = known.filter(|known| report.number <= *known)?;
-        Some(Error::Stale { voter: report.voter.clone(), given: report.number, known })
+
+        let known = self.reports.get(&report.voter)?.report.number;
+        let given = report.number;
+        (given <= known).then(|| Error::Stale { voter: report.voter.clone(), given, known })
     }
 
     fn fresh_report(&self, now: Duration, voter: &Subject) -> Option<&FailureReport> {
-        let (at, report) = self.reports.get(voter)?;
-        (now.saturating_sub(*at) < REPORT_TTL).then_some(report)
+        let ReceivedReport { received_at, report } = self.reports.get(voter)?;
+        (now.saturating_sub(*received_at) < REPORT_TTL).then_some(report)
     }
 
     /// Returns whether the voter hears fewer than a majority, counting itself.
@@ -212,13 +222,18 @@ pub fn dead_subjects(nodes: &Nodes, dead: &BTreeSet<u64>) -> BTreeSet<Subject> {
     if dead.is_empty() {
         return subjects;
     }
+
     for region in nodes.regions() {
-        let mut members =
-            nodes.members().iter().filter(|(_, n)| n.admitted && n.region == *region).peekable();
+        let mut members = nodes
+            .members()
+            .iter()
+            .filter(|(_, node)| node.admitted && node.region == *region)
+            .peekable();
         if members.peek().is_some() && members.all(|(id, _)| dead.contains(id)) {
             subjects.insert(Subject::Region(region.clone()));
         }
     }
+
     let present = dead.iter().filter(|id| nodes.members().contains_key(id));
     subjects.extend(present.map(|id| Subject::Node(*id)));
     subjects

@@ -73,7 +73,10 @@ pub fn respond(
     match message {
         SyncMessage::Partitions(theirs) => diff_partitions(state, &theirs),
         // Rotate the first partition, so that an unrepairable one does not starve the others.
-        SyncMessage::Buckets(theirs) => diff_buckets(state, &theirs, (now.micros() >> 10) as usize),
+        SyncMessage::Buckets(theirs) => {
+            let rough_millis = (now.micros() >> 10) as usize;
+            diff_buckets(state, &theirs, rough_millis)
+        }
         SyncMessage::Hashes(theirs) => diff_records(state, theirs),
         SyncMessage::Records { records, wanted } => {
             // Look up the wanted records first, because merging changes their hashes.
@@ -98,28 +101,39 @@ impl SyncOutcome {
     }
 }
 
+/// Returns the positions at which two lists of digests differ.
+fn differing_positions(mine: &[u64], theirs: &[u64]) -> impl Iterator<Item = u8> {
+    (0..=u8::MAX)
+        .zip(mine.iter().zip(theirs))
+        .filter(|(_, (mine, theirs))| mine != theirs)
+        .map(|(position, _)| position)
+}
+
+/// Returns the bucket digests of the partitions that differ.
 fn diff_partitions(state: &FindingReplica, theirs: &[u64]) -> SyncOutcome {
-    let mine = state.digests().partitions();
-    let differ = (0..=u8::MAX).zip(mine.iter().zip(theirs)).filter(|(_, (a, b))| a != b);
-    let differ = differ.filter(|(p, _)| *p != 7 || !is_live(Mutant::PartitionNotCompared));
-    let differing: Vec<(u8, Vec<u64>)> =
-        differ.map(|(p, _)| (p, state.digests().buckets(p).to_vec())).collect();
+    let digests = state.digests();
+    let differing: Vec<(u8, Vec<u64>)> = differing_positions(digests.partitions(), theirs)
+        .filter(|partition| *partition != 7 || !is_live(Mutant::PartitionNotCompared))
+        .map(|partition| (partition, digests.buckets(partition).to_vec()))
+        .collect();
+
     let message = (!differing.is_empty()).then_some(SyncMessage::Buckets(differing));
     SyncOutcome::new(message, false)
 }
 
 /// Returns the record hashes of the buckets that differ, starting at partition index `turn`.
 fn diff_buckets(state: &FindingReplica, theirs: &[(u8, Vec<u64>)], turn: usize) -> SyncOutcome {
-    let (mut differing, mut compared) = (Vec::new(), 0);
     let theirs = &theirs[..theirs.len().min(FANOUT)];
     let (later, first) = theirs.split_at(turn % theirs.len().max(1));
+
+    let mut differing = Vec::new();
+    let mut compared = 0;
     for (partition, digests) in first.iter().chain(later) {
         let mine = state.digests().buckets(*partition);
-        let pairs = (0..=u8::MAX).zip(mine.iter().zip(digests));
-        for (bucket, _) in pairs.filter(|(_, (a, b))| a != b) {
+        for bucket in differing_positions(mine, digests) {
             let bucket_id = BucketId { partition: *partition, bucket };
-            let all = state.bucket(bucket_id).map(|(_, hash)| hash);
-            let local: Vec<u64> = all.take(MAX_HASHES).collect();
+            let hashes = state.bucket(bucket_id).map(|(_, hash)| hash);
+            let local: Vec<u64> = hashes.take(MAX_HASHES).collect();
             if compared > 0 && compared + local.len() > MAX_HASHES {
                 return SyncOutcome::new(Some(SyncMessage::Hashes(differing)), true);
             }
@@ -127,24 +141,32 @@ fn diff_buckets(state: &FindingReplica, theirs: &[(u8, Vec<u64>)], turn: usize) 
             differing.push((bucket_id, local));
         }
     }
-    SyncOutcome::new((!differing.is_empty()).then_some(SyncMessage::Hashes(differing)), false)
+
+    let message = (!differing.is_empty()).then_some(SyncMessage::Hashes(differing));
+    SyncOutcome::new(message, false)
 }
 
 /// Sends the records that the peer lacks and requests those missing here. A record that differs
 /// goes both ways, because each side may have updates that the other lacks.
 fn diff_records(state: &FindingReplica, theirs: Vec<(BucketId, Vec<u64>)>) -> SyncOutcome {
-    let (mut lacking, mut wanted) = (Vec::new(), Vec::new());
+    let mut to_send = Vec::new();
+    let mut wanted = Vec::new();
     for (bucket_id, remote) in theirs.into_iter().take(MAX_HASHES) {
-        let mut remote: BTreeSet<u64> = remote.into_iter().collect();
-        lacking
-            .extend(state.bucket(bucket_id).filter(|(_, hash)| !remote.remove(hash)).map(|r| r.0));
-        wanted.extend(remote.into_iter().map(|hash| (bucket_id, hash)));
+        let mut only_remote: BTreeSet<u64> = remote.into_iter().collect();
+        for (id, hash) in state.bucket(bucket_id) {
+            if !only_remote.remove(&hash) {
+                to_send.push(id);
+            }
+        }
+        wanted.extend(only_remote.into_iter().map(|hash| (bucket_id, hash)));
     }
+
     let truncated = wanted.len() > MAX_WANTED;
     let lacks = !wanted.is_empty() && state.is_full();
     // A full replica requests nothing. The peer sends updates to known findings unprompted.
     wanted.truncate(if state.is_full() { 0 } else { MAX_WANTED });
-    let mut outcome = send_records(state, lacking, wanted);
+
+    let mut outcome = send_records(state, to_send, wanted);
     outcome.truncated |= truncated;
     outcome.lacks |= lacks;
     outcome
@@ -157,6 +179,7 @@ fn wanted_ids(state: &FindingReplica, wanted: &[(BucketId, u64)]) -> Vec<Finding
     for (bucket_id, hash) in wanted.iter().take(MAX_WANTED) {
         by_bucket.entry(*bucket_id).or_default().insert(*hash);
     }
+
     let matching = |(bucket_id, hashes): (BucketId, BTreeSet<u64>)| {
         let bucket = state.bucket(bucket_id);
         bucket.filter(move |(_, hash)| hashes.contains(hash)).map(|(id, _)| id)
@@ -170,7 +193,9 @@ fn send_records(
     ids: Vec<FindingId>,
     wanted: Vec<(BucketId, u64)>,
 ) -> SyncOutcome {
-    let (mut records, mut bytes, mut truncated) = (Vec::new(), 0, false);
+    let mut records = Vec::new();
+    let mut bytes = 0;
+    let mut truncated = false;
     for (record, size) in ids.into_iter().filter_map(|id| state.get_with_size(id)) {
         bytes += size;
         truncated = bytes > MAX_RECORD_BYTES && !records.is_empty();
@@ -179,6 +204,7 @@ fn send_records(
         }
         records.push(record.clone());
     }
+
     let has_content = !records.is_empty() || !wanted.is_empty();
     SyncOutcome::new(has_content.then_some(SyncMessage::Records { records, wanted }), truncated)
 }

@@ -77,7 +77,7 @@ pub struct Move {
 
 impl Move {
     pub const fn command(&self) -> Command {
-        let (workload, expected_epoch) = (self.workload, self.expected_epoch);
+        let Self { workload, expected_epoch, .. } = *self;
         Command::AssignWorkload { workload, owner: Some(self.to), expected_epoch }
     }
 }
@@ -102,16 +102,19 @@ pub struct BalanceRound {
 impl Display for BalanceRound {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         writeln!(f, "balance {}", self.before)?;
-        self.moves.iter().try_for_each(|m| writeln!(f, "{m}"))?;
         if self.moves.is_empty() {
-            Ok(())
-        } else {
-            writeln!(f, "balance after moves {}", self.after)
+            return Ok(());
         }
+
+        for step in &self.moves {
+            writeln!(f, "{step}")?;
+        }
+        writeln!(f, "balance after moves {}", self.after)
     }
 }
 
-/// `moved` holds the time of each workload's last owner change, on the same clock as `now`.
+/// Plans the moves that raise the score most. `moved` holds the time of each workload's last owner
+/// change, on the same clock as `now`.
 pub fn plan_round(
     log: &ControlLog,
     conditions: &ClusterConditions,
@@ -122,9 +125,12 @@ pub fn plan_round(
     let mut placement = Placement::new(log, conditions);
     let mut sums = ScoreSums::new(&placement, latency);
     let before = sums.score();
-    let settled = |n: &u32| moved.get(n).is_none_or(|at| now.saturating_sub(*at) >= MOVE_COOLDOWN);
+
+    let has_cooled_down =
+        |number: &u32| moved.get(number).is_none_or(|at| now.saturating_sub(*at) >= MOVE_COOLDOWN);
     let mut movable: BTreeSet<u32> =
-        placement.workloads.iter().map(|(number, _)| *number).filter(settled).collect();
+        placement.workloads.iter().map(|(number, _)| *number).filter(has_cooled_down).collect();
+
     let mut moves = Vec::new();
     while moves.len() < MAX_MOVES
         && let Some(best) = best_move(&placement, &sums, latency, &movable)
@@ -134,6 +140,7 @@ pub fn plan_round(
         sums.apply(&placement, latency, &best);
         moves.push(best);
     }
+
     let after = sums.score();
     if after.value() - before.value() < MIN_ROUND_GAIN {
         return BalanceRound { before, after: before, moves: Vec::new() };
@@ -159,18 +166,23 @@ fn best_move(
     let mut best: Option<Move> = None;
     for number in movable {
         let workload = placement.log.workloads().all().get(number)?;
-        let Some(from) = workload.owner.filter(|o| placement.is_healthy(*o)) else { continue };
+        let Some(from) = workload.owner.filter(|owner| placement.is_healthy(*owner)) else {
+            continue;
+        };
+
         for region in candidate_regions(placement, *number, workload, from, latency) {
             for to in placement.candidates(Some(region)).filter(|to| *to != from) {
                 let demand = placement.conditions.demand(*number);
                 if placement.fill_with(to, demand) > MAX_FAILBACK_FILL {
                     continue;
                 }
+
                 let expected_epoch = workload.epoch;
-                let new = Move { workload: *number, from, to, expected_epoch, gain: 0.0 };
-                let gain = sums.gain(placement, latency, &new);
-                if gain >= best.as_ref().map_or(MIN_MOVE_GAIN, |b| b.gain.next_up()) {
-                    best = Some(Move { gain, ..new });
+                let candidate = Move { workload: *number, from, to, expected_epoch, gain: 0.0 };
+                let gain = sums.gain(placement, latency, &candidate);
+                let required_gain = best.as_ref().map_or(MIN_MOVE_GAIN, |best| best.gain.next_up());
+                if gain >= required_gain {
+                    best = Some(Move { gain, ..candidate });
                 }
             }
         }
@@ -191,22 +203,32 @@ fn candidate_regions<'a>(
 ) -> Vec<&'a Text> {
     let Some(current) = placement.region(from) else { return Vec::new() };
     let Workload { home, failover, .. } = workload;
+    let demand = placement.conditions.demand(number);
+    let has_state = |region| placement.conditions.has_state(number, region);
+
     let mut candidates = Vec::new();
     if current == home || current == failover {
         candidates.push(current);
     }
-    let demand = placement.conditions.demand(number);
-    let has_state = |region| placement.conditions.has_state(number, region);
     if current != home && has_state(home) {
         candidates.push(home);
     }
-    let full = || placement.fill_with(from, 0) > MAX_FILL;
-    let no_room = || placement.least_full(Some(home), demand, MAX_FAILBACK_FILL).is_none();
-    if current == home && failover != home && has_state(failover) && full() && no_room() {
+    let is_overloaded = || placement.fill_with(from, 0) > MAX_FILL;
+    let is_home_full = || placement.least_full(Some(home), demand, MAX_FAILBACK_FILL).is_none();
+    if current == home
+        && failover != home
+        && has_state(failover)
+        && is_overloaded()
+        && is_home_full()
+    {
         candidates.push(failover);
     }
-    let now = latency.round_trip(home, current);
-    candidates.retain(|r| latency.is_within_bound(home, r) || latency.round_trip(home, r) <= now);
+
+    let current_round_trip = latency.round_trip(home, current);
+    candidates.retain(|region| {
+        latency.is_within_bound(home, region)
+            || latency.round_trip(home, region) <= current_round_trip
+    });
     candidates
 }
 

@@ -85,7 +85,8 @@ impl HybridClock {
     /// Returns a stamp for wall time `now` that is greater than all issued or observed so far.
     pub fn tick(&mut self, now: Timestamp) -> Stamp {
         if now > self.wall {
-            (self.wall, self.counter) = (now, 0);
+            self.wall = now;
+            self.counter = 0;
         } else if let Some(next) = self.counter.checked_add(1) {
             self.counter = next;
         } else {
@@ -99,7 +100,8 @@ impl HybridClock {
     pub fn advance_past(&mut self, floor: Timestamp) {
         let lifted = lifted(floor);
         if self.wall <= lifted {
-            (self.wall, self.counter) = (lifted, u32::MAX);
+            self.wall = lifted;
+            self.counter = u32::MAX;
         }
     }
 
@@ -110,9 +112,11 @@ impl HybridClock {
         if seconds > MAX_SKEW_SECS {
             return Err(StampTooFarAhead { node: stamp.replica.node, seconds });
         }
-        let newer = (stamp.wall, stamp.counter) > (self.wall, self.counter);
-        if newer && !is_live(Mutant::ClockIgnoresOthers) {
-            (self.wall, self.counter) = (stamp.wall, stamp.counter);
+
+        let is_newer = (stamp.wall, stamp.counter) > (self.wall, self.counter);
+        if is_newer && !is_live(Mutant::ClockIgnoresOthers) {
+            self.wall = stamp.wall;
+            self.counter = stamp.counter;
         }
         Ok(())
     }

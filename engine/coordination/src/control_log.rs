@@ -56,8 +56,9 @@ use access::{AuthenticatedCaller, TokenId, TokenKind};
 use clients::ReplyCache;
 use domain::Timestamp;
 use features::{Feature, FeatureLevel};
-use reply::ApplyResult;
+use reply::{ApplyResult, in_use};
 use serde::{Deserialize, Serialize};
+use sites::NewSite;
 use std::collections::BTreeSet;
 
 /// The replicated state as of one log index.
@@ -106,10 +107,11 @@ impl ControlLog {
     /// repeated request only advances `applied` and gets its original reply.
     pub fn apply(&mut self, index: u64, request: &CommandRequest) -> CommandReply {
         self.applied = self.applied.max(index);
-        let (client, sequence) = (request.client, request.sequence);
+        let CommandRequest { client, sequence, .. } = *request;
         if let Some(reply) = self.clients.lookup(index, client, sequence) {
             return reply;
         }
+
         let reply = self.execute(index, &request.command).unwrap_or_else(CommandReply::Refused);
         self.update_tenants(&request.command);
         self.clients.insert(index, client, sequence, reply.clone());
@@ -209,9 +211,12 @@ impl ControlLog {
     /// Returns the feature level that every member is known to support. Older releases record no
     /// level, so theirs is inferred from the features that the log already uses.
     pub fn level(&self) -> FeatureLevel {
-        let is_legacy = || self.needs_format_4() || self.exceptions != Exceptions::default();
-        self.level
-            .unwrap_or_else(|| if is_legacy() { FeatureLevel::LEGACY } else { FeatureLevel::BASE })
+        if let Some(level) = self.level {
+            return level;
+        }
+
+        let is_legacy = self.needs_format_4() || self.exceptions != Exceptions::default();
+        if is_legacy { FeatureLevel::LEGACY } else { FeatureLevel::BASE }
     }
 
     /// Returns whether every member is known to support `feature`.
@@ -219,6 +224,7 @@ impl ControlLog {
         self.level() >= feature.level()
     }
 
+    /// Returns whether the log holds state that snapshot formats 1 to 3 cannot represent.
     fn needs_format_4(&self) -> bool {
         self.documents != Documents::default()
             || self.access != AccessControl::default()
@@ -275,9 +281,9 @@ impl ControlLog {
                 self.documents.put(index, name, *expected, *hash, by)
             }
             Command::PutRun { id, expected, state, outcome, lasts } => {
-                let run = RunRecord { version: index, state: state.clone(), ended: None };
-                let now = self.eviction_time(*lasts);
-                self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)), now)
+                let ended = outcome.is_some().then_some(*lasts);
+                let run = RunRecord { version: index, state: state.clone(), ended };
+                self.runs.put(id, *expected, run, outcome.as_ref(), self.eviction_time(*lasts))
             }
             Command::PutTenant { name, settings } => self.put_tenant(name, settings),
             Command::RemoveTenant { name } => self.remove_tenant(name),
@@ -319,9 +325,14 @@ impl ControlLog {
                 Err(Rejection::Barred(name.clone()))
             }
             Command::JoinNode { node, name, region, address, incarnation } => {
-                let (name, region, address) = (name.clone(), region.clone(), address.clone());
-                let incarnation = *incarnation;
-                self.nodes.join(*node, Node { name, region, address, incarnation, admitted: false })
+                let member = Node {
+                    name: name.clone(),
+                    region: region.clone(),
+                    address: address.clone(),
+                    incarnation: *incarnation,
+                    admitted: false,
+                };
+                self.nodes.join(*node, member)
             }
             Command::AdmitNode { node } => self.nodes.admit(*node),
             Command::LeaveNode { node } => self.leave(*node),
@@ -341,11 +352,10 @@ impl ControlLog {
     }
 
     fn change_workloads(&mut self, command: &Command) -> ApplyResult {
-        let (workloads, nodes) = (&mut self.workloads, &self.nodes);
+        let Self { workloads, nodes, .. } = self;
         match command {
             Command::DefineWorkload { workload, shards, home, failover } => {
-                let (shards, home, failover) = (shards.clone(), home.clone(), failover.clone());
-                let new = Workload { shards, home, failover, owner: None, epoch: 0 };
+                let new = Workload::unowned(shards.clone(), home, failover);
                 workloads.define(*workload, new, nodes)
             }
             Command::PlaceWorkload { workload, home, failover } => {
@@ -371,23 +381,18 @@ impl ControlLog {
                 let Some(site) = self.sites.all().get(workload) else {
                     return workloads.remove(*workload, *expected_epoch);
                 };
-                let (number, name) = (workload.to_string().into(), site.name.clone());
-                Err(Rejection::InUse(ObjectKind::Workload, number, ObjectKind::Site, name))
+                Err(in_use(ObjectKind::Workload, workload, ObjectKind::Site, &site.name))
             }
             Command::AddSite { name, home, parent, settings } => {
-                self.sites.add((name, home, parent.as_ref()), settings, (workloads, nodes))
+                let site = NewSite { name, home, parent: parent.as_ref(), settings };
+                self.sites.add(site, workloads, nodes)
             }
             Command::UpdateSite { name, settings } => {
-                self.sites.update(name, settings, (workloads, nodes))
+                self.sites.update(name, settings, workloads, nodes)
             }
-            Command::RemoveSite { name } => match self.tenants.using_site(name).cloned() {
-                Some(tenant) => Err(Rejection::InUse(
-                    ObjectKind::Site,
-                    name.clone(),
-                    ObjectKind::Tenant,
-                    tenant,
-                )),
-                None => self.sites.remove(name, (workloads, nodes), &self.access),
+            Command::RemoveSite { name } => match self.tenants.using_site(name) {
+                Some(tenant) => Err(in_use(ObjectKind::Site, name, ObjectKind::Tenant, tenant)),
+                None => self.sites.remove(name, workloads, nodes, &self.access),
             },
             _ => Ok(CommandReply::Unchanged),
         }
@@ -401,11 +406,13 @@ impl ControlLog {
     }
 
     fn change_access(&mut self, command: &Command) -> ApplyResult {
-        let max_users = match self.supports(Feature::ManyUsers) {
-            true => limits::MAX_USERS,
-            false => limits::LEGACY_MAX_USERS,
+        let max_users = if self.supports(Feature::ManyUsers) {
+            limits::MAX_USERS
+        } else {
+            limits::LEGACY_MAX_USERS
         };
-        let (access, reach) = (&mut self.access, &mut self.reach);
+        let Self { access, reach: scopes, .. } = self;
+
         match command {
             Command::PutPerson { name, role, locked, now } => {
                 access.put_user(name, *role, *locked, *now, max_users)
@@ -415,12 +422,14 @@ impl ControlLog {
             Command::AddPass { id, pass } => access.add_token(*id, pass),
             Command::EndPass(id) => access.revoke(*id),
             Command::UseLink { link, session, now, until } => {
-                let regions = reach.for_token(link);
+                let regions = scopes.for_token(link);
                 let name = access.tokens().get(link).map(|pass| pass.name.clone());
-                let new = name.filter(|name| !access.users().contains_key(name));
+                let new_user = name.filter(|name| !access.users().contains_key(name));
                 let reply = access.redeem_link(*link, *session, *now, *until, max_users)?;
                 // An existing user keeps their region scope, like their role.
-                new.map(|name| reach.set_user(&name, &regions));
+                if let Some(name) = new_user {
+                    scopes.set_user(&name, &regions);
+                }
                 Ok(reply)
             }
             Command::PutPersonIn { name, role, regions, locked, now } => {
@@ -428,12 +437,12 @@ impl ControlLog {
                 let is_locked = access.users().get(name).is_some_and(|person| person.locked);
                 let reply =
                     access.put_user(name, *role, locked.unwrap_or(is_locked), *now, max_users)?;
-                Ok(if reach.set_user(name, regions) { CommandReply::Done } else { reply })
+                Ok(if scopes.set_user(name, regions) { CommandReply::Done } else { reply })
             }
             Command::AddPassIn { id, pass, regions } => {
                 RegionScopes::check(regions, &self.nodes)?;
                 let reply = access.add_token(*id, pass)?;
-                reach.set_token(*id, regions);
+                scopes.set_token(*id, regions);
                 Ok(reply)
             }
             _ => Ok(CommandReply::Unchanged),
@@ -441,7 +450,7 @@ impl ControlLog {
     }
 
     fn on_bundle(&mut self, index: u64, command: &Command) -> ApplyResult {
-        let (bundles, epoch) = (&mut self.bundles, &mut self.epoch);
+        let Self { bundles, epoch, .. } = self;
         match command {
             Command::RegisterBundle { hash, evidence } => bundles.register(index, *hash, evidence),
             Command::ShadowBundle { version, evidence } => {
@@ -462,7 +471,9 @@ impl ControlLog {
             Command::RetireBundle { version } => {
                 let flag = bundles.all().get(version).map(|bundle| signature_flag(&bundle.hash));
                 let reply = bundles.retire(*version)?;
-                flag.map(|flag| self.settings.set_flag(&flag, None));
+                if let Some(flag) = flag {
+                    _ = self.settings.set_flag(&flag, None);
+                }
                 Ok(reply)
             }
             _ => Ok(CommandReply::Unchanged),
@@ -492,21 +503,20 @@ impl ControlLog {
     }
 
     fn remove_region(&mut self, region: &domain::Text) -> ApplyResult {
-        let workload =
-            self.workloads.placed_in(region).map(|w| (ObjectKind::Workload, u64::from(w)));
-        let bundle = self.bundles.canary_in(region).map(|b| (ObjectKind::Bundle, b));
-        if let Some((noun, number)) = workload.or(bundle) {
-            let number = number.to_string().into();
-            return Err(Rejection::InUse(ObjectKind::Region, region.clone(), noun, number));
+        if let Some(workload) = self.workloads.placed_in(region) {
+            return Err(in_use(ObjectKind::Region, region, ObjectKind::Workload, workload));
+        }
+        if let Some(version) = self.bundles.canary_in(region) {
+            return Err(in_use(ObjectKind::Region, region, ObjectKind::Bundle, version));
         }
         self.nodes.remove_region(region)
     }
 
     fn leave(&mut self, node: u64) -> ApplyResult {
         if let Some(workload) = self.workloads.owned_by(node) {
-            let (node, workload) = (node.to_string().into(), workload.to_string().into());
-            return Err(Rejection::InUse(ObjectKind::Node, node, ObjectKind::Workload, workload));
+            return Err(in_use(ObjectKind::Node, node, ObjectKind::Workload, workload));
         }
+
         let reply = self.nodes.leave(node)?;
         self.bundles.node_left(node);
         self.settings.node_left(node);

@@ -12,6 +12,10 @@ use serde::{Deserialize, Serialize};
 /// fifteen. The partition digests take 2 KiB.
 pub const FANOUT: usize = 256;
 
+// An id's first byte is its partition, and the second its bucket.
+const PARTITION_SHIFT: u32 = 120;
+const BUCKET_SHIFT: u32 = 112;
+
 /// The key of a cluster's digests; see [`derive_key`].
 pub type DigestKey = [u8; 32];
 
@@ -35,15 +39,17 @@ pub struct BucketId {
 impl BucketId {
     /// Returns the bucket of an id. Ids are hashes, so their leading bits are uniform.
     pub const fn from_id(id: FindingId) -> Self {
-        Self { partition: (id.0 >> 120) as u8, bucket: (id.0 >> 112) as u8 }
+        Self { partition: (id.0 >> PARTITION_SHIFT) as u8, bucket: (id.0 >> BUCKET_SHIFT) as u8 }
     }
 
     pub const fn first(self) -> FindingId {
-        FindingId((self.partition as u128) << 120 | (self.bucket as u128) << 112)
+        FindingId(
+            (self.partition as u128) << PARTITION_SHIFT | (self.bucket as u128) << BUCKET_SHIFT,
+        )
     }
 
     pub const fn last(self) -> FindingId {
-        FindingId(self.first().0 | ((1 << 112) - 1))
+        FindingId(self.first().0 | ((1 << BUCKET_SHIFT) - 1))
     }
 }
 
@@ -100,7 +106,7 @@ impl Digests {
     }
 
     pub fn root(&self) -> u64 {
-        self.partitions.iter().fold(0, |all, p| all ^ p)
+        self.partitions.iter().fold(0, |root, partition| root ^ partition)
     }
 }
 

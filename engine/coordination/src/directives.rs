@@ -37,7 +37,9 @@ impl RegionDirective {
     }
 
     pub fn parse(value: &str) -> Option<Self> {
-        [Self::Drain, Self::Failover, Self::Isolate].into_iter().find(|o| o.as_str() == value)
+        [Self::Drain, Self::Failover, Self::Isolate]
+            .into_iter()
+            .find(|directive| directive.as_str() == value)
     }
 }
 
@@ -59,7 +61,7 @@ pub fn all(settings: &ClusterSettings) -> BTreeMap<Text, RegionDirective> {
 /// Returns the command that sets or clears a region's directive.
 pub fn command(region: &str, directive: Option<RegionDirective>) -> Command {
     let name = Text::from(format!("{REGION_FLAG_PREFIX}{region}"));
-    Command::SetFlag { name, value: directive.map(|o| o.as_str().into()) }
+    Command::SetFlag { name, value: directive.map(|directive| directive.as_str().into()) }
 }
 
 /// Marks regions as draining or failed according to `directives`.

@@ -10,7 +10,7 @@ mod plan;
 pub use plan::{FailoverPlan, FailoverStep, MoveReason};
 
 use crate::control_log::{ControlLog, Workload};
-use crate::placement::{ClusterConditions, NodeHealth, Placement, health};
+use crate::placement::{Candidate, ClusterConditions, NodeHealth, Placement, health};
 use domain::Text;
 use domain::mutants::{Mutant, is_live};
 use std::collections::BTreeMap;
@@ -48,17 +48,20 @@ pub fn plan(
     if is_settled(log, conditions) {
         return FailoverPlan::default();
     }
+
     let mut planner = Planner {
         placement: Placement::new(log, conditions),
         policy,
         assignments: BTreeMap::new(),
         unplaced: BTreeMap::new(),
     };
+
     // Moves free up capacity for other moves. Each round after the first puts at least one workload
     // in its final place, which bounds the number of rounds.
     for _ in 0..=2 * log.workloads().all().len() {
-        let (orphans, home) = (planner.place_orphans(), planner.fail_back());
-        if !orphans && !home {
+        let placed_orphans = planner.place_orphans();
+        let failed_back = planner.fail_back();
+        if !placed_orphans && !failed_back {
             break;
         }
     }
@@ -68,12 +71,17 @@ pub fn plan(
 /// Returns whether every workload has a healthy owner in its home region. This is the fast path: it
 /// usually holds, and the leader checks it constantly.
 fn is_settled(log: &ControlLog, conditions: &ClusterConditions) -> bool {
-    let present = log.nodes().members().iter();
-    let healthy =
-        present.filter(|(id, n)| health(conditions, **id, &n.region) == NodeHealth::Healthy);
-    let regions: BTreeMap<u64, &Text> = healthy.map(|(id, node)| (*id, &node.region)).collect();
-    let mut all = log.shared_workloads();
-    all.all(|(_, w)| w.owner.is_some_and(|owner| regions.get(&owner) == Some(&&w.home)))
+    let healthy_regions: BTreeMap<u64, &Text> = log
+        .nodes()
+        .members()
+        .iter()
+        .filter(|(id, node)| health(conditions, **id, &node.region) == NodeHealth::Healthy)
+        .map(|(id, node)| (*id, &node.region))
+        .collect();
+
+    log.shared_workloads().all(|(_, workload)| {
+        workload.owner.is_some_and(|owner| healthy_regions.get(&owner) == Some(&&workload.home))
+    })
 }
 
 /// The planned assignment of a workload.
@@ -95,20 +103,24 @@ struct Planner<'a> {
 }
 
 impl Planner<'_> {
+    /// Returns the owner after the moves planned so far.
     fn owner(&self, number: u32, workload: &Workload) -> Option<u64> {
         self.assignments.get(&number).map(|assignment| assignment.owner).or(workload.owner)
     }
 
+    fn owner_health(&self, number: u32, workload: &Workload) -> Option<NodeHealth> {
+        self.owner(number, workload).map(|owner| self.placement.health(owner))
+    }
+
     /// Assigns workloads without a healthy owner to nodes with room. Returns whether any moved.
     fn place_orphans(&mut self) -> bool {
+        let orphans = self.placement.largest_first(|number, workload| {
+            self.owner_health(number, workload) != Some(NodeHealth::Healthy)
+        });
+
         let mut moved = false;
-        let health = |number, workload: &Workload| {
-            self.owner(number, workload).map(|owner| self.placement.health(owner))
-        };
-        let orphans =
-            self.placement.largest_first(|n, w| health(n, w) != Some(NodeHealth::Healthy));
         for (number, workload) in orphans {
-            let reason = match self.owner(number, workload).map(|o| self.placement.health(o)) {
+            let reason = match self.owner_health(number, workload) {
                 Some(NodeHealth::Healthy) => continue,
                 Some(NodeHealth::Failed(_)) if is_live(Mutant::FailedNodesKeepWork) => continue,
                 Some(NodeHealth::Failed(subject)) => MoveReason::Failed(subject),
@@ -116,13 +128,14 @@ impl Planner<'_> {
                 Some(NodeHealth::Gone) => MoveReason::Gone,
                 None => MoveReason::NoOwner,
             };
-            let Some((node, fill, failover)) = self.pick_owner(number, workload) else {
+            let Some(assignment) = self.pick_owner(number, workload, reason.clone()) else {
                 self.unplaced.insert(number, reason);
                 continue;
             };
+
             self.unplaced.remove(&number);
-            self.placement.apply_move(number, workload.owner, node);
-            self.assignments.insert(number, Assignment { owner: node, failover, reason, fill });
+            self.placement.apply_move(number, workload.owner, assignment.owner);
+            self.assignments.insert(number, assignment);
             moved = true;
         }
         moved
@@ -131,25 +144,37 @@ impl Planner<'_> {
     /// Picks the node to take over. Regions that have the workload's state come first, home before
     /// failover, so that one node's failure does not move work to another continent. Lagging
     /// regions come next, and then any region if the policy allows it.
-    fn pick_owner(&self, number: u32, workload: &Workload) -> Option<(u64, u64, Option<Text>)> {
+    fn pick_owner(
+        &self,
+        number: u32,
+        workload: &Workload,
+        reason: MoveReason,
+    ) -> Option<Assignment> {
         let conditions = self.placement.conditions;
         let demand = conditions.demand(number);
-        let pair = [&workload.home, &workload.failover];
-        let (with, without): (Vec<_>, Vec<_>) =
-            pair.into_iter().partition(|region| conditions.has_state(number, region));
-        let least = |region: &Text| self.placement.least_full(Some(region), demand, MAX_FILL);
-        if let Some((node, fill)) = with.into_iter().chain(without).find_map(least) {
-            return Some((node, fill, None));
+
+        let (current, lagging): (Vec<_>, Vec<_>) = [&workload.home, &workload.failover]
+            .into_iter()
+            .partition(|region| conditions.has_state(number, region));
+        let in_own_region = current
+            .into_iter()
+            .chain(lagging)
+            .find_map(|region| self.placement.least_full(Some(region), demand, MAX_FILL));
+        if let Some(Candidate { node, fill }) = in_own_region {
+            return Some(Assignment { owner: node, failover: None, reason, fill });
         }
-        let (node, fill) =
-            self.placement.least_full(None, demand, MAX_FILL).filter(|_| self.policy.any_region)?;
-        Some((node, fill, self.placement.region(node).cloned()))
+
+        if !self.policy.any_region {
+            return None;
+        }
+        let Candidate { node, fill } = self.placement.least_full(None, demand, MAX_FILL)?;
+        let failover = self.placement.region(node).cloned();
+        Some(Assignment { owner: node, failover, reason, fill })
     }
 
     /// Moves workloads back to a fully recovered home region that has their state and room. Returns
     /// whether any moved.
     fn fail_back(&mut self) -> bool {
-        let mut moved = false;
         if !self.policy.failback {
             return false;
         }
@@ -157,6 +182,8 @@ impl Planner<'_> {
             let owner = self.owner(number, workload);
             owner.is_some_and(|owner| self.placement.region(owner) != Some(&workload.home))
         };
+
+        let mut moved = false;
         for (number, workload) in self.placement.largest_first(is_away) {
             let Some(owner) = self.owner(number, workload) else { continue };
             if !self.placement.is_healthy(owner)
@@ -165,9 +192,11 @@ impl Planner<'_> {
             {
                 continue;
             }
+
             let demand = self.placement.conditions.demand(number);
             let found = self.placement.least_full(Some(&workload.home), demand, MAX_FAILBACK_FILL);
-            let Some((node, fill)) = found else { continue };
+            let Some(Candidate { node, fill }) = found else { continue };
+
             self.placement.apply_move(number, Some(owner), node);
             let earlier = self.assignments.remove(&number);
             let reason = earlier.map_or(MoveReason::Home, |assignment| assignment.reason);
@@ -180,11 +209,12 @@ impl Planner<'_> {
 
     fn finish(self) -> FailoverPlan {
         let Self { placement, assignments, unplaced, .. } = self;
-        let step = |(number, Assignment { owner, failover, reason, fill })| {
-            let workload = placement.log.workloads().all().get(&number)?;
+        let mut steps = Vec::new();
+        for (number, Assignment { owner, failover, reason, fill }) in assignments {
+            let Some(workload) = placement.log.workloads().all().get(&number) else { continue };
             let with_region = |id: u64| (id, placement.region(id).cloned().unwrap_or_default());
             let lag = |region| placement.conditions.checkpoint_lag(number, region);
-            Some(FailoverStep {
+            steps.push(FailoverStep {
                 workload: number,
                 from: workload.owner.map(with_region),
                 to: with_region(owner),
@@ -193,9 +223,10 @@ impl Planner<'_> {
                 reason,
                 fill,
                 checkpoint_lag: placement.region(owner).map_or(0, lag),
-            })
-        };
-        FailoverPlan { steps: assignments.into_iter().filter_map(step).collect(), unplaced }
+            });
+        }
+
+        FailoverPlan { steps, unplaced }
     }
 }
 

@@ -130,12 +130,12 @@ impl FailureDetector {
     /// Records a heartbeat. One from an unwatched peer is ignored.
     pub fn heartbeat(&mut self, now: Duration, peer: u64, changes: &mut Vec<LivenessChange>) {
         self.advance(now);
-        let (uptime, config) = (self.uptime, &self.config);
         let Some(entry) = self.peers.get_mut(&peer) else { return };
+
         let from = entry.state;
         // A live peer stays alive and produces no change, so its phi is not needed.
-        let phi = if from == Liveness::Alive { 0.0 } else { entry.phi(uptime, config) };
-        entry.heartbeat(uptime, config);
+        let phi = if from == Liveness::Alive { 0.0 } else { entry.phi(self.uptime, &self.config) };
+        entry.heartbeat(self.uptime, &self.config);
         changes.extend(LivenessChange::between(peer, from, entry.state, phi));
     }
 
@@ -147,7 +147,9 @@ impl FailureDetector {
             if entry.is_on_time(self.uptime, &self.config) {
                 continue;
             }
-            let (from, phi) = (entry.state, entry.phi(self.uptime, &self.config));
+
+            let from = entry.state;
+            let phi = entry.phi(self.uptime, &self.config);
             entry.tick(self.uptime, phi, &self.config);
             changes.extend(LivenessChange::between(*peer, from, entry.state, phi));
         }
@@ -180,15 +182,15 @@ impl FailureDetector {
 
     /// Returns `-log10` of the probability that the peer's heartbeat is at least this late.
     pub fn phi(&self, now: Duration, peer: u64) -> Option<f64> {
-        self.peers.get(&peer).map(|p| p.phi(self.uptime_at(now), &self.config))
+        self.peers.get(&peer).map(|peer| peer.phi(self.uptime_at(now), &self.config))
     }
 
     pub fn state(&self, peer: u64) -> Option<Liveness> {
-        self.peers.get(&peer).map(|p| p.state)
+        self.peers.get(&peer).map(|peer| peer.state)
     }
 
     pub fn dead(&self) -> impl Iterator<Item = u64> + '_ {
-        self.peers.iter().filter(|(_, p)| p.state == Liveness::Dead).map(|(id, _)| *id)
+        self.peers.iter().filter(|(_, peer)| peer.state == Liveness::Dead).map(|(id, _)| *id)
     }
 
     pub fn peers(&self) -> impl Iterator<Item = u64> + '_ {
@@ -197,7 +199,7 @@ impl FailureDetector {
 
     pub fn stats(&self, now: Duration) -> BTreeMap<u64, PeerStats> {
         let uptime = self.uptime_at(now);
-        self.peers.iter().map(|(id, p)| (*id, p.stats(uptime, &self.config))).collect()
+        self.peers.iter().map(|(id, peer)| (*id, peer.stats(uptime, &self.config))).collect()
     }
 
     /// Returns the observer's running time at `now`, excluding pauses.
@@ -209,12 +211,15 @@ impl FailureDetector {
     /// Advances the observer's clock. After a pause, every peer gets a new grace period, because
     /// its heartbeats may be buffered or its connection may need to be reestablished.
     fn advance(&mut self, now: Duration) {
-        let stopped =
+        let was_paused =
             self.last_run.is_some_and(|last_run| now.saturating_sub(last_run) > PAUSE_THRESHOLD);
         self.uptime = self.uptime_at(now);
         self.last_run = self.last_run.max(Some(now));
-        if stopped {
-            self.peers.values_mut().for_each(|p| p.grant_grace(self.uptime));
+
+        if was_paused {
+            for peer in self.peers.values_mut() {
+                peer.grant_grace(self.uptime);
+            }
         }
     }
 }

@@ -28,8 +28,13 @@ pub struct FilingReplica {
 
 impl Default for FilingReplica {
     fn default() -> Self {
-        let (unsent, changed, erasures) = Default::default();
-        Self { all: Filings::new(), digests: vec![0; BUCKETS], unsent, changed, erasures }
+        Self {
+            all: Filings::new(),
+            digests: vec![0; BUCKETS],
+            unsent: BTreeSet::new(),
+            changed: BTreeSet::new(),
+            erasures: Arc::default(),
+        }
     }
 }
 
@@ -58,7 +63,8 @@ impl FilingReplica {
 
     pub fn bucket(&self, bucket: u8) -> impl Iterator<Item = (&FindingId, &Filing)> {
         let from = u128::from(bucket) << BUCKET_SHIFT;
-        self.all.range(FindingId(from)..=FindingId(from | u128::MAX >> BUCKETS.ilog2()))
+        let to = from | (u128::MAX >> BUCKETS.ilog2());
+        self.all.range(FindingId(from)..=FindingId(to))
     }
 
     /// Merges filings and returns those that changed the replica. It holds as many as there can be
@@ -66,19 +72,28 @@ impl FilingReplica {
     pub fn merge(&mut self, mut filings: Filings) -> Filings {
         filings.retain(|id, filing| {
             self.erasures.filter_filing(filing);
-            let known = self.all.get(id);
-            let mut merged = known.cloned().unwrap_or_default();
-            let has_room = known.is_some() || self.all.len() < MAX_RECORDS;
-            let is_changed = has_room && merged.join(filing) && merged.weight() <= MAX_FILING_BYTES;
-            if is_changed {
-                self.remove(*id);
-                self.toggle(*id, &merged);
-                self.all.insert(*id, merged);
-                self.changed.insert(*id);
-            }
-            is_changed
+            self.merge_one(*id, filing)
         });
         filings
+    }
+
+    /// Merges one filing, and returns whether it changed the replica.
+    fn merge_one(&mut self, id: FindingId, filing: &Filing) -> bool {
+        let known = self.all.get(&id);
+        if known.is_none() && self.all.len() >= MAX_RECORDS {
+            return false;
+        }
+
+        let mut merged = known.cloned().unwrap_or_default();
+        if !merged.join(filing) || merged.weight() > MAX_FILING_BYTES {
+            return false;
+        }
+
+        self.remove(id);
+        self.toggle(id, &merged);
+        self.all.insert(id, merged);
+        self.changed.insert(id);
+        true
     }
 
     /// Merges filings from this node's analysis, which [`Self::take_unsent`] then returns.
@@ -110,7 +125,10 @@ impl FilingReplica {
             (kept != *filing).then_some((*id, kept))
         };
         let kept: Filings = self.bucket(bucket).filter_map(changed).collect();
-        kept.keys().for_each(|id| self.remove(*id));
+
+        for id in kept.keys() {
+            self.remove(*id);
+        }
         self.merge(kept);
     }
 
@@ -121,6 +139,7 @@ impl FilingReplica {
         }
     }
 
+    /// Adds a filing to its bucket's digest, or removes it. With XOR, both are the same operation.
     fn toggle(&mut self, id: FindingId, filing: &Filing) {
         self.digests[(id.0 >> BUCKET_SHIFT) as usize] ^= hash_bytes(&encode(id, filing));
     }

@@ -21,7 +21,7 @@ pub use triage::{LwwRegister, TriageState, TriageStatus, TriageUpdate};
 use crate::clock::{HybridClock, Stamp};
 use crate::digest::{self, BucketId, DigestKey, Digests};
 use domain::mutants::{Mutant, is_live};
-use domain::quota::{Quota, QuotaHolder};
+use domain::quota::Quota;
 use domain::{FindingId, Timestamp};
 use erasure::Erasures;
 use gc::{GcState, is_below_floor};
@@ -82,10 +82,18 @@ struct StoredRecord {
 }
 
 impl StoredRecord {
-    /// Returns the quota holder of this record, and its size in typical records.
-    fn charge(&self) -> (QuotaHolder, usize) {
+    /// Returns the size in typical records.
+    const fn quota_units(&self) -> usize {
         let typical_bytes = limits::MAX_BYTES / limits::MAX_RECORDS;
-        (self.record.holder(), (self.bytes as usize).div_ceil(typical_bytes))
+        (self.bytes as usize).div_ceil(typical_bytes)
+    }
+
+    fn charge(&self, quota: &mut Quota) {
+        quota.charge(self.record.holder(), self.quota_units());
+    }
+
+    fn release(&self, quota: &mut Quota) {
+        quota.release(self.record.holder(), self.quota_units());
     }
 }
 
@@ -107,24 +115,19 @@ impl FindingReplica {
     }
 
     pub fn with_limits(key: DigestKey, limits: ReplicaLimits) -> Self {
-        let (unsent, dirty) = (BTreeSet::new(), BTreeSet::new());
-        let (records, digests) = (BTreeMap::new(), Digests::default());
-        let (bytes, dropped, gc) = (0, 0, GcState::default());
-        let (quota, overflowed) = (Quota::new(limits.records), 0);
-        let erasures = Arc::default();
         Self {
             key,
             limits,
-            records,
-            digests,
-            bytes,
-            dropped,
-            quota,
-            overflowed,
-            unsent,
-            dirty,
-            gc,
-            erasures,
+            records: BTreeMap::new(),
+            digests: Digests::default(),
+            bytes: 0,
+            dropped: 0,
+            quota: Quota::new(limits.records),
+            overflowed: 0,
+            unsent: BTreeSet::new(),
+            dirty: BTreeSet::new(),
+            gc: GcState::default(),
+            erasures: Arc::default(),
         }
     }
 
@@ -135,11 +138,13 @@ impl FindingReplica {
     pub fn merge_local(&mut self, mut record: ReplicatedFinding) -> Result<MergeOutcome, Error> {
         let existing = self.get(record.id);
         record.validate(existing)?;
+
         if existing.is_none() && !self.quota.admits(record.holder()) {
             self.overflowed += 1;
             record.entity = domain::entity::Entity::crowd(None);
             record.id = FindingId::new(&record.entity, record.class, record.first_seen.hour());
         }
+
         let id = record.id;
         let outcome = self.join(record.into(), None)?;
         if matches!(outcome, MergeOutcome::New | MergeOutcome::Updated) {
@@ -163,6 +168,7 @@ impl FindingReplica {
         if let Some(last) = record.last_triaged() {
             clock.observe(now, last)?;
         }
+
         let id = record.id;
         let outcome = self.join(record, None)?;
         if matches!(outcome, MergeOutcome::New | MergeOutcome::Updated) {
@@ -195,7 +201,7 @@ impl FindingReplica {
         self.merge_local(record)
     }
 
-    /// Merges a validated record.
+    /// Merges a validated record under `sequence`, or else under the next sequence number.
     fn join(
         &mut self,
         record: Cow<'_, ReplicatedFinding>,
@@ -208,58 +214,65 @@ impl FindingReplica {
         let Some(record) = erase::filter(&self.erasures, record) else {
             return Ok(MergeOutcome::Unchanged);
         };
+
         let sequence = sequence.unwrap_or(self.gc.sequence + 1);
-        let (id, records) = (record.id, self.records.len());
-        let (outcome, before, after) = match self.records.get_mut(&id) {
-            None => {
-                let (record, closed) = self.close_again(record);
-                let (hash, bytes) = hash(&self.key, &record)?;
-                let full = self.bytes + bytes as usize > self.limits.bytes;
-                if records >= self.limits.records || full {
-                    self.dropped += 1;
-                    return Ok(MergeOutcome::Full);
-                }
-                self.bytes += bytes as usize;
-                let record = record.into_owned();
-                self.insert(StoredRecord { record, hash, bytes, sequence });
-                self.on_reinserted(id, closed);
-                (MergeOutcome::New, 0, hash)
-            }
-            // Fast path: most records arrive from several nodes.
-            Some(stored) if stored.record == *record && !is_live(Mutant::CountsAreAdded) => {
-                return Ok(MergeOutcome::Unchanged);
-            }
-            Some(stored) => {
-                let mut joined = stored.record.clone();
-                if !joined.join(&record)? {
-                    return Ok(MergeOutcome::Unchanged);
-                }
-                let (after, bytes) = hash(&self.key, &joined)?;
-                let total = self.bytes - stored.bytes as usize + bytes as usize;
-                if total > self.limits.bytes + self.limits.bytes / limits::HEADROOM_DIVISOR {
-                    self.dropped += 1;
-                    return Ok(MergeOutcome::Full);
-                }
-                self.bytes = total;
-                let (holder, units) = stored.charge();
-                self.quota.release(holder, units);
-                stored.bytes = bytes;
-                let before = std::mem::replace(&mut stored.hash, after);
-                (stored.record, stored.sequence) = (joined, sequence);
-                let (holder, units) = stored.charge();
-                self.quota.charge(holder, units);
-                (MergeOutcome::Updated, before, after)
-            }
+        let Some(stored) = self.records.get_mut(&record.id) else {
+            return self.insert_new(record, sequence);
         };
+
+        // Fast path: most records arrive from several nodes.
+        if stored.record == *record && !is_live(Mutant::CountsAreAdded) {
+            return Ok(MergeOutcome::Unchanged);
+        }
+        let mut joined = stored.record.clone();
+        if !joined.join(&record)? {
+            return Ok(MergeOutcome::Unchanged);
+        }
+
+        let (hash, bytes) = hash(&self.key, &joined)?;
+        let total_bytes = self.bytes - stored.bytes as usize + bytes as usize;
+        if total_bytes > self.limits.bytes + self.limits.bytes / limits::HEADROOM_DIVISOR {
+            self.dropped += 1;
+            return Ok(MergeOutcome::Full);
+        }
+        self.bytes = total_bytes;
+
+        let old_hash = if is_live(Mutant::DigestsForgetTheOld) { 0 } else { stored.hash };
+        stored.release(&mut self.quota);
+        **stored = StoredRecord { record: joined, hash, bytes, sequence };
+        stored.charge(&mut self.quota);
+
         self.gc.sequence = self.gc.sequence.max(sequence);
-        let before = if is_live(Mutant::DigestsForgetTheOld) { 0 } else { before };
-        self.digests.toggle(BucketId::from_id(id), before ^ after);
-        Ok(outcome)
+        self.digests.toggle(BucketId::from_id(record.id), old_hash ^ hash);
+        Ok(MergeOutcome::Updated)
     }
 
+    /// Stores a record whose id the replica does not hold, if there is room.
+    fn insert_new(
+        &mut self,
+        record: Cow<'_, ReplicatedFinding>,
+        sequence: u64,
+    ) -> Result<MergeOutcome, Error> {
+        let (record, was_closed) = self.close_again(record);
+        let (hash, bytes) = hash(&self.key, &record)?;
+        let exceeds_bytes = self.bytes + bytes as usize > self.limits.bytes;
+        if self.records.len() >= self.limits.records || exceeds_bytes {
+            self.dropped += 1;
+            return Ok(MergeOutcome::Full);
+        }
+
+        let id = record.id;
+        self.insert(StoredRecord { record: record.into_owned(), hash, bytes, sequence });
+        self.on_reinserted(id, was_closed);
+        self.gc.sequence = self.gc.sequence.max(sequence);
+        Ok(MergeOutcome::New)
+    }
+
+    /// Adds a record to the map, the digests, the total size and the quota.
     fn insert(&mut self, stored: StoredRecord) {
-        let (holder, units) = stored.charge();
-        self.quota.charge(holder, units);
+        self.digests.toggle(BucketId::from_id(stored.record.id), stored.hash);
+        self.bytes += stored.bytes as usize;
+        stored.charge(&mut self.quota);
         self.records.insert(stored.record.id, Box::new(stored));
     }
 
@@ -331,7 +344,8 @@ impl FindingReplica {
     /// Dequeues locally changed records to push to peers: at most `max_records`, and at most
     /// `bytes` unless the first alone is larger. Anti-entropy repairs lost pushes.
     pub fn take_unsent(&mut self, max_records: usize, bytes: usize) -> Vec<ReplicatedFinding> {
-        let (mut batch, mut size) = (Vec::new(), 0);
+        let mut batch = Vec::new();
+        let mut size = 0;
         while batch.len() < max_records
             && let Some(id) = self.unsent.first().copied()
         {

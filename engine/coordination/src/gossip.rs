@@ -100,7 +100,9 @@ impl GossipLinks {
 
     pub fn on_failure(&mut self, id: u64, error: String) {
         if let Some(link) = self.all.get_mut(&id) {
-            (link.reachable, link.settled, link.error) = (false, false, Some(error));
+            link.reachable = false;
+            link.settled = false;
+            link.error = Some(error);
         }
     }
 
@@ -121,35 +123,44 @@ impl GossipLinks {
         rng: &mut Rng,
     ) -> BTreeSet<u64> {
         let mut peers = self.due(now);
+
         if self.next_random_sync.is_none_or(|next| now >= next) {
-            let idle =
-                |(id, link): (&u64, &GossipLink)| (link.reachable && !link.syncing).then_some(*id);
-            let idle: Vec<u64> = self.all.iter().filter_map(idle).collect();
             // Skip the first one, so that nodes do not all sync at startup.
-            peers.extend(self.next_random_sync.and_then(|_| rng.pick(&idle)));
+            if self.next_random_sync.is_some() {
+                peers.extend(self.pick_idle(rng));
+            }
             self.next_random_sync = Some(now + min + (max - min).mul_f64(rng.unit()));
         }
+
         for id in &peers {
             if let Some(link) = self.all.get_mut(id) {
-                (link.syncing, link.behind) = (true, false);
+                link.syncing = true;
+                link.behind = false;
             }
         }
         peers
     }
 
+    /// Picks a random reachable member with which no sync is running.
+    fn pick_idle(&self, rng: &mut Rng) -> Option<u64> {
+        let idle: Vec<u64> = self
+            .all
+            .iter()
+            .filter(|(_, link)| link.reachable && !link.syncing)
+            .map(|(id, _)| *id)
+            .collect();
+        rng.pick(&idle).copied()
+    }
+
     fn due(&self, now: Duration) -> BTreeSet<u64> {
-        let due = |link: &GossipLink| {
-            let waits = link.last_attempt.is_some_and(|at| now.saturating_sub(at) < PROBE_INTERVAL);
-            let behind = !link.settled || (link.behind && link.in_flight == 0);
-            behind && !link.syncing && !waits
-        };
-        self.all.iter().filter(|(_, link)| due(link)).map(|(id, _)| *id).collect()
+        self.all.iter().filter(|(_, link)| link.is_sync_due(now)).map(|(id, _)| *id).collect()
     }
 
     /// Records the end of a sync, successful or not.
     pub fn finish_sync(&mut self, id: u64, now: Duration) {
         if let Some(link) = self.all.get_mut(&id) {
-            (link.syncing, link.last_attempt) = (false, Some(now));
+            link.syncing = false;
+            link.last_attempt = Some(now);
         }
     }
 
@@ -162,13 +173,22 @@ impl GossipLinks {
 
     fn on_synced(&mut self, id: u64, equal: bool, now: Duration) {
         if let Some(link) = self.all.get_mut(&id) {
-            (link.last_sync, link.equal, link.settled) = (Some(now), equal, true);
+            link.last_sync = Some(now);
+            link.equal = equal;
+            link.settled = true;
             link.error = None;
         }
     }
 }
 
 impl GossipLink {
+    fn is_sync_due(&self, now: Duration) -> bool {
+        let needs_repair = !self.settled || (self.behind && self.in_flight == 0);
+        let is_backing_off =
+            self.last_attempt.is_some_and(|at| now.saturating_sub(at) < PROBE_INTERVAL);
+        needs_repair && !self.syncing && !is_backing_off
+    }
+
     const fn miss(&mut self) {
         self.missed += 1;
         self.behind = true;

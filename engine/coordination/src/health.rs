@@ -62,54 +62,64 @@ pub type Warnings = BTreeMap<Concern, String>;
 
 impl Vitals {
     pub fn warnings(&self) -> Warnings {
-        let ends = |(left, lifetime): &(Duration, Duration)| {
-            *left < CERTIFICATE_WARNING_PERIOD.min(*lifetime / 3)
+        let all = [
+            (Concern::Certificate, self.certificate_warning()),
+            (Concern::Renewal, self.renewal_warning()),
+            (Concern::Clock, self.clock_warning()),
+            (Concern::Disk, self.disk_warning()),
+            (Concern::Memory, self.memory_warning()),
+        ];
+        all.into_iter().filter_map(|(concern, text)| Some((concern, text?))).collect()
+    }
+
+    fn certificate_warning(&self) -> Option<String> {
+        let (left, lifetime) = self.certificate?;
+        if left >= CERTIFICATE_WARNING_PERIOD.min(lifetime / 3) {
+            return None;
+        }
+
+        let ends = match left.as_secs() / DAY.as_secs() {
+            0 if left.is_zero() => "has expired".to_owned(),
+            0 | 1 => "expires within two days".to_owned(),
+            days => format!("expires in {days} days"),
         };
-        let certificate = self.certificate.filter(ends).map(|(left, _)| {
-            let ends = match left.as_secs() / DAY.as_secs() {
-                0 if left.is_zero() => "has expired".to_owned(),
-                0 | 1 => "expires within two days".to_owned(),
-                days => format!("expires in {days} days"),
-            };
-            format!(
-                "node certificate {ends}, and peers reject expired certificates; issue a new one \
-                 with `watchfire ca issue`, copy it to the node and send SIGHUP"
-            )
-        });
-        let renewal = self
-            .renewal_error
-            .as_ref()
-            .map(|reason| format!("failed to renew the node certificate, retrying: {reason}"));
+        Some(format!(
+            "node certificate {ends}, and peers reject expired certificates; issue a new one \
+             with `watchfire ca issue`, copy it to the node and send SIGHUP"
+        ))
+    }
+
+    fn renewal_warning(&self) -> Option<String> {
+        let reason = self.renewal_error.as_ref()?;
+        Some(format!("failed to renew the node certificate, retrying: {reason}"))
+    }
+
+    fn clock_warning(&self) -> Option<String> {
         let skew = self.clock_ahead.abs();
-        let clock = (skew > CLOCK_SKEW_WARNING_SECS).then(|| {
+        (skew > CLOCK_SKEW_WARNING_SECS).then(|| {
             let side = if self.clock_ahead > 0.0 { "ahead of" } else { "behind" };
             format!(
                 "system clock is {skew:.0} s {side} the cluster median; enable NTP, because \
                  triage updates are ordered by time"
             )
-        });
-        let disk = self.free_bytes.filter(|free| *free < MIN_FREE_BYTES).map(|free_bytes| {
-            format!(
-                "only {} MiB free on the data disk; free up space, because a full disk stops the \
-                 node",
-                free_bytes >> 20
-            )
-        });
+        })
+    }
+
+    fn disk_warning(&self) -> Option<String> {
+        let free_mib = self.free_bytes.filter(|free| *free < MIN_FREE_BYTES)? >> 20;
+        Some(format!(
+            "only {free_mib} MiB free on the data disk; free up space, because a full disk stops \
+             the node"
+        ))
+    }
+
+    fn memory_warning(&self) -> Option<String> {
         let used = self.memory_mib;
-        let memory = self.memory_budget_mib.filter(|budget| used > *budget).map(|budget| {
-            format!(
-                "the node uses {used} MiB of memory, more than its budget of {budget} MiB; raise \
-                 `memory_mb`, or give it fewer findings, rules, indicators, sites or tenants"
-            )
-        });
-        let all = [
-            (Concern::Certificate, certificate),
-            (Concern::Renewal, renewal),
-            (Concern::Clock, clock),
-            (Concern::Disk, disk),
-            (Concern::Memory, memory),
-        ];
-        all.into_iter().filter_map(|(concern, text)| Some((concern, text?))).collect()
+        let budget = self.memory_budget_mib.filter(|budget| used > *budget)?;
+        Some(format!(
+            "the node uses {used} MiB of memory, more than its budget of {budget} MiB; raise \
+             `memory_mb`, or give it fewer findings, rules, indicators, sites or tenants"
+        ))
     }
 }
 

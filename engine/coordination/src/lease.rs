@@ -67,6 +67,13 @@ pub struct LeaseRenewal {
     pub sequence: u64,
 }
 
+/// A renewal that has not been acknowledged yet.
+#[derive(Clone, Copy, Debug)]
+struct SentRenewal {
+    sequence: u64,
+    at: Duration,
+}
+
 /// A node's right to act for one workload under one epoch. The node creates a new lease for each
 /// assignment that it observes.
 #[derive(Clone, Debug)]
@@ -74,8 +81,8 @@ pub struct Lease {
     workload: u32,
     epoch: u64,
     terms: LeaseTerms,
-    sent: VecDeque<(u64, Duration)>,
-    next: u64,
+    sent: VecDeque<SentRenewal>,
+    next_sequence: u64,
     /// The send time of the latest acknowledged renewal.
     held_from: Option<Duration>,
     released: bool,
@@ -87,8 +94,8 @@ impl Lease {
     /// the previous process must not validate this lease.
     pub const fn new(workload: u32, epoch: u64, incarnation: u64, terms: LeaseTerms) -> Self {
         let sent = VecDeque::new();
-        let next = incarnation << 32;
-        Self { workload, epoch, terms, sent, next, held_from: None, released: false }
+        let next_sequence = incarnation << 32;
+        Self { workload, epoch, terms, sent, next_sequence, held_from: None, released: false }
     }
 
     /// Returns the fencing token for effects.
@@ -98,28 +105,32 @@ impl Lease {
 
     /// Returns a renewal to send, or `None` after release. `now` must be read before sending.
     pub fn renew(&mut self, now: Duration) -> Option<LeaseRenewal> {
-        let first = self.sent.is_empty() && self.held_from.is_none();
-        if self.released || (is_live(Mutant::RenewalsEnd) && !first) {
+        let is_first = self.sent.is_empty() && self.held_from.is_none();
+        if self.released || (is_live(Mutant::RenewalsEnd) && !is_first) {
             return None;
         }
-        let sequence = self.next;
-        self.next += 1;
+
+        let sequence = self.next_sequence;
+        self.next_sequence += 1;
         if self.sent.len() >= MAX_PENDING_RENEWALS {
             self.sent.pop_front();
         }
-        self.sent.push_back((sequence, now));
+        self.sent.push_back(SentRenewal { sequence, at: now });
         Some(LeaseRenewal { workload: self.workload, epoch: self.epoch, sequence })
     }
 
     /// Handles an acknowledgment. Duplicate, stale and foreign ones are ignored.
     pub fn on_ack(&mut self, renewal: LeaseRenewal) {
-        if (renewal.workload, renewal.epoch) != (self.workload, self.epoch) || self.released {
+        if renewal.workload != self.workload || renewal.epoch != self.epoch || self.released {
             return;
         }
-        let sent = self.sent.iter().find(|(n, _)| *n == renewal.sequence).map(|(_, at)| *at);
-        self.held_from = self.held_from.max(sent);
+        let Some(acked) = self.sent.iter().find(|sent| sent.sequence == renewal.sequence) else {
+            return;
+        };
+
+        self.held_from = self.held_from.max(Some(acked.at));
         // Earlier in-flight renewals cannot extend the lease any further.
-        self.sent.retain(|(n, _)| *n > renewal.sequence || sent.is_none());
+        self.sent.retain(|sent| sent.sequence > renewal.sequence);
     }
 
     /// Returns whether an effect may start. Check this immediately before each effect.
@@ -138,14 +149,15 @@ impl Lease {
 
     /// Renewals are due every quarter of a lease, so three may be lost.
     pub fn is_renewal_due(&self, now: Duration) -> bool {
-        let last = self.sent.back().map(|(_, at)| *at).max(self.held_from);
+        let last = self.sent.back().map(|sent| sent.at).max(self.held_from);
         !self.released && last.is_none_or(|at| now.saturating_sub(at) >= self.terms.length / 4)
     }
 
     /// Releases the lease permanently. Pass the result to [`Grantor::release`] so that the next
     /// owner need not wait.
     pub fn release(&mut self) -> (u32, u64) {
-        (self.released, self.held_from) = (true, None);
+        self.released = true;
+        self.held_from = None;
         self.sent.clear();
         (self.workload, self.epoch)
     }

@@ -73,9 +73,11 @@ impl fmt::Display for ModelScope {
 /// Returns the models that `flags` turn off in `region`.
 pub fn disabled_models(flags: &BTreeMap<Text, Text>, region: &str) -> BTreeSet<DetectorKind> {
     let scopes = flags.keys().filter_map(|name| ModelScope::from_flag(name));
-    let here = scopes.filter(|scope| scope.region.as_ref().is_none_or(|it| it == region));
+    let here = scopes.filter(|scope| scope.region.as_ref().is_none_or(|only| only == region));
     let models = |scope: ModelScope| {
-        DetectorKind::ALL.into_iter().filter(move |kind| scope.model.is_none_or(|it| it == *kind))
+        DetectorKind::ALL
+            .into_iter()
+            .filter(move |kind| scope.model.is_none_or(|only| only == *kind))
     };
     here.flat_map(models).collect()
 }

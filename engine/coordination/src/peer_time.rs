@@ -16,16 +16,31 @@ use std::time::Duration;
 /// thirds of the accepted skew. The rest allows for drift and delay, by which the medians differ.
 const MAX_DEVIATION_MICROS: i64 = (MAX_SKEW_SECS * 1e6 / 3.0) as i64;
 
+/// A peer's wall time, and the local monotonic time at which it was reported.
+#[derive(Clone, Copy, Debug)]
+struct Sample {
+    wall: Timestamp,
+    received_at: Duration,
+}
+
+impl Sample {
+    /// Extrapolates the peer's wall time to `now`, in microseconds.
+    fn micros_at(&self, now: Duration) -> i64 {
+        let elapsed = now.saturating_sub(self.received_at).as_micros();
+        self.wall.micros().saturating_add(i64::try_from(elapsed).unwrap_or(i64::MAX))
+    }
+}
+
 /// The last reported time of each other node.
 #[derive(Clone, Debug, Default)]
 pub struct PeerTime {
-    samples: BTreeMap<u64, (Timestamp, Duration)>,
+    samples: BTreeMap<u64, Sample>,
 }
 
 impl PeerTime {
     /// Records that `node` reported the wall time `theirs` at local monotonic time `now`.
     pub fn record(&mut self, node: u64, theirs: Timestamp, now: Duration) {
-        self.samples.insert(node, (theirs, now));
+        self.samples.insert(node, Sample { wall: theirs, received_at: now });
     }
 
     /// Drops the samples of nodes that fail the predicate.
@@ -35,15 +50,11 @@ impl PeerTime {
 
     /// Returns the median of all clocks, including the local `wall`.
     pub fn median(&self, wall: Timestamp, now: Duration) -> Timestamp {
-        let extrapolate = |(theirs, at): &(Timestamp, Duration)| {
-            let elapsed = i64::try_from(now.saturating_sub(*at).as_micros()).unwrap_or(i64::MAX);
-            theirs.micros().saturating_add(elapsed)
-        };
+        let peers = self.samples.values().map(|sample| sample.micros_at(now));
         // Include the local clock, so that all nodes take the median of the same set.
-        let own = std::iter::once(wall.micros());
-        let mut all: Vec<i64> = self.samples.values().map(extrapolate).chain(own).collect();
-        all.sort_unstable();
-        all.get((all.len() - 1) / 2).map_or(wall, |median| Timestamp::from_micros(*median))
+        let mut clocks: Vec<i64> = peers.chain([wall.micros()]).collect();
+        clocks.sort_unstable();
+        clocks.get((clocks.len() - 1) / 2).map_or(wall, |median| Timestamp::from_micros(*median))
     }
 
     /// Returns `wall`, clamped to the allowed deviation from the median.

@@ -42,8 +42,9 @@ impl ClusterConditions {
 
     /// Returns the number of events by which the region's checkpoint lags the newest one.
     pub fn checkpoint_lag(&self, workload: u32, region: &Text) -> u64 {
-        let mine = (workload, Text::default())..;
-        let known = self.checkpoints.range(mine).take_while(|((w, _), _)| *w == workload);
+        let from_workload = (workload, Text::default())..;
+        let known =
+            self.checkpoints.range(from_workload).take_while(|((other, _), _)| *other == workload);
         let newest = known.map(|(_, position)| *position).max().unwrap_or_default();
         let here = self.checkpoints.get(&(workload, region.clone())).copied().unwrap_or_default();
         newest.saturating_sub(here)
@@ -62,6 +63,14 @@ pub(crate) enum NodeHealth {
     Failed(Subject),
     Draining(Subject),
     Gone,
+}
+
+/// A node that has room for a workload.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Candidate {
+    pub(crate) node: u64,
+    /// The node's utilization in percent, including the workload.
+    pub(crate) fill: u64,
 }
 
 /// Node loads according to the control log, updated as moves are planned.
@@ -98,6 +107,7 @@ impl<'a> Placement<'a> {
                 *loads.entry(owner).or_default() += conditions.demand(*number);
             }
         }
+
         let present = log.nodes().members().iter();
         let healths = present.map(|(id, node)| (*id, health(conditions, *id, &node.region)));
         Self { log, conditions, workloads, loads, healths: healths.collect() }
@@ -115,7 +125,9 @@ impl<'a> Placement<'a> {
     pub(crate) fn candidates(&self, region: Option<&Text>) -> impl Iterator<Item = u64> {
         let nodes = self.log.nodes().members().iter();
         nodes
-            .filter(move |(_, n)| n.admitted && region.is_none_or(|r| *r == n.region))
+            .filter(move |(_, node)| {
+                node.admitted && region.is_none_or(|region| *region == node.region)
+            })
             .map(|(id, _)| *id)
             .filter(|id| self.capacity(*id) > 0 && !self.conditions.suspect.contains(id))
             .filter(|id| self.is_healthy(*id))
@@ -131,9 +143,9 @@ impl<'a> Placement<'a> {
 
     /// Returns the utilization in percent with `more` added, rounded up: 100 is within capacity.
     pub(crate) fn fill_with(&self, node: u64, more: u64) -> u64 {
-        let (load, capacity) = (u128::from(self.load(node)), u128::from(self.capacity(node)));
-        let percent = (load + u128::from(more)) * 100;
-        u64::try_from(percent.div_ceil(capacity.max(1))).unwrap_or(u64::MAX)
+        let load = u128::from(self.load(node)) + u128::from(more);
+        let capacity = u128::from(self.capacity(node)).max(1);
+        u64::try_from((load * 100).div_ceil(capacity)).unwrap_or(u64::MAX)
     }
 
     /// Returns the node with the lowest utilization after adding `demand`, and that utilization, if
@@ -143,10 +155,11 @@ impl<'a> Placement<'a> {
         region: Option<&Text>,
         demand: u64,
         max_fill: u64,
-    ) -> Option<(u64, u64)> {
-        let filled = self.candidates(region).map(|id| (self.fill_with(id, demand), id));
-        let (fill, node) = filled.filter(|(fill, _)| *fill <= max_fill).min()?;
-        Some((node, fill))
+    ) -> Option<Candidate> {
+        self.candidates(region)
+            .map(|node| Candidate { node, fill: self.fill_with(node, demand) })
+            .filter(|candidate| candidate.fill <= max_fill)
+            .min_by_key(|candidate| (candidate.fill, candidate.node))
     }
 
     pub(crate) fn apply_move(&mut self, number: u32, from: Option<u64>, to: u64) {
@@ -158,17 +171,20 @@ impl<'a> Placement<'a> {
     }
 
     pub(crate) fn region(&self, node: u64) -> Option<&'a Text> {
-        self.log.nodes().members().get(&node).map(|n| &n.region)
+        self.log.nodes().members().get(&node).map(|node| &node.region)
     }
 
     /// Returns the matching workloads by descending demand, so large ones are placed first.
     pub(crate) fn largest_first(
         &self,
-        fits: impl Fn(u32, &Workload) -> bool,
+        is_selected: impl Fn(u32, &Workload) -> bool,
     ) -> Vec<(u32, &'a Workload)> {
         let all = self.workloads.iter().copied();
-        let mut matching: Vec<_> = all.filter(|(n, w)| fits(*n, w)).collect();
-        matching.sort_by_key(|(n, _)| (std::cmp::Reverse(self.conditions.demand(*n)), *n));
+        let mut matching: Vec<_> =
+            all.filter(|(number, workload)| is_selected(*number, workload)).collect();
+        matching.sort_by_key(|(number, _)| {
+            (std::cmp::Reverse(self.conditions.demand(*number)), *number)
+        });
         matching
     }
 }
@@ -176,7 +192,8 @@ impl<'a> Placement<'a> {
 /// Returns whether a node in `region` may keep its workloads.
 pub(crate) fn health(conditions: &ClusterConditions, node: u64, region: &Text) -> NodeHealth {
     let subjects = [Subject::Node(node), Subject::Region(region.clone())];
-    let among = |set: &BTreeSet<Subject>| subjects.iter().find(|s| set.contains(*s)).cloned();
+    let among =
+        |set: &BTreeSet<Subject>| subjects.iter().find(|subject| set.contains(*subject)).cloned();
     if let Some(subject) = among(&conditions.failed) {
         return NodeHealth::Failed(subject);
     }

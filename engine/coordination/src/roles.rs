@@ -67,11 +67,13 @@ impl FromStr for Permission {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let all = Role::ALL.iter().flat_map(|it| it.2).map(|resource| Self::Write(*resource));
-        let found = all
+        Role::ALL
+            .iter()
+            .flat_map(|(.., writes)| *writes)
+            .map(|resource| Self::Write(*resource))
             .chain([Self::Read, Self::Search, Self::Own])
-            .find(|permission| permission.to_string() == text);
-        found.ok_or_else(|| format!("unknown permission {text:?}"))
+            .find(|permission| permission.to_string() == text)
+            .ok_or_else(|| format!("unknown permission {text:?}"))
     }
 }
 

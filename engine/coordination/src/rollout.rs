@@ -59,20 +59,23 @@ impl RolloutController {
         log: &ControlLog,
         reports: &TrialReports,
     ) -> Vec<Command> {
-        let all = log.bundles().all();
-        self.first_seen
-            .retain(|(version, since), _| all.get(version).is_some_and(|b| b.since() == *since));
+        let bundles = log.bundles().all();
+        self.first_seen.retain(|(version, since), _| {
+            bundles.get(version).is_some_and(|bundle| bundle.since() == *since)
+        });
+
         let mut commands = Vec::new();
-        for (&version, bundle) in all {
+        for (&version, bundle) in bundles {
             let first = *self.first_seen.entry((version, bundle.since())).or_insert(now);
             let trial = Trial { version, bundle, log, reports, age: now.saturating_sub(first) };
             let rollback = trial.check_regression(&self.config);
             commands.extend(rollback.or_else(|| trial.promote()));
             commands.extend(trial.clear_auto_flag());
         }
+
         // Promote at most one bundle per step, so that its result is seen before the next.
         let mut promoted = false;
-        commands.retain(|c| match c {
+        commands.retain(|command| match command {
             Command::CanaryBundle { .. } | Command::ActivateBundle { .. } => {
                 !std::mem::replace(&mut promoted, true)
             }
@@ -96,9 +99,10 @@ impl Trial<'_> {
     fn sums(&self) -> BTreeMap<Text, RegionTotals> {
         let mut sums: BTreeMap<Text, RegionTotals> = BTreeMap::new();
         for (id, node) in self.log.nodes().members() {
-            let mine =
-                |r: &&TrialReport| r.version == self.version && r.since == self.bundle.since();
-            let report = self.reports.get(id).and_then(|all| all.iter().find(mine));
+            let is_current = |report: &&TrialReport| {
+                report.version == self.version && report.since == self.bundle.since()
+            };
+            let report = self.reports.get(id).and_then(|all| all.iter().find(is_current));
             sums.entry(node.region.clone()).or_default().add(report);
         }
         sums
@@ -112,13 +116,19 @@ impl Trial<'_> {
             BundleStage::Active if self.age < WATCH_TIME && self.can_roll_back() => None,
             _ => return None,
         };
+
         let sums = self.sums();
         let (region, reason) = sums.iter().find_map(|(region, sum)| {
             let mut others = LiveCounts::default();
-            sums.iter().filter(|(r, _)| *r != region).for_each(|(_, s)| others.add(&s.without));
-            let live = canary.filter(|t| *t == region).map(|_| (&sum.with, &others));
+            for (other, totals) in &sums {
+                if other != region {
+                    others.add(&totals.without);
+                }
+            }
+            let live = (canary == Some(region)).then_some((&sum.with, &others));
             Some((region, find_regression(config, &sum.pairs, live)?))
         })?;
+
         Some(Command::RollbackBundle {
             version: self.version,
             expected_epoch: self.log.bundles().epoch(),
@@ -129,88 +139,97 @@ impl Trial<'_> {
     /// Returns whether an automatic rollback is allowed. Rolling back the first bundle falls back
     /// to locally trained models, which must not override an operator's activation.
     fn can_roll_back(&self) -> bool {
-        let was_automatic =
-            self.bundle.steps.last().is_some_and(|step| step.2.starts_with(AUTO_EVIDENCE_PREFIX));
+        let was_automatic = self
+            .bundle
+            .steps
+            .last()
+            .is_some_and(|(.., evidence)| evidence.starts_with(AUTO_EVIDENCE_PREFIX));
         was_automatic || self.log.bundles().previous().is_some()
     }
 
+    /// Returns the command for the next stage, if automatic promotion is on and due.
     fn promote(&self) -> Option<Command> {
-        let (version, flags) = (self.version, self.log.settings().flags());
+        let version = self.version;
+        let flags = self.log.settings().flags();
         // A model that is turned off raises no alarms, so the trial would prove nothing.
         let is_ml_off = flags.keys().any(|name| ModelScope::from_flag(name).is_some());
         if is_ml_off || !flags.contains_key(&auto_flag(version)) {
             return None;
         }
+
         match &self.bundle.stage {
             BundleStage::Registered => {
                 let evidence = Text::from(format!("{AUTO_EVIDENCE_PREFIX}}}"));
                 Some(Command::ShadowBundle { version, evidence })
             }
-            BundleStage::Shadow => {
-                let rows = self.sums().values().map(|s| s.pairs.rows).sum::<u64>();
-                if rows < SHADOW_ROWS && self.age < SHADOW_TIME {
-                    return None;
-                }
-                if self
-                    .log
-                    .bundles()
-                    .all()
-                    .values()
-                    .any(|b| matches!(b.stage, BundleStage::Canary(_)))
-                {
-                    return None;
-                }
-                let region = self.canary_region()?;
-                let evidence = Text::from(format!("{AUTO_EVIDENCE_PREFIX},\"rows\":{rows}}}"));
-                Some(Command::CanaryBundle { version, region, evidence })
-            }
-            BundleStage::Canary(region) => {
-                let sums = self.sums();
-                let sum = sums.get(region)?;
-                let enough = sum.with.rows >= CANARY_ROWS && sum.pairs.rows >= SHADOW_ROWS;
-                if self.age < CANARY_TIME || !enough || sum.using < sum.nodes {
-                    return None;
-                }
-                let evidence =
-                    Text::from(format!("{AUTO_EVIDENCE_PREFIX},{}}}", sum.pairs.to_json_fields()));
-                let expected_epoch = self.log.bundles().epoch();
-                Some(Command::ActivateBundle { version, expected_epoch, evidence })
-            }
+            BundleStage::Shadow => self.promote_to_canary(),
+            BundleStage::Canary(region) => self.promote_to_active(region),
             _ => None,
         }
+    }
+
+    fn promote_to_canary(&self) -> Option<Command> {
+        let rows: u64 = self.sums().values().map(|sum| sum.pairs.rows).sum();
+        if rows < SHADOW_ROWS && self.age < SHADOW_TIME {
+            return None;
+        }
+
+        // The control log allows one canary at a time.
+        let mut bundles = self.log.bundles().all().values();
+        if bundles.any(|bundle| matches!(bundle.stage, BundleStage::Canary(_))) {
+            return None;
+        }
+
+        let region = self.canary_region()?;
+        let evidence = Text::from(format!("{AUTO_EVIDENCE_PREFIX},\"rows\":{rows}}}"));
+        Some(Command::CanaryBundle { version: self.version, region, evidence })
+    }
+
+    fn promote_to_active(&self, canary_region: &Text) -> Option<Command> {
+        let sums = self.sums();
+        let sum = sums.get(canary_region)?;
+        let has_enough_rows = sum.with.rows >= CANARY_ROWS && sum.pairs.rows >= SHADOW_ROWS;
+        if self.age < CANARY_TIME || !has_enough_rows || sum.using < sum.nodes {
+            return None;
+        }
+
+        let evidence =
+            Text::from(format!("{AUTO_EVIDENCE_PREFIX},{}}}", sum.pairs.to_json_fields()));
+        let expected_epoch = self.log.bundles().epoch();
+        Some(Command::ActivateBundle { version: self.version, expected_epoch, evidence })
     }
 
     /// Returns the smallest fully ready region, once a majority of all nodes is ready. Events stay
     /// in their region, so one with under a tenth of the busiest region's would delay the trial.
     fn canary_region(&self) -> Option<Text> {
-        let present = self.log.nodes().members();
-        let ready = |id: &u64| self.bundle.ready.contains_key(id);
-        if present.keys().filter(|id| ready(id)).count() * 2 <= present.len() {
+        let members = self.log.nodes().members();
+        let is_ready = |id: &u64| self.bundle.ready.contains_key(id);
+        if members.keys().filter(|id| is_ready(id)).count() * 2 <= members.len() {
             return None;
         }
-        let mut regions: BTreeMap<&Text, (usize, usize)> = BTreeMap::new();
-        for (id, node) in present {
-            let (nodes, ready_nodes) = regions.entry(&node.region).or_default();
-            *nodes += 1;
-            *ready_nodes += usize::from(ready(id));
-        }
+
+        let is_region_ready = |region: &Text| {
+            members.iter().filter(|(_, node)| node.region == *region).all(|(id, _)| is_ready(id))
+        };
         let sums = self.sums();
-        let rows = |region: &Text| sums.get(region).map_or(0, |sum| sum.pairs.rows);
-        let busiest = sums.keys().map(rows).max().unwrap_or_default();
-        regions.retain(|region, (nodes, ready)| nodes == ready && rows(region) * 10 >= busiest);
-        regions.into_iter().min_by_key(|(_, (nodes, _))| *nodes).map(|(region, _)| region.clone())
+        let most_rows = sums.values().map(|sum| sum.pairs.rows).max().unwrap_or_default();
+
+        sums.into_iter()
+            .filter(|(region, sum)| is_region_ready(region) && sum.pairs.rows * 10 >= most_rows)
+            .min_by_key(|(_, sum)| sum.nodes)
+            .map(|(region, _)| region)
     }
 
     /// Clears the automatic promotion flag when the rollout ends, so that a rolled-back bundle is
     /// not promoted automatically if it returns to shadow.
     fn clear_auto_flag(&self) -> Option<Command> {
-        let over = matches!(
+        let has_ended = matches!(
             self.bundle.stage,
             BundleStage::Active | BundleStage::Former | BundleStage::RolledBack
         );
         let name = auto_flag(self.version);
-        let set = self.log.settings().flags().contains_key(&name);
-        (over && set).then_some(Command::SetFlag { name, value: None })
+        let is_set = self.log.settings().flags().contains_key(&name);
+        (has_ended && is_set).then_some(Command::SetFlag { name, value: None })
     }
 }
 

@@ -29,18 +29,22 @@ pub fn missing_sites(log: &ControlLog) -> Vec<Command> {
     if !log.supports(Feature::Sites) {
         return Vec::new();
     }
-    let regions = || log.nodes().members().values().filter(|n| n.admitted).map(|n| &n.region);
+
+    let regions =
+        || log.nodes().members().values().filter(|node| node.admitted).map(|node| &node.region);
     let identity = regions().next().map(|region| (IDENTITY_SITE, region));
     let defaults: BTreeSet<_> = regions().map(|region| (default_site(region), region)).collect();
     let missing =
-        identity.into_iter().chain(defaults).filter(|it| log.sites().find(it.0).is_none());
+        identity.into_iter().chain(defaults).filter(|(name, _)| log.sites().find(name).is_none());
+
     let add = |(name, home): (&str, &Text)| Command::AddSite {
         name: name.into(),
         home: home.clone(),
         parent: None,
         settings: SiteSettings::default(),
     };
-    missing.take(MAX_SITES.saturating_sub(log.sites().all().len())).map(add).collect()
+    let room = MAX_SITES.saturating_sub(log.sites().all().len());
+    missing.take(room).map(add).collect()
 }
 
 /// Plans the moves of sites that lack a healthy owner or can return home.
@@ -49,23 +53,29 @@ pub fn plan(
     conditions: &ClusterConditions,
     latency: &RegionLatency,
 ) -> FailoverPlan {
-    let (mut placement, mut plan) =
-        (Placement::for_sites(log, conditions), FailoverPlan::default());
+    let mut placement = Placement::for_sites(log, conditions);
+    let mut plan = FailoverPlan::default();
     for (number, workload) in placement.largest_first(|_, _| true) {
         let Some(reason) = move_reason(&placement, number, workload) else { continue };
-        let (home, failover) = (&workload.home, &workload.failover);
+        let Workload { home, failover, .. } = workload;
         let regions = match reason {
             MoveReason::Home if conditions.recovering.contains(home) => continue,
             MoveReason::Home => vec![home],
             _ => [home, failover].into_iter().chain(nearest(&placement, number, latency)).collect(),
         };
+
         let demand = conditions.demand(number);
-        let Some((node, region)) =
-            regions.into_iter().find_map(|it| Some((least_loaded(&placement, it, demand)?, it)))
-        else {
-            plan.unplaced.extend((reason != MoveReason::Home).then_some((number, reason)));
+        let target = regions
+            .into_iter()
+            .find_map(|region| Some((least_loaded(&placement, region, demand)?, region)));
+        let Some((node, region)) = target else {
+            // A site that cannot return home still has a healthy owner.
+            if reason != MoveReason::Home {
+                plan.unplaced.insert(number, reason);
+            }
             continue;
         };
+
         plan.steps.push(FailoverStep {
             workload: number,
             from: workload.owner.map(|id| (id, placement.region(id).cloned().unwrap_or_default())),
@@ -85,14 +95,20 @@ pub fn plan(
 /// Returns the commands that take unplaced sites from owners that must not retain them. Other
 /// owners retain theirs, and so continue when they return.
 pub fn evictions(log: &ControlLog, plan: &FailoverPlan) -> Vec<Command> {
-    let evict = |(number, reason): (&u32, &MoveReason)| {
-        let (workload, expected_epoch) = (*number, log.workloads().all().get(number)?.epoch);
-        let is_site = log.sites().all().contains_key(number);
-        (is_site
-            && matches!(reason, MoveReason::Residency | MoveReason::Draining(Subject::Node(_))))
-        .then_some(Command::AssignWorkload { workload, owner: None, expected_epoch })
-    };
-    plan.unplaced.iter().filter_map(evict).collect()
+    let mut commands = Vec::new();
+    for (&workload, reason) in &plan.unplaced {
+        let is_site = log.sites().all().contains_key(&workload);
+        let must_leave =
+            matches!(reason, MoveReason::Residency | MoveReason::Draining(Subject::Node(_)));
+        if is_site
+            && must_leave
+            && let Some(current) = log.workloads().all().get(&workload)
+        {
+            let expected_epoch = current.epoch;
+            commands.push(Command::AssignWorkload { workload, owner: None, expected_epoch });
+        }
+    }
+    commands
 }
 
 /// Returns the commands that make the nearest healthy region the failover region of each site that
@@ -103,26 +119,39 @@ pub fn failover_updates(
     latency: &RegionLatency,
 ) -> Vec<Command> {
     let placement = Placement::for_sites(log, conditions);
-    let update = |&(number, workload): &(u32, &Workload)| {
-        let Workload { home, failover, .. } = workload;
-        let owner = workload.owner.filter(|owner| placement.is_healthy(*owner))?;
-        let best = *nearest(&placement, number, latency).first()?;
-        let (current, new) = (latency.round_trip(home, failover), latency.round_trip(home, best));
-        let is_nearer = current.saturating_sub(new) > MIN_LATENCY_GAIN.max(current / 4);
-        // A region that is merely down stays: it usually returns before a new one has the state.
-        let is_gone = log.nodes().members().values().all(|node| node.region != *failover);
-        let is_due =
-            placement.region(owner) == Some(home) && (failover == home || is_gone || is_nearer);
-        is_due.then(|| Command::RehomeWorkload {
-            workload: number,
-            home: home.clone(),
-            failover: best.clone(),
-            expected_home: home.clone(),
-            expected_failover: failover.clone(),
-            expected_epoch: workload.epoch,
-        })
-    };
-    placement.workloads.iter().filter_map(update).collect()
+    placement
+        .workloads
+        .iter()
+        .filter_map(|(number, workload)| failover_update(&placement, *number, workload, latency))
+        .collect()
+}
+
+fn failover_update(
+    placement: &Placement<'_>,
+    number: u32,
+    workload: &Workload,
+    latency: &RegionLatency,
+) -> Option<Command> {
+    let Workload { home, failover, .. } = workload;
+    let owner = workload.owner.filter(|owner| placement.is_healthy(*owner))?;
+    let best = *nearest(placement, number, latency).first()?;
+
+    let round_trip = latency.round_trip(home, failover);
+    let gain = round_trip.saturating_sub(latency.round_trip(home, best));
+    let is_nearer = gain > MIN_LATENCY_GAIN.max(round_trip / 4);
+    // A region that is merely down stays: it usually returns before a new one has the state.
+    let is_gone = placement.log.nodes().members().values().all(|node| node.region != *failover);
+    let is_due =
+        placement.region(owner) == Some(home) && (failover == home || is_gone || is_nearer);
+
+    is_due.then(|| Command::RehomeWorkload {
+        workload: number,
+        home: home.clone(),
+        failover: best.clone(),
+        expected_home: home.clone(),
+        expected_failover: failover.clone(),
+        expected_epoch: workload.epoch,
+    })
 }
 
 /// Plans at most one move per region: the one that relieves a node the most. `moved` holds the time
@@ -134,26 +163,14 @@ pub fn balance(
     now: Duration,
 ) -> Vec<Move> {
     let placement = Placement::for_sites(log, conditions);
-    let candidate = |&(number, workload): &(u32, &Workload)| {
-        let is_settled = moved.get(&number).is_none_or(|at| now >= *at + MOVE_COOLDOWN);
-        let from = workload.owner.filter(|owner| is_settled && placement.is_healthy(*owner))?;
-        let (region, demand) = (placement.region(from)?, conditions.demand(number));
-        let to = least_loaded(&placement, region, demand)?;
-        let remaining = placement.load(from) - demand;
-        let left = (remaining * 100).div_ceil(placement.capacity(from).max(1));
-        let peak = placement.fill_with(to, demand).max(left);
-        let gain = placement.fill_with(from, 0).saturating_sub(peak);
-        let step = Move {
-            workload: number,
-            from,
-            to,
-            expected_epoch: workload.epoch,
-            gain: gain as f64 / 100.0,
-        };
-        (gain >= MIN_UTILIZATION_GAIN).then_some((region, step))
-    };
+    let candidates = placement
+        .workloads
+        .iter()
+        .filter(|(number, _)| moved.get(number).is_none_or(|at| now >= *at + MOVE_COOLDOWN))
+        .filter_map(|(number, workload)| move_within_region(&placement, *number, workload));
+
     let mut best: BTreeMap<&Text, Move> = BTreeMap::new();
-    for (region, step) in placement.workloads.iter().filter_map(candidate) {
+    for (region, step) in candidates {
         if best.get(region).is_none_or(|known| step.gain > known.gain) {
             best.insert(region, step);
         }
@@ -161,6 +178,30 @@ pub fn balance(
     best.into_values().collect()
 }
 
+/// Returns a site's region and its move to the least loaded node there, if that gains enough.
+fn move_within_region<'a>(
+    placement: &Placement<'a>,
+    number: u32,
+    workload: &Workload,
+) -> Option<(&'a Text, Move)> {
+    let from = workload.owner.filter(|owner| placement.is_healthy(*owner))?;
+    let region = placement.region(from)?;
+    let demand = placement.conditions.demand(number);
+    let to = least_loaded(placement, region, demand)?;
+
+    let remaining_load = placement.load(from) - demand;
+    let remaining_fill = (remaining_load * 100).div_ceil(placement.capacity(from).max(1));
+    let peak_after = placement.fill_with(to, demand).max(remaining_fill);
+    let gain_percent = placement.fill_with(from, 0).saturating_sub(peak_after);
+    if gain_percent < MIN_UTILIZATION_GAIN {
+        return None;
+    }
+
+    let gain = gain_percent as f64 / 100.0;
+    Some((region, Move { workload: number, from, to, expected_epoch: workload.epoch, gain }))
+}
+
+/// Returns why a site should leave its owner, if it should.
 fn move_reason(placement: &Placement<'_>, number: u32, workload: &Workload) -> Option<MoveReason> {
     let Some(owner) = workload.owner else { return Some(MoveReason::NoOwner) };
     let Some(region) = placement.region(owner) else { return Some(MoveReason::Gone) };
@@ -181,16 +222,15 @@ fn move_reason(placement: &Placement<'_>, number: u32, workload: &Workload) -> O
 /// Returns the other regions that can take over a site, nearest to its home first.
 fn nearest<'a>(placement: &Placement<'a>, number: u32, latency: &RegionLatency) -> Vec<&'a Text> {
     let log = placement.log;
-    let Some((site, Workload { home, .. })) =
-        log.sites().all().get(&number).zip(log.workloads().all().get(&number))
-    else {
-        return Vec::new();
-    };
+    let Some(site) = log.sites().all().get(&number) else { return Vec::new() };
+    let Some(Workload { home, .. }) = log.workloads().all().get(&number) else { return Vec::new() };
+
     let is_eligible = |region: &&Text| {
         *region != home
             && site.settings.failover.allows(region)
             && placement.candidates(Some(region)).next().is_some()
     };
+
     let mut regions: Vec<&Text> = log.nodes().regions().iter().filter(is_eligible).collect();
     regions.sort_by_key(|region| latency.round_trip(home, region));
     regions

@@ -18,26 +18,16 @@ pub const SHARDS_PER_WORKLOAD: u32 = SHARDS / WORKLOADS;
 /// Returns the commands that establish the layout, or none if it already holds.
 pub fn commands(log: &ControlLog) -> Vec<Command> {
     let nodes = log.nodes();
-    let is_open = |r: &&Text| nodes.members().values().any(|n| n.admitted && n.region == **r);
+    let is_open = |region: &&Text| {
+        nodes.members().values().any(|node| node.admitted && node.region == **region)
+    };
     let open: Vec<&Text> = nodes.regions().iter().filter(is_open).collect();
     if open.is_empty() || is_settled(log, &open) {
         return Vec::new();
     }
-    let current = log.workloads().all();
-    let mut homes: BTreeMap<u32, &Text> =
-        log.shared_workloads().map(|(n, w)| (*n, &w.home)).collect();
-    let opened: Vec<&Text> = open.iter().copied().filter(|it| count(&homes, it) == 0).collect();
-    let missing = (0..WORKLOADS)
-        .filter(|n| !current.contains_key(n) && free_shards(log, *n).next().is_some());
-    for number in missing {
-        let least_loaded = open.iter().copied().min_by_key(|region| count(&homes, region));
-        homes.extend(least_loaded.map(|region| (number, region)));
-    }
-    // After an interrupted layout, the missing workloads may be fewer than a region's share.
-    for region in opened {
-        assign_share(&mut homes, region, open.len());
-    }
-    let command = |(number, home): (&u32, &&Text)| match current.get(number) {
+
+    let homes = plan_homes(log, &open);
+    let command = |(number, home): (&u32, &&Text)| match log.workloads().all().get(number) {
         Some(workload) => rehome(*number, workload, home, &open),
         None => Some(Command::DefineWorkload {
             workload: *number,
@@ -49,13 +39,38 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
     homes.iter().filter_map(command).collect()
 }
 
+/// Returns the home region that each shared workload should have, including the missing ones.
+fn plan_homes<'a>(log: &'a ControlLog, open: &[&'a Text]) -> BTreeMap<u32, &'a Text> {
+    let mut homes: BTreeMap<u32, &Text> =
+        log.shared_workloads().map(|(number, workload)| (*number, &workload.home)).collect();
+    let newly_opened: Vec<&Text> =
+        open.iter().copied().filter(|region| count(&homes, region) == 0).collect();
+
+    let is_missing = |number: &u32| {
+        !log.workloads().all().contains_key(number) && free_shards(log, *number).next().is_some()
+    };
+    for number in (0..WORKLOADS).filter(is_missing) {
+        if let Some(least_loaded) = open.iter().min_by_key(|region| count(&homes, region)) {
+            homes.insert(number, least_loaded);
+        }
+    }
+
+    // After an interrupted layout, the missing workloads may be fewer than a region's share.
+    for region in newly_opened {
+        assign_share(&mut homes, region, open.len());
+    }
+    homes
+}
+
 /// The fast path: the layout usually holds, and the leader checks it constantly.
 fn is_settled(log: &ControlLog, open: &[&Text]) -> bool {
-    let all = || log.shared_workloads().map(|(_, workload)| workload);
-    let is_home = |region: &&Text| all().any(|workload| workload.home == **region);
-    log.workloads().all().range(..WORKLOADS).count() == WORKLOADS as usize
+    let shared = || log.shared_workloads().map(|(_, workload)| workload);
+    let is_home = |region: &&Text| shared().any(|workload| workload.home == **region);
+    let are_all_defined = log.workloads().all().range(..WORKLOADS).count() == WORKLOADS as usize;
+
+    are_all_defined
         && open.iter().all(is_home)
-        && (open.len() < 2 || all().all(|workload| workload.failover != workload.home))
+        && (open.len() < 2 || shared().all(|workload| workload.failover != workload.home))
 }
 
 /// Returns a workload's default shards, minus those that an operator assigned elsewhere.
@@ -64,6 +79,7 @@ fn free_shards(log: &ControlLog, number: u32) -> impl Iterator<Item = u32> + '_ 
     shards.filter(|shard| log.workloads().for_shard(*shard).is_none())
 }
 
+/// Counts the workloads whose home is `region`.
 fn count(homes: &BTreeMap<u32, &Text>, region: &Text) -> usize {
     homes.values().filter(|home| **home == region).count()
 }
@@ -79,7 +95,7 @@ fn assign_share<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open:
 
 /// Picks another open region, or `home` if there is none.
 fn pick_failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text {
-    let others: Vec<&Text> = open.iter().copied().filter(|r| *r != home).collect();
+    let others: Vec<&Text> = open.iter().copied().filter(|region| *region != home).collect();
     // Use the workload number: its rank in the home region shifts whenever another one moves.
     let at = (number / open.len() as u32) as usize % others.len().max(1);
     others.get(at).copied().unwrap_or(home)
@@ -88,14 +104,15 @@ fn pick_failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text
 /// Returns a command if the home has changed, or if the failover region equals the home although
 /// other regions are open.
 fn rehome(number: u32, current: &Workload, home: &Text, open: &[&Text]) -> Option<Command> {
-    let moved = current.home != *home;
-    let alone = current.failover == *home && open.len() > 1;
-    if !moved && !alone {
+    let has_moved = current.home != *home;
+    let lacks_failover = current.failover == *home && open.len() > 1;
+    if !has_moved && !lacks_failover {
         return None;
     }
+
     // The old home has the state, so it makes the best failover region.
-    let stays = moved && open.contains(&&current.home);
-    let failover = if stays { &current.home } else { pick_failover(number, home, open) };
+    let can_use_old_home = has_moved && open.contains(&&current.home);
+    let failover = if can_use_old_home { &current.home } else { pick_failover(number, home, open) };
     Some(Command::RehomeWorkload {
         workload: number,
         home: home.clone(),

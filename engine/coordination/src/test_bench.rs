@@ -19,7 +19,8 @@ impl Bench {
         let mut bench = Self::default();
         for (node, region) in nodes {
             bench.run(Command::AddRegion { region: (*region).into() });
-            let (name, address) = (format!("n{node}").into(), "h:1".into());
+            let name = format!("n{node}").into();
+            let address = "h:1".into();
             let region = (*region).into();
             bench.run(Command::JoinNode { node: *node, name, region, address, incarnation: 1 });
             bench.run(Command::AdmitNode { node: *node });
@@ -44,7 +45,8 @@ impl Bench {
 
     /// Defines a workload with one shard.
     pub fn define(&mut self, workload: u32, home: &str, failover: &str) {
-        let (home, failover) = (home.into(), failover.into());
+        let home = home.into();
+        let failover = failover.into();
         self.run(Command::DefineWorkload { workload, shards: [workload].into(), home, failover });
     }
 

@@ -26,7 +26,9 @@ impl BalanceScore {
 
 impl Display for BalanceScore {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let [served, near, even] = [self.served, self.quick, self.even].map(|part| part * 100.0);
+        let served = self.served * 100.0;
+        let near = self.quick * 100.0;
+        let even = self.even * 100.0;
         write!(f, "{:.3} of 1 ({served:.0}% of the load is on healthy nodes; ", self.value())?;
         write!(f, "of that, {near:.0}% is near its home region, {even:.0}% is evenly spread)")
     }
@@ -46,23 +48,29 @@ pub(super) struct ScoreSums {
 
 impl ScoreSums {
     pub(super) fn new(placement: &Placement<'_>, latency: &RegionLatency) -> Self {
-        let (mut demand, mut served, mut quick) = (0, 0, 0);
+        let mut demand = 0;
+        let mut served = 0;
+        let mut quick = 0;
         for (number, workload) in &placement.workloads {
             let load = u128::from(placement.conditions.demand(*number));
             demand += load;
-            let Some(owner) = workload.owner.filter(|o| placement.is_healthy(*o)) else { continue };
+            let Some(owner) = workload.owner.filter(|owner| placement.is_healthy(*owner)) else {
+                continue;
+            };
             served += load;
-            quick += if is_near(placement, latency, &workload.home, owner) { load } else { 0 };
+            if is_near(placement, latency, &workload.home, owner) {
+                quick += load;
+            }
         }
-        let (demand, served, quick) = (demand as f64, served as f64, quick as f64);
-        let nodes = placement.log.nodes().members().keys().copied();
-        let nodes: Vec<u64> = nodes.filter(|n| placement.is_healthy(*n)).collect();
-        let capacity: u128 = nodes.iter().map(|n| u128::from(placement.capacity(*n))).sum();
-        // If no capacity is known, all load counts as misplaced.
-        let fill = if capacity > 0 { served / capacity as f64 } else { 0.0 };
-        let fair: BTreeMap<_, _> =
-            nodes.into_iter().map(|n| (n, fill * placement.capacity(n) as f64)).collect();
-        Self { demand, served, quick, imbalance: imbalance(placement, &fair), fair }
+
+        let fair = fair_loads(placement, served as f64);
+        Self {
+            demand: demand as f64,
+            served: served as f64,
+            quick: quick as f64,
+            imbalance: imbalance(placement, &fair),
+            fair,
+        }
     }
 
     pub(super) fn score(&self) -> BalanceScore {
@@ -74,15 +82,19 @@ impl ScoreSums {
         }
     }
 
+    /// Returns how much a move would raise the score.
     pub(super) fn gain(&self, placement: &Placement, latency: &RegionLatency, step: &Move) -> f64 {
         let demand = placement.conditions.demand(step.workload) as f64;
-        let imbalance = |node: u64, more: f64| {
+        let imbalance_change = |node: u64, added_load: f64| {
             let fair = self.fair.get(&node).copied().unwrap_or_default();
             let load = placement.load(node) as f64;
-            (load + more - fair).abs() - (load - fair).abs()
+            (load + added_load - fair).abs() - (load - fair).abs()
         };
+
         let moved = Self {
-            imbalance: self.imbalance + imbalance(step.from, -demand) + imbalance(step.to, demand),
+            imbalance: self.imbalance
+                + imbalance_change(step.from, -demand)
+                + imbalance_change(step.to, demand),
             quick: self.quick + quick_demand_delta(placement, latency, step),
             fair: BTreeMap::new(),
             ..*self
@@ -97,8 +109,19 @@ impl ScoreSums {
     }
 }
 
+/// Divides the `served` demand among the healthy nodes in proportion to their capacity.
+fn fair_loads(placement: &Placement<'_>, served: f64) -> BTreeMap<u64, f64> {
+    let members = placement.log.nodes().members().keys().copied();
+    let healthy: Vec<u64> = members.filter(|node| placement.is_healthy(*node)).collect();
+    let capacity: u128 = healthy.iter().map(|node| u128::from(placement.capacity(*node))).sum();
+
+    // If no capacity is known, all load counts as misplaced.
+    let fill = if capacity > 0 { served / capacity as f64 } else { 0.0 };
+    healthy.into_iter().map(|node| (node, fill * placement.capacity(node) as f64)).collect()
+}
+
 fn imbalance(placement: &Placement<'_>, fair: &BTreeMap<u64, f64>) -> f64 {
-    fair.iter().map(|(n, fair)| (placement.load(*n) as f64 - fair).abs()).sum()
+    fair.iter().map(|(node, fair)| (placement.load(*node) as f64 - fair).abs()).sum()
 }
 
 fn is_near(

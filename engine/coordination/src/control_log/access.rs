@@ -124,8 +124,14 @@ impl AccessControl {
             TokenKind::Key => token.role,
             TokenKind::Session => self.people.get(&token.name).filter(|user| !user.locked)?.role,
         };
-        let (name, regions) = (token.name.clone(), BTreeSet::new());
-        Some(AuthenticatedCaller { name, role, kind: Some(token.kind), regions, site: None })
+
+        Some(AuthenticatedCaller {
+            name: token.name.clone(),
+            role,
+            kind: Some(token.kind),
+            regions: BTreeSet::new(),
+            site: None,
+        })
     }
 
     pub(super) fn put_user(
@@ -138,10 +144,12 @@ impl AccessControl {
     ) -> ApplyResult {
         check_name(ObjectKind::Person, name)?;
         if let Some(user) = self.people.get_mut(name) {
-            let changed = (user.role, user.locked) != (role, locked);
-            (user.role, user.locked) = (role, locked);
+            let changed = user.role != role || user.locked != locked;
+            user.role = role;
+            user.locked = locked;
             return Ok(CommandReply::done_if(changed));
         }
+
         check_capacity(ObjectKind::Person, self.people.len(), max_users)?;
         self.people.insert(name.clone(), User { role, locked, password: None, since: now });
         Ok(CommandReply::Done)
@@ -180,19 +188,23 @@ impl AccessControl {
         if self.passes.contains_key(&id) {
             return Err(Rejection::Exists(ObjectKind::Pass, id.to_string().into()));
         }
-        let is_live = |existing: &&AccessToken| token.since < existing.until;
-        let check = |kind, limit| {
-            let live = self.passes.values().filter(is_live);
-            check_capacity(ObjectKind::Pass, live.filter(|token| token.kind == kind).count(), limit)
+
+        let check_room = |limit| {
+            let unexpired = self
+                .passes
+                .values()
+                .filter(|existing| token.since < existing.until && existing.kind == token.kind);
+            check_capacity(ObjectKind::Pass, unexpired.count(), limit)
         };
         match token.kind {
-            TokenKind::Link => check(TokenKind::Link, MAX_SIGN_IN_LINKS)?,
-            TokenKind::Key => check(TokenKind::Key, MAX_API_KEYS)?,
+            TokenKind::Link => check_room(MAX_SIGN_IN_LINKS)?,
+            TokenKind::Key => check_room(MAX_API_KEYS)?,
             TokenKind::Session if self.people.get(&token.name).is_none_or(|user| user.locked) => {
                 return Err(unknown(ObjectKind::Person, &token.name));
             }
             TokenKind::Session => self.evict_oldest_sessions(&token.name),
         }
+
         self.passes.retain(|_, existing| token.since < existing.until);
         self.passes.insert(id, token.clone());
         Ok(CommandReply::Done)
@@ -200,13 +212,16 @@ impl AccessControl {
 
     /// Revokes a user's oldest sessions to make room for one more.
     fn evict_oldest_sessions(&mut self, name: &Text) {
-        let own = |(_, token): &(&TokenId, &AccessToken)| {
-            token.kind == TokenKind::Session && token.name == *name
-        };
-        let mut own: Vec<_> =
-            self.passes.iter().filter(own).map(|(id, p)| (p.since, *id)).collect();
-        own.sort_unstable();
-        for (_, id) in own.iter().take((own.len() + 1).saturating_sub(MAX_SESSIONS_PER_USER)) {
+        let mut sessions: Vec<_> = self
+            .passes
+            .iter()
+            .filter(|(_, token)| token.kind == TokenKind::Session && token.name == *name)
+            .map(|(id, token)| (token.since, *id))
+            .collect();
+        sessions.sort_unstable();
+
+        let excess = (sessions.len() + 1).saturating_sub(MAX_SESSIONS_PER_USER);
+        for (_, id) in sessions.iter().take(excess) {
             self.passes.remove(id);
         }
     }
@@ -220,10 +235,14 @@ impl AccessControl {
         until: Timestamp,
         max_users: usize,
     ) -> ApplyResult {
-        let open = self.passes.get(&link).filter(|p| p.kind == TokenKind::Link && now < p.until);
-        let Some(AccessToken { name, role, by, .. }) = open.cloned() else {
+        let valid_link = self
+            .passes
+            .get(&link)
+            .filter(|token| token.kind == TokenKind::Link && now < token.until);
+        let Some(AccessToken { name, role, by, .. }) = valid_link.cloned() else {
             return Err(Rejection::LinkUsed);
         };
+
         // Validate first: a rejected command must not change the state.
         if until <= now {
             return Err(Rejection::AlreadyExpired);
@@ -231,11 +250,13 @@ impl AccessControl {
         if self.passes.contains_key(&session) {
             return Err(Rejection::Exists(ObjectKind::Pass, session.to_string().into()));
         }
+
         if !self.people.contains_key(&name) {
             self.put_user(&name, role, false, now, max_users)?;
         }
         let new = AccessToken { kind: TokenKind::Session, name, role, by, since: now, until };
         self.add_token(session, &new)?;
+
         // Revoke the user's other links too: they are unneeded and may have been logged.
         self.passes.retain(|_, token| token.kind != TokenKind::Link || token.name != new.name);
         Ok(CommandReply::Done)

@@ -90,6 +90,7 @@ impl Approvals {
         if self.0.contains_key(&id) {
             return Err(Rejection::Exists(ObjectKind::Approval, truncate_name(id)));
         }
+
         if self.0.len() >= MAX_APPROVALS {
             self.evict_oldest_closed(now)?;
         }
@@ -100,8 +101,10 @@ impl Approvals {
 
     /// Evicts the oldest approval that is closed or overdue.
     fn evict_oldest_closed(&mut self, now: Timestamp) -> Result<(), Rejection> {
-        let closed = self.0.iter().filter(|(_, a)| !a.is_open() || now >= a.expires);
-        let oldest = closed.min_by_key(|(id, a)| (a.request_index, **id)).map(|(id, _)| *id);
+        let closed =
+            self.0.iter().filter(|(_, approval)| !approval.is_open() || now >= approval.expires);
+        let oldest =
+            closed.min_by_key(|(id, approval)| (approval.request_index, **id)).map(|(id, _)| *id);
         let oldest = oldest.ok_or(Rejection::Full(ObjectKind::Approval, MAX_APPROVALS as u64))?;
         self.0.remove(&oldest);
         Ok(())
@@ -116,6 +119,7 @@ impl Approvals {
     ) -> ApplyResult {
         check_name(ObjectKind::Person, user)?;
         let approval = self.0.get_mut(&id).ok_or_else(|| unknown(ObjectKind::Approval, id))?;
+
         // The first late decision changes the state, so it gets a reply. Later ones are rejected.
         if approval.expire_if_due(now) || (approve && approval.approvers.contains(user)) {
             return Ok(CommandReply::Approval(approval.state));
@@ -123,6 +127,7 @@ impl Approvals {
         if !approval.is_open() {
             return Err(Rejection::Decided(approval.state));
         }
+
         if !approve {
             approval.state = ApprovalState::Denied;
             return Ok(CommandReply::Approval(approval.state));
@@ -130,6 +135,7 @@ impl Approvals {
         if *user == approval.requester {
             return Err(Rejection::OwnRequest);
         }
+
         approval.approvers.insert(user.clone());
         let approved = u8::try_from(approval.approvers.len()).unwrap_or(u8::MAX);
         approval.state = match approval.quorum.saturating_sub(approved) {

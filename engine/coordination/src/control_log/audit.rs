@@ -60,6 +60,7 @@ impl AuditLog {
         let skipped = number.saturating_sub(self.gone).min(self.entries.len() as u64) as usize;
         let last = skipped.checked_sub(1).and_then(|last| self.entries.get(last));
         let before = last.map_or(self.before, |(_, hash)| *hash);
+
         let numbered = self.entries.iter().zip(self.gone + 1..).skip(skipped);
         (before, numbered.map(|((entry, hash), number)| (number, entry, hash)))
     }
@@ -76,12 +77,15 @@ impl AuditLog {
         if entry.action.is_empty() {
             return Err(Rejection::Empty(ObjectKind::Entry));
         }
+
         let before = self.entries.back().map_or(self.before, |(_, hash)| *hash);
         self.entries.push_back((entry.clone(), entry.chain_hash(&before)));
+
         if self.entries.len() > MAX_AUDIT_ENTRIES
             && let Some((_, hash)) = self.entries.pop_front()
         {
-            (self.gone, self.before) = (self.gone + 1, hash);
+            self.gone += 1;
+            self.before = hash;
         }
         Ok(CommandReply::Done)
     }

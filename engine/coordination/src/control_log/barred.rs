@@ -24,27 +24,29 @@ impl BarredNames {
     }
 
     pub(super) fn bar(&mut self, name: &Text, operator: bool) -> ApplyResult {
-        let (noun, names) = self.names_mut(operator);
-        check_name(noun, name)?;
+        let kind = name_kind(operator);
+        let names = self.names_mut(operator);
+        check_name(kind, name)?;
         if names.contains(name) {
             return Ok(CommandReply::Unchanged);
         }
-        check_capacity(noun, names.len(), MAX_BARRED_NAMES)?;
+
+        check_capacity(kind, names.len(), MAX_BARRED_NAMES)?;
         names.insert(name.clone());
         Ok(CommandReply::Done)
     }
 
     pub(super) fn unbar(&mut self, name: &Text, operator: bool) -> ApplyResult {
-        Ok(CommandReply::done_if(self.names_mut(operator).1.remove(name)))
+        Ok(CommandReply::done_if(self.names_mut(operator).remove(name)))
     }
 
-    const fn names_mut(&mut self, operator: bool) -> (ObjectKind, &mut BTreeSet<Text>) {
-        if operator {
-            (ObjectKind::Person, &mut self.operators)
-        } else {
-            (ObjectKind::Node, &mut self.nodes)
-        }
+    const fn names_mut(&mut self, operator: bool) -> &mut BTreeSet<Text> {
+        if operator { &mut self.operators } else { &mut self.nodes }
     }
+}
+
+const fn name_kind(operator: bool) -> ObjectKind {
+    if operator { ObjectKind::Person } else { ObjectKind::Node }
 }
 
 /// The time up to which the certificates of each name are revoked, even after its bar is lifted.
@@ -70,7 +72,7 @@ impl Revocations {
         let key = (operator, name.clone());
         let is_known = self.0.contains_key(&key);
         if !is_known {
-            check_capacity(barred.names_mut(operator).0, self.0.len(), MAX_REVOKED_NAMES)?;
+            check_capacity(name_kind(operator), self.0.len(), MAX_REVOKED_NAMES)?;
         }
 
         let reply =

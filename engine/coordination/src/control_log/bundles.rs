@@ -66,7 +66,7 @@ impl BundleRecord {
 
     fn enter_stage(&mut self, index: u64, stage: BundleStage, evidence: &Text) {
         let kind = std::mem::discriminant(&stage);
-        self.steps.retain(|(_, s, _)| std::mem::discriminant(s) != kind);
+        self.steps.retain(|(_, visited, _)| std::mem::discriminant(visited) != kind);
         self.steps.push((index, stage.clone(), evidence.clone()));
         self.stage = stage;
     }
@@ -116,8 +116,10 @@ impl Bundles {
     }
 
     pub(super) fn canary_in(&self, region: &str) -> Option<u64> {
-        let is_here = |b: &BundleRecord| matches!(&b.stage, BundleStage::Canary(r) if r == region);
-        self.all.iter().find(|(_, b)| is_here(b)).map(|(v, _)| *v)
+        self.all.iter().find_map(|(version, bundle)| match &bundle.stage {
+            BundleStage::Canary(canary_region) if canary_region == region => Some(*version),
+            _ => None,
+        })
     }
 
     fn get(&mut self, version: u64) -> Result<&mut BundleRecord, Rejection> {
@@ -126,13 +128,18 @@ impl Bundles {
 
     pub(super) fn register(&mut self, index: u64, hash: Hash, evidence: &Text) -> ApplyResult {
         check_evidence(evidence)?;
-        if let Some((version, _)) = self.all.iter().find(|(_, b)| b.hash == hash) {
+        if let Some((version, _)) = self.all.iter().find(|(_, bundle)| bundle.hash == hash) {
             return Ok(CommandReply::Version(*version));
         }
         check_capacity(ObjectKind::Bundle, self.all.len(), MAX_BUNDLES)?;
+
         self.newest = self.newest.saturating_add(1);
-        let (ready, steps) = (BTreeMap::new(), Vec::new());
-        let mut bundle = BundleRecord { hash, stage: BundleStage::Registered, ready, steps };
+        let mut bundle = BundleRecord {
+            hash,
+            stage: BundleStage::Registered,
+            ready: BTreeMap::new(),
+            steps: Vec::new(),
+        };
         bundle.enter_stage(index, BundleStage::Registered, evidence);
         self.all.insert(self.newest, bundle);
         Ok(CommandReply::Version(self.newest))
@@ -164,6 +171,7 @@ impl Bundles {
         if matches!(bundle.stage, BundleStage::Registered | BundleStage::RolledBack) {
             return Err(bundle.wrong_stage(version));
         }
+
         let before = bundle.ready.insert(node, evidence.clone());
         Ok(CommandReply::done_if(before.as_ref() != Some(evidence)))
     }
@@ -178,8 +186,13 @@ impl Bundles {
     ) -> ApplyResult {
         check_evidence(evidence)?;
         nodes.check_region(region)?;
-        let is_canary = |b: &BundleRecord| matches!(b.stage, BundleStage::Canary(_));
-        let busy = self.all.iter().find(|(v, b)| **v != version && is_canary(b)).map(|(v, _)| *v);
+
+        let other_canary = self
+            .all
+            .iter()
+            .filter(|(_, bundle)| matches!(bundle.stage, BundleStage::Canary(_)))
+            .map(|(other, _)| *other)
+            .find(|other| *other != version);
         let bundle = self.get(version)?;
         match &bundle.stage {
             BundleStage::Canary(current) if current == region => {
@@ -188,13 +201,16 @@ impl Bundles {
             BundleStage::Shadow => {}
             _ => return Err(bundle.wrong_stage(version)),
         }
-        if let Some(other) = busy {
+        if let Some(other) = other_canary {
             return Err(Rejection::CanaryBusy(other));
         }
-        let in_region = |node: &u64| nodes.members().get(node).is_some_and(|n| n.region == *region);
+
+        let in_region =
+            |node: &u64| nodes.members().get(node).is_some_and(|member| member.region == *region);
         if !bundle.ready.keys().any(in_region) {
             return Err(Rejection::NotReady { version, region: region.clone() });
         }
+
         bundle.enter_stage(index, BundleStage::Canary(region.clone()), evidence);
         Ok(CommandReply::Done)
     }
@@ -213,12 +229,13 @@ impl Bundles {
         if !matches!(bundle.stage, BundleStage::Canary(_)) {
             return Err(bundle.wrong_stage(version));
         }
+
         bundle.enter_stage(index, BundleStage::Active, evidence);
         // This text is replicated state, so every release must write the same words.
         let evidence = Text::from(format!("bundle {version} took its place"));
-        if let Some(before) = self.active.replace(version) {
-            self.get(before)?.enter_stage(index, BundleStage::Former, &evidence);
-            self.former.push(before);
+        if let Some(previous) = self.active.replace(version) {
+            self.get(previous)?.enter_stage(index, BundleStage::Former, &evidence);
+            self.former.push(previous);
             if self.former.len() > MAX_ROLLBACK_DEPTH {
                 self.former.remove(0);
             }
@@ -236,6 +253,7 @@ impl Bundles {
     ) -> ApplyResult {
         check_evidence(evidence)?;
         check_epoch(expected, self.epoch)?;
+
         let bundle = self.get(version)?;
         match bundle.stage {
             BundleStage::RolledBack => Ok(CommandReply::Unchanged),
@@ -245,11 +263,11 @@ impl Bundles {
             }
             BundleStage::Active => {
                 // Replicated state, like the text in `activate`.
-                let back = Text::from(format!("bundle {version} was taken back"));
+                let reason = Text::from(format!("bundle {version} was taken back"));
                 // Without a previous bundle, nodes fall back to their locally trained models.
                 self.active = self.former.pop();
-                if let Some(before) = self.active {
-                    self.get(before)?.enter_stage(index, BundleStage::Active, &back);
+                if let Some(previous) = self.active {
+                    self.get(previous)?.enter_stage(index, BundleStage::Active, &reason);
                 }
                 self.get(version)?.enter_stage(index, BundleStage::RolledBack, evidence);
                 Ok(self.next_epoch(epoch))
@@ -260,8 +278,11 @@ impl Bundles {
 
     /// Returns whether a bundle is neither in use nor a rollback target.
     pub fn is_retirable(&self, version: u64) -> bool {
-        let is_used = |it: &BundleRecord| {
-            matches!(it.stage, BundleStage::Shadow | BundleStage::Canary(_) | BundleStage::Active)
+        let is_used = |bundle: &BundleRecord| {
+            matches!(
+                bundle.stage,
+                BundleStage::Shadow | BundleStage::Canary(_) | BundleStage::Active
+            )
         };
         !self.former.contains(&version) && !self.all.get(&version).is_some_and(is_used)
     }

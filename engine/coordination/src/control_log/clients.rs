@@ -36,17 +36,20 @@ impl ReplyCache {
         if is_live(Mutant::RetryDoneTwice) {
             return None;
         }
+
         if let Some(session) = self.all.get(&client) {
-            let forgotten = session.forgotten.is_some_and(|f| sequence <= f);
-            let reply = session.replies.get(&sequence).cloned();
-            return reply
-                .or(forgotten.then_some(CommandReply::Refused(Rejection::Forgotten { sequence })));
+            if let Some(reply) = session.replies.get(&sequence) {
+                return Some(reply.clone());
+            }
+            let is_evicted = session.forgotten.is_some_and(|forgotten| sequence <= forgotten);
+            return is_evicted.then_some(CommandReply::Refused(Rejection::Forgotten { sequence }));
         }
+
         if client.opened > index {
             return Some(CommandReply::Refused(Rejection::FutureClient(client)));
         }
-        let older = self.forgotten.is_some_and(|f| client.opened <= f);
-        older.then_some(CommandReply::Refused(Rejection::ForgottenClient(client)))
+        let may_be_evicted = self.forgotten.is_some_and(|forgotten| client.opened <= forgotten);
+        may_be_evicted.then_some(CommandReply::Refused(Rejection::ForgottenClient(client)))
     }
 
     pub(super) fn insert(
@@ -56,18 +59,24 @@ impl ReplyCache {
         sequence: u64,
         reply: CommandReply,
     ) {
-        if !self.all.contains_key(&client)
-            && self.all.len() >= MAX_CLIENTS
-            && let Some((&idlest, _)) = self.all.iter().min_by_key(|(c, s)| (s.last, **c))
-        {
-            self.all.remove(&idlest);
-            self.forgotten = self.forgotten.max(Some(idlest.opened));
+        if !self.all.contains_key(&client) && self.all.len() >= MAX_CLIENTS {
+            self.evict_idlest();
         }
+
         let session = self.all.entry(client).or_default();
         session.last = index;
         session.replies.insert(sequence, reply);
         if session.replies.len() > MAX_REPLIES_PER_CLIENT {
-            session.forgotten = session.replies.pop_first().map(|(s, _)| s).max(session.forgotten);
+            let evicted = session.replies.pop_first().map(|(sequence, _)| sequence);
+            session.forgotten = session.forgotten.max(evicted);
+        }
+    }
+
+    fn evict_idlest(&mut self) {
+        let idlest = self.all.iter().min_by_key(|(client, session)| (session.last, **client));
+        if let Some((&client, _)) = idlest {
+            self.all.remove(&client);
+            self.forgotten = self.forgotten.max(Some(client.opened));
         }
     }
 }

@@ -196,7 +196,7 @@ impl Command {
     /// makes every node recheck everything it watches.
     pub fn is_watched(&self) -> bool {
         if let Self::InTenant { command, .. } = self {
-            let is_watched = |it: Self| !it.is_cluster_wide() && it.is_watched();
+            let is_watched = |inner: Self| !inner.is_cluster_wide() && inner.is_watched();
             return command.decode().is_some_and(is_watched);
         }
         !matches!(

@@ -42,6 +42,7 @@ impl Documents {
             return Err(Rejection::Empty(ObjectKind::Document));
         }
         check_size(ObjectKind::Document, name.len(), MAX_DOCUMENT_NAME_BYTES)?;
+
         let current = self.0.get(name);
         if current.map(|current| current.hash) == hash {
             return Ok(CommandReply::Unchanged);
@@ -49,6 +50,7 @@ impl Documents {
         if current.map(|current| current.version) != expected {
             return Err(Rejection::Overtaken(ObjectKind::Document, truncate_name(name)));
         }
+
         let Some(hash) = hash else {
             self.0.remove(name);
             return Ok(CommandReply::Done);

@@ -32,6 +32,7 @@ impl Exceptions {
         if !self.all.contains_key(&id) {
             check_capacity(ObjectKind::Exception, self.all.len(), MAX_EXCEPTIONS)?;
         }
+
         self.all.insert(id, exception.clone());
         self.changed = index;
         Ok(CommandReply::Done)

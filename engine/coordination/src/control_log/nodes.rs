@@ -3,7 +3,7 @@
 use super::limits::{MAX_ADDRESS_BYTES, MAX_DEPARTED_NODES, MAX_NODES, MAX_REGIONS};
 use super::reply::{
     ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, check_size,
-    unknown,
+    in_use, unknown,
 };
 use domain::Text;
 use serde::{Deserialize, Serialize};
@@ -43,8 +43,8 @@ impl Nodes {
     }
 
     pub fn has_left(&self, node: u64) -> bool {
-        let below = self.left_below.is_some_and(|b| node <= b);
-        self.left.contains(&node) || (below && !self.present.contains_key(&node))
+        let is_below_bound = self.left_below.is_some_and(|bound| node <= bound);
+        self.left.contains(&node) || (is_below_bound && !self.present.contains_key(&node))
     }
 
     pub(super) fn get(&self, node: u64) -> Result<&Node, Rejection> {
@@ -52,7 +52,11 @@ impl Nodes {
     }
 
     pub(super) fn check_region(&self, region: &Text) -> Result<(), Rejection> {
-        self.regions.get(region).map(drop).ok_or_else(|| unknown(ObjectKind::Region, region))
+        if self.regions.contains(region) {
+            Ok(())
+        } else {
+            Err(unknown(ObjectKind::Region, region))
+        }
     }
 
     pub(super) fn add_region(&mut self, region: &Text) -> ApplyResult {
@@ -68,9 +72,8 @@ impl Nodes {
     /// The caller must have checked that no workload uses the region.
     pub(super) fn remove_region(&mut self, region: &Text) -> ApplyResult {
         self.check_region(region)?;
-        if let Some((id, _)) = self.present.iter().find(|(_, n)| n.region == *region) {
-            let id = Text::from(id.to_string());
-            return Err(Rejection::InUse(ObjectKind::Region, region.clone(), ObjectKind::Node, id));
+        if let Some((id, _)) = self.present.iter().find(|(_, node)| node.region == *region) {
+            return Err(in_use(ObjectKind::Region, region, ObjectKind::Node, id));
         }
         self.regions.remove(region);
         Ok(CommandReply::Done)
@@ -83,10 +86,10 @@ impl Nodes {
         if self.has_left(id) {
             return Err(Rejection::NodeLeft(id));
         }
-        let same_name = |(other, n): (&u64, &Node)| *other != id && n.name == node.name;
-        if self.present.iter().any(same_name) {
+        if self.present.iter().any(|(other, member)| *other != id && member.name == node.name) {
             return Err(Rejection::Exists(ObjectKind::Node, node.name));
         }
+
         let Some(existing) = self.present.get_mut(&id) else {
             check_capacity(ObjectKind::Node, self.present.len(), MAX_NODES)?;
             self.present.insert(id, node);
@@ -95,13 +98,16 @@ impl Nodes {
         if existing.name != node.name || existing.region != node.region {
             return Err(Rejection::Exists(ObjectKind::Node, id.to_string().into()));
         }
-        let (given, known) = (node.incarnation, existing.incarnation);
+
         let node = Node { admitted: existing.admitted, ..node };
         if *existing == node {
             return Ok(CommandReply::Unchanged);
         }
-        if given <= known {
-            return Err(Rejection::StaleIncarnation { given, known });
+        if node.incarnation <= existing.incarnation {
+            return Err(Rejection::StaleIncarnation {
+                given: node.incarnation,
+                known: existing.incarnation,
+            });
         }
         *existing = node;
         Ok(CommandReply::Done)
@@ -109,7 +115,8 @@ impl Nodes {
 
     pub(super) fn admit(&mut self, node: u64) -> ApplyResult {
         let node = self.present.get_mut(&node).ok_or_else(|| unknown(ObjectKind::Node, node))?;
-        Ok(CommandReply::done_if(!std::mem::replace(&mut node.admitted, true)))
+        let was_admitted = std::mem::replace(&mut node.admitted, true);
+        Ok(CommandReply::done_if(!was_admitted))
     }
 
     /// The caller must have checked that the node owns no workloads.
@@ -118,6 +125,7 @@ impl Nodes {
             return Ok(CommandReply::Unchanged);
         }
         self.get(node)?;
+
         self.present.remove(&node);
         self.left.insert(node);
         if self.left.len() > MAX_DEPARTED_NODES {

@@ -19,6 +19,15 @@ pub struct PlaybookVersions {
     pub active: Option<u64>,
 }
 
+impl PlaybookVersions {
+    fn evict_oldest_inactive(&mut self) {
+        let oldest = self.versions.keys().find(|version| self.active != Some(**version));
+        if let Some(&oldest) = oldest {
+            self.versions.remove(&oldest);
+        }
+    }
+}
+
 /// All playbooks, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Playbooks(BTreeMap<Text, PlaybookVersions>);
@@ -33,6 +42,7 @@ impl Playbooks {
         if !self.0.contains_key(name) {
             check_capacity(ObjectKind::Playbook, self.0.len(), MAX_PLAYBOOKS)?;
         }
+
         let playbook = self.0.entry(name.clone()).or_default();
         match playbook.versions.get(&version) {
             Some(existing) if *existing == hash => return Ok(CommandReply::Unchanged),
@@ -42,13 +52,15 @@ impl Playbooks {
             }
             None => {}
         }
-        if let Some((&newest, _)) = playbook.versions.last_key_value().filter(|l| *l.0 > version) {
+        if let Some((&newest, _)) = playbook.versions.last_key_value()
+            && newest > version
+        {
             return Err(Rejection::OldVersion { given: version, newest });
         }
+
         playbook.versions.insert(version, hash);
         if playbook.versions.len() > MAX_PLAYBOOK_VERSIONS {
-            let oldest = playbook.versions.keys().find(|v| playbook.active != Some(**v)).copied();
-            oldest.and_then(|v| playbook.versions.remove(&v));
+            playbook.evict_oldest_inactive();
         }
         Ok(CommandReply::Done)
     }

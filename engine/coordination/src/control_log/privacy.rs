@@ -64,17 +64,12 @@ impl Privacy {
     pub(super) fn apply(&mut self, change: &PrivacyChange) -> ApplyResult {
         let is_changed = match change {
             PrivacyChange::Erase(erasure) => self.erase(erasure)?,
-            PrivacyChange::Hold(hold) => {
-                check_subject(&hold.subject)?;
-                check_size(ObjectKind::Hold, hold.reason.len(), MAX_SUBJECT_BYTES)?;
-                if !self.holds.contains_key(&hold.subject.id) {
-                    check_capacity(ObjectKind::Hold, self.holds.len(), MAX_HOLDS)?;
-                }
-                self.holds.insert(hold.subject.id, hold.clone()).as_ref() != Some(hold)
-            }
+            PrivacyChange::Hold(hold) => self.hold(hold)?,
             PrivacyChange::Release(id) => {
-                let unknown = || Rejection::Unknown(ObjectKind::Hold, id.to_string().into());
-                self.holds.remove(id).map(|_| true).ok_or_else(unknown)?
+                if self.holds.remove(id).is_none() {
+                    return Err(Rejection::Unknown(ObjectKind::Hold, id.to_string().into()));
+                }
+                true
             }
             PrivacyChange::Pseudonymize { role, key } => {
                 if !Self::LIMITABLE.contains(role) {
@@ -87,20 +82,36 @@ impl Privacy {
                 return Ok(CommandReply::done_if(self.pseudonymous.remove(role)));
             }
         };
+
         self.version += u64::from(is_changed);
         Ok(CommandReply::done_if(is_changed))
     }
 
+    /// Places or replaces a legal hold, and returns whether that changed anything.
+    fn hold(&mut self, hold: &Hold) -> Result<bool, Rejection> {
+        check_subject(&hold.subject)?;
+        check_size(ObjectKind::Hold, hold.reason.len(), MAX_SUBJECT_BYTES)?;
+        if !self.holds.contains_key(&hold.subject.id) {
+            check_capacity(ObjectKind::Hold, self.holds.len(), MAX_HOLDS)?;
+        }
+
+        let previous = self.holds.insert(hold.subject.id, hold.clone());
+        Ok(previous.as_ref() != Some(hold))
+    }
+
+    /// Adds or widens an erasure, and returns whether that changed anything.
     fn erase(&mut self, erasure: &Erasure) -> Result<bool, Rejection> {
-        let (id, mut merged) = (erasure.subject.id, erasure.clone());
         check_subject(&erasure.subject)?;
+
+        let id = erasure.subject.id;
+        let mut merged = erasure.clone();
         // One forged time stamp must not blind detection for good.
         merged.until = merged.until.min(merged.at.plus_secs(erasure::MAX_LEAD_SECS));
         match self.erasures.get(&id) {
             None => check_capacity(ObjectKind::Erasure, self.erasures.len(), MAX_ERASURES)?,
             Some(known) => {
-                (merged.at, merged.until) =
-                    (merged.at.max(known.at), merged.until.max(known.until));
+                merged.at = merged.at.max(known.at);
+                merged.until = merged.until.max(known.until);
                 let added = erasure.subject.profiles.difference(&known.subject.profiles);
                 let all = known.subject.profiles.iter().chain(added);
                 merged.subject.profiles = all.take(MAX_PROFILE_KEYS).copied().collect();
@@ -109,6 +120,7 @@ impl Privacy {
                 }
             }
         }
+
         if self.holds.contains_key(&id) {
             return Err(Rejection::Held(id.to_string().into()));
         }

@@ -29,7 +29,7 @@ impl CommandReply {
     }
 
     pub const fn rejection(&self) -> Option<&Rejection> {
-        if let Self::Refused(r) = self { Some(r) } else { None }
+        if let Self::Refused(rejection) = self { Some(rejection) } else { None }
     }
 }
 
@@ -222,6 +222,16 @@ pub(super) fn check_capacity(kind: ObjectKind, len: usize, limit: usize) -> Resu
 
 pub(super) fn unknown(kind: ObjectKind, name: impl ToString) -> Rejection {
     Rejection::Unknown(kind, truncate_name(name))
+}
+
+/// Rejects the removal of an object on which another one, the `user`, depends.
+pub(super) fn in_use(
+    kind: ObjectKind,
+    name: impl ToString,
+    user_kind: ObjectKind,
+    user: impl ToString,
+) -> Rejection {
+    Rejection::InUse(kind, name.to_string().into(), user_kind, user.to_string().into())
 }
 
 /// Truncates a name to the name limit, because rejections are cached in the replicated state.

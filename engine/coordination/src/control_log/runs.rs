@@ -71,28 +71,33 @@ impl Runs {
         Ok(())
     }
 
-    /// Creates or updates a run if its version equals `expected`. An outcome ends the run; an empty
-    /// outcome is not stored.
+    /// Creates or updates a run if its version equals `expected`. An empty outcome is not stored.
     pub(super) fn put(
         &mut self,
         id: &Text,
         expected: Option<u64>,
         run: RunRecord,
-        outcome: Option<(&Text, Timestamp)>,
+        outcome: Option<&Text>,
         now: Timestamp,
     ) -> ApplyResult {
         check_name(ObjectKind::Run, id)?;
         check_size(ObjectKind::Run, run.state.len(), MAX_RUN_BYTES)?;
-        check_size(ObjectKind::Run, outcome.map_or(0, |(text, _)| text.len()), MAX_OUTCOME_BYTES)?;
+        check_size(ObjectKind::Run, outcome.map_or(0, Text::len), MAX_OUTCOME_BYTES)?;
         if self.runs.get(id).map(|current| current.version) != expected {
             return Err(Rejection::Overtaken(ObjectKind::Run, truncate_name(id)));
         }
+
         if expected.is_none() {
             self.make_room(now)?;
         }
-        let (version, ended) = (run.version, outcome.map(|(_, expires)| expires));
-        self.runs.insert(id.clone(), RunRecord { ended, ..run });
-        self.outcomes.extend(outcome.map(|(text, _)| text.clone()).filter(|text| !text.is_empty()));
+        let version = run.version;
+        self.runs.insert(id.clone(), run);
+
+        if let Some(outcome) = outcome
+            && !outcome.is_empty()
+        {
+            self.outcomes.push_back(outcome.clone());
+        }
         if self.outcomes.len() > MAX_OUTCOMES {
             self.outcomes.pop_front();
         }

@@ -46,8 +46,8 @@ impl RegionScopes {
 
     /// Drops empty scopes and those of removed users and tokens.
     pub(super) fn prune(&mut self, access: &AccessControl) {
-        let (people, passes) = (access.users(), access.tokens());
-        self.people.retain(|name, regions| people.contains_key(name) && !regions.is_empty());
-        self.passes.retain(|id, regions| passes.contains_key(id) && !regions.is_empty());
+        self.people
+            .retain(|name, regions| access.users().contains_key(name) && !regions.is_empty());
+        self.passes.retain(|id, regions| access.tokens().contains_key(id) && !regions.is_empty());
     }
 }

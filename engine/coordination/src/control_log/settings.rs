@@ -35,8 +35,8 @@ pub fn is_key_flag(name: &str) -> bool {
 
 /// Returns the flag that holds a bundle's signature until the bundle is retired.
 pub fn signature_flag(hash: &[u8; 32]) -> Text {
-    format!("{SIGNING_FLAG_PREFIX}bundle.{:.32}", blake3::Hash::from(*hash).to_hex().as_str())
-        .into()
+    let hex = blake3::Hash::from(*hash).to_hex();
+    format!("{SIGNING_FLAG_PREFIX}bundle.{:.32}", hex.as_str()).into()
 }
 
 /// The document with the added parsers.
@@ -130,6 +130,7 @@ impl ClusterSettings {
         if !self.flags.contains_key(name) {
             check_capacity(ObjectKind::Flag, self.flags.len(), MAX_FLAGS)?;
         }
+
         let before = self.flags.insert(name.clone(), value.clone());
         Ok(CommandReply::done_if(before.as_ref() != Some(value)))
     }
@@ -150,6 +151,7 @@ impl ClusterSettings {
         if !self.keys.contains_key(key) {
             check_capacity(ObjectKind::Key, self.keys.len(), MAX_KEYS)?;
         }
+
         let before = self.keys.entry(key.clone()).or_default().insert(node, wrapped.to_vec());
         Ok(CommandReply::done_if(before.as_deref() != Some(wrapped)))
     }

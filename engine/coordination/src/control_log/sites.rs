@@ -7,7 +7,7 @@ use super::access::{AccessControl, TokenId, TokenKind};
 use super::limits::{MAX_SITE_NETWORKS, MAX_SITES, MAX_WORKLOADS, SHARDS, WORKLOADS};
 use super::nodes::Nodes;
 use super::reply::{
-    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, unknown,
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, check_name, in_use, unknown,
 };
 use super::workloads::{Workload, Workloads};
 use domain::Text;
@@ -74,23 +74,40 @@ pub struct SiteSettings {
 }
 
 /// A site with its home region.
-type Placed<'a> = (&'a Site, &'a Text);
+#[derive(Clone, Copy)]
+struct PlacedSite<'a> {
+    site: &'a Site,
+    home: &'a Text,
+}
+
+/// A site to create.
+pub(super) struct NewSite<'a> {
+    pub name: &'a Text,
+    pub home: &'a Text,
+    /// The site of which it is a division.
+    pub parent: Option<&'a Text>,
+    pub settings: &'a SiteSettings,
+}
+
+/// Returns the only shard of a site's workload.
+const fn site_shard(workload: u32) -> u32 {
+    SHARDS + workload - WORKLOADS
+}
 
 /// Checks that a division takes its parent's events to no region that the parent forbids.
-fn check_division(
-    division: Placed<'_>,
-    (parent, parent_home): Placed<'_>,
-) -> Result<(), Rejection> {
-    let is_allowed =
-        |region: &Text| region == parent_home || parent.settings.failover.allows(region);
-    let is_within = match &division.0.settings.failover {
-        FailoverRegions::Any => parent.settings.failover == FailoverRegions::Any,
+fn check_division(division: PlacedSite<'_>, parent: PlacedSite<'_>) -> Result<(), Rejection> {
+    let parent_failover = &parent.site.settings.failover;
+    let is_allowed = |region: &Text| region == parent.home || parent_failover.allows(region);
+    let is_failover_allowed = match &division.site.settings.failover {
+        FailoverRegions::Any => *parent_failover == FailoverRegions::Any,
         FailoverRegions::Only(regions) => regions.iter().all(is_allowed),
     };
-    if is_within && is_allowed(division.1) {
+    if is_failover_allowed && is_allowed(division.home) {
         return Ok(());
     }
-    let (name, parent) = (&division.0.name, &parent.name);
+
+    let name = &division.site.name;
+    let parent = &parent.site.name;
     let reason = format!(
         "{name} would take events of {parent} to a region that {parent} forbids; \
         restrict the division's home and failover regions first"
@@ -150,14 +167,16 @@ impl Sites {
         if name == IDENTITY_SITE {
             return Err(Rejection::InvalidSite("the identity site accepts no logs".into()));
         }
-        Ok(self.get(name)?.0)
+        self.get(name).map(|(number, _)| number)
     }
 
+    /// Checks a new or changed site's failover regions, parent and networks.
     fn check(&self, number: u32, site: &Site, nodes: &Nodes) -> Result<(), Rejection> {
         let SiteSettings { failover, networks } = &site.settings;
         if let FailoverRegions::Only(regions) = failover {
             regions.iter().try_for_each(|region| nodes.check_region(region))?;
         }
+
         let invalid = |reason: String| Err(Rejection::InvalidSite(reason.into()));
         if site.parent.is_some() == networks.is_empty() {
             return invalid("a division needs both a parent site and a network".into());
@@ -165,6 +184,7 @@ impl Sites {
         if networks.len() > MAX_SITE_NETWORKS {
             return invalid(format!("a site has at most {MAX_SITE_NETWORKS} networks"));
         }
+
         let Some(parent) = site.parent else { return Ok(()) };
         if self.all.get(&parent).is_some_and(|parent| parent.parent.is_some()) {
             return invalid("a division cannot be divided; divide its parent again".into());
@@ -181,15 +201,23 @@ impl Sites {
     fn check_regions(
         &self,
         number: u32,
-        site: Placed<'_>,
+        changed: PlacedSite<'_>,
         workloads: &Workloads,
     ) -> Result<(), Rejection> {
-        let placed = |it: u32| Some((self.all.get(&it)?, &workloads.all().get(&it)?.home));
-        if let Some(parent) = site.0.parent.and_then(placed) {
-            check_division(site, parent)?;
+        let placed = |number: u32| {
+            Some(PlacedSite {
+                site: self.all.get(&number)?,
+                home: &workloads.all().get(&number)?.home,
+            })
+        };
+
+        if let Some(parent) = changed.site.parent.and_then(placed) {
+            check_division(changed, parent)?;
         }
-        let mut divisions = self.divisions(number).filter_map(|(it, _)| placed(it));
-        divisions.try_for_each(|division| check_division(division, site))
+        for division in self.divisions(number).filter_map(|(division, _)| placed(division)) {
+            check_division(division, changed)?;
+        }
+        Ok(())
     }
 
     /// Checks that the workload, if it is a site's, may get this home region.
@@ -199,8 +227,11 @@ impl Sites {
         home: &Text,
         workloads: &Workloads,
     ) -> Result<(), Rejection> {
-        let current = self.all.get(&number).zip(workloads.all().get(&number));
-        let Some((site, _)) = current.filter(|(_, it)| it.home != *home) else { return Ok(()) };
+        let Some(site) = self.all.get(&number) else { return Ok(()) };
+        if workloads.all().get(&number).is_none_or(|workload| workload.home == *home) {
+            return Ok(());
+        }
+
         if !site.settings.failover.allows(home) {
             let reason = format!(
                 "site {} may not be in {home}; add that region to its failover \
@@ -209,36 +240,43 @@ impl Sites {
             );
             return Err(Rejection::InvalidSite(reason.into()));
         }
-        self.check_regions(number, (site, home), workloads)
+        self.check_regions(number, PlacedSite { site, home }, workloads)
+    }
+
+    /// Returns the first unused workload number after the newest site's, wrapping around.
+    fn free_workload(&self, workloads: &Workloads) -> Result<u32, Rejection> {
+        let is_free = |number: &u32| {
+            !workloads.all().contains_key(number)
+                && workloads.for_shard(site_shard(*number)).is_none()
+        };
+        let next = WORKLOADS.max(self.newest + 1);
+        (next..MAX_WORKLOADS as u32)
+            .chain(WORKLOADS..next)
+            .find(is_free)
+            .ok_or(Rejection::Full(ObjectKind::Workload, MAX_WORKLOADS as u64))
     }
 
     pub(super) fn add(
         &mut self,
-        (name, home, parent): (&Text, &Text, Option<&Text>),
-        settings: &SiteSettings,
-        (workloads, nodes): (&mut Workloads, &Nodes),
+        new: NewSite<'_>,
+        workloads: &mut Workloads,
+        nodes: &Nodes,
     ) -> ApplyResult {
+        let NewSite { name, home, parent, settings } = new;
         check_name(ObjectKind::Site, name)?;
         if self.find(name).is_some() {
             return Err(Rejection::InvalidSite(format!("site {name} already exists").into()));
         }
         check_capacity(ObjectKind::Site, self.all.len(), MAX_SITES)?;
-        let shard = |number: u32| SHARDS + number - WORKLOADS;
-        let next = WORKLOADS.max(self.newest + 1);
-        let number = (next..MAX_WORKLOADS as u32)
-            .chain(WORKLOADS..next)
-            .find(|n| !workloads.all().contains_key(n) && workloads.for_shard(shard(*n)).is_none())
-            .ok_or(Rejection::Full(ObjectKind::Workload, MAX_WORKLOADS as u64))?;
+
+        let number = self.free_workload(workloads)?;
         let parent = parent.map(|parent| self.log_site(parent)).transpose()?;
         let site = Site { name: name.clone(), parent, settings: settings.clone() };
         self.check(number, &site, nodes)?;
-        self.check_regions(number, (&site, home), workloads)?;
-        let (shards, home, failover) = ([shard(number)].into(), home.clone(), home.clone());
-        workloads.define(
-            number,
-            Workload { shards, home, failover, owner: None, epoch: 0 },
-            nodes,
-        )?;
+        self.check_regions(number, PlacedSite { site: &site, home }, workloads)?;
+
+        let workload = Workload::unowned([site_shard(number)].into(), home, home);
+        workloads.define(number, workload, nodes)?;
         self.all.insert(number, site);
         self.newest = number;
         Ok(CommandReply::Done)
@@ -248,39 +286,48 @@ impl Sites {
         &mut self,
         name: &Text,
         settings: &SiteSettings,
-        (workloads, nodes): (&Workloads, &Nodes),
+        workloads: &Workloads,
+        nodes: &Nodes,
     ) -> ApplyResult {
         let (number, current) = self.get(name)?;
         let site = Site { settings: settings.clone(), ..current.clone() };
         self.check(number, &site, nodes)?;
         if let Some(workload) = workloads.all().get(&number) {
-            self.check_regions(number, (&site, &workload.home), workloads)?;
+            self.check_regions(
+                number,
+                PlacedSite { site: &site, home: &workload.home },
+                workloads,
+            )?;
         }
-        Ok(CommandReply::done_if(self.all.insert(number, site.clone()) != Some(site)))
+
+        let previous = self.all.insert(number, site.clone());
+        Ok(CommandReply::done_if(previous != Some(site)))
     }
 
     pub(super) fn remove(
         &mut self,
         name: &Text,
-        (workloads, nodes): (&mut Workloads, &Nodes),
+        workloads: &mut Workloads,
+        nodes: &Nodes,
         access: &AccessControl,
     ) -> ApplyResult {
-        let number = self.get(name)?.0;
-        let in_use = |kind, user: &Text| {
-            Err(Rejection::InUse(ObjectKind::Site, name.clone(), kind, user.clone()))
-        };
+        let (number, _) = self.get(name)?;
         if name == IDENTITY_SITE {
             return Err(Rejection::InvalidSite("the identity site cannot be removed".into()));
         }
-        if let Some(node) = nodes.members().values().find(|n| name == default_site(&n.region)) {
-            return in_use(ObjectKind::Region, &node.region);
+
+        let used_by = |kind, user: &Text| Err(in_use(ObjectKind::Site, name, kind, user));
+        if let Some(node) = nodes.members().values().find(|node| name == default_site(&node.region))
+        {
+            return used_by(ObjectKind::Region, &node.region);
         }
         if let Some((_, division)) = self.divisions(number).next() {
-            return in_use(ObjectKind::Site, &division.name);
+            return used_by(ObjectKind::Site, &division.name);
         }
         if let Some(key) = self.bound_keys(number).find_map(|key| access.tokens().get(key)) {
-            return in_use(ObjectKind::Key, &key.name);
+            return used_by(ObjectKind::Key, &key.name);
         }
+
         self.all.remove(&number);
         workloads.delete(number);
         Ok(CommandReply::Done)
@@ -302,7 +349,7 @@ impl Sites {
     /// Replaces the sites with the selected ones of `other`, without their divisions.
     pub(super) fn copy_from(&mut self, other: &Self, is_selected: impl Fn(&str) -> bool) {
         let selected =
-            other.all.iter().filter(|(_, it)| it.parent.is_none() && is_selected(&it.name));
+            other.all.iter().filter(|(_, site)| site.parent.is_none() && is_selected(&site.name));
         self.all = selected.map(|(number, site)| (*number, site.clone())).collect();
         self.keys.retain(|_, site| self.all.contains_key(site));
     }

@@ -9,6 +9,7 @@ use super::{
 use domain::Text;
 use domain::codec;
 use domain::mutants::{Mutant, is_live};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 // Each snapshot format appends one part to the previous one. Formats 1 to 3 are only read: 1 lacks
@@ -24,9 +25,22 @@ pub(super) const FORMAT_WITH_REVOCATIONS: u8 = 11;
 /// A [`TenantIndex`], then the snapshots that it lists. The codec's limit applies to each of them.
 const FORMAT_WITH_TENANTS: u8 = 10;
 
-/// The length of the default tenant's snapshot, the other tenants with the length of theirs, and
-/// the removed names.
-type TenantIndex = (u64, Vec<(Text, TenantSettings, u64)>, BTreeSet<Text>);
+/// The table of contents of a snapshot with tenants.
+#[derive(Serialize, Deserialize)]
+struct TenantIndex {
+    /// The length of the default tenant's snapshot, which comes first.
+    default_length: u64,
+    tenants: Vec<TenantEntry>,
+    removed: BTreeSet<Text>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct TenantEntry {
+    name: Text,
+    settings: TenantSettings,
+    /// The length of the tenant's snapshot.
+    length: u64,
+}
 
 /// The fields of format 1, in order.
 type LegacySnapshot =
@@ -58,18 +72,29 @@ impl ControlLog {
         if self.tenants == Tenants::default() {
             return Ok(parts);
         }
-        let mut index: TenantIndex = (parts.len() as u64, Vec::new(), self.tenants.removed.clone());
+
+        let mut index = TenantIndex {
+            default_length: parts.len() as u64,
+            tenants: Vec::new(),
+            removed: self.tenants.removed.clone(),
+        };
         for (name, Tenant { settings, log }) in &self.tenants.all {
             let snapshot = log.encode_own()?;
-            index.1.push((name.clone(), settings.clone(), snapshot.len() as u64));
+            index.tenants.push(TenantEntry {
+                name: name.clone(),
+                settings: settings.clone(),
+                length: snapshot.len() as u64,
+            });
             parts.extend(snapshot);
         }
+
         let mut snapshot = vec![FORMAT_WITH_TENANTS];
         codec::append(&index, &mut snapshot)?;
         snapshot.extend(parts);
         Ok(snapshot)
     }
 
+    /// Encodes the log without its tenants, in the oldest writable format that can hold it.
     fn encode_own(&self) -> Result<Vec<u8>, Error> {
         Ok(if self.revocations != Revocations::default() {
             let parts = (self, &self.reach, &self.runs, self.level, &self.sites, &self.privacy);
@@ -96,14 +121,19 @@ impl ControlLog {
         let Some(mut rest) = bytes.strip_prefix(&[FORMAT_WITH_TENANTS]) else {
             return Self::decode_own(bytes);
         };
-        let (length, tenants, removed): TenantIndex = codec::take(&mut rest)?;
-        let mut next =
-            |length: u64| Self::decode_own(rest.split_off(..length as usize).unwrap_or(&[]));
-        let mut log = next(length)?;
-        log.tenants.removed = removed;
-        for (name, settings, length) in tenants {
-            log.tenants.all.insert(name, Tenant { settings, log: next(length)? });
+        let index: TenantIndex = codec::take(&mut rest)?;
+        let mut decode_next = |length: u64| {
+            // A truncated part is passed on as empty, which fails to decode.
+            let part = rest.split_off(..length as usize).unwrap_or(&[]);
+            Self::decode_own(part)
+        };
+
+        let mut log = decode_next(index.default_length)?;
+        log.tenants.removed = index.removed;
+        for TenantEntry { name, settings, length } in index.tenants {
+            log.tenants.all.insert(name, Tenant { settings, log: decode_next(length)? });
         }
+
         if rest.is_empty() { Ok(log) } else { Err(codec::Error::Trailing(rest.len()).into()) }
     }
 
@@ -142,12 +172,14 @@ impl ControlLog {
 
     fn decode_legacy(format: u8, bytes: &[u8]) -> Result<Self, Error> {
         let mut log = Self::default();
-        let (first, rest): (LegacySnapshot, _);
+        let first: LegacySnapshot;
         match format {
             1 => first = codec::decode(format, bytes)?,
             2 => (first, log.barred) = codec::decode(format, bytes)?,
             _ => (first, log.barred, log.exceptions) = codec::decode(format, bytes)?,
         }
+
+        let rest;
         (log.applied, log.epoch, log.nodes, log.workloads, log.bundles, rest) = first;
         (log.playbooks, log.settings, log.approvals, log.clients) = rest;
         Ok(log)
@@ -163,6 +195,7 @@ impl ControlLog {
             (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
             (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),
         );
+
         let bytes = if is_new {
             self.encode_snapshot()?
         } else if self.exceptions != Exceptions::default() {

@@ -93,11 +93,15 @@ impl Tenants {
 
     /// Returns the tenant that has issued a key, session or sign-in link.
     pub fn issuer_of(&self, id: &TokenId) -> Option<&Text> {
-        self.all.iter().find(|(_, it)| it.log.access.tokens().contains_key(id)).map(|it| it.0)
+        let (name, _) =
+            self.all.iter().find(|(_, tenant)| tenant.log.access.tokens().contains_key(id))?;
+        Some(name)
     }
 
     pub(super) fn using_site(&self, site: &Text) -> Option<&Text> {
-        self.all.iter().find(|(_, it)| it.settings.site.as_ref() == Some(site)).map(|it| it.0)
+        let (name, _) =
+            self.all.iter().find(|(_, tenant)| tenant.settings.site.as_ref() == Some(site))?;
+        Some(name)
     }
 }
 
@@ -107,7 +111,7 @@ fn invalid(reason: impl Into<Text>) -> Rejection {
 
 /// Checks that a name can serve as a directory, a URL segment and part of a certificate.
 pub fn check_tenant_name(name: &str) -> Result<(), Rejection> {
-    let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
+    let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
     let has_outer_hyphen = name.starts_with('-') || name.ends_with('-');
     if name == DEFAULT_TENANT {
         Err(invalid("the name `default` is reserved for the provider's own tenant"))
@@ -121,7 +125,8 @@ pub fn check_tenant_name(name: &str) -> Result<(), Rejection> {
 impl TenantSettings {
     fn check(&self) -> Result<(), Rejection> {
         let Brand { title, logo, .. } = &self.brand;
-        let is_invalid = |it: &Text| it.len() > MAX_NAME_BYTES || it.contains(char::is_control);
+        let is_invalid =
+            |title: &Text| title.len() > MAX_NAME_BYTES || title.contains(char::is_control);
         if title.as_ref().is_some_and(is_invalid) {
             Err(invalid(format!("a title is one line of at most {MAX_NAME_BYTES} bytes")))
         } else if logo.as_ref().is_some_and(|logo| logo.len() > MAX_LOGO_BYTES) {
@@ -229,7 +234,10 @@ impl ControlLog {
 
     /// Returns the log of a tenant, which is this one for `None`.
     pub fn of_tenant(&self, tenant: Option<&str>) -> Option<&Self> {
-        tenant.map_or(Some(self), |name| Some(&self.tenants.all.get(name)?.log))
+        match tenant {
+            Some(name) => self.tenants.all.get(name).map(|tenant| &tenant.log),
+            None => Some(self),
+        }
     }
 
     /// Authenticates a tenant's own session or key, or the session of a user of the default tenant
@@ -241,13 +249,17 @@ impl ControlLog {
         now: Timestamp,
     ) -> Option<AuthenticatedCaller> {
         let log = self.of_tenant(tenant)?;
-        log.authenticate(id, now).or_else(|| {
-            let own = tenant.and_then(|_| self.authenticate(id, now));
-            let name = guest_name(&own.filter(|it| it.kind == Some(TokenKind::Session))?.name);
-            let role = log.access.users().get(&name).filter(|user| !user.locked)?.role;
-            let regions = log.reach.for_user(&name);
-            Some(AuthenticatedCaller { name, role, kind: None, regions, site: None })
-        })
+        let caller = log.authenticate(id, now);
+        if caller.is_some() || tenant.is_none() {
+            return caller;
+        }
+
+        let provider_user =
+            self.authenticate(id, now).filter(|caller| caller.kind == Some(TokenKind::Session))?;
+        let name = guest_name(&provider_user.name);
+        let role = log.access.users().get(&name).filter(|user| !user.locked)?.role;
+        let regions = log.reach.for_user(&name);
+        Some(AuthenticatedCaller { name, role, kind: None, regions, site: None })
     }
 
     /// Returns whether an SSO user who signs in to `tenant` directly has been disabled by the
@@ -255,7 +267,7 @@ impl ControlLog {
     pub fn is_disabled_in(&self, tenant: &str, user: &str) -> bool {
         let Some(id) = user.rfind('~').map(|at| &user[at..]) else { return false };
         let logs = [Some(self), self.of_tenant(Some(tenant))].into_iter().flatten();
-        let mut locked = logs.flat_map(|log| log.access.users()).filter(|(_, it)| it.locked);
+        let mut locked = logs.flat_map(|log| log.access.users()).filter(|(_, user)| user.locked);
         locked.any(|(name, _)| name.trim_end_matches(GUEST_SUFFIX).ends_with(id))
     }
 
@@ -271,10 +283,12 @@ impl ControlLog {
         if self.tenants.removed.contains(name) {
             return Err(invalid(format!("tenant {name} was removed; its name cannot be reused")));
         }
+
         if let Some(tenant) = self.tenants.all.get_mut(name) {
             let before = std::mem::replace(&mut tenant.settings, settings.clone());
             return Ok(CommandReply::done_if(before != *settings));
         }
+
         check_capacity(ObjectKind::Tenant, self.tenants.all.len(), MAX_TENANTS)?;
         check_capacity(ObjectKind::Tenant, self.tenants.removed.len(), MAX_REMOVED_TENANTS)?;
         let tenant = Tenant { settings: settings.clone(), log: Self::default() };
@@ -307,6 +321,7 @@ impl ControlLog {
         {
             return Err(invalid("the token's ID is already in use"));
         }
+
         let found = self.tenants.all.get_mut(tenant);
         let log = &mut found.ok_or_else(|| unknown(ObjectKind::Tenant, tenant))?.log;
         match &command {
@@ -328,7 +343,8 @@ impl ControlLog {
     pub(super) fn update_tenants(&mut self, command: &Command) {
         let Self { tenants, nodes, workloads, sites, settings, .. } = self;
         let is_shared = command.is_cluster_wide() && !matches!(command, Command::InTenant { .. });
-        for Tenant { settings: own, log } in tenants.all.values_mut() {
+
+        for Tenant { settings: tenant_settings, log } in tenants.all.values_mut() {
             log.applied = self.applied;
             match command {
                 Command::LeaveNode { node } if nodes.has_left(*node) => {
@@ -343,14 +359,16 @@ impl ControlLog {
             if !is_shared {
                 continue;
             }
+
             // Copying equal values for every tenant would fragment the heap.
             if log.nodes != *nodes || log.workloads != *workloads {
-                (log.nodes, log.workloads) = (nodes.clone(), workloads.clone());
+                log.nodes = nodes.clone();
+                log.workloads = workloads.clone();
             }
             log.level = self.level;
             log.settings.copy_flags(settings, is_cluster_flag);
             // The names of other sites may reveal the provider's other customers.
-            log.sites.copy_from(sites, |name| match &own.site {
+            log.sites.copy_from(sites, |name| match &tenant_settings.site {
                 _ if name == IDENTITY_SITE => true,
                 Some(site) => site == name,
                 None => nodes.regions().iter().any(|region| default_site(region) == name),

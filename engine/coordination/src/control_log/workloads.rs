@@ -2,7 +2,9 @@
 
 use super::limits::{MAX_SHARDS, MAX_WORKLOADS};
 use super::nodes::Nodes;
-use super::reply::{ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, unknown};
+use super::reply::{
+    ApplyResult, CommandReply, ObjectKind, Rejection, check_capacity, in_use, unknown,
+};
 use super::sites::FailoverRegions;
 use domain::Text;
 use domain::mutants::{Mutant, is_live};
@@ -24,6 +26,12 @@ pub struct Workload {
     pub epoch: u64,
 }
 
+impl Workload {
+    pub(super) fn unowned(shards: BTreeSet<u32>, home: &Text, failover: &Text) -> Self {
+        Self { shards, home: home.clone(), failover: failover.clone(), owner: None, epoch: 0 }
+    }
+}
+
 /// All workloads, by number.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Workloads {
@@ -43,13 +51,18 @@ impl Workloads {
 
     /// Returns any workload that the node owns.
     pub(super) fn owned_by(&self, node: u64) -> Option<u32> {
-        self.all.iter().find(|(_, w)| w.owner == Some(node)).map(|(n, _)| *n)
+        self.all
+            .iter()
+            .find(|(_, workload)| workload.owner == Some(node))
+            .map(|(number, _)| *number)
     }
 
     /// Returns any workload with this home or failover region.
     pub(super) fn placed_in(&self, region: &Text) -> Option<u32> {
-        let here = |w: &Workload| w.home == *region || w.failover == *region;
-        self.all.iter().find(|(_, w)| here(w)).map(|(n, _)| *n)
+        self.all
+            .iter()
+            .find(|(_, workload)| workload.home == *region || workload.failover == *region)
+            .map(|(number, _)| *number)
     }
 
     fn get_mut(&mut self, number: u32) -> Result<&mut Workload, Rejection> {
@@ -62,23 +75,27 @@ impl Workloads {
         if new.shards.is_empty() {
             return Err(Rejection::Empty(ObjectKind::Shard));
         }
-        if let Some(&shard) = new.shards.last().filter(|s| **s >= MAX_SHARDS) {
+        if let Some(&shard) = new.shards.last().filter(|shard| **shard >= MAX_SHARDS) {
             let limit = u64::from(MAX_SHARDS) - 1;
             return Err(Rejection::TooLarge(ObjectKind::Shard, shard.into(), limit));
         }
+
         if let Some(current) = self.all.get(&number) {
-            let same = current.shards == new.shards
+            let is_same = current.shards == new.shards
                 && current.home == new.home
                 && current.failover == new.failover;
             let exists = Rejection::Exists(ObjectKind::Workload, number.to_string().into());
-            return if same { Ok(CommandReply::Unchanged) } else { Err(exists) };
+            return if is_same { Ok(CommandReply::Unchanged) } else { Err(exists) };
         }
-        let taken = |s: &u32| self.shards.get(s).map(|w| (*s, *w));
-        if let Some((shard, workload)) = new.shards.iter().find_map(taken) {
-            return Err(Rejection::ShardTaken { shard, workload });
+
+        for &shard in &new.shards {
+            if let Some(&workload) = self.shards.get(&shard) {
+                return Err(Rejection::ShardTaken { shard, workload });
+            }
         }
         check_capacity(ObjectKind::Workload, self.all.len(), MAX_WORKLOADS)?;
-        self.shards.extend(new.shards.iter().map(|s| (*s, number)));
+
+        self.shards.extend(new.shards.iter().map(|shard| (*shard, number)));
         self.all.insert(number, new);
         Ok(CommandReply::Done)
     }
@@ -94,7 +111,8 @@ impl Workloads {
         nodes.check_region(failover)?;
         let current = self.get_mut(number)?;
         let changed = current.home != *home || current.failover != *failover;
-        (current.home, current.failover) = (home.clone(), failover.clone());
+        current.home = home.clone();
+        current.failover = failover.clone();
         Ok(CommandReply::done_if(changed))
     }
 
@@ -109,8 +127,10 @@ impl Workloads {
         let current = self.all.get(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
         check_epoch(epoch, current.epoch)?;
         if current.home != *home || current.failover != *failover {
-            let (home, failover) = (current.home.clone(), current.failover.clone());
-            return Err(Rejection::Placed { home, failover });
+            return Err(Rejection::Placed {
+                home: current.home.clone(),
+                failover: current.failover.clone(),
+            });
         }
         Ok(())
     }
@@ -135,10 +155,12 @@ impl Workloads {
                 return Err(Rejection::OutsideRegions(id));
             }
         }
+
         if !is_live(Mutant::AssignmentKeepsEpoch) {
             *epoch = epoch.saturating_add(1);
         }
-        (current.owner, current.epoch) = (owner, *epoch);
+        current.owner = owner;
+        current.epoch = *epoch;
         Ok(CommandReply::Epoch(*epoch))
     }
 
@@ -146,8 +168,7 @@ impl Workloads {
         let current = self.get_mut(number)?;
         check_epoch(expected, current.epoch)?;
         if let Some(owner) = current.owner {
-            let (number, owner) = (number.to_string().into(), owner.to_string().into());
-            return Err(Rejection::InUse(ObjectKind::Workload, number, ObjectKind::Node, owner));
+            return Err(in_use(ObjectKind::Workload, number, ObjectKind::Node, owner));
         }
         self.delete(number);
         Ok(CommandReply::Done)
@@ -155,12 +176,14 @@ impl Workloads {
 
     pub(super) fn delete(&mut self, number: u32) {
         self.all.remove(&number);
-        self.shards.retain(|_, w| *w != number);
+        self.shards.retain(|_, workload| *workload != number);
     }
 
     /// Resets a workload's failover region to its home unless the region is `allowed`.
     pub(super) fn restrict_failover(&mut self, number: u32, allowed: &FailoverRegions) {
-        if let Some(workload) = self.all.get_mut(&number).filter(|w| !allowed.allows(&w.failover)) {
+        if let Some(workload) = self.all.get_mut(&number)
+            && !allowed.allows(&workload.failover)
+        {
             workload.failover = workload.home.clone();
         }
     }

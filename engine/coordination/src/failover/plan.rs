@@ -57,9 +57,15 @@ pub struct FailoverStep {
 impl FailoverStep {
     pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
         let Self { workload, expected_epoch, .. } = *self;
-        let place = |(home, failover)| Command::PlaceWorkload { workload, home, failover };
-        let (place, owner) = (self.new_regions.clone().map(place), Some(self.to.0));
-        place.into_iter().chain([Command::AssignWorkload { workload, owner, expected_epoch }])
+        let (new_owner, _) = self.to;
+
+        let place = self.new_regions.clone().map(|(home, failover)| Command::PlaceWorkload {
+            workload,
+            home,
+            failover,
+        });
+        let assign = Command::AssignWorkload { workload, owner: Some(new_owner), expected_epoch };
+        place.into_iter().chain([assign])
     }
 }
 
@@ -73,6 +79,7 @@ impl Display for FailoverStep {
         }
         let (node, region) = &self.to;
         write!(f, " -> node {node} ({region}) at {}% capacity; {}", self.fill, self.reason)?;
+
         if let Some((_, failover)) = &self.new_regions {
             write!(f, "; {failover} becomes the workload's failover region")?;
         }
@@ -108,6 +115,7 @@ impl Display for FailoverPlan {
         if self.steps.is_empty() && self.unplaced.is_empty() {
             return writeln!(f, "no moves needed");
         }
+
         for step in &self.steps {
             writeln!(f, "{step}")?;
         }

@@ -42,17 +42,20 @@ impl Peer {
     }
 
     pub(super) fn heartbeat(&mut self, uptime: Duration, config: &FailureDetectorConfig) {
-        let late = !self.is_on_time(uptime, config) && self.phi(uptime, config) >= config.suspect;
+        let is_late =
+            !self.is_on_time(uptime, config) && self.phi(uptime, config) >= config.suspect;
         // Do not learn from a suspicious silence: it would mask the next one.
-        if self.beating && !late {
+        if self.beating && !is_late {
             self.window.push(uptime.saturating_sub(self.silent_from));
         }
-        (self.silent_from, self.beating) = (uptime, true);
+        self.silent_from = uptime;
+        self.beating = true;
         if self.state == Liveness::Alive {
             return;
         }
+
         // A burst of buffered heartbeats counts only once.
-        if late {
+        if is_late {
             self.streak = 1;
         } else if uptime.saturating_sub(self.last_counted) >= config.period / 2 {
             self.streak += 1;
@@ -60,8 +63,10 @@ impl Peer {
             return;
         }
         self.last_counted = uptime;
+
         if self.streak >= self.recovery_beats() {
-            (self.state, self.recovered_at) = (Liveness::Alive, uptime);
+            self.state = Liveness::Alive;
+            self.recovered_at = uptime;
         }
     }
 
@@ -69,6 +74,7 @@ impl Peer {
         if phi < config.suspect {
             return;
         }
+
         self.streak = 0;
         if self.state == Liveness::Alive {
             if uptime.saturating_sub(self.recovered_at) > FLAP_RESET_AFTER {
@@ -76,8 +82,9 @@ impl Peer {
             }
             self.falls += 1;
         }
-        let now = if phi < config.dead { Liveness::Suspect } else { Liveness::Dead };
-        self.state = self.state.max(now);
+
+        let observed = if phi < config.dead { Liveness::Suspect } else { Liveness::Dead };
+        self.state = self.state.max(observed);
     }
 
     /// Returns whether the peer would be alive again had it not failed repeatedly.
@@ -95,7 +102,8 @@ impl Peer {
 
     /// Restarts the grace period after an observer pause, during which silence meant nothing.
     pub(super) fn grant_grace(&mut self, uptime: Duration) {
-        (self.silent_from, self.beating) = (uptime + GRACE_PERIOD, false);
+        self.silent_from = uptime + GRACE_PERIOD;
+        self.beating = false;
     }
 
     pub(super) fn stats(&self, uptime: Duration, config: &FailureDetectorConfig) -> PeerStats {
@@ -110,6 +118,7 @@ impl Peer {
         }
     }
 
+    /// Returns the consecutive heartbeats needed to recover, which each recent failure doubles.
     fn recovery_beats(&self) -> u32 {
         let base =
             if self.state == Liveness::Dead { DEAD_RECOVERY_BEATS } else { SUSPECT_RECOVERY_BEATS };

@@ -4,6 +4,9 @@ use super::{FailureDetectorConfig, WINDOW_SIZE};
 use std::collections::VecDeque;
 use std::time::Duration;
 
+/// One hour, which exceeds any real interval. The cap keeps the sums from overflowing.
+const MAX_INTERVAL_MICROS: u128 = 3_600_000_000;
+
 /// The most recent intervals in microseconds, with exact running sums.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Window {
@@ -20,8 +23,8 @@ impl Window {
             self.sum -= old;
             self.squares -= u128::from(old).pow(2);
         }
-        // Cap at one hour, which exceeds any real interval, so that the sums cannot overflow.
-        let new = interval.as_micros().min(3_600_000_000) as u64;
+
+        let new = interval.as_micros().min(MAX_INTERVAL_MICROS) as u64;
         self.intervals.push_back(new);
         self.sum += new;
         self.squares += u128::from(new).pow(2);
@@ -60,9 +63,9 @@ impl Window {
 
 /// Returns `-log10` of the upper tail of the standard normal distribution.
 fn normal_tail_phi(z: f64) -> f64 {
-    let lower = z < 0.0;
+    let is_below_mean = z < 0.0;
     let ln_tail = ln_erfc(z.abs() * std::f64::consts::FRAC_1_SQRT_2) - std::f64::consts::LN_2;
-    let ln = if lower { (-ln_tail.exp()).ln_1p() } else { ln_tail };
+    let ln = if is_below_mean { (-ln_tail.exp()).ln_1p() } else { ln_tail };
     -ln / std::f64::consts::LN_10
 }
 
@@ -82,7 +85,7 @@ fn ln_erfc(x: f64) -> f64 {
         0.170_872_77,
     ];
     let t = 1.0 / (1.0 + 0.5 * x);
-    let fit = FIT.iter().rev().fold(0.0, |sum, c| sum * t + c);
+    let fit = FIT.iter().rev().fold(0.0, |sum, coefficient| sum * t + coefficient);
     t.ln() - x * x + fit
 }
 

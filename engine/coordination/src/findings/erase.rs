@@ -15,6 +15,7 @@ pub(super) fn filter<'a>(
     if erasures.covers_finding(entity, targets.iter(), *first_seen) {
         return None;
     }
+
     if targets.iter().any(|target| erasures.covers_target(entity, target, *first_seen)) {
         let ReplicatedFinding { entity, targets, first_seen, .. } = record.to_mut();
         targets.retain(|target| !erasures.covers_target(entity, target, *first_seen));
@@ -34,10 +35,15 @@ impl FindingReplica {
 
     /// Applies the filter to the stored records in `from..=to`. Returns the number that changed.
     pub fn erase(&mut self, from: FindingId, to: FindingId) -> usize {
-        let is_intact =
-            |it| matches!(filter(&self.erasures, Cow::Borrowed(it)), Some(Cow::Borrowed(_)));
-        let ids: Vec<FindingId> =
-            self.range(from, to).filter(|it| !is_intact(it)).map(|it| it.id).collect();
+        let is_intact = |record| {
+            matches!(filter(&self.erasures, Cow::Borrowed(record)), Some(Cow::Borrowed(_)))
+        };
+        let ids: Vec<FindingId> = self
+            .range(from, to)
+            .filter(|record| !is_intact(record))
+            .map(|record| record.id)
+            .collect();
+
         for id in &ids {
             // What remains of it is smaller, and was valid before.
             if let Some(record) = self.discard(*id) {

@@ -141,10 +141,13 @@ impl FindingReplica {
         if mark.floor != gc.floor {
             return;
         }
+
         let ack = PeerAck { sequence: mark.sequence, at: mark.at.min(theirs) };
         let before = gc.acks.insert(node, ack);
-        let late = gc.persisted_at.is_none_or(|at| ack.at.since(at) > METADATA_REFRESH_SECS);
-        gc.metadata_dirty |= late || before.is_none_or(|b| b.sequence != ack.sequence);
+        let has_advanced = before.is_none_or(|before| before.sequence != ack.sequence);
+        let is_refresh_due =
+            gc.persisted_at.is_none_or(|at| ack.at.since(at) > METADATA_REFRESH_SECS);
+        gc.metadata_dirty |= has_advanced || is_refresh_due;
     }
 
     /// Returns the next floor to propose, at least `retention` in the past. Returns `None` if it
@@ -156,22 +159,22 @@ impl FindingReplica {
         members: &BTreeSet<u64>,
         reachable: &BTreeSet<u64>,
     ) -> Option<GcFloor> {
-        let ack = |node: &u64| self.gc.acks.get(node).map(|ack| ack.at);
+        let acked_at = |node: &u64| self.gc.acks.get(node).map(|ack| ack.at);
         let mut synced_at = now;
         for member in members.intersection(reachable) {
-            synced_at = synced_at.min(ack(member)?);
+            synced_at = synced_at.min(acked_at(member)?);
         }
-        let back = |from: Timestamp, by: Duration| {
-            Timestamp::from_micros(from.micros().saturating_sub_unsigned(by.as_micros() as u64))
-        };
-        let at = back(synced_at, retention);
-        let too_soon = self.floor().is_some_and(|floor| back(at, retention / FLOOR_STEPS) < floor);
+
+        let at = earlier_by(synced_at, retention);
+        let too_soon =
+            self.floor().is_some_and(|floor| earlier_by(at, retention / FLOOR_STEPS) < floor);
         if too_soon || !self.iter().any(|record| is_below_floor(record, at)) {
             return None;
         }
+
         let silent = members.difference(reachable);
         let away =
-            silent.filter(|node| ack(node).is_none_or(|acked| acked < at)).copied().collect();
+            silent.filter(|node| acked_at(node).is_none_or(|acked| acked < at)).copied().collect();
         Some(GcFloor { at, away })
     }
 
@@ -180,22 +183,27 @@ impl FindingReplica {
         if self.floor() >= Some(floor.at) {
             return false;
         }
-        let others = members.iter().filter(|id| **id != me && !floor.away.contains(id));
-        let ack = others.map(|id| self.gc.acks.get(id).map(|ack| ack.sequence));
-        // A member that never synced yields `None`, which sorts below every sequence number.
-        let acked = ack.min().unwrap_or(Some(u64::MAX));
-        let acked = if is_live(Mutant::ClosedRemovedEarly) { Some(u64::MAX) } else { acked };
-        let below =
-            self.records.iter().filter(|(_, stored)| is_below_floor(&stored.record, floor.at));
-        let below: Vec<(FindingId, bool)> =
-            below.map(|(id, stored)| (*id, acked >= Some(stored.sequence))).collect();
+
+        let acked = if is_live(Mutant::ClosedRemovedEarly) {
+            Some(u64::MAX)
+        } else {
+            self.acked_by_all(floor, me, members)
+        };
+        let below_floor: Vec<(FindingId, u64)> = self
+            .records
+            .iter()
+            .filter(|(_, stored)| is_below_floor(&stored.record, floor.at))
+            .map(|(id, stored)| (*id, stored.sequence))
+            .collect();
         self.gc.floor = Some(floor.at);
         self.gc.metadata_dirty = true;
-        let away = floor.away.contains(&me);
-        for (id, all_have_it) in below {
+
+        let is_away = floor.away.contains(&me);
+        for (id, sequence) in below_floor {
+            let all_have_it = acked >= Some(sequence);
             // An away node has missed later updates and must not lift its closing over them. If
             // peers still have the finding open, the tombstone closes it.
-            if all_have_it || away {
+            if all_have_it || is_away {
                 self.gc.stats.collected += 1;
                 self.collect(id);
             } else {
@@ -205,16 +213,25 @@ impl FindingReplica {
                 }
             }
         }
+
         self.evict_tombstones();
         true
+    }
+
+    /// Returns the sequence number up to which all other members that are not away have this
+    /// node's changes.
+    fn acked_by_all(&self, floor: &GcFloor, me: u64, members: &BTreeSet<u64>) -> Option<u64> {
+        let others = members.iter().filter(|id| **id != me && !floor.away.contains(id));
+        let sequences = others.map(|id| self.gc.acks.get(id).map(|ack| ack.sequence));
+        // A member that never synced yields `None`, which sorts below every sequence number.
+        sequences.min().unwrap_or(Some(u64::MAX))
     }
 
     fn remove_record(&mut self, id: FindingId) -> Option<StoredRecord> {
         let stored = self.records.remove(&id)?;
         self.digests.toggle(BucketId::from_id(id), stored.hash);
         self.bytes -= stored.bytes as usize;
-        let (holder, units) = stored.charge();
-        self.quota.release(holder, units);
+        stored.release(&mut self.quota);
         Some(*stored)
     }
 
@@ -224,26 +241,27 @@ impl FindingReplica {
         self.remove_record(id).map(|stored| stored.record)
     }
 
+    /// Replaces a closed record with a tombstone.
     fn collect(&mut self, id: FindingId) {
         let Some(stored) = self.remove_record(id) else { return };
         self.unsent.remove(&id);
         self.dirty.remove(&id);
+
         let closed = stored.record.triage().and_then(|triage| triage.status.stamp());
         let closed = closed.unwrap_or_default();
         self.gc.tombstones.insert(id, closed);
         self.gc.tombstone_changes.insert(id, Some(closed));
     }
 
+    /// Restamps a record's closing to just after `floor`, and queues it for the peers.
     fn lift(&mut self, id: FindingId, floor: Timestamp) {
         let Some(StoredRecord { mut record, .. }) = self.remove_record(id) else { return };
         record.lift(floor);
         // Cannot fail: the record was encoded before.
         let Ok((hash, bytes)) = hash(&self.key, &record) else { return };
+
         self.gc.sequence += 1;
-        let sequence = self.gc.sequence;
-        self.digests.toggle(BucketId::from_id(id), hash);
-        self.bytes += bytes as usize;
-        self.insert(StoredRecord { record, hash, bytes, sequence });
+        self.insert(StoredRecord { record, hash, bytes, sequence: self.gc.sequence });
         self.unsent.insert(id);
         self.dirty.insert(id);
     }
@@ -283,15 +301,17 @@ impl FindingReplica {
     /// Evicts the tombstones with the oldest closing stamps until the limit is met.
     fn evict_tombstones(&mut self) {
         let tombstones = &mut self.gc.tombstones;
-        let over = tombstones.len().saturating_sub(self.limits.tombstones);
-        if over > 0 {
-            let mut all: Vec<(Stamp, FindingId)> =
-                tombstones.iter().map(|(id, closed)| (*closed, *id)).collect();
-            all.select_nth_unstable(over - 1);
-            for (_, id) in &all[..over] {
-                tombstones.remove(id);
-                self.gc.tombstone_changes.insert(*id, None);
-            }
+        let excess = tombstones.len().saturating_sub(self.limits.tombstones);
+        if excess == 0 {
+            return;
+        }
+
+        let mut by_age: Vec<(Stamp, FindingId)> =
+            tombstones.iter().map(|(id, closed)| (*closed, *id)).collect();
+        by_age.select_nth_unstable(excess - 1);
+        for (_, id) in &by_age[..excess] {
+            tombstones.remove(id);
+            self.gc.tombstone_changes.insert(*id, None);
         }
     }
 
@@ -299,7 +319,8 @@ impl FindingReplica {
     pub fn resume(&mut self, metadata: GcMetadata, tombstones: BTreeMap<FindingId, Stamp>) {
         let last = metadata.acks.values().map(|ack| ack.sequence).max();
         self.gc.sequence = self.gc.sequence.max(last.unwrap_or_default());
-        (self.gc.floor, self.gc.acks) = (metadata.floor, metadata.acks);
+        self.gc.floor = metadata.floor;
+        self.gc.acks = metadata.acks;
         self.gc.tombstones = tombstones;
     }
 
@@ -318,6 +339,10 @@ impl FindingReplica {
         gc.persisted_at = gc.acks.values().map(|ack| ack.at).max();
         Some(GcMetadata { floor: gc.floor, acks: gc.acks.clone() })
     }
+}
+
+fn earlier_by(time: Timestamp, duration: Duration) -> Timestamp {
+    Timestamp::from_micros(time.micros().saturating_sub_unsigned(duration.as_micros() as u64))
 }
 
 /// Returns whether a record is closed and was last triaged at or before `at`. Merging two records

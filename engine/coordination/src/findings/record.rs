@@ -84,15 +84,30 @@ pub const fn detector_bit(detector: DetectorKind) -> u16 {
     1 << detector as u16
 }
 
+fn to_sample(indicators: &Indicators) -> TextSample {
+    let mut sample = TextSample::default();
+    for text in indicators.counts.keys() {
+        sample.add(&truncate(text));
+    }
+    sample
+}
+
+fn to_indicators(sample: &TextSample) -> Indicators {
+    Indicators {
+        counts: sample.iter().map(|text| (text.clone(), 1)).collect(),
+        overflow: sample.distinct().saturating_sub(sample.iter().count() as u64),
+    }
+}
+
 impl ReplicatedFinding {
     /// Creates the record of a finding whose verdicts all came from one log, up to `count.offset`.
     pub fn from_finding(finding: &Finding, count: SourceCount) -> Self {
-        let all = |indicators: &Indicators| {
-            let mut sample = TextSample::default();
-            indicators.counts.keys().for_each(|text| _ = sample.add(&truncate(text)));
-            sample
-        };
-        let voted = finding.voters.iter().filter(|v| *v.1 > 0);
+        let voters = finding
+            .voters
+            .iter()
+            .filter(|(_, votes)| **votes > 0)
+            .fold(0, |bits, (detector, _)| bits | detector_bit(*detector));
+
         Self {
             id: finding.id,
             entity: finding.entity.clone(),
@@ -102,9 +117,9 @@ impl ReplicatedFinding {
             score: if finding.score > 0.0 { finding.score } else { 0.0 },
             first_seen: finding.first_seen,
             last_seen: finding.last_seen,
-            voters: voted.fold(0, |bits, v| bits | detector_bit(*v.0)),
-            targets: all(&finding.targets),
-            rules: all(&finding.rules),
+            voters,
+            targets: to_sample(&finding.targets),
+            rules: to_sample(&finding.rules),
             counts: vec![count],
             triage: None,
         }
@@ -113,11 +128,7 @@ impl ReplicatedFinding {
     /// Converts the record to the form that incidents use. Records have no counts per target, rule
     /// or detector, so each counts once.
     pub fn to_finding(&self) -> Finding {
-        let all = |sample: &TextSample| Indicators {
-            counts: sample.iter().map(|text| (text.clone(), 1)).collect(),
-            overflow: sample.distinct().saturating_sub(sample.iter().count() as u64),
-        };
-        let voted = DetectorKind::ALL.into_iter().filter(|d| self.voters & detector_bit(*d) != 0);
+        let voted = DetectorKind::ALL.into_iter().filter(|detector| self.has_voted(*detector));
         Finding {
             id: self.id,
             entity: self.entity.clone(),
@@ -128,18 +139,21 @@ impl ReplicatedFinding {
             first_seen: self.first_seen,
             last_seen: self.last_seen,
             count: self.verdicts(),
-            targets: all(&self.targets),
-            rules: all(&self.rules),
+            targets: to_indicators(&self.targets),
+            rules: to_indicators(&self.rules),
             voters: voted.map(|detector| (detector, 1)).collect(),
             missing: BTreeMap::new(),
             labels: Indicators::default(),
         }
     }
 
+    const fn has_voted(&self, detector: DetectorKind) -> bool {
+        self.voters & detector_bit(detector) != 0
+    }
+
     /// Returns the name of the activity; see [`Finding::name`].
     pub fn name(&self) -> &'static str {
-        let by_windows =
-            DetectorKind::PER_WINDOW.iter().any(|it| self.voters & detector_bit(*it) != 0);
+        let by_windows = DetectorKind::PER_WINDOW.iter().any(|detector| self.has_voted(*detector));
         if by_windows && self.rules.distinct() == 0 {
             self.class.hypothesis()
         } else {
@@ -172,9 +186,9 @@ impl ReplicatedFinding {
     /// counts then cannot replace those of a log with the same name elsewhere.
     #[must_use]
     pub fn reported_by(mut self, origin: u64) -> Self {
-        self.counts
-            .iter_mut()
-            .for_each(|it| it.source = domain::entropy::mix64(it.source ^ origin));
+        for count in &mut self.counts {
+            count.source = domain::entropy::mix64(count.source ^ origin);
+        }
         self.counts.sort_unstable();
         Self { triage: None, ..self }
     }
@@ -189,7 +203,7 @@ impl ReplicatedFinding {
     }
 
     pub fn status(&self) -> TriageStatus {
-        self.triage().and_then(|h| h.status.get()).copied().unwrap_or(TriageStatus::Open)
+        self.triage().and_then(|triage| triage.status.get()).copied().unwrap_or(TriageStatus::Open)
     }
 
     pub fn classification(&self) -> Option<Classification> {
@@ -198,7 +212,7 @@ impl ReplicatedFinding {
 
     /// Returns whether the finding is closed but has had events since. A false positive is exempt.
     pub fn needs_reopening(&self) -> bool {
-        let closed = self.triage().and_then(|it| it.status.stamp());
+        let closed = self.triage().and_then(|triage| triage.status.stamp());
         self.status() == TriageStatus::Closed
             && self.classification() != Some(Classification::FalsePositive)
             && closed.is_some_and(|at| self.last_seen.since(at.wall) > REOPEN_GRACE_SECS)
@@ -260,34 +274,48 @@ impl ReplicatedFinding {
         let id = self.id;
         // Comparing the id's inputs is cheaper than hashing them.
         let (entity, class, hour) = self.id_inputs();
-        let same = existing.is_some_and(|existing| existing.id_inputs() == (entity, class, hour));
-        if !same && FindingId::new(entity, class, hour) != id {
+        let matches_existing =
+            existing.is_some_and(|existing| existing.id_inputs() == (entity, class, hour));
+        if !matches_existing && FindingId::new(entity, class, hour) != id {
             return Err(Error::IdMismatch { id });
         }
-        let reason = if !(self.score.is_finite() && self.score.is_sign_positive()) {
-            "score is negative or not finite"
-        } else if self.last_seen < self.first_seen
-            || self.last_seen.hour() != self.first_seen.hour()
-        {
-            "last seen is before first seen or in another hour"
-        } else if self.counts.len() > MAX_COUNTS
+
+        match self.first_defect() {
+            Some(reason) => Err(Error::Invalid { id, reason }),
+            None => Ok(()),
+        }
+    }
+
+    /// Describes the first field that is malformed or exceeds its limit.
+    fn first_defect(&self) -> Option<&'static str> {
+        if !self.score.is_finite() || self.score.is_sign_negative() {
+            return Some("score is negative or not finite");
+        }
+        if self.last_seen < self.first_seen || self.last_seen.hour() != self.first_seen.hour() {
+            return Some("last seen is before first seen or in another hour");
+        }
+        if self.counts.len() > MAX_COUNTS
             || !self.counts.is_sorted_by(|a, b| log_key(a) < log_key(b))
         {
-            "its event counts per source are out of order or exceed the limit"
-        } else if !(self.targets.is_valid() && self.rules.is_valid()) {
-            "its list of targets or rules is malformed"
-        } else if self.entity.with_text(str::len) > MAX_ENTITY_BYTES
-            || self.technique.as_ref().is_some_and(|t| t.len() > MAX_TEXT_BYTES)
+            return Some("its event counts per source are out of order or exceed the limit");
+        }
+        if !self.targets.is_valid() || !self.rules.is_valid() {
+            return Some("its list of targets or rules is malformed");
+        }
+        if self.entity.with_text(str::len) > MAX_ENTITY_BYTES
+            || self.technique.as_ref().is_some_and(|technique| technique.len() > MAX_TEXT_BYTES)
         {
-            "entity or technique is too long"
-        } else if self.triage().is_some_and(|h| *h == TriageState::default()) {
-            "triage state is empty"
-        } else if self.triage().and_then(|h| h.assignee.get()).is_some_and(is_too_long) {
-            "assignee is too long"
-        } else {
-            return Ok(());
-        };
-        Err(Error::Invalid { id, reason })
+            return Some("entity or technique is too long");
+        }
+
+        let triage = self.triage()?;
+        if *triage == TriageState::default() {
+            return Some("triage state is empty");
+        }
+        if triage.assignee.get().is_some_and(is_too_long) {
+            return Some("assignee is too long");
+        }
+        None
     }
 
     /// Merges another record with the same id and returns whether anything changed.
@@ -305,24 +333,31 @@ impl ReplicatedFinding {
         changed |= merge_max(&mut self.severity, &other.severity);
         changed |= merge_max(&mut self.last_seen, &other.last_seen);
         if other.first_seen < self.first_seen {
-            (self.first_seen, changed) = (other.first_seen, true);
+            self.first_seen = other.first_seen;
+            changed = true;
         }
         if other.score > self.score {
-            (self.score, changed) = (other.score, true);
+            self.score = other.score;
+            changed = true;
         }
+
         let voters = self.voters | other.voters;
         changed |= std::mem::replace(&mut self.voters, voters) != voters;
         changed |= self.targets.join(&other.targets);
         changed |= self.rules.join(&other.rules);
-        changed |= other.counts.iter().fold(false, |any, count| {
-            let existing =
-                self.counts.iter_mut().find(|existing| log_key(existing) == log_key(count));
-            if let Some(existing) = existing.filter(|_| is_live(Mutant::CountsAreAdded)) {
+
+        for count in &other.counts {
+            if is_live(Mutant::CountsAreAdded)
+                && let Some(existing) =
+                    self.counts.iter_mut().find(|existing| log_key(existing) == log_key(count))
+            {
                 existing.verdicts += count.verdicts;
-                return true;
+                changed = true;
+            } else {
+                changed |= self.merge_count(*count);
             }
-            self.merge_count(*count) | any
-        });
+        }
+
         if let Some(theirs) = &other.triage {
             changed |= self.merge_triage(theirs);
         }

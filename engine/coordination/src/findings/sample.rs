@@ -35,10 +35,8 @@ fn key(text: &Text) -> (u64, &str) {
 impl TextSample {
     /// Adds a text and returns whether the sample changed.
     pub fn add(&mut self, text: &Text) -> bool {
-        let Err(at) = self.kept.binary_search_by(|k| key(k).cmp(&key(text))) else { return false };
-        if at == SAMPLE_SIZE {
-            return false;
-        }
+        let Some(at) = self.insertion_point(text) else { return false };
+
         self.kept.truncate(SAMPLE_SIZE - 1);
         // Avoid spare capacity: a node holds a million samples.
         self.kept.reserve_exact(1);
@@ -48,14 +46,22 @@ impl TextSample {
 
     /// Returns whether adding `text` would change the sample.
     pub(super) fn accepts(&self, text: &Text) -> bool {
-        self.kept
-            .binary_search_by(|kept| key(kept).cmp(&key(text)))
-            .is_err_and(|at| at < SAMPLE_SIZE)
+        self.insertion_point(text).is_some()
+    }
+
+    /// Returns the position for `text`, unless it is present or ranks after a full sample.
+    fn insertion_point(&self, text: &Text) -> Option<usize> {
+        let at = self.kept.binary_search_by(|kept| key(kept).cmp(&key(text))).err()?;
+        (at < SAMPLE_SIZE).then_some(at)
     }
 
     /// Merges another sample and returns whether this one changed.
     pub fn join(&mut self, other: &Self) -> bool {
-        other.kept.iter().fold(false, |changed, text| self.add(text) | changed)
+        let mut changed = false;
+        for text in &other.kept {
+            changed |= self.add(text);
+        }
+        changed
     }
 
     pub(super) fn retain(&mut self, keep: impl FnMut(&Text) -> bool) {
@@ -71,6 +77,7 @@ impl TextSample {
         match self.kept.get(SAMPLE_SIZE - 1) {
             None => self.kept.len() as u64,
             Some(last) => {
+                // Hashes are uniform, so this is also the sample's share of all texts.
                 let share = (hash(last) as f64 + 1.0) / 2f64.powi(64);
                 ((SAMPLE_SIZE - 1) as f64 / share) as u64
             }

@@ -53,11 +53,11 @@ impl<V: Clone + PartialEq> LwwRegister<V> {
     }
 
     pub fn get(&self) -> Option<&V> {
-        self.0.as_ref().map(|r| &r.val)
+        self.0.as_ref().map(|register| &register.val)
     }
 
     pub fn stamp(&self) -> Option<Stamp> {
-        self.0.as_ref().map(|r| r.marker)
+        self.0.as_ref().map(|register| register.marker)
     }
 
     /// Adopts the other register's value if it is newer, and returns whether it did.
@@ -175,7 +175,7 @@ impl TriageState {
     /// Restamps an older status to just after `floor`. The result is the same on all nodes, and its
     /// counter is one that no clock issues, so the stamp stays unique.
     pub(super) fn lift(&mut self, floor: Timestamp) {
-        if let (Some(status), Some(stamp)) = (self.status.get().copied(), self.status.stamp()) {
+        if let Some(LWWReg { val: status, marker: stamp }) = self.status.0 {
             let wall = clock::lifted(floor);
             self.status.set(status, Stamp { wall, counter: u32::MAX, ..stamp });
         }

@@ -82,9 +82,12 @@ impl SyncSession {
     /// Returns the next message to send, or `None` when the round is over.
     pub fn next_message(&mut self) -> Option<SyncMessage> {
         let round = &mut self.round;
-        let message = if round.steps < MAX_STEPS { round.queue.pop_front() } else { None };
-        round.steps += usize::from(message.is_some());
-        message
+        if round.steps >= MAX_STEPS {
+            return None;
+        }
+        let message = round.queue.pop_front()?;
+        round.steps += 1;
+        Some(message)
     }
 
     /// Handles the reply to the last message at monotonic time `now`. Returns the messages to
@@ -101,6 +104,7 @@ impl SyncSession {
         round.truncated |= reply.cut;
         round.repaired += reply.repaired;
         round.earliest_time = round.earliest_time.min(reply.now);
+
         if round.steps == 1 {
             round.equal = reply.messages.is_empty();
             let peer_is_syncing = links.on_response(self.peer, now);
@@ -109,6 +113,7 @@ impl SyncSession {
                 return None;
             }
         }
+
         reply.messages.truncate(MAX_STEPS);
         Some(reply.messages)
     }
@@ -134,6 +139,7 @@ impl SyncSession {
             state.record_ack(self.peer, round.mark, round.earliest_time);
         }
         links.on_synced(self.peer, round.equal, now);
+
         // Another round is pointless if this one repaired nothing.
         let more =
             round.repaired > 0 && (round.truncated || !self.verifying) && self.rounds < MAX_ROUNDS;

@@ -28,12 +28,12 @@ pub struct Fence {
 impl Fence {
     /// Admits an effect, or rejects and counts it if a later epoch has been admitted.
     pub fn admit(&mut self, workload: u32, epoch: u64) -> Result<(), FenceError> {
-        let result = self.check(workload, epoch);
-        match result {
-            Ok(()) => drop(self.epochs.insert(workload, epoch)),
-            Err(_) => self.rejected += 1,
+        if let Err(error) = self.check(workload, epoch) {
+            self.rejected += 1;
+            return Err(error);
         }
-        result
+        self.epochs.insert(workload, epoch);
+        Ok(())
     }
 
     /// Updates the epochs from the control log, so that a former owner is rejected even before its
@@ -44,9 +44,11 @@ impl Fence {
             let epoch = self.epochs.entry(*workload).or_default();
             *epoch = known.epoch.max(*epoch);
         }
+
         while self.epochs.len() > MAX_FENCED {
-            let removed = self.epochs.iter().filter(|(w, _)| !log.all().contains_key(w));
-            let Some(oldest) = removed.min_by_key(|(_, e)| **e).map(|(w, _)| *w) else { return };
+            let removed =
+                self.epochs.iter().filter(|(workload, _)| !log.all().contains_key(workload));
+            let Some((&oldest, _)) = removed.min_by_key(|(_, epoch)| **epoch) else { return };
             self.epochs.remove(&oldest);
         }
     }

@@ -30,6 +30,10 @@ struct Grant {
 }
 
 impl Grant {
+    const fn new(epoch: u64, safe_from: Duration) -> Self {
+        Self { epoch, safe_from, last_ack: None, released: false }
+    }
+
     /// Returns the time by which this owner and all earlier ones must have stopped.
     fn expires_at(&self, safe_wait: Duration) -> Duration {
         self.last_ack.map_or(self.safe_from, |last| self.safe_from.max(last + safe_wait))
@@ -59,12 +63,14 @@ impl Grantor {
     /// Creates the grantor of a new leader. `known` holds each workload's applied epoch and the
     /// time at which this node first saw it.
     pub fn new(now: Duration, terms: LeaseTerms, known: &BTreeMap<u32, (u64, Duration)>) -> Self {
-        let grant = |(workload, (epoch, since)): (&u32, &(u64, Duration))| {
-            let safe_from = now.min(*since) + terms.safe_wait();
-            (*workload, Grant { epoch: *epoch, safe_from, last_ack: None, released: false })
-        };
-        let safe_from = now + terms.safe_wait();
-        Self { terms, safe_from, grants: known.iter().map(grant).collect() }
+        let safe_wait = terms.safe_wait();
+        let grants = known
+            .iter()
+            .map(|(&workload, &(epoch, since))| {
+                (workload, Grant::new(epoch, now.min(since) + safe_wait))
+            })
+            .collect();
+        Self { terms, safe_from: now + safe_wait, grants }
     }
 
     /// Drops the grants of removed workloads, but remembers how long their last owners may act,
@@ -72,17 +78,19 @@ impl Grantor {
     /// renewals.
     pub fn prune_removed(&mut self, log: &Workloads) {
         // Both maps are sorted. Looking up each key took as long as deciding all renewals.
-        let mut all = log.all().keys();
-        if !self.grants.keys().all(|workload| all.any(|known| known == workload)) {
-            let (safe_wait, safe_from) = (self.terms.safe_wait(), &mut self.safe_from);
-            self.grants.retain(|workload, grant| {
-                let exists = log.all().contains_key(workload);
-                if !exists {
-                    *safe_from = (*safe_from).max(grant.expires_at(safe_wait));
-                }
-                exists
-            });
+        let mut existing = log.all().keys();
+        if self.grants.keys().all(|workload| existing.any(|known| known == workload)) {
+            return;
         }
+
+        let safe_wait = self.terms.safe_wait();
+        self.grants.retain(|workload, grant| {
+            let exists = log.all().contains_key(workload);
+            if !exists {
+                self.safe_from = self.safe_from.max(grant.expires_at(safe_wait));
+            }
+            exists
+        });
     }
 
     /// Decides a renewal from `node` against the applied state. Confirm leadership first, as the
@@ -95,9 +103,12 @@ impl Grantor {
         log: &Workloads,
     ) -> RenewalDecision {
         let current = log.all().get(&renewal.workload);
-        if current.is_none_or(|w| w.owner != Some(node) || w.epoch != renewal.epoch) {
+        if current
+            .is_none_or(|current| current.owner != Some(node) || current.epoch != renewal.epoch)
+        {
             return RenewalDecision::NotTheOwner;
         }
+
         let grant = self.grant(renewal.workload, renewal.epoch);
         if grant.released {
             return RenewalDecision::NotTheOwner;
@@ -105,20 +116,24 @@ impl Grantor {
         if now < grant.safe_from && !is_live(Mutant::NewOwnerDoesNotWait) {
             return RenewalDecision::TooEarly(grant.safe_from - now);
         }
+
         grant.last_ack = grant.last_ack.max(Some(now));
         RenewalDecision::Acknowledged
     }
 
     /// Records that the owner of this epoch has stopped for good. Its later renewals are rejected.
     pub fn release(&mut self, (workload, epoch): (u32, u64), log: &Workloads) {
-        if log.all().get(&workload).is_some_and(|w| w.epoch >= epoch) {
-            let known = self.grants.get(&workload).map(|g| g.epoch);
-            let any = is_live(Mutant::ReleaseOfAnyEpoch);
-            if any || known.is_none_or(|known| known <= epoch) {
-                let grant = self.grant(workload, epoch);
-                (grant.last_ack, grant.released) = (None, true);
-            }
+        if log.all().get(&workload).is_none_or(|current| current.epoch < epoch) {
+            return;
         }
+        let is_superseded = self.grants.get(&workload).is_some_and(|grant| grant.epoch > epoch);
+        if is_superseded && !is_live(Mutant::ReleaseOfAnyEpoch) {
+            return;
+        }
+
+        let grant = self.grant(workload, epoch);
+        grant.last_ack = None;
+        grant.released = true;
     }
 
     /// Returns the time of the owner's last acknowledgment in this term.
@@ -129,14 +144,13 @@ impl Grantor {
     /// Returns the grant for `epoch`, starting a new one if the epoch has advanced.
     fn grant(&mut self, workload: u32, epoch: u64) -> &mut Grant {
         let safe_wait = self.terms.safe_wait();
-        let unknown = Grant { epoch, safe_from: self.safe_from, last_ack: None, released: false };
-        let grant = self.grants.entry(workload).or_insert(unknown);
+        let grant = self.grants.entry(workload).or_insert(Grant::new(epoch, self.safe_from));
         if grant.epoch < epoch {
             // The previous leader may have acknowledged an owner that this one has not heard from,
             // or an intermediate epoch that this node learned of only after its election. The
             // release of an earlier epoch does not cover those.
             let safe_from = self.safe_from.max(grant.expires_at(safe_wait));
-            *grant = Grant { epoch, safe_from, last_ack: None, released: false };
+            *grant = Grant::new(epoch, safe_from);
         }
         grant
     }

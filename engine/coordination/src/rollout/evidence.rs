@@ -35,26 +35,25 @@ pub struct PairedCounts {
 
 impl PairedCounts {
     pub fn add(&mut self, other: &Self) {
-        let sum = |a: &mut u64, b: u64| *a = a.saturating_add(b);
-        sum(&mut self.rows, other.rows);
-        sum(&mut self.both, other.both);
-        sum(&mut self.new, other.new);
-        sum(&mut self.gone, other.gone);
-        sum(&mut self.lacking, other.lacking);
-        sum(&mut self.lacked, other.lacked);
-        sum(&mut self.micros, other.micros);
-        sum(&mut self.took, other.took);
+        self.rows = self.rows.saturating_add(other.rows);
+        self.both = self.both.saturating_add(other.both);
+        self.new = self.new.saturating_add(other.new);
+        self.gone = self.gone.saturating_add(other.gone);
+        self.lacking = self.lacking.saturating_add(other.lacking);
+        self.lacked = self.lacked.saturating_add(other.lacked);
+        self.micros = self.micros.saturating_add(other.micros);
+        self.took = self.took.saturating_add(other.took);
     }
 
     /// Formats the counts as JSON object fields, for the evidence of a step.
     pub fn to_json_fields(&self) -> String {
         let Self { rows, both, new, gone, lacking, lacked, .. } = self;
-        let each = |micros: u64| micros / (*rows).max(1);
+        let per_row = |micros: u64| micros / (*rows).max(1);
         format!(
             "\"rows\":{rows},\"both\":{both},\"new\":{new},\"gone\":{gone},\"lacking\":{lacking},\
              \"lacked\":{lacked},\"micros\":{},\"took\":{}",
-            each(self.micros),
-            each(self.took)
+            per_row(self.micros),
+            per_row(self.took)
         )
     }
 }
@@ -123,25 +122,32 @@ impl RegionTotals {
     }
 }
 
+struct Interval {
+    lower: f64,
+    upper: f64,
+}
+
 /// Returns the Wilson score interval of a proportion (Wilson: "Probable inference, the law of
 /// succession, and statistical inference", JASA 1927). It remains valid for proportions of 0 and 1.
-fn wilson_interval(hits: u64, total: u64) -> (f64, f64) {
+fn wilson_interval(hits: u64, total: u64) -> Interval {
     if total == 0 {
-        return (0.0, 1.0);
+        return Interval { lower: 0.0, upper: 1.0 };
     }
-    let (n, z2) = (total as f64, Z_SCORE * Z_SCORE);
+
+    let n = total as f64;
+    let z2 = Z_SCORE * Z_SCORE;
     let p = (hits as f64 / n).min(1.0);
     let middle = (p + z2 / (2.0 * n)) / (1.0 + z2 / n);
     let half = Z_SCORE / (1.0 + z2 / n) * (p * (1.0 - p) / n + z2 / (4.0 * n * n)).sqrt();
-    (middle - half, middle + half)
+    Interval { lower: middle - half, upper: middle + half }
 }
 
 fn lower_bound(hits: u64, total: u64) -> f64 {
-    wilson_interval(hits, total).0
+    wilson_interval(hits, total).lower
 }
 
 fn upper_bound(hits: u64, total: u64) -> f64 {
-    wilson_interval(hits, total).1
+    wilson_interval(hits, total).upper
 }
 
 /// Returns the evidence of a significant regression in a region, as JSON object fields. For a
@@ -151,45 +157,64 @@ pub fn find_regression(
     pairs: &PairedCounts,
     live: Option<(&LiveCounts, &LiveCounts)>,
 ) -> Option<String> {
-    let accepted = MIN_TOLERATED_ALARM_RATE.max(config.budget * BUDGET_FACTOR);
-    let paired_evidence =
-        |reason: &str| Some(format!("\"why\":\"{reason}\",{}", pairs.to_json_fields()));
-    let &PairedCounts { rows, new, gone, lacking, lacked, micros, took, .. } = pairs;
-    if rows >= MIN_ROWS {
-        if lower_bound(new, rows) > accepted && new > gone.saturating_mul(NEW_TO_GONE_RATIO) {
-            return paired_evidence("too many new alerts");
-        }
-        if lower_bound(lacking, rows) > MAX_EXTRA_MISSING_RATE + upper_bound(lacked, rows) {
-            return paired_evidence("detector scores are missing");
-        }
-        // There may be no baseline, in which case its time is zero.
-        let before = took.max(rows.saturating_mul(SLOW_MICROS) / MAX_SLOWDOWN);
-        if micros.saturating_sub(STALL_MICROS) > before.saturating_mul(MAX_SLOWDOWN) {
-            return paired_evidence("scoring is slow");
-        }
+    let tolerated_rate = MIN_TOLERATED_ALARM_RATE.max(config.budget * BUDGET_FACTOR);
+    if let Some(reason) = paired_regression(pairs, tolerated_rate) {
+        return Some(format!("\"why\":\"{reason}\",{}", pairs.to_json_fields()));
     }
+
     let (own, others) = live?;
-    let live_evidence = |reason: &str| {
-        let LiveCounts { rows, alarms, batches, late } = own;
-        let numbers =
-            format!("\"judged\":{rows},\"alarms\":{alarms},\"batches\":{batches},\"late\":{late}");
-        Some(format!("\"why\":\"{reason}\",{numbers}"))
-    };
+    let reason = live_regression(own, others, pairs.rows, tolerated_rate)?;
+    let LiveCounts { rows, alarms, batches, late } = own;
+    let numbers =
+        format!("\"judged\":{rows},\"alarms\":{alarms},\"batches\":{batches},\"late\":{late}");
+    Some(format!("\"why\":\"{reason}\",{numbers}"))
+}
+
+/// Returns how the candidate does worse than the baseline on the same rows, if it does.
+fn paired_regression(pairs: &PairedCounts, tolerated_rate: f64) -> Option<&'static str> {
+    let &PairedCounts { rows, new, gone, lacking, lacked, micros, took, .. } = pairs;
+    if rows < MIN_ROWS {
+        return None;
+    }
+
+    if lower_bound(new, rows) > tolerated_rate && new > gone.saturating_mul(NEW_TO_GONE_RATIO) {
+        return Some("too many new alerts");
+    }
+    if lower_bound(lacking, rows) > MAX_EXTRA_MISSING_RATE + upper_bound(lacked, rows) {
+        return Some("detector scores are missing");
+    }
+
+    // There may be no baseline, in which case its time is zero.
+    let baseline_micros = took.max(rows.saturating_mul(SLOW_MICROS) / MAX_SLOWDOWN);
+    if micros.saturating_sub(STALL_MICROS) > baseline_micros.saturating_mul(MAX_SLOWDOWN) {
+        return Some("scoring is slow");
+    }
+    None
+}
+
+/// Returns how the canary region does worse in production than the others, if it does.
+fn live_regression(
+    own: &LiveCounts,
+    others: &LiveCounts,
+    paired_rows: u64,
+    tolerated_rate: f64,
+) -> Option<&'static str> {
     // An attack on this region alone raises the alarms of both bundles, so compare with other
     // regions only when there are too few paired rows.
-    if rows < MIN_ROWS && own.rows >= MIN_ROWS {
+    if paired_rows < MIN_ROWS && own.rows >= MIN_ROWS {
         let elsewhere =
             if others.rows >= MIN_ROWS { upper_bound(others.alarms, others.rows) } else { 0.0 };
-        if lower_bound(own.alarms, own.rows) > accepted.max(2.0 * elsewhere) {
-            return live_evidence("more alerts than other regions");
+        if lower_bound(own.alarms, own.rows) > tolerated_rate.max(2.0 * elsewhere) {
+            return Some("more alerts than other regions");
         }
     }
-    let both = own.batches >= MIN_BATCHES && others.batches >= MIN_BATCHES;
-    if both
+
+    let has_enough_batches = own.batches >= MIN_BATCHES && others.batches >= MIN_BATCHES;
+    if has_enough_batches
         && lower_bound(own.late, own.batches)
             > MAX_EXTRA_LATE_RATE + upper_bound(others.late, others.batches)
     {
-        return live_evidence("more late results than other regions");
+        return Some("more late results than other regions");
     }
     None
 }
