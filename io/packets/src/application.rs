@@ -40,20 +40,38 @@ struct Request {
     next_sequence: u32,
 }
 
+/// The first packet of a response.
+#[derive(Clone, Copy)]
+struct Response<'a> {
+    time: i64,
+    payload: &'a [u8],
+}
+
 impl Request {
-    /// Queues the record. `response` is the time and the payload of the response, if there was one.
-    fn finish(self, response: Option<(i64, &[u8])>, id: &FlowId, queue: &mut OutputQueue) {
-        let reversed = || FlowId { uid: id.uid.clone(), orig: id.resp, resp: id.orig };
-        let reversed = self.is_reversed.then(reversed);
-        let (path, write): (_, fn(&[u8], &[u8], &mut Line)) = match self.kind {
-            RequestKind::Dns => ("dns", dns::write),
-            RequestKind::Tls => ("ssl", tls::write),
-            RequestKind::Http => ("http", http::write),
+    /// Queues the record of the request, and of its response if there was one.
+    fn finish(self, response: Option<Response<'_>>, id: &FlowId, queue: &mut OutputQueue) {
+        let id = if self.is_reversed {
+            &FlowId { uid: id.uid.clone(), orig: id.resp, resp: id.orig }
+        } else {
+            id
         };
-        let mut line = Line::new(path, self.time, reversed.as_ref().unwrap_or(id));
-        write(&self.bytes, response.map_or(&[][..], |(_, payload)| payload), &mut line);
-        let answered = response.filter(|_| self.kind == RequestKind::Dns);
-        line.set_some("rtt", answered.map(|(time, _)| seconds((time - self.time).max(0))));
+        let log = match self.kind {
+            RequestKind::Dns => "dns",
+            RequestKind::Tls => "ssl",
+            RequestKind::Http => "http",
+        };
+        let mut line = Line::new(log, self.time, id);
+
+        let payload = response.map_or(&[][..], |response| response.payload);
+        match self.kind {
+            RequestKind::Dns => {
+                dns::write(&self.bytes, payload, &mut line);
+                let rtt = response.map(|response| seconds((response.time - self.time).max(0)));
+                line.set_some("rtt", rtt);
+            }
+            RequestKind::Tls => tls::write(&self.bytes, payload, &mut line),
+            RequestKind::Http => http::write(&self.bytes, payload, &mut line),
+        }
         queue.push(self.time, line);
     }
 }
@@ -74,33 +92,33 @@ impl Application {
 
     /// Queues the requests whose response is overdue at `now`.
     pub fn expire(&mut self, now: i64, id: &FlowId, queue: &mut OutputQueue) {
-        while let Some(request) = self.pending.pop_front_if(|it| it.time + RESPONSE_TIMEOUT < now) {
+        let is_overdue = |request: &mut Request| request.time + RESPONSE_TIMEOUT < now;
+        while let Some(request) = self.pending.pop_front_if(is_overdue) {
             request.finish(None, id, queue);
         }
     }
 
     /// Inspects a packet with new data.
     pub fn add(&mut self, packet: &Packet<'_>, id: &FlowId, queue: &mut OutputQueue) {
-        let is_dns = [packet.src, packet.dst].iter().any(|it| DNS_PORTS.contains(&it.port()));
-        let messages = match packet.protocol {
-            // The length prefix may have had its own segment.
-            TCP if is_dns => [packet.payload.get(2..), Some(packet.payload)],
-            UDP if is_dns => [Some(packet.payload), None],
-            _ => [None; 2],
-        };
-        if let Some(message) = messages.into_iter().flatten().find(|it| dns::is_message(it)) {
+        if let Some(message) = dns_message(packet) {
             self.add_dns(message, packet, id, queue);
         } else if packet.protocol == TCP && packet.src == id.orig {
             self.add_client_data(packet, id, queue);
         } else if packet.protocol == TCP {
-            let is_response = |request: &mut Request| match request.kind {
-                RequestKind::Dns => false,
-                RequestKind::Tls => true,
-                RequestKind::Http => http::is_final_response(packet.payload),
-            };
-            if let Some(request) = self.pending.pop_front_if(is_response) {
-                request.finish(Some((packet.time, packet.payload)), id, queue);
-            }
+            self.add_server_data(packet, id, queue);
+        }
+    }
+
+    /// Finishes the oldest TLS or HTTP request if `packet` starts its response.
+    fn add_server_data(&mut self, packet: &Packet<'_>, id: &FlowId, queue: &mut OutputQueue) {
+        let is_response = |request: &mut Request| match request.kind {
+            RequestKind::Dns => false,
+            RequestKind::Tls => true,
+            RequestKind::Http => http::is_final_response(packet.payload),
+        };
+        if let Some(request) = self.pending.pop_front_if(is_response) {
+            let response = Response { time: packet.time, payload: packet.payload };
+            request.finish(Some(response), id, queue);
         }
     }
 
@@ -113,28 +131,39 @@ impl Application {
     ) {
         self.service = Some("dns");
         let is_reversed = packet.src != id.orig;
+
         if dns::is_response(message) {
-            let is_query = |it: &Request| {
-                let has_id = it.bytes.starts_with(&message[..2]);
-                it.kind == RequestKind::Dns && it.is_reversed != is_reversed && has_id
+            let is_query = |request: &Request| {
+                let has_id = request.bytes.starts_with(&message[..2]);
+                request.kind == RequestKind::Dns && request.is_reversed != is_reversed && has_id
             };
             let position = self.pending.iter().position(is_query);
             if let Some(query) = position.and_then(|at| self.pending.remove(at)) {
-                query.finish(Some((packet.time, message)), id, queue);
+                query.finish(Some(Response { time: packet.time, payload: message }), id, queue);
             }
             return;
         }
+
         let is_full = self.pending.len() == MAX_PENDING_QUERIES;
         if let Some(oldest) = self.pending.pop_front_if(|_| is_full) {
             oldest.finish(None, id, queue);
         }
+
         let bytes = message[..message.len().min(dns::MAX_QUESTION_BYTES)].to_vec();
-        let (kind, time) = (RequestKind::Dns, packet.time);
-        self.pending.push_back(Request { kind, time, is_reversed, bytes, next_sequence: 0 });
+        self.pending.push_back(Request {
+            kind: RequestKind::Dns,
+            time: packet.time,
+            is_reversed,
+            bytes,
+            next_sequence: 0,
+        });
     }
 
+    /// Starts a TLS or HTTP request, or continues the latest one.
     fn add_client_data(&mut self, packet: &Packet<'_>, id: &FlowId, queue: &mut OutputQueue) {
-        let (data, sequence) = (packet.payload, packet.tcp.map_or(0, |tcp| tcp.sequence));
+        let data = packet.payload;
+        let sequence = packet.tcp.map_or(0, |tcp| tcp.sequence);
+
         let started = match self.service {
             // After an HTTP request, TLS is the content of a proxy's tunnel.
             None | Some("http") if tls::is_client_hello(data) => Some((RequestKind::Tls, "ssl")),
@@ -145,18 +174,20 @@ impl Application {
             }
             _ => None,
         };
+
         if let Some((kind, service)) = started {
+            // Earlier requests count as unanswered.
             self.expire(i64::MAX, id, queue);
             self.service = Some(service);
-            let (time, bytes, next_sequence) = (packet.time, Vec::new(), sequence);
             self.pending.push_back(Request {
                 kind,
-                time,
+                time: packet.time,
                 is_reversed: false,
-                bytes,
-                next_sequence,
+                bytes: Vec::new(),
+                next_sequence: sequence,
             });
         }
+
         if let Some(request) = self.pending.back_mut()
             && request.kind != RequestKind::Dns
             && request.next_sequence == sequence
@@ -166,4 +197,16 @@ impl Application {
             request.next_sequence = sequence.wrapping_add(data.len() as u32);
         }
     }
+}
+
+/// Returns the DNS message in a packet from or to a DNS port.
+fn dns_message<'a>(packet: &Packet<'a>) -> Option<&'a [u8]> {
+    let is_dns = [packet.src, packet.dst].iter().any(|end| DNS_PORTS.contains(&end.port()));
+    let candidates = match packet.protocol {
+        // The length prefix may have had its own segment.
+        TCP if is_dns => [packet.payload.get(2..), Some(packet.payload)],
+        UDP if is_dns => [Some(packet.payload), None],
+        _ => return None,
+    };
+    candidates.into_iter().flatten().find(|bytes| dns::is_message(bytes))
 }

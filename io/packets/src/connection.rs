@@ -72,6 +72,7 @@ impl Connection {
         // A datagram is never turned around, so that reflected traffic points at its victim.
         let (orig, resp) =
             if is_from_server { (first.dst, first.src) } else { (first.src, first.dst) };
+
         Self {
             id: FlowId { uid: format!("C{:x}-{number:x}", first.time), orig, resp },
             protocol: first.protocol,
@@ -103,11 +104,14 @@ impl Connection {
             // Packets of several interfaces may be slightly out of order.
             self.gaps.add(seconds((packet.time - self.end).max(0)));
         }
-        (self.start, self.end) = (self.start.min(packet.time), self.end.max(packet.time));
+        self.start = self.start.min(packet.time);
+        self.end = self.end.max(packet.time);
+
         self.sizes.add(packet.ip_bytes.into());
         self.packets[side] += 1;
         self.ip_bytes[side] += u64::from(packet.ip_bytes);
         self.payload_bytes[side] += u64::from(packet.payload_bytes);
+
         let is_new = match (&mut self.tcp, packet.tcp) {
             (Some(state), Some(header)) => state.add(side, header, packet.payload_bytes),
             _ => true,
@@ -141,6 +145,7 @@ impl Connection {
             _ => ("unknown_transport", "OTH"),
         };
         let bytes = self.tcp.as_ref().map_or(self.payload_bytes, TcpState::payload_bytes);
+
         let mut line = Line::new("conn", self.start, &self.id);
         line.set("proto", protocol).set_some("service", self.application.service);
         line.set("duration", seconds(self.end - self.start)).set("conn_state", state);
@@ -153,9 +158,11 @@ impl Connection {
         } else if self.protocol == UDP {
             line.set("history", if self.packets[1] > 0 { "Dd" } else { "D" });
         }
+
         let sizes = ["pkt_size_min", "pkt_size_max", "pkt_size_mean", "pkt_size_std"];
         self.sizes.write(sizes, &mut line);
         self.gaps.write(["pkt_gap_min", "pkt_gap_max", "pkt_gap_mean", "pkt_gap_std"], &mut line);
+
         queue.push(self.start.max(self.end - MAX_SORTED_DURATION), line);
         self.application.expire(i64::MAX, &self.id, queue);
     }

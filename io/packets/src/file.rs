@@ -3,7 +3,10 @@
 //! The blocks are delimited here, because the readers of `pcap_parser` discard I/O errors.
 
 use crate::problems::{Problem, Problems};
-use pcap_parser::{Block, EPB_MAGIC, IDB_MAGIC, PcapHeader, SHB_MAGIC, SPB_MAGIC};
+use pcap_parser::{
+    Block, EPB_MAGIC, EnhancedPacketBlock, IDB_MAGIC, InterfaceDescriptionBlock, PcapHeader,
+    SHB_MAGIC, SPB_MAGIC,
+};
 use std::io::{self, BufRead as _, BufReader, Read};
 use std::ops::Range;
 
@@ -45,6 +48,36 @@ struct Interface {
     offset_seconds: i64,
 }
 
+impl Interface {
+    fn new(block: &InterfaceDescriptionBlock<'_>, is_big_endian: bool) -> Self {
+        let base: i128 = if block.if_tsresol & 0x80 == 0 { 10 } else { 2 };
+        // The parser reads this option as little-endian in any section.
+        let offset = block.if_tsoffset;
+        Self {
+            link_type: block.linktype.0 as u16,
+            ticks_per_second: base.saturating_pow(u32::from(block.if_tsresol & 0x7f)),
+            offset_seconds: if is_big_endian { offset.swap_bytes() } else { offset },
+        }
+    }
+
+    /// Returns a packet's time in microseconds since the epoch, or `None` if it is out of range.
+    fn time(&self, packet: &EnhancedPacketBlock<'_>) -> Option<i64> {
+        let ticks = (i128::from(packet.ts_high) << 32) | i128::from(packet.ts_low);
+        let time =
+            ticks * 1_000_000 / self.ticks_per_second + i128::from(self.offset_seconds) * 1_000_000;
+        (0..=MAX_MICROS).contains(&time).then_some(time as i64)
+    }
+}
+
+/// The frame that was read last.
+#[derive(Clone, Default)]
+struct CurrentFrame {
+    time: i64,
+    link_type: u16,
+    /// Its position in the current block.
+    range: Range<usize>,
+}
+
 enum Format {
     Unknown,
     Pcap(PcapHeader),
@@ -57,8 +90,7 @@ pub(crate) struct CaptureFile<R> {
     is_big_endian: bool,
     interfaces: Vec<Interface>,
     block: Vec<u8>,
-    /// The time, link type and position in `block` of the current frame.
-    current: (i64, u16, Range<usize>),
+    current: CurrentFrame,
 }
 
 impl<R: Read> CaptureFile<R> {
@@ -69,13 +101,13 @@ impl<R: Read> CaptureFile<R> {
             is_big_endian: false,
             interfaces: Vec::new(),
             block: Vec::new(),
-            current: (0, 0, 0..0),
+            current: CurrentFrame::default(),
         }
     }
 
     /// Returns the frame that [`Self::advance`] has read.
     pub fn frame(&self) -> Frame<'_> {
-        let (time, link_type, range) = self.current.clone();
+        let CurrentFrame { time, link_type, range } = self.current.clone();
         Frame { time, link_type, bytes: self.block.get(range).unwrap_or_default() }
     }
 
@@ -89,16 +121,19 @@ impl<R: Read> CaptureFile<R> {
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => return Err(Error::Io(error)),
             }
+
             self.fill(MIN_BLOCK_BYTES)?;
-            let has_frame = match &self.format {
-                Format::Pcap(header) => self.read_record(&header.clone()).map(|()| true)?,
-                Format::Unknown if self.word(0) != SHB_MAGIC => {
-                    self.read_header().map(|()| false)?
+            match &self.format {
+                Format::Pcap(header) => {
+                    self.read_record(&header.clone())?;
+                    return Ok(true);
                 }
-                _ => self.read_block(problems)?,
-            };
-            if has_frame {
-                return Ok(true);
+                Format::Unknown if self.word(0) != SHB_MAGIC => self.read_header()?,
+                _ => {
+                    if self.read_block(problems)? {
+                        return Ok(true);
+                    }
+                }
             }
         }
     }
@@ -113,6 +148,14 @@ impl<R: Read> CaptureFile<R> {
         if self.block.len() < length { Err(Error::Truncated) } else { Ok(()) }
     }
 
+    /// Discards the next `length` bytes of the file.
+    fn skip(&mut self, length: u64) -> Result<(), Error> {
+        let skipped =
+            io::copy(&mut self.reader.by_ref().take(length), &mut io::sink()).map_err(Error::Io)?;
+        if skipped == length { Ok(()) } else { Err(Error::Truncated) }
+    }
+
+    /// Returns the 32 bits at an offset of the current block, in the file's byte order.
     fn word(&self, at: usize) -> u32 {
         let bytes = self.block[at..].first_chunk().copied().unwrap_or_default();
         if self.is_big_endian { u32::from_be_bytes(bytes) } else { u32::from_le_bytes(bytes) }
@@ -121,17 +164,21 @@ impl<R: Read> CaptureFile<R> {
     fn read_header(&mut self) -> Result<(), Error> {
         self.fill(PCAP_HEADER_BYTES)?;
         let (_, header) = pcap_parser::parse_pcap_header(&self.block).or(Err(Error::Corrupt))?;
-        (self.is_big_endian, self.format) = (header.is_bigendian(), Format::Pcap(header));
+        self.is_big_endian = header.is_bigendian();
+        self.format = Format::Pcap(header);
         Ok(())
     }
 
+    /// Reads a pcap record, whose header starts with seconds, their fraction and the length.
     fn read_record(&mut self, header: &PcapHeader) -> Result<(), Error> {
         let end = PCAP_RECORD_HEADER_BYTES.saturating_add(self.word(8) as usize);
         self.fill(end)?;
+
         let ticks_per_micro = if header.is_nanosecond_precision() { 1_000 } else { 1 };
         let time = i64::from(self.word(0)) * 1_000_000 + i64::from(self.word(4) / ticks_per_micro);
         // The upper half of the link type describes frame checksums.
-        self.current = (time, header.network.0 as u16, PCAP_RECORD_HEADER_BYTES..end);
+        let link_type = header.network.0 as u16;
+        self.current = CurrentFrame { time, link_type, range: PCAP_RECORD_HEADER_BYTES..end };
         Ok(())
     }
 
@@ -139,45 +186,40 @@ impl<R: Read> CaptureFile<R> {
     fn read_block(&mut self, problems: &mut Problems) -> Result<bool, Error> {
         let kind = self.word(0);
         if kind == SHB_MAGIC {
-            (self.format, self.is_big_endian) = (Format::PcapNg, self.block[8] == 0x1a);
+            self.format = Format::PcapNg;
+            // The byte order mark is 0x1a2b3c4d.
+            self.is_big_endian = self.block[8] == 0x1a;
             self.interfaces.clear();
         }
+
         let length = self.word(4) as usize;
         let rest = length.checked_sub(MIN_BLOCK_BYTES).ok_or(Error::Corrupt)? as u64;
         if !matches!(kind, SHB_MAGIC | IDB_MAGIC | EPB_MAGIC) {
             if matches!(kind, SPB_MAGIC | OBSOLETE_PACKET_BLOCK) {
                 problems.add(Problem::BlockType);
             }
-            let skipped = io::copy(&mut self.reader.by_ref().take(rest), &mut io::sink());
-            let is_whole = skipped.map_err(Error::Io)? == rest;
-            return if is_whole { Ok(false) } else { Err(Error::Truncated) };
+            self.skip(rest)?;
+            return Ok(false);
         }
+
         self.fill(length)?;
         let parsed = if self.is_big_endian {
             pcap_parser::parse_block_be(&self.block)
         } else {
             pcap_parser::parse_block_le(&self.block)
         };
-        match parsed.or(Err(Error::Corrupt))?.1 {
+        let (_, block) = parsed.or(Err(Error::Corrupt))?;
+
+        match block {
             Block::InterfaceDescription(block) if self.interfaces.len() < MAX_INTERFACES => {
-                let base: i128 = if block.if_tsresol & 0x80 == 0 { 10 } else { 2 };
-                // The parser reads this option as little-endian in any section.
-                let offset = block.if_tsoffset;
-                self.interfaces.push(Interface {
-                    link_type: block.linktype.0 as u16,
-                    ticks_per_second: base.saturating_pow(u32::from(block.if_tsresol & 0x7f)),
-                    offset_seconds: if self.is_big_endian { offset.swap_bytes() } else { offset },
-                });
+                self.interfaces.push(Interface::new(&block, self.is_big_endian));
             }
             Block::EnhancedPacket(block) => {
                 let interface = self.interfaces.get(block.if_id as usize).ok_or(Error::Corrupt)?;
-                let ticks = (i128::from(block.ts_high) << 32) | i128::from(block.ts_low);
-                let time = ticks * 1_000_000 / interface.ticks_per_second
-                    + i128::from(interface.offset_seconds) * 1_000_000;
-                if (0..=MAX_MICROS).contains(&time) {
+                if let Some(time) = interface.time(&block) {
                     let start = PACKET_BLOCK_HEADER_BYTES;
                     let range = start..start + block.caplen as usize;
-                    self.current = (time as i64, interface.link_type, range);
+                    self.current = CurrentFrame { time, link_type: interface.link_type, range };
                     return Ok(true);
                 }
                 problems.add(Problem::Malformed);

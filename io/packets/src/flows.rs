@@ -10,7 +10,11 @@ use std::net::SocketAddr;
 type FlowKey = (u8, SocketAddr, SocketAddr);
 
 /// A deadline, and the number of its flow to make it unique.
-type Timer = (i64, u64);
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Timer {
+    deadline: i64,
+    flow: u64,
+}
 
 /// The memory of a flow apart from its buffered requests.
 const ENTRY_BYTES: usize = size_of::<Connection>() + 2 * size_of::<(FlowKey, Timer)>();
@@ -35,28 +39,33 @@ impl FlowTable {
         if self.open.get(&key).is_some_and(|(_, flow)| flow.is_replaced_by(packet)) {
             self.end(&key, queue);
         }
+
         let (timer, flow) = self.open.entry(key).or_insert_with(|| {
             self.opened += 1;
             self.bytes += ENTRY_BYTES;
-            ((i64::MAX, self.opened), Box::new(Connection::new(packet, self.opened)))
+            let timer = Timer { deadline: i64::MAX, flow: self.opened };
+            (timer, Box::new(Connection::new(packet, self.opened)))
         });
         self.bytes -= flow.buffered_bytes();
         flow.add(packet, queue);
         self.bytes += flow.buffered_bytes();
-        if flow.deadline() < timer.0 {
+
+        if flow.deadline() < timer.deadline {
             self.timers.remove(timer);
-            timer.0 = flow.deadline();
+            timer.deadline = flow.deadline();
             self.timers.insert(*timer, key);
         }
     }
 
     /// Ends the flow with the earliest deadline, if that is before `now`. Returns whether it did.
     pub fn end_idle(&mut self, now: i64, queue: &mut OutputQueue) -> bool {
-        while let Some(first) = self.timers.first_entry().filter(|first| first.key().0 < now) {
+        while let Some(first) = self.timers.first_entry()
+            && first.key().deadline < now
+        {
             let key = first.remove();
             match self.open.get_mut(&key) {
-                Some((timer, flow)) if timer.0 < flow.deadline() => {
-                    timer.0 = flow.deadline();
+                Some((timer, flow)) if timer.deadline < flow.deadline() => {
+                    timer.deadline = flow.deadline();
                     self.timers.insert(*timer, key);
                 }
                 _ => {

@@ -93,11 +93,11 @@ impl<R: Read> Capture<R> {
     fn step(&mut self, text: &mut Vec<u8>) -> bool {
         let now = if self.is_draining { i64::MAX } else { self.now };
         // Flows end first, because their records may be earlier than the queued ones.
-        if !self.queue.is_full() && self.flows.end_idle(now, &mut self.queue)
-            || self.queue.write_next(now, text)
-        {
+        let has_ended_flow = !self.queue.is_full() && self.flows.end_idle(now, &mut self.queue);
+        if has_ended_flow || self.queue.write_next(now, text) {
             return true;
         }
+
         self.is_draining = false;
         if self.flows.evict(&mut self.queue) {
             self.problems.add(Problem::FlowEvicted);
@@ -122,9 +122,13 @@ impl<R: Read> Capture<R> {
                 let time = self.file.frame().time;
                 // Captures were concatenated, or a clock was set back.
                 self.is_draining = time < self.now - output::DELAY;
-                (self.now, self.is_pending) = (time, true);
+                self.now = time;
+                self.is_pending = true;
             }
-            end => (self.end, self.is_draining) = (Some(end.map(drop)), true),
+            end => {
+                self.end = Some(end.map(drop));
+                self.is_draining = true;
+            }
         }
     }
 }

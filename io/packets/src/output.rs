@@ -65,6 +65,7 @@ impl Line {
 
 /// The finished records, earliest first.
 pub(crate) struct OutputQueue {
+    /// The time, the value of `pushed` to break ties, and the text of each line.
     lines: BinaryHeap<Reverse<(i64, u64, Box<[u8]>)>>,
     pushed: u64,
     pub bytes: usize,

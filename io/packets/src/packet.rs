@@ -5,7 +5,7 @@ use crate::link::Layer;
 use crate::problems::Problem;
 use crate::tunnel;
 use domain::Host;
-use etherparse::{Ipv6ExtensionSlice, LaxNetSlice, TcpSlice, UdpSlice};
+use etherparse::{Ipv6ExtensionSlice, LaxIpv4Slice, LaxIpv6Slice, LaxNetSlice, TcpSlice, UdpSlice};
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
 
@@ -123,44 +123,67 @@ fn has_public_end(packet: &Packet<'_>) -> bool {
     [packet.src, packet.dst].iter().any(|end| !Host::Ip(end.ip()).is_internal())
 }
 
+/// The fields that the headers of both IP versions have.
+struct IpHeader {
+    src: IpAddr,
+    dst: IpAddr,
+    /// The length of the header and its extensions.
+    header_bytes: usize,
+    /// The length of the whole packet, according to the header.
+    declared_bytes: usize,
+    fragment: Option<Fragment>,
+}
+
+impl IpHeader {
+    fn from_v4(ip: &LaxIpv4Slice<'_>) -> Self {
+        let header = ip.header();
+        let extension_bytes = ip.extensions().auth.map_or(0, |auth| auth.slice().len());
+        let fragment = header.is_fragmenting_payload().then(|| Fragment {
+            id: header.identification().into(),
+            is_first: header.fragments_offset().value() == 0,
+        });
+
+        Self {
+            src: header.source_addr().into(),
+            dst: header.destination_addr().into(),
+            header_bytes: header.slice().len() + extension_bytes,
+            declared_bytes: usize::from(header.total_len()),
+            fragment,
+        }
+    }
+
+    fn from_v6(ip: &LaxIpv6Slice<'_>) -> Self {
+        let header = ip.header();
+        let extensions = ip.extensions();
+        let fragment = extensions.clone().into_iter().find_map(|extension| match extension {
+            Ipv6ExtensionSlice::Fragment(fragment) => Some(Fragment {
+                id: fragment.identification(),
+                is_first: fragment.fragment_offset().value() == 0,
+            }),
+            _ => None,
+        });
+
+        Self {
+            src: header.source_addr().into(),
+            dst: header.destination_addr().into(),
+            header_bytes: header.header_len() + extensions.slice().len(),
+            declared_bytes: header.header_len() + usize::from(header.payload_length()),
+            fragment,
+        }
+    }
+}
+
 /// Returns a packet without ports, whose payload starts with the transport header.
 fn decode_ip(layer: Layer<'_>, time: i64) -> Result<(Packet<'_>, Option<Fragment>), Problem> {
     let sliced = layer.slice()?;
-    let (src, dst, header_bytes, declared_bytes, payload, fragment) = match &sliced.net {
-        Some(LaxNetSlice::Ipv4(ip)) => {
-            let header = ip.header();
-            let extension = ip.extensions().auth.map_or(0, |auth| auth.slice().len());
-            let fragment = header.is_fragmenting_payload().then(|| Fragment {
-                id: header.identification().into(),
-                is_first: header.fragments_offset().value() == 0,
-            });
-            let (src, dst) = (header.source_addr().into(), header.destination_addr().into());
-            let total = usize::from(header.total_len());
-            (src, dst, header.slice().len() + extension, total, ip.payload(), fragment)
-        }
-        Some(LaxNetSlice::Ipv6(ip)) => {
-            let (header, extensions) = (ip.header(), ip.extensions());
-            let fragment = extensions.clone().into_iter().find_map(|extension| match extension {
-                Ipv6ExtensionSlice::Fragment(it) => Some(Fragment {
-                    id: it.identification(),
-                    is_first: it.fragment_offset().value() == 0,
-                }),
-                _ => None,
-            });
-            let (src, dst) = (header.source_addr().into(), header.destination_addr().into());
-            let total = header.header_len() + usize::from(header.payload_length());
-            (
-                src,
-                dst,
-                header.header_len() + extensions.slice().len(),
-                total,
-                ip.payload(),
-                fragment,
-            )
-        }
+    let (header, payload) = match &sliced.net {
+        Some(LaxNetSlice::Ipv4(ip)) => (IpHeader::from_v4(ip), ip.payload()),
+        Some(LaxNetSlice::Ipv6(ip)) => (IpHeader::from_v6(ip), ip.payload()),
         None if sliced.stop_err.is_some() => return Err(Problem::Malformed),
         _ => return Err(Problem::NotIp),
     };
+    let IpHeader { src, dst, header_bytes, declared_bytes, fragment } = header;
+
     // With segmentation offloading, the declared length may be zero.
     let ip_bytes = declared_bytes.max(header_bytes + payload.payload.len());
     let packet = Packet {
@@ -179,7 +202,7 @@ fn decode_ip(layer: Layer<'_>, time: i64) -> Result<(Packet<'_>, Option<Fragment
 /// Sets the ports and removes the transport header. Returns `None` if that header is unreadable.
 fn decode_transport(packet: &mut Packet<'_>) -> Option<()> {
     let bytes = packet.payload;
-    let (src, dst, header_bytes) = match packet.protocol {
+    let (src_port, dst_port, header_bytes) = match packet.protocol {
         TCP => {
             // Header-only captures cut off the options, which are not needed.
             let mut padded = [0; MAX_TCP_HEADER_BYTES];
@@ -208,8 +231,9 @@ fn decode_transport(packet: &mut Packet<'_>) -> Option<()> {
         }
         _ => (0, 0, 0),
     };
-    packet.src.set_port(src);
-    packet.dst.set_port(dst);
+
+    packet.src.set_port(src_port);
+    packet.dst.set_port(dst_port);
     packet.payload = bytes.get(header_bytes..).unwrap_or_default();
     packet.payload_bytes = packet.payload_bytes.saturating_sub(header_bytes as u32);
     Some(())

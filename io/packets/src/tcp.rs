@@ -38,6 +38,27 @@ struct TcpSide {
 }
 
 impl TcpSide {
+    /// Advances the sequence number by a segment. Returns whether any of its data is new.
+    fn add(&mut self, header: TcpHeader, length: u32) -> bool {
+        // A SYN takes up one sequence number.
+        let start = header.sequence.wrapping_add(u32::from(header.flags & SYN != 0));
+        if self.is_silent() {
+            self.first_sequence = Some(header.sequence);
+            self.next_sequence = start;
+        }
+        self.flags |= header.flags;
+
+        let end = start.wrapping_add(length);
+        let advance = end.wrapping_sub(self.next_sequence).cast_signed();
+        let is_jump = !(-MAX_GAP_BYTES..=MAX_GAP_BYTES).contains(&advance);
+        let is_new = length > 0 && (advance > 0 || is_jump);
+        if is_new {
+            self.bytes += u64::from(if is_jump { length } else { advance.cast_unsigned() });
+            self.next_sequence = end;
+        }
+        is_new
+    }
+
     const fn has(&self, flag: u8) -> bool {
         self.flags & flag != 0
     }
@@ -63,23 +84,14 @@ impl TcpState {
 
     /// Adds a segment with `length` bytes of data. Returns whether any of them are new.
     pub fn add(&mut self, side: usize, header: TcpHeader, length: u32) -> bool {
-        let (sender, flags) = (&mut self.sides[side], header.flags);
-        let start = header.sequence.wrapping_add(u32::from(flags & SYN != 0));
-        if sender.is_silent() {
-            (sender.first_sequence, sender.next_sequence) = (Some(header.sequence), start);
-        }
-        sender.flags |= flags;
-        let end = start.wrapping_add(length);
-        let advance = end.wrapping_sub(sender.next_sequence).cast_signed();
-        let is_jump = !(-MAX_GAP_BYTES..=MAX_GAP_BYTES).contains(&advance);
-        let is_new = length > 0 && (advance > 0 || is_jump);
-        if is_new {
-            sender.bytes += u64::from(if is_jump { length } else { advance.cast_unsigned() });
-            sender.next_sequence = end;
-        }
+        let is_new = self.sides[side].add(header, length);
+
+        let flags = header.flags;
         for (bit, count) in self.flag_counts.iter_mut().enumerate() {
             *count += u64::from((flags >> bit) & 1);
         }
+
+        // The history has each letter once per side, in lower case for the responder.
         for (letter, applies) in [
             ('S', header.is_attempt()),
             ('H', header.is_acceptance()),
@@ -103,13 +115,14 @@ impl TcpState {
     }
 
     fn is_closed(&self) -> bool {
-        self.sides.iter().any(|it| it.has(RST)) || self.sides.iter().all(|it| it.has(FIN))
+        self.sides.iter().any(|side| side.has(RST)) || self.sides.iter().all(|side| side.has(FIN))
     }
 
     /// Returns whether a packet from `side` starts another connection between the same ports.
     pub fn is_replaced_by(&self, side: usize, header: TcpHeader) -> bool {
         let first = self.sides[side].first_sequence;
-        header.is_attempt() && (self.is_closed() || first.is_some_and(|it| it != header.sequence))
+        header.is_attempt()
+            && (self.is_closed() || first.is_some_and(|first| first != header.sequence))
     }
 
     pub fn payload_bytes(&self) -> [u64; 2] {
@@ -139,7 +152,9 @@ impl TcpState {
 
     /// Adds the history and the flag counts to a `conn` record.
     pub fn write(&self, line: &mut Line) {
-        line.set_some("history", Some(&self.history).filter(|history| !history.is_empty()));
+        if !self.history.is_empty() {
+            line.set("history", &self.history);
+        }
         for (name, count) in FLAG_FIELDS.into_iter().zip(self.flag_counts) {
             line.set(name, count);
         }

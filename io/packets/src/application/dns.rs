@@ -19,6 +19,15 @@ const REFUSED: usize = 5;
 const RESPONSE_CODES: [&str; 6] =
     ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
 
+/// The record types whose data is logged.
+const A: usize = 1;
+const NS: usize = 2;
+const CNAME: usize = 5;
+const PTR: usize = 12;
+const MX: usize = 15;
+const TXT: usize = 16;
+const AAAA: usize = 28;
+
 #[rustfmt::skip]
 const TYPES: [(usize, &str); 19] = [
     (1, "A"), (2, "NS"), (5, "CNAME"), (6, "SOA"), (10, "NULL"), (12, "PTR"), (13, "HINFO"),
@@ -38,46 +47,66 @@ pub(super) fn is_response(message: &[u8]) -> bool {
 
 /// Adds the fields of a `dns` record. `response` may be empty.
 pub(super) fn write(query: &[u8], response: &[u8], line: &mut Line) {
-    if let Some((name, kind, _)) = read_question(query) {
+    if let Some(Question { name, kind, .. }) = read_question(query) {
         let known = TYPES.iter().find(|(number, _)| *number == kind);
-        let type_name = known.map_or_else(|| format!("query-{kind}"), |it| it.1.to_owned());
+        let type_name = known.map_or_else(|| format!("query-{kind}"), |&(_, name)| name.to_owned());
         line.set("query", name).set("qtype", kind).set("qtype_name", type_name);
     }
-    let Some((_, _, mut records)) = read_question(response) else { return };
+
+    let Some(Question { rest: mut records, .. }) = read_question(response) else { return };
     let code = usize::from(response[3] & 0x0f);
     line.set("rcode", code).set_some("rcode_name", RESPONSE_CODES.get(code));
     line.set("rejected", code == REFUSED);
+
     let count = usize::from(u16::from_be_bytes([response[6], response[7]])).min(MAX_ANSWERS);
     let answers = (0..count).map_while(|_| read_answer(&mut records, response));
     let answers: Vec<String> = answers.flatten().collect();
-    line.set_some("answers", Some(answers).filter(|answers| !answers.is_empty()));
+    if !answers.is_empty() {
+        line.set("answers", answers);
+    }
 }
 
-/// Returns the name and type of the first question, and the bytes after it.
-fn read_question(message: &[u8]) -> Option<(String, usize, ByteCursor<'_>)> {
+/// The first question of a message.
+struct Question<'a> {
+    name: String,
+    kind: usize,
+    /// The bytes after the question.
+    rest: ByteCursor<'a>,
+}
+
+fn read_question(message: &[u8]) -> Option<Question<'_>> {
     let mut cursor = ByteCursor(message.get(HEADER_BYTES..)?);
-    let (name, kind, _class) =
-        (read_name(&mut cursor, message)?, cursor.number(2)?, cursor.number(2)?);
-    Some((name, kind, cursor))
+    let name = read_name(&mut cursor, message)?;
+    let kind = cursor.number(2)?;
+    let _class = cursor.number(2)?;
+    Some(Question { name, kind, rest: cursor })
 }
 
 /// Reads a resource record. The inner value is `None` for a type whose data is not logged.
 fn read_answer<'a>(cursor: &mut ByteCursor<'a>, message: &'a [u8]) -> Option<Option<String>> {
     read_name(cursor, message)?;
-    let (kind, _class_and_ttl, mut data) = (cursor.number(2)?, cursor.take(6)?, cursor.block(2)?);
+    let kind = cursor.number(2)?;
+    let _class_and_ttl = cursor.take(6)?;
+    let mut data = cursor.block(2)?;
+
     Some(match kind {
-        1 => <[u8; 4]>::try_from(data.0).ok().map(|it| IpAddr::from(it).to_string()),
-        28 => <[u8; 16]>::try_from(data.0).ok().map(|it| IpAddr::from(it).to_string()),
-        2 | 5 | 12 => read_name(&mut data, message),
-        15 => data.take(2).and_then(|_preference| read_name(&mut data, message)),
-        16 => data.block(1).map(|it| format!("TXT {} {}", it.0.len(), it.0.escape_ascii())),
+        A => <[u8; 4]>::try_from(data.0).ok().map(|octets| IpAddr::from(octets).to_string()),
+        AAAA => <[u8; 16]>::try_from(data.0).ok().map(|octets| IpAddr::from(octets).to_string()),
+        NS | CNAME | PTR => read_name(&mut data, message),
+        MX => data.take(2).and_then(|_preference| read_name(&mut data, message)),
+        TXT => data
+            .block(1)
+            .map(|ByteCursor(text)| format!("TXT {} {}", text.len(), text.escape_ascii())),
         _ => None,
     })
 }
 
 /// Reads a name in lower case, following compression pointers into `message`.
 fn read_name<'a>(cursor: &mut ByteCursor<'a>, message: &'a [u8]) -> Option<String> {
-    let (mut name, mut jumped) = (Vec::new(), None);
+    let mut name = Vec::new();
+    // After a pointer, reading continues here, and `cursor` stays behind that pointer.
+    let mut jumped = None;
+
     for _ in 0..MAX_NAME_STEPS {
         let current = jumped.as_mut().unwrap_or(&mut *cursor);
         match current.number(1)? {

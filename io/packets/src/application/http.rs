@@ -21,16 +21,23 @@ pub(super) fn is_final_response(data: &[u8]) -> bool {
 
 /// Adds the fields of an `http` record. `response` may be empty.
 pub(super) fn write(request: &[u8], response: &[u8], line: &mut Line) {
-    let (request, response) = (String::from_utf8_lossy(request), String::from_utf8_lossy(response));
-    if let Some((method, rest)) = request.lines().next().and_then(|it| it.split_once(' ')) {
-        line.set("method", method).set("uri", rest.rsplit_once(" HTTP/").map_or(rest, |it| it.0));
+    let request = String::from_utf8_lossy(request);
+    let response = String::from_utf8_lossy(response);
+
+    if let Some(request_line) = request.lines().next()
+        && let Some((method, rest)) = request_line.split_once(' ')
+    {
+        let uri = rest.rsplit_once(" HTTP/").map_or(rest, |(uri, _version)| uri);
+        line.set("method", method).set("uri", uri);
     }
+
     let host = header(&request, "host").map(|host| match host.rsplit_once(':') {
         Some((name, port)) if port.parse::<u16>().is_ok() => name,
         _ => host,
     });
     line.set_some("host", host).set_some("referrer", header(&request, "referer"));
     line.set_some("user_agent", header(&request, "user-agent"));
+
     let length = |message: &str| header(message, "content-length")?.parse::<u32>().ok();
     line.set("request_body_len", length(&request).unwrap_or(0));
     line.set_some("response_body_len", length(&response));

@@ -3,6 +3,7 @@
 use super::bytes::ByteCursor;
 use crate::output::Line;
 
+const HANDSHAKE_RECORD: u8 = 22;
 const CLIENT_HELLO: u8 = 1;
 const SERVER_HELLO: u8 = 2;
 
@@ -13,7 +14,7 @@ const SUPPORTED_VERSIONS: usize = 43;
 const VERSIONS: [&str; 5] = ["SSLv3", "TLSv10", "TLSv11", "TLSv12", "TLSv13"];
 
 fn is_hello(data: &[u8], kind: u8) -> bool {
-    matches!(data, [22, 3, _, _, _, found, ..] if *found == kind)
+    matches!(data, [HANDSHAKE_RECORD, 3, _, _, _, found, ..] if *found == kind)
 }
 
 pub(super) fn is_client_hello(data: &[u8]) -> bool {
@@ -28,32 +29,45 @@ pub(super) fn write(request: &[u8], response: &[u8], line: &mut Line) {
 fn server_name(request: &[u8]) -> Option<String> {
     let (_, extensions) = read_hello(request, CLIENT_HELLO)?;
     let mut names = find_extension(extensions, SERVER_NAME)?.block(2)?;
-    let (_name_type, length) = (names.take(1)?, names.number(2)?);
+    let _name_type = names.take(1)?;
+    let length = names.number(2)?;
     Some(names.take(length)?.to_ascii_lowercase().escape_ascii().to_string())
 }
 
 fn version(response: &[u8]) -> Option<&'static str> {
     let (legacy, extensions) = read_hello(response, SERVER_HELLO)?;
-    let selected = find_extension(extensions, SUPPORTED_VERSIONS).and_then(|mut it| it.number(2));
+    let selected =
+        find_extension(extensions, SUPPORTED_VERSIONS).and_then(|mut data| data.number(2));
     VERSIONS.get(selected.unwrap_or(legacy).checked_sub(0x0300)?).copied()
 }
 
 /// Returns the version field and the extensions of a hello message.
 fn read_hello(data: &[u8], kind: u8) -> Option<(usize, ByteCursor<'_>)> {
-    let mut hello = ByteCursor(data.get(6..).filter(|_| is_hello(data, kind))?).block(3)?;
-    let (version, _random, _session) = (hello.number(2)?, hello.take(32)?, hello.block(1)?);
+    if !is_hello(data, kind) {
+        return None;
+    }
+
+    // The length follows the record header and the message type.
+    let mut hello = ByteCursor(data.get(6..)?).block(3)?;
+    let version = hello.number(2)?;
+    let _random = hello.take(32)?;
+    let _session = hello.block(1)?;
+
     // The cipher suites and compression methods: lists from the client, one each from the server.
     if kind == CLIENT_HELLO {
-        hello.block(2).and(hello.block(1))?;
+        hello.block(2)?;
+        hello.block(1)?;
     } else {
         hello.take(3)?;
     }
+
     Some((version, hello.block(2).unwrap_or(ByteCursor(&[]))))
 }
 
 fn find_extension(mut extensions: ByteCursor<'_>, wanted: usize) -> Option<ByteCursor<'_>> {
     loop {
-        let (kind, data) = (extensions.number(2)?, extensions.block(2)?);
+        let kind = extensions.number(2)?;
+        let data = extensions.block(2)?;
         if kind == wanted {
             return Some(data);
         }
