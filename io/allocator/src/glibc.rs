@@ -39,7 +39,9 @@ impl Setting {
             Self::MmapThreshold => (libc::M_MMAP_THRESHOLD, "MALLOC_MMAP_THRESHOLD_"),
             Self::TrimThreshold => (libc::M_TRIM_THRESHOLD, "MALLOC_TRIM_THRESHOLD_"),
         };
-        if let (None, Ok(value)) = (std::env::var_os(variable), value.try_into()) {
+        if std::env::var_os(variable).is_none()
+            && let Ok(value) = value.try_into()
+        {
             // SAFETY: `mallopt` takes two integers and validates them. These parameters affect
             // only later blocks and free memory, so any value leaves existing blocks valid.
             unsafe { libc::mallopt(parameter, value) };

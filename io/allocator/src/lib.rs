@@ -39,11 +39,14 @@ pub fn release_within(delay: Duration) -> ReleaseGuard {
 impl Drop for ReleaseGuard {
     fn drop(&mut self) {
         update(|delays| {
-            _ = delays.iter().rposition(|it| *it == self.0).map(|at| delays.remove(at))
+            if let Some(position) = delays.iter().rposition(|delay| *delay == self.0) {
+                delays.remove(position);
+            }
         });
     }
 }
 
+/// Changes [`DELAYS`] and applies the lowest.
 fn update(change: impl FnOnce(&mut Vec<c_long>)) {
     let mut delays = DELAYS.lock().unwrap_or_else(PoisonError::into_inner);
     if delays.is_empty() {

@@ -32,9 +32,10 @@ unsafe impl GlobalAlloc for SplitAllocator {
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         // SAFETY: See above.
         unsafe {
-            match is_small(layout.size()) {
-                true => MiMalloc.alloc_zeroed(layout),
-                false => System.alloc_zeroed(layout),
+            if is_small(layout.size()) {
+                MiMalloc.alloc_zeroed(layout)
+            } else {
+                System.alloc_zeroed(layout)
             }
         }
     }
@@ -43,9 +44,10 @@ unsafe impl GlobalAlloc for SplitAllocator {
     unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
         // SAFETY: See above.
         unsafe {
-            match is_small(layout.size()) {
-                true => MiMalloc.dealloc(block, layout),
-                false => System.dealloc(block, layout),
+            if is_small(layout.size()) {
+                MiMalloc.dealloc(block, layout)
+            } else {
+                System.dealloc(block, layout)
             }
         }
     }
