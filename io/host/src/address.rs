@@ -21,6 +21,10 @@ const METADATA: [IpAddr; 4] = [
     IpAddr::V6(Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254)),
 ];
 
+const NAT64_PREFIX: [u16; 6] = [0x64, 0xff9b, 0, 0, 0, 0];
+const IPV4_COMPATIBLE_PREFIX: [u16; 6] = [0; 6];
+const SIX_TO_FOUR_PREFIX: u16 = 0x2002;
+
 pub fn classify(address: IpAddr) -> AddressClass {
     let address = address.to_canonical();
     if METADATA.contains(&address) {
@@ -33,10 +37,12 @@ pub fn classify(address: IpAddr) -> AddressClass {
 }
 
 fn classify_v4(v4: Ipv4Addr) -> AddressClass {
-    let [a, b, ..] = v4.octets();
-    if a == 0 || v4.is_link_local() || v4.is_multicast() || v4.is_broadcast() {
+    let [first, second, ..] = v4.octets();
+    let is_carrier_grade_nat = first == 100 && (64..128).contains(&second);
+
+    if first == 0 || v4.is_link_local() || v4.is_multicast() || v4.is_broadcast() {
         AddressClass::Forbidden
-    } else if v4.is_loopback() || v4.is_private() || (a == 100 && (64..128).contains(&b)) {
+    } else if v4.is_loopback() || v4.is_private() || is_carrier_grade_nat {
         AddressClass::Internal
     } else {
         AddressClass::Public
@@ -45,23 +51,23 @@ fn classify_v4(v4: Ipv4Addr) -> AddressClass {
 
 fn classify_v6(v6: Ipv6Addr) -> AddressClass {
     let parts = v6.segments();
-    // Check IPv4 addresses embedded for NAT64, 6to4 and IPv4 compatibility.
-    let [.., high, low] = parts;
-    let inner = |high: u16, low: u16| {
-        let ([a, b], [c, d]) = (high.to_be_bytes(), low.to_be_bytes());
-        classify(IpAddr::V4(Ipv4Addr::new(a, b, c, d)))
-    };
     if v6.is_loopback() || v6.is_unique_local() {
         AddressClass::Internal
     } else if v6.is_unspecified() || v6.is_unicast_link_local() || v6.is_multicast() {
         AddressClass::Forbidden
-    } else if parts[..6] == [0x64, 0xff9b, 0, 0, 0, 0] || parts[..6] == [0; 6] {
-        inner(high, low)
-    } else if parts[0] == 0x2002 {
-        inner(parts[1], parts[2])
+    } else if parts[..6] == NAT64_PREFIX || parts[..6] == IPV4_COMPATIBLE_PREFIX {
+        classify_embedded_v4(parts[6], parts[7])
+    } else if parts[0] == SIX_TO_FOUR_PREFIX {
+        classify_embedded_v4(parts[1], parts[2])
     } else {
         AddressClass::Public
     }
+}
+
+/// Classifies the IPv4 address that two segments of an IPv6 address hold.
+fn classify_embedded_v4(high: u16, low: u16) -> AddressClass {
+    let bits = (u32::from(high) << 16) | u32::from(low);
+    classify(IpAddr::V4(Ipv4Addr::from_bits(bits)))
 }
 
 /// The exceptions that a user has granted to a channel.
@@ -92,29 +98,36 @@ impl EgressPolicy {
     pub fn check_host(self, host: &str, is_plain: bool) -> Result<(), String> {
         let bare = host.trim_matches(['[', ']']);
         let address = bare.parse::<IpAddr>().ok();
+
         // Some resolvers accept `127.1` and `0x7f000001` as addresses.
         let last = bare.trim_end_matches('.').rsplit('.').next().unwrap_or_default();
         let is_number = last.starts_with("0x") || last.bytes().all(|b| b.is_ascii_digit());
         if address.is_none() && is_number {
             return Err(format!("{host:?} is not a valid host name or IP address"));
         }
-        let is_local = address
-            .map_or(bare.eq_ignore_ascii_case("localhost"), |a| a.to_canonical().is_loopback());
+
+        let is_local = match address {
+            Some(address) => address.to_canonical().is_loopback(),
+            None => bare.eq_ignore_ascii_case("localhost"),
+        };
         if is_plain && !is_local && !self.plain {
             return Err(format!(
                 "connecting to {host} without TLS is not allowed: use https, or add the channel \
                  with --plain to send unencrypted"
             ));
         }
+
         address.map_or(Ok(()), |address| self.check(address))
     }
 
     pub fn check_server(self, server: &str, is_plain: bool) -> Result<(), String> {
-        let port = server.rsplit_once(':').filter(|(host, port)| {
-            !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0)
-        });
-        let (host, _) = port.ok_or_else(|| format!("{server:?} is not HOST:PORT"))?;
-        self.check_host(host, is_plain)
+        let is_port = |port: &str| port.parse::<u16>().is_ok_and(|port| port > 0);
+        match server.rsplit_once(':') {
+            Some((host, port)) if !host.is_empty() && is_port(port) => {
+                self.check_host(host, is_plain)
+            }
+            _ => Err(format!("{server:?} is not HOST:PORT")),
+        }
     }
 
     /// Checks a URL. Errors never repeat its secret parts.
@@ -122,9 +135,10 @@ impl EgressPolicy {
         let invalid = || "invalid URL: expected https:// followed by a host".to_owned();
         let uri: Uri = url.parse().map_err(|_| invalid())?;
         let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(invalid)?;
-        if uri.authority().is_some_and(|all| all.as_str().contains('@')) {
+        if uri.authority().is_some_and(|authority| authority.as_str().contains('@')) {
             return Err("the URL must not contain a user name or password".into());
         }
+
         match uri.scheme_str() {
             Some("https") => self.check_host(host, false),
             Some("http") => self.check_host(host, true),
@@ -137,7 +151,7 @@ impl EgressPolicy {
 pub fn url_host(url: &str) -> String {
     let uri = url.parse::<Uri>().ok();
     let authority = uri.as_ref().and_then(Uri::authority);
-    authority.and_then(|all| all.as_str().rsplit('@').next()).unwrap_or("?").into()
+    authority.and_then(|authority| authority.as_str().rsplit('@').next()).unwrap_or("?").into()
 }
 
 #[cfg(test)]

@@ -9,15 +9,19 @@ pub use platform::clock::{now, wall};
 /// Returns the UTC year of `time`, or 1970 if it is out of range.
 pub fn year(time: Timestamp) -> i16 {
     jiff::Timestamp::from_microsecond(time.micros())
-        .map_or(1970, |t| t.to_zoned(jiff::tz::TimeZone::UTC).year())
+        .map_or(1970, |time| time.to_zoned(jiff::tz::TimeZone::UTC).year())
 }
 
 /// Reads the rules of an IANA time zone from the host's database.
 pub fn zone_rules(name: &str) -> Option<jiff::tz::TimeZone> {
     // Senders choose the name, so it must not be able to leave the directory.
     let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || "/_-+".contains(c));
-    let path = is_name.then(|| format!("/usr/share/zoneinfo/{name}"))?;
-    jiff::tz::TimeZone::tzif(name, &std::fs::read(path).ok()?).ok()
+    if !is_name {
+        return None;
+    }
+
+    let rules = std::fs::read(format!("/usr/share/zoneinfo/{name}")).ok()?;
+    jiff::tz::TimeZone::tzif(name, &rules).ok()
 }
 
 /// The furthest a log's clock may be ahead. A day covers every time zone and moderate clock skew.
@@ -27,7 +31,8 @@ pub const MAX_CLOCK_AHEAD_SECS: f64 = 86_400.0;
 pub fn set_reference_date(options: &mut parsers::DecoderOptions, now: Timestamp) {
     let limit = now.plus_secs(MAX_CLOCK_AHEAD_SECS);
     // At the end of December, some logs are already in January.
-    (options.reference_year, options.not_after) = (year(limit), Some(limit));
+    options.reference_year = year(limit);
+    options.not_after = Some(limit);
 }
 
 /// The platform's clocks.

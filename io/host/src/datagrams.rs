@@ -103,9 +103,11 @@ impl UdpReceiver {
         let socket = UdpSocket::bind(address)?;
         let address = socket.local_addr()?;
         socket.set_read_timeout(Some(READ_TIMEOUT))?;
+
         let queue =
             Queue { waiting: VecDeque::new(), admission: Admission::new(capacity), error: None };
         let shared = Arc::new(Shared { queue: Mutex::new(queue), stopped: AtomicBool::new(false) });
+
         let receiving = Arc::clone(&shared);
         let thread = std::thread::Builder::new()
             .name("datagrams".into())
@@ -131,25 +133,27 @@ impl UdpReceiver {
             queue.admission.release();
             append(&datagram, bytes);
         }
+
         match (bytes.len() - before, &queue.error) {
             (0, Some(reason)) => Err(io::Error::other(reason.clone())),
             (0, None) => Ok(Step::Idle),
-            (n, _) => Ok(Step::Data(n)),
+            (length, _) => Ok(Step::Data(length)),
         }
     }
 
     pub fn received(&self) -> DatagramStats {
         let queue = lock(&self.shared.queue);
-        let mut all = DatagramStats { dropped: dropped(self.address), ..DatagramStats::default() };
+        let mut stats =
+            DatagramStats { dropped: dropped(self.address), ..DatagramStats::default() };
         for priority in Priority::ALL {
             let AdmissionCounts { offered, accepted, shed } = queue.admission.counts(priority);
-            all.offered += offered;
-            all.accepted += accepted;
+            stats.offered += offered;
+            stats.accepted += accepted;
             for reason in ShedReason::ALL {
-                all.shed[reason as usize] += shed[reason as usize];
+                stats.shed[reason as usize] += shed[reason as usize];
             }
         }
-        all
+        stats
     }
 }
 
@@ -167,10 +171,10 @@ fn receive(socket: &UdpSocket, shared: &Shared) {
     let mut buffer = vec![0; MAX_DATAGRAM_BYTES];
     while !shared.stopped.load(SeqCst) {
         match socket.recv_from(&mut buffer) {
-            Ok((n, _)) => shared.offer(&buffer[..n]),
-            Err(e) if matches!(e.kind(), WouldBlock | TimedOut | Interrupted) => {}
-            Err(e) => {
-                lock(&shared.queue).error = Some(e.to_string());
+            Ok((length, _)) => shared.offer(&buffer[..length]),
+            Err(error) if matches!(error.kind(), WouldBlock | TimedOut | Interrupted) => {}
+            Err(error) => {
+                lock(&shared.queue).error = Some(error.to_string());
                 return;
             }
         }
@@ -190,7 +194,8 @@ pub fn dropped(address: SocketAddr) -> u64 {
     let table = if address.is_ipv4() { "/proc/net/udp" } else { "/proc/net/udp6" };
     let port = format!(":{:04X}", address.port());
     let text = fs::read_to_string(table).unwrap_or_default();
-    let lines = text.lines().skip(1).map(|l| l.split_whitespace().collect::<Vec<_>>());
+
+    let lines = text.lines().skip(1).map(|line| line.split_whitespace().collect::<Vec<_>>());
     lines
         .filter(|fields| fields.get(1).is_some_and(|local| local.ends_with(&port)))
         .filter_map(|fields| fields.last()?.parse::<u64>().ok())

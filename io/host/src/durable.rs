@@ -21,7 +21,7 @@ pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
 }
 
 fn parent(path: &Path) -> &Path {
-    path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."))
+    path.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."))
 }
 
 /// Creates and syncs a temporary file.
@@ -35,6 +35,7 @@ pub(crate) fn create(
     // A file left by a crash may have other permissions.
     let _ = fs::remove_file(path);
     let file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
+
     disk::before_change(&file, FileChange::Append)?;
     fill(&file)?;
     disk::sync_all(&file)

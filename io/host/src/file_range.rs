@@ -14,7 +14,8 @@ pub fn length(path: &Path) -> Result<Option<u64>, Error> {
 /// Reads `max_len` bytes from `offset`, or fewer at the end of the file.
 pub fn read_range(path: &Path, offset: u64, max_len: u64) -> Result<Vec<u8>, Error> {
     let read = || {
-        let (mut file, mut bytes) = (File::open(path)?, Vec::new());
+        let mut file = File::open(path)?;
+        let mut bytes = Vec::new();
         file.seek(SeekFrom::Start(offset))?;
         file.take(max_len).read_to_end(&mut bytes)?;
         Ok(bytes)

@@ -61,11 +61,13 @@ pub struct Follower {
     path: PathBuf,
     name: String,
     current: Option<OpenFile>,
+    /// The number of the next segment.
     next: u64,
     /// The next file to open, if it is not `path` itself.
     queued: Option<LogFile>,
     /// The file that precedes `queued`. It stays open so that its inode is not reused.
     finished: Option<OpenFile>,
+    /// The reason for a gap that the next poll reports.
     gap: Option<String>,
 }
 
@@ -80,19 +82,23 @@ impl Follower {
     /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
     /// then the newer files.
     pub fn resume(path: &Path, at: &FollowCheckpoint) -> Result<Self, Error> {
-        let mut f = Self::new(path);
-        f.next = at.segment;
-        if let Some(file) = f.find(at).map_err(f.io_error())? {
-            f.open(&file, at.segment, at.offset)?;
+        let mut follower = Self::new(path);
+        follower.next = at.segment;
+
+        if let Some(file) = follower.find(at).map_err(follower.io_error())? {
+            follower.open(&file, at.segment, at.offset)?;
         } else {
-            f.queued =
-                f.newer_than(at.modified).or_else(ignore_missing_dir).map_err(f.io_error())?;
+            follower.queued = follower
+                .newer_than(at.modified)
+                .or_else(ignore_missing_dir)
+                .map_err(follower.io_error())?;
             if at.offset > 0 {
-                f.next += 1;
-                f.gap = Some("the file last read no longer exists; lines may be lost".into());
+                follower.next += 1;
+                follower.gap =
+                    Some("the file last read no longer exists; lines may be lost".into());
             }
         }
-        Ok(f)
+        Ok(follower)
     }
 
     fn io_error(&self) -> impl Fn(io::Error) -> Error + use<> {
@@ -102,12 +108,12 @@ impl Follower {
 
     /// Returns the segment of the last bytes read.
     pub fn segment(&self) -> Option<Arc<Segment>> {
-        self.current.as_ref().map(|c| Arc::clone(&c.segment))
+        self.current.as_ref().map(|current| Arc::clone(&current.segment))
     }
 
     /// Returns the offset in the segment after the last byte returned.
     pub fn offset(&self) -> u64 {
-        self.current.as_ref().map_or(0, |c| c.offset)
+        self.current.as_ref().map_or(0, |current| current.offset)
     }
 
     /// Appends up to one chunk to `out`. On error nothing is appended, and polling may continue.
@@ -135,6 +141,7 @@ impl Follower {
         if let Some(gap) = self.gap.take() {
             return Ok(Step::NextSegment { gap: Some(gap) });
         }
+
         for _ in 0..MAX_OPENS_PER_POLL {
             let step = if self.current.is_none() { self.open_next()? } else { self.read(out)? };
             if let Some(step) = step {
@@ -148,27 +155,29 @@ impl Follower {
     fn read(&mut self, out: &mut Vec<u8>) -> Result<Option<Step>, Error> {
         let io = self.io_error();
         let Some(current) = &mut self.current else { return Ok(None) };
+
         let before = out.len();
-        let n = match &mut current.reader {
+        let length = match &mut current.reader {
             Reader::Compressed(source) => match source.read_chunk(out) {
-                Ok(n) => n,
-                Err(e) => {
+                Ok(length) => length,
+                Err(error) => {
                     let own = current.segment.id;
                     self.queued = self.next_in_chain(own).map_err(self.io_error())?;
                     self.current = None;
-                    return Ok(Some(Step::NextSegment { gap: Some(e.to_string()) }));
+                    return Ok(Some(Step::NextSegment { gap: Some(error.to_string()) }));
                 }
             },
             Reader::Plain => match current.read_plain(out).map_err(io)? {
-                Some(n) => n,
+                Some(length) => length,
                 None => return self.handle_truncation(),
             },
         };
-        if n == 0 {
+        if length == 0 {
             return self.handle_eof().map(Some);
         }
+
         current.advance(&out[before..]);
-        Ok(Some(Step::Data(n)))
+        Ok(Some(Step::Data(length)))
     }
 
     /// Opens the next file. Returns `None` on success.
@@ -182,39 +191,39 @@ impl Follower {
                 .unwrap_or(file),
             None => match LogFile::at(&self.path) {
                 Ok(Some(file)) => file,
-                other => {
-                    let reason =
-                        other.err().map_or_else(|| "file not found".into(), |e| e.to_string());
-                    return Ok(Some(Step::Waiting(reason)));
-                }
+                Ok(None) => return Ok(Some(Step::Waiting("file not found".into()))),
+                Err(error) => return Ok(Some(Step::Waiting(error.to_string()))),
             },
         };
+
         match self.open(&file, self.next, 0) {
             Ok(()) => Ok(None),
             // Skip a corrupt compressed file and report the gap.
-            Err(Error::Read(e)) if file.compressed => {
+            Err(Error::Read(error)) if file.compressed => {
                 self.queued = self.next_in_chain(file.id).map_err(self.io_error())?;
-                Ok(Some(Step::NextSegment { gap: Some(e.to_string()) }))
+                Ok(Some(Step::NextSegment { gap: Some(error.to_string()) }))
             }
             Err(Error::Io { source, .. }) => {
                 // Look up a file that was renamed since it was found. If it is unreadable, wait.
                 self.queued = find_by_id(&self.path, file.id)
                     .or_else(ignore_missing_dir)
                     .map_err(self.io_error())?
-                    .filter(|f| f.path != self.path);
+                    .filter(|file| file.path != self.path);
                 Ok(Some(Step::Waiting(source.to_string())))
             }
-            Err(e) => Err(e),
+            Err(error) => Err(error),
         }
     }
 
+    /// Makes `file` the current segment, with this `number`, and positions it at `offset`.
     fn open(&mut self, file: &LogFile, number: u64, offset: u64) -> Result<(), Error> {
-        let (mut head, mut tail) = (Vec::new(), Vec::new());
+        let mut head = Vec::new();
+        let mut tail = Vec::new();
         let (reader, handle) = if file.compressed {
-            let position = InputLocation::File(file.path.clone());
-            let mut source = ByteSource::open(&position)?;
+            let location = InputLocation::File(file.path.clone());
+            let mut source = ByteSource::open(&location)?;
             if offset > 0 {
-                ByteSource::open(&position)?.read_chunk(&mut head)?;
+                ByteSource::open(&location)?.read_chunk(&mut head)?;
                 source.skip(offset)?;
             }
             (Reader::Compressed(source), None)
@@ -224,7 +233,8 @@ impl Follower {
             (Reader::Plain, Some(handle))
         };
         head.truncate(HEAD_BYTES.min(usize::try_from(offset).unwrap_or(HEAD_BYTES)));
-        let meta = handle.as_ref().and_then(|h| h.metadata().ok());
+
+        let meta = handle.as_ref().and_then(|handle| handle.metadata().ok());
         let segment = Arc::new(Segment {
             path: self.name.clone(),
             number,
@@ -242,16 +252,21 @@ impl Follower {
     /// Handles a file that shrank or whose content changed. The old content is in a copy or lost.
     fn handle_truncation(&mut self) -> Result<Option<Step>, Error> {
         let Some(current) = &self.current else { return Ok(None) };
-        let (head, own) = (Fingerprint::new(&current.segment.head()), current.segment.id);
-        let (tail, offset) = (Fingerprint::new(&current.tail), current.offset);
-        let number = current.segment.number;
+        let head = Fingerprint::new(&current.segment.head());
+        let tail = Fingerprint::new(&current.tail);
+        let offset = current.offset;
+        let Segment { id: own, number, .. } = *current.segment;
+
         let siblings = rotated_files(&self.path).map_err(self.io_error())?;
-        let mut copies = siblings.into_iter().rev().filter(|f| f.id != own);
-        let copy = copies.find(|f| head.len > 0 && f.matches(head, tail, offset));
+        let copy = siblings
+            .into_iter()
+            .rev()
+            .find(|file| file.id != own && head.len > 0 && file.matches(head, tail, offset));
         if let Some(file) = copy {
             self.open(&file, number, offset)?;
             return Ok(None);
         }
+
         self.queued = self.next_in_chain(own).map_err(self.io_error())?;
         self.current = None;
         let gap = Some("truncated, and no rotated copy was found; lines may be lost".into());
@@ -265,22 +280,27 @@ impl Follower {
             current.idle_polls = 0;
             return Ok(Step::Idle);
         }
+
         // Only a newer file ends this one, so the grace period starts when one appears.
         let at = current.segment.checkpoint(current.offset);
         let compressed = matches!(current.reader, Reader::Compressed(_));
         let next = self.successor(&at).or_else(ignore_missing_dir).map_err(self.io_error())?;
+
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
         current.idle_polls = if next.is_some() { current.idle_polls.saturating_add(1) } else { 0 };
-        if next.is_none() || !compressed && current.idle_polls < GRACE_POLLS {
+        let is_in_grace_period = !compressed && current.idle_polls < GRACE_POLLS;
+        if next.is_none() || is_in_grace_period {
             return Ok(Step::Idle);
         }
-        (self.queued, self.finished) = (next, self.current.take());
+
+        self.queued = next;
+        self.finished = self.current.take();
         Ok(Step::NextSegment { gap: None })
     }
 
     /// Returns the file after `own` in the chain, if any.
     fn next_in_chain(&self, own: FileId) -> io::Result<Option<LogFile>> {
-        Ok(self.chain()?.into_iter().skip_while(|f| f.id != own).nth(1))
+        Ok(self.chain()?.into_iter().skip_while(|file| file.id != own).nth(1))
     }
 
     /// Returns every file of the log, oldest first.
@@ -294,12 +314,13 @@ impl Follower {
     fn successor(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
         let chain = self.chain()?;
         let own = (at.dev, at.inode);
-        let position = chain.iter().position(|f| f.id == own).or_else(|| {
-            let compressed = |f: &LogFile| f.compressed && f.matches(at.head, at.tail, at.offset);
-            chain.iter().position(|f| at.head.len > 0 && compressed(f))
+        let position = chain.iter().position(|file| file.id == own).or_else(|| {
+            let compressed =
+                |file: &LogFile| file.compressed && file.matches(at.head, at.tail, at.offset);
+            chain.iter().position(|file| at.head.len > 0 && compressed(file))
         });
         match position {
-            Some(i) => Ok(chain.into_iter().nth(i + 1)),
+            Some(index) => Ok(chain.into_iter().nth(index + 1)),
             None => self.newer_than(at.modified),
         }
     }
@@ -307,7 +328,7 @@ impl Follower {
     /// Returns the first rotated file modified after `time`, or else the live log.
     /// Used when the checkpoint's file is gone.
     fn newer_than(&self, time: i64) -> io::Result<Option<LogFile>> {
-        let newer = rotated_files(&self.path)?.into_iter().find(|f| f.modified > time);
+        let newer = rotated_files(&self.path)?.into_iter().find(|file| file.modified > time);
         Ok(newer.or(LogFile::at(&self.path)?))
     }
 
@@ -322,6 +343,7 @@ impl Follower {
         if known.as_ref().is_some_and(matches_content) {
             return Ok(known);
         }
+
         if at.head.len == 0 {
             return Ok(None);
         }

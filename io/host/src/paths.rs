@@ -13,7 +13,7 @@ pub fn state_dir(explicit: Option<PathBuf>) -> PathBuf {
 
 /// Returns the default for an environment. The specification requires relative paths to be ignored.
 fn default_state_dir(env: impl Fn(&str) -> Option<OsString>) -> PathBuf {
-    let absolute = |name| env(name).map(PathBuf::from).filter(|p| p.is_absolute());
+    let absolute = |name| env(name).map(PathBuf::from).filter(|path| path.is_absolute());
     if let Some(state) = absolute("XDG_STATE_HOME") {
         state.join(APP_DIR)
     } else if let Some(home) = absolute("HOME") {

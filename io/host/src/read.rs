@@ -56,9 +56,9 @@ struct CountingReader<R> {
 
 impl<R: Read> Read for CountingReader<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
-        let n = self.inner.read(buf)?;
-        self.count.fetch_add(n as u64, Ordering::Relaxed);
-        Ok(n)
+        let length = self.inner.read(buf)?;
+        self.count.fetch_add(length as u64, Ordering::Relaxed);
+        Ok(length)
     }
 }
 
@@ -138,7 +138,7 @@ impl ByteSource {
             match append_chunk(&mut self.peeked, |buffer| self.text.read(buffer)) {
                 Ok(0) => break,
                 Ok(_) => {}
-                Err(e) => return Err(self.read_error(e)),
+                Err(error) => return Err(self.read_error(error)),
             }
         }
         Ok(&self.peeked)
@@ -147,7 +147,7 @@ impl ByteSource {
     /// Skips `bytes` bytes. Returns `false` if the input is shorter.
     pub fn skip(&mut self, bytes: u64) -> Result<bool, Error> {
         let skipped = io::copy(&mut self.by_ref().take(bytes), &mut io::sink());
-        Ok(skipped.map_err(|e| self.read_error(e))? == bytes)
+        Ok(skipped.map_err(|error| self.read_error(error))? == bytes)
     }
 
     /// Skips `offset` bytes and fingerprints the last ones, if they exist and match `tail`.
@@ -156,11 +156,16 @@ impl ByteSource {
         offset: u64,
         tail: Fingerprint,
     ) -> Result<Option<Fingerprint>, Error> {
-        let (length, mut bytes) = (offset.min(END_BYTES as u64), Vec::new());
+        let length = offset.min(END_BYTES as u64);
         if !self.skip(offset - length)? {
             return Ok(None);
         }
-        self.by_ref().take(length).read_to_end(&mut bytes).map_err(|e| self.read_error(e))?;
+
+        let mut bytes = Vec::new();
+        self.by_ref()
+            .take(length)
+            .read_to_end(&mut bytes)
+            .map_err(|error| self.read_error(error))?;
         let same = bytes.len() as u64 == length && tail.matches_end(&bytes);
         Ok(same.then(|| Fingerprint::new(&bytes)))
     }
@@ -199,7 +204,7 @@ pub(crate) fn append_chunk(
     out.resize(before + CHUNK_BYTES, 0);
     let read = loop {
         match read(&mut out[before..]) {
-            Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
             other => break other,
         }
     };

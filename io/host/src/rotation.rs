@@ -69,8 +69,8 @@ impl LogFile {
                 compressed: path.extension().is_some_and(is_compressed),
             })),
             Ok(_) => Ok(None),
-            Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(None),
-            Err(e) => Err(e),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(error),
         }
     }
 
@@ -84,12 +84,13 @@ impl LogFile {
         if self.compressed {
             return self.matches_compressed(head, tail, offset);
         }
+
         let Ok(file) = File::open(&self.path) else { return false };
         let matches_at = |fingerprint: Fingerprint, at: u64| {
             let mut bytes = vec![0; fingerprint.len as usize];
             file.read_exact_at(&mut bytes, at).is_ok() && Fingerprint::new(&bytes) == fingerprint
         };
-        file.metadata().is_ok_and(|m| m.len() >= offset)
+        file.metadata().is_ok_and(|meta| meta.len() >= offset)
             && (head.len == 0 || matches_at(head, 0))
             && (tail.len == 0 || matches_at(tail, offset - u64::from(tail.len)))
     }
@@ -118,8 +119,9 @@ fn rotation_stamp<'a>(name: &'a str, log: &str) -> Option<&'a str> {
         inner.strip_prefix(stem)?.strip_suffix(extension)?.strip_suffix('.')
     })?;
     let stamp = after.strip_prefix(['.', '-', '_'])?;
-    let date = |c: char| c.is_ascii_digit() || "-._:TZ+".contains(c);
-    (stamp.starts_with(|c: char| c.is_ascii_digit()) && stamp.chars().all(date)).then_some(stamp)
+    let is_date_char = |c: char| c.is_ascii_digit() || "-._:TZ+".contains(c);
+    (stamp.starts_with(|c: char| c.is_ascii_digit()) && stamp.chars().all(is_date_char))
+        .then_some(stamp)
 }
 
 /// Returns the log names that `name` could be a rotation of. Only a date counts before the
@@ -128,8 +130,8 @@ fn base_names(name: &str) -> impl Iterator<Item = String> {
     let inner = strip_compression(name);
     let extension = inner.rsplit_once('.').map_or("", |(_, extension)| extension);
     let stems = inner.match_indices(['.', '-', '_']).map(|(at, _)| &inner[..at]);
-    let all = stems.flat_map(move |stem| [stem.to_owned(), format!("{stem}.{extension}")]);
-    all.filter(move |log| {
+    let candidates = stems.flat_map(move |stem| [stem.to_owned(), format!("{stem}.{extension}")]);
+    candidates.filter(move |log| {
         rotation_stamp(name, log)
             .is_some_and(|stamp| name.starts_with(log) || rotation_number(stamp).is_none())
     })
@@ -152,31 +154,48 @@ fn rotation_number(stamp: &str) -> Option<u32> {
     if stamp.len() <= 5 { stamp.parse().ok() } else { None }
 }
 
+/// A rotated file, with the number or date in its name.
+struct Rotation {
+    file: LogFile,
+    stamp: String,
+}
+
 /// Returns the rotated files of `log`, oldest first. While a file is being compressed, only its
 /// uncompressed form is returned.
 pub(crate) fn rotated_files(log: &Path) -> io::Result<Vec<LogFile>> {
     let (Some(name), Some(dir)) = (log.file_name().and_then(OsStr::to_str), parent_dir(log)) else {
         return Ok(Vec::new());
     };
-    let mut found: Vec<(Option<u32>, String, LogFile)> = Vec::new();
+
+    let mut found = Vec::new();
     for entry in fs::read_dir(dir)?.take(MAX_DIR_ENTRIES) {
         let path = entry?.path();
         let file_name = path.file_name().and_then(OsStr::to_str);
-        let Some(stamp) = file_name.and_then(|it| rotation_stamp(it, name)) else { continue };
+        let Some(stamp) = file_name.and_then(|file_name| rotation_stamp(file_name, name)) else {
+            continue;
+        };
         // Skip files that vanish during the scan.
-        if let Ok(Some(log_file)) = LogFile::at(&path) {
-            found.push((rotation_number(stamp), stamp.to_owned(), log_file));
+        if let Ok(Some(file)) = LogFile::at(&path) {
+            found.push(Rotation { file, stamp: stamp.to_owned() });
         }
     }
-    let plain: Vec<PathBuf> =
-        found.iter().filter(|(.., s)| !s.compressed).map(|(.., s)| s.path.clone()).collect();
-    found.retain(|(.., s)| !s.compressed || !plain.contains(&s.path.with_extension("")));
-    if found.iter().all(|(n, ..)| n.is_some()) {
-        found.sort_by_key(|(number, ..)| std::cmp::Reverse(*number));
+
+    let plain: Vec<PathBuf> = found
+        .iter()
+        .filter(|rotation| !rotation.file.compressed)
+        .map(|rotation| rotation.file.path.clone())
+        .collect();
+    found.retain(|Rotation { file, .. }| {
+        !file.compressed || !plain.contains(&file.path.with_extension(""))
+    });
+
+    let number = |rotation: &Rotation| rotation_number(&rotation.stamp);
+    if found.iter().all(|rotation| number(rotation).is_some()) {
+        found.sort_by_key(|rotation| std::cmp::Reverse(number(rotation)));
     } else {
-        found.sort_by(|a, b| (a.2.modified, &a.1).cmp(&(b.2.modified, &b.1)));
+        found.sort_by(|a, b| (a.file.modified, &a.stamp).cmp(&(b.file.modified, &b.stamp)));
     }
-    Ok(found.into_iter().map(|(.., s)| s).collect())
+    Ok(found.into_iter().map(|rotation| rotation.file).collect())
 }
 
 /// Finds a file in the log's directory by inode.
@@ -184,7 +203,7 @@ pub(crate) fn find_by_id(log: &Path, wanted: FileId) -> io::Result<Option<LogFil
     let Some(dir) = parent_dir(log) else { return Ok(None) };
     for entry in fs::read_dir(dir)?.take(MAX_DIR_ENTRIES) {
         let entry = entry?;
-        if entry.metadata().is_ok_and(|m| id(&m) == wanted) {
+        if entry.metadata().is_ok_and(|meta| id(&meta) == wanted) {
             return LogFile::at(&entry.path());
         }
     }
@@ -192,12 +211,12 @@ pub(crate) fn find_by_id(log: &Path, wanted: FileId) -> io::Result<Option<LogFil
 }
 
 /// Treats a missing directory as empty.
-pub(crate) fn ignore_missing_dir<T: Default>(e: io::Error) -> io::Result<T> {
-    if e.kind() == io::ErrorKind::NotFound { Ok(T::default()) } else { Err(e) }
+pub(crate) fn ignore_missing_dir<T: Default>(error: io::Error) -> io::Result<T> {
+    if error.kind() == io::ErrorKind::NotFound { Ok(T::default()) } else { Err(error) }
 }
 
 fn parent_dir(log: &Path) -> Option<&Path> {
-    log.parent().map(|p| if p.as_os_str().is_empty() { Path::new(".") } else { p })
+    log.parent().map(|dir| if dir.as_os_str().is_empty() { Path::new(".") } else { dir })
 }
 
 #[cfg(test)]

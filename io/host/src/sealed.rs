@@ -67,7 +67,7 @@ fn replace(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
 fn create(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
     let sealed = key.map(|key| records::encode(&key, plain));
     let written =
-        durable::create(path, true, |mut it| it.write_all(sealed.as_deref().unwrap_or(plain)));
+        durable::create(path, true, |mut file| file.write_all(sealed.as_deref().unwrap_or(plain)));
     written.inspect_err(|_| _ = fs::remove_file(path))
 }
 
@@ -90,12 +90,15 @@ pub fn append(path: &Path, plain: &[u8], is_durable: bool) -> io::Result<()> {
     let vault = Vault::at(path);
     vault.writing(|policy| {
         let file = File::options().read(true).append(true).create(true).mode(0o600).open(path)?;
-        let (key, length) = (policy.unwrap_key(&read_start(&file)?)?, file.metadata()?.len());
-        let is_stale = policy.is_stale(Content::Data, key.as_ref().map(|it| it.header.version));
+        let key = policy.unwrap_key(&read_start(&file)?)?;
+        let length = file.metadata()?.len();
+
+        let is_stale = policy.is_stale(Content::Data, key.as_ref().map(|key| key.header.version));
         if is_stale || key.as_ref().is_some_and(|key| !is_appendable(&file, key, length)) {
             let all = [&policy.unseal(fs::read(path)?)?, plain].concat();
             return replace(path, policy.new_key(Content::Data, Layout::Log), &all);
         }
+
         let mut log = LogWriter { file, key, length, vault: Arc::clone(&vault) };
         log.write([plain])?;
         if is_durable { disk::sync_all(&log.file) } else { Ok(()) }
@@ -131,12 +134,14 @@ impl LogWriter {
             let key = policy
                 .new_key(Content::Data, Layout::Log)
                 .filter(|_| !is_live(Mutant::LogsNotSealed));
-            let (header, new) =
-                (key.as_ref().map(FileKey::encoded_header), path.with_extension("new"));
-            let header = header.unwrap_or_default();
+            let header = key.as_ref().map(FileKey::encoded_header).unwrap_or_default();
+
+            let new = path.with_extension("new");
             durable::create(&new, true, |mut file| file.write_all(header))?;
             durable::rename(&new, path)?;
-            let (file, length) = (File::options().append(true).open(path)?, header.len() as u64);
+
+            let file = File::options().append(true).open(path)?;
+            let length = header.len() as u64;
             Ok(Self { file, key, length, vault: Arc::clone(&vault) })
         })
     }
@@ -165,28 +170,38 @@ impl LogWriter {
 
     /// Returns whether the vault would seal a new log differently.
     pub fn is_stale(&self) -> bool {
-        self.vault.policy().is_stale(Content::Data, self.key.as_ref().map(|it| it.header.version))
+        self.vault.policy().is_stale(Content::Data, self.key.as_ref().map(|key| key.header.version))
     }
 }
 
 /// Returns whether a file is not sealed as its vault requires.
 pub fn is_stale(path: &Path, content: Content) -> io::Result<bool> {
     let header = Header::parse(&read_start(&File::open(path)?)?)?;
-    Ok(Vault::at(path).policy().is_stale(content, header.map(|it| it.version)))
+    Ok(Vault::at(path).policy().is_stale(content, header.map(|header| header.version)))
 }
 
 /// Rewrites a file under the current policy. Returns `false`, and leaves the file as it is, if it
 /// was changed in the meantime.
 pub fn reseal(path: &Path, content: Content) -> io::Result<bool> {
-    let identity = || fs::metadata(path).map(|it| (it.ino(), it.len(), it.modified().ok()));
-    let (vault, before, file) = (Vault::at(path), identity()?, fs::read(path)?);
+    let identity = || fs::metadata(path).map(|meta| (meta.ino(), meta.len(), meta.modified().ok()));
+    let vault = Vault::at(path);
+    let before = identity()?;
+    let file = fs::read(path)?;
     let layout = Header::parse(&file)?.map_or(Layout::Whole, |header| header.layout);
-    let (policy, mut new) = (vault.policy(), PathBuf::from(path));
+
+    let policy = vault.policy();
+    let mut new = PathBuf::from(path);
     new.add_extension(RESEALING);
     create(&new, policy.new_key(content, layout), &policy.unseal(file)?)?;
-    vault.exclusively(|| match identity().is_ok_and(|now| now == before) {
-        true => durable::rename(&new, path).map(|()| true),
-        false => fs::remove_file(&new).map(|()| false),
+
+    vault.exclusively(|| {
+        let is_unchanged = identity().is_ok_and(|now| now == before);
+        if is_unchanged {
+            durable::rename(&new, path)?;
+        } else {
+            fs::remove_file(&new)?;
+        }
+        Ok(is_unchanged)
     })
 }
 

@@ -64,10 +64,12 @@ impl Segment {
     /// Opens a regular file as the first segment of its log.
     pub fn open(path: &Path) -> Option<Self> {
         let LogFile { id, modified, .. } = LogFile::at(path).ok()??;
-        let (file, mut head) = (File::open(path).ok()?, Vec::new());
+        let file = File::open(path).ok()?;
+        let mut head = Vec::new();
         (&file).take(HEAD_BYTES as u64).read_to_end(&mut head).ok()?;
-        let (path, head) = (path.display().to_string(), Mutex::new(head));
-        Some(Self { path, number: 0, id, modified, file: Some(file), head })
+
+        let path = path.display().to_string();
+        Some(Self { path, number: 0, id, modified, file: Some(file), head: Mutex::new(head) })
     }
 
     /// Returns the segment's index since following began, across restarts.
@@ -88,6 +90,7 @@ impl Segment {
             let here = LogFile::at(log).ok().flatten().filter(|file| file.id == self.id);
             here.or_else(|| find_by_id(log, self.id).ok().flatten()).map(|file| file.path)
         };
+
         let path = locate();
         let result = read(path.as_deref());
         (locate() == path).then_some(result)
@@ -100,18 +103,21 @@ impl Segment {
     /// Returns the checkpoint at `offset` in this segment.
     pub fn checkpoint(&self, offset: u64) -> FollowCheckpoint {
         let head = self.head();
+        let (dev, inode) = self.id;
         let mut checkpoint = FollowCheckpoint {
             path: self.path.clone(),
             segment: self.number,
             offset,
-            dev: self.id.0,
-            inode: self.id.1,
+            dev,
+            inode,
             modified: self.modified,
             head: Fingerprint::new(&head),
             tail: Fingerprint::default(),
         };
+
         if let Some(file) = &self.file {
-            checkpoint.modified = file.metadata().map_or(checkpoint.modified, |m| modified(&m));
+            checkpoint.modified =
+                file.metadata().map_or(checkpoint.modified, |meta| modified(&meta));
             let mut tail = vec![0; (offset as usize).min(TAIL_BYTES)];
             let start = offset - tail.len() as u64;
             let read = file.read_exact_at(&mut tail, start);
@@ -128,7 +134,7 @@ pub(crate) fn has_bytes_at(file: &File, offset: u64, bytes: &[u8]) -> io::Result
     let mut actual = vec![0; bytes.len()];
     match file.read_exact_at(&mut actual, offset) {
         Ok(()) => Ok(actual == bytes),
-        Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => Ok(false),
-        Err(e) => Err(e),
+        Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(false),
+        Err(error) => Err(error),
     }
 }

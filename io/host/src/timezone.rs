@@ -78,6 +78,7 @@ pub fn parse_offset(text: &str) -> Option<i32> {
     if matches!(text, "Z" | "z" | "UTC") {
         return Some(0);
     }
+
     let (sign, rest) = match text.split_at_checked(1)? {
         ("+", rest) => (1, rest),
         ("-", rest) => (-1, rest),
@@ -88,6 +89,7 @@ pub fn parse_offset(text: &str) -> Option<i32> {
         (None, 4) => rest.split_at_checked(2)?,
         (None, _) => (rest, "0"),
     };
+
     let number = |text: &str, below: i32| {
         let is_digits = text.bytes().all(|b| b.is_ascii_digit());
         text.parse::<i32>().ok().filter(|n| is_digits && *n < below)

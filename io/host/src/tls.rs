@@ -49,8 +49,12 @@ impl TlsOptions {
     /// Reads the PEM files of the CAs, the client certificate and its key.
     pub fn from_files(paths: [Option<&Path>; 3]) -> Result<Self, files::Error> {
         let [authorities, certificate, key] = paths.map(|path| path.map(files::read).transpose());
-        let (authorities, certificate, key) = (authorities?, certificate?, key?);
-        Ok(Self { authorities, certificate, key, ..Self::default() })
+        Ok(Self {
+            authorities: authorities?,
+            certificate: certificate?,
+            key: key?,
+            ..Self::default()
+        })
     }
 
     pub fn is_default(&self) -> bool {
@@ -76,6 +80,7 @@ impl TlsOptions {
             .map_err(|error| error.to_string())?
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(verifier));
+
         match (&self.certificate, &self.key) {
             (None, None) => Ok(builder.with_no_client_auth()),
             (Some(chain), Some(key)) => {
@@ -93,8 +98,9 @@ impl TlsOptions {
     pub fn trusted_fingerprints(&self) -> Result<Vec<String>, String> {
         let Some(pin) = &self.pin else {
             // A self-signed certificate is marked as a CA, so path validation would refuse it.
-            return Ok(self.parse_authorities()?.iter().map(|it| fingerprint(it)).collect());
+            return Ok(self.parse_authorities()?.iter().map(|der| fingerprint(der)).collect());
         };
+
         // OpenSSL prints `sha256 Fingerprint=AB:CD:…`.
         let digits = pin.rsplit('=').next().unwrap_or_default().trim().replace(':', "");
         if digits.len() != 64 || !digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
@@ -115,6 +121,7 @@ impl TlsOptions {
         if !self.is_exclusive && self.pin.is_none() {
             roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
         }
+
         let paths = WebPkiServerVerifier::builder_with_provider(roots.into(), provider.clone());
         let paths = match self.pin {
             Some(_) => Err("it is not the pinned certificate"),
@@ -130,9 +137,11 @@ pub fn fingerprint(certificate: &[u8]) -> String {
 }
 
 fn parse_certificates(field: &str, pem: &str) -> Result<Vec<CertificateDer<'static>>, String> {
-    let all: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
-    let all = all.ok().filter(|all| !all.is_empty());
-    all.ok_or_else(|| format!("`{field}` holds no certificate in PEM"))
+    let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
+    match parsed {
+        Ok(certificates) if !certificates.is_empty() => Ok(certificates),
+        _ => Err(format!("`{field}` holds no certificate in PEM")),
+    }
 }
 
 /// Returns a certificate's key. Unlike rustls, this also reads X.509 version 1, which the default
@@ -141,6 +150,7 @@ fn public_key(
     certificate: &CertificateDer<'_>,
 ) -> Result<SubjectPublicKeyInfoDer<'static>, rustls::Error> {
     let parsed = webpki::anchor_from_trusted_cert(certificate).map_err(|_| BadEncoding)?;
+
     // The parser strips the header of the DER sequence.
     let contents: &[u8] = &parsed.subject_public_key_info;
     let header = match u16::try_from(contents.len()).map_err(|_| BadEncoding)?.to_be_bytes() {
@@ -173,11 +183,14 @@ impl ServerCertVerifier for Verifier {
         if self.fingerprints.contains(&fingerprint) {
             return Ok(ServerCertVerified::assertion());
         }
-        let paths = self.paths.as_ref().map_err(ToString::to_string);
-        let verify = |paths: &Arc<WebPkiServerVerifier>| {
-            paths.verify_server_cert(leaf, intermediates, name, ocsp, now)
+
+        let verified = match &self.paths {
+            Ok(paths) => paths
+                .verify_server_cert(leaf, intermediates, name, ocsp, now)
+                .map_err(|error| error.to_string()),
+            Err(reason) => Err(reason.to_string()),
         };
-        paths.and_then(|paths| verify(paths).map_err(|error| error.to_string())).map_err(|reason| {
+        verified.map_err(|reason| {
             rustls::Error::General(format!(
                 "the server's certificate is not trusted ({reason}): add its CA or pin it; its \
                  SHA-256 fingerprint is {fingerprint}"
@@ -193,14 +206,19 @@ impl ServerCertVerifier for Verifier {
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
         let key = public_key(leaf)?;
         let key = webpki::RawPublicKeyEntity::try_from(&key).map_err(|_| BadEncoding)?;
+
         // In TLS 1.2, a scheme does not name the curve, so it maps to several algorithms.
         let schemes = self.provider.signature_verification_algorithms.mapping.iter();
-        let mut algorithms = schemes.filter(|it| it.0 == signature.scheme).flat_map(|it| it.1);
-        match algorithms.any(|it| key.verify_signature(*it, message, signature.signature()).is_ok())
-        {
-            true => Ok(HandshakeSignatureValid::assertion()),
-            false => Err(BadSignature.into()),
+        let is_valid = schemes
+            .filter(|(scheme, _)| *scheme == signature.scheme)
+            .flat_map(|(_, algorithms)| *algorithms)
+            .any(|algorithm| {
+                key.verify_signature(*algorithm, message, signature.signature()).is_ok()
+            });
+        if !is_valid {
+            return Err(BadSignature.into());
         }
+        Ok(HandshakeSignatureValid::assertion())
     }
 
     fn verify_tls13_signature(

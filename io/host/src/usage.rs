@@ -72,12 +72,13 @@ pub fn children_cpu_time() -> Duration {
 /// Returns the CPU time of another running process.
 pub fn process_cpu_time(process: u32) -> Option<Duration> {
     let stat = stat(&process.to_string());
-    stat.first().filter(|state| *state != "Z").map(|_| ticks_to_duration(&stat, UTIME_FIELD))
+    let is_zombie = stat.first()? == "Z";
+    (!is_zombie).then(|| ticks_to_duration(&stat, UTIME_FIELD))
 }
 
 pub fn children(parent: u32) -> Vec<u32> {
-    let all = fs::read_dir("/proc").into_iter().flatten().flatten();
-    let ids = all.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
+    let entries = fs::read_dir("/proc").into_iter().flatten().flatten();
+    let ids = entries.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
     ids.filter(|id| stat(&id.to_string()).get(1) == Some(&parent.to_string())).collect()
 }
 
@@ -101,7 +102,8 @@ fn read_proc(name: &str) -> String {
 }
 
 fn ticks_to_duration(stat: &[String], at: usize) -> Duration {
-    let ticks: u64 = stat.iter().skip(at).take(2).filter_map(|f| f.parse::<u64>().ok()).sum();
+    let ticks: u64 =
+        stat.iter().skip(at).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
     Duration::from_millis(ticks * 1_000 / TICKS_PER_SEC)
 }
 
@@ -117,8 +119,8 @@ pub fn memory_mib() -> f64 {
 
 fn status_mib(key: &str) -> f64 {
     let status = read_proc("self/status");
-    let line = status.lines().find_map(|l| l.strip_prefix(key)).unwrap_or_default();
-    let kib = line.split_whitespace().next().and_then(|n| n.parse::<f64>().ok());
+    let line = status.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();
+    let kib = line.split_whitespace().next().and_then(|number| number.parse::<f64>().ok());
     kib.unwrap_or(0.0) / 1_024.0
 }
 

@@ -82,14 +82,18 @@ pub fn walk(paths: &[PathBuf]) -> WalkResult {
 /// named one need not exist yet.
 pub fn walk_followable(paths: &[PathBuf]) -> (WalkResult, Vec<InputLocation>) {
     use Packing::{Capture, EventLog, Journal, Tar, Utf16, Zip};
+
     let mut walked = walk(paths);
-    let unfollowable = |input: &mut InputFile| {
+    let is_unfollowable = |input: &mut InputFile| {
         matches!(input.packing, Capture | EventLog | Journal | Tar | Utf16 | Zip)
     };
     let unfollowable: Vec<InputLocation> =
-        walked.inputs.extract_if(.., unfollowable).map(|input| input.location).collect();
+        walked.inputs.extract_if(.., is_unfollowable).map(|input| input.location).collect();
+
     let log = |path, size| InputFile::plain(InputLocation::File(path), size);
-    walked.inputs.extend(std::mem::take(&mut walked.empty).into_iter().map(|p| log(p, Some(0))));
+    for path in std::mem::take(&mut walked.empty) {
+        walked.inputs.push(log(path, Some(0)));
+    }
     for path in paths.iter().filter(|path| !path.is_dir()) {
         let location = InputLocation::File(path.clone());
         if !unfollowable.contains(&location)
@@ -98,17 +102,26 @@ pub fn walk_followable(paths: &[PathBuf]) -> (WalkResult, Vec<InputLocation>) {
             walked.inputs.push(log(path.clone(), None));
         }
     }
+
     let reason = "this format cannot be followed: read the file without --follow";
     let problem = |location| WalkProblem { location, reason: reason.to_owned() };
     walked.problems.extend(unfollowable.into_iter().map(problem));
+
+    let rotated = extract_rotated(&mut walked.inputs);
+    (walked, rotated)
+}
+
+/// Removes and returns the inputs that are rotations of another one.
+fn extract_rotated(inputs: &mut Vec<InputFile>) -> Vec<InputLocation> {
     let file = |input: &InputFile| match &input.location {
         InputLocation::File(path) => Some(path.clone()),
         InputLocation::Stdin => None,
     };
-    let all = walked.inputs.iter().filter_map(file).collect();
-    let rotated = |input: &mut InputFile| file(input).is_some_and(|path| is_rotated(&path, &all));
-    let skipped = walked.inputs.extract_if(.., rotated).map(|input| input.location).collect();
-    (walked, skipped)
+    let paths = inputs.iter().filter_map(file).collect();
+    inputs
+        .extract_if(.., |input| file(input).is_some_and(|path| is_rotated(&path, &paths)))
+        .map(|input| input.location)
+        .collect()
 }
 
 #[derive(Default)]
@@ -149,8 +162,9 @@ impl Walker {
         let location = || InputLocation::File(path.to_owned());
         let meta = match fs::metadata(path) {
             Ok(meta) => meta,
-            Err(e) => return self.problem(location(), e.to_string()),
+            Err(error) => return self.problem(location(), error.to_string()),
         };
+
         let kind = meta.file_type();
         if !self.visited.insert((meta.dev(), meta.ino())) {
             self.out.duplicates += 1;
@@ -172,21 +186,25 @@ impl Walker {
             let reason = format!("skipped: nested more than {MAX_DEPTH} directories deep");
             return self.problem(InputLocation::File(path.to_owned()), reason);
         }
+
         let mut children = Vec::new();
         let entries = match fs::read_dir(path) {
             Ok(entries) => entries,
-            Err(e) => return self.problem(InputLocation::File(path.to_owned()), e.to_string()),
+            Err(error) => {
+                return self.problem(InputLocation::File(path.to_owned()), error.to_string());
+            }
         };
         for entry in entries {
             match entry {
                 Ok(entry) => children.push(entry.path()),
-                Err(e) => self.problem(InputLocation::File(path.to_owned()), e.to_string()),
+                Err(error) => self.problem(InputLocation::File(path.to_owned()), error.to_string()),
             }
         }
+
         children.sort();
         for child in children {
-            let name = child.file_name().map(|n| n.as_encoded_bytes());
-            if name.is_some_and(|n| n.starts_with(b".")) {
+            let name = child.file_name().map(|name| name.as_encoded_bytes());
+            if name.is_some_and(|name| name.starts_with(b".")) {
                 self.out.hidden += 1;
             } else {
                 self.visit(&child, false, depth + 1);
@@ -202,13 +220,14 @@ impl Walker {
             }
             return;
         }
+
         let mut head = Vec::with_capacity(SNIFF_BYTES);
         let read =
             File::open(path).and_then(|file| file.take(SNIFF_BYTES as u64).read_to_end(&mut head));
         match read.map(|_| sniff(&head)) {
             Ok(Ok(packing)) => self.input(InputFile { location, size: Some(meta.len()), packing }),
             Ok(Err(reason)) => self.problem(location, reason),
-            Err(e) => self.problem(location, e.to_string()),
+            Err(error) => self.problem(location, error.to_string()),
         }
     }
 }

@@ -18,32 +18,35 @@ pub fn server_config(
     clients: Option<&Path>,
     versions: &[&'static SupportedProtocolVersion],
 ) -> Result<ServerConfig, Error> {
-    let content = |path: &Path, reason: String| Error::Content { path: path.to_owned(), reason };
+    let invalid = |path: &Path, reason: String| Error::Content { path: path.to_owned(), reason };
     let chain: Result<Vec<_>, _> =
         CertificateDer::pem_slice_iter(read(certificate)?.as_bytes()).collect();
-    let chain = chain.map_err(|e| content(certificate, e.to_string()))?;
+    let chain = chain.map_err(|error| invalid(certificate, error.to_string()))?;
     let secret = PrivateKeyDer::from_pem_slice(read(key)?.as_bytes())
-        .map_err(|e| content(key, e.to_string()))?;
+        .map_err(|error| invalid(key, error.to_string()))?;
+
     crate::http::install_crypto_provider();
     let builder = ServerConfig::builder_with_protocol_versions(versions);
     let builder = match clients {
         None => builder.with_no_client_auth(),
         Some(clients) => builder.with_client_cert_verifier(verifier(clients)?),
     };
+
     let built = builder.with_single_cert(chain, secret);
-    let mut config = built.map_err(|e| content(certificate, e.to_string()))?;
+    let mut config = built.map_err(|error| invalid(certificate, error.to_string()))?;
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     Ok(config)
 }
 
 /// Returns a verifier that accepts client certificates issued by these CAs.
 fn verifier(authorities: &Path) -> Result<Arc<dyn ClientCertVerifier>, Error> {
-    let content = |reason: String| Error::Content { path: authorities.to_owned(), reason };
+    let invalid = |reason: String| Error::Content { path: authorities.to_owned(), reason };
     let mut roots = RootCertStore::empty();
     for certificate in CertificateDer::pem_slice_iter(read(authorities)?.as_bytes()) {
-        let certificate = certificate.map_err(|e| content(e.to_string()))?;
-        roots.add(certificate).map_err(|e| content(e.to_string()))?;
+        let certificate = certificate.map_err(|error| invalid(error.to_string()))?;
+        roots.add(certificate).map_err(|error| invalid(error.to_string()))?;
     }
+
     let built = WebPkiClientVerifier::builder(Arc::new(roots)).build();
-    built.map_err(|e| content(e.to_string()))
+    built.map_err(|error| invalid(error.to_string()))
 }

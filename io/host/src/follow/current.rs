@@ -28,7 +28,8 @@ impl OpenFile {
     pub fn read_plain(&mut self, out: &mut Vec<u8>) -> io::Result<Option<usize>> {
         let Some(file) = &self.segment.file else { return Ok(Some(0)) };
         let before = out.len();
-        let n = append_chunk(out, |buffer| file.read_at(buffer, self.offset))?;
+        let length = append_chunk(out, |buffer| file.read_at(buffer, self.offset))?;
+
         // Check after reading, so that the new bytes are known to follow the earlier ones.
         let tail_start = self.offset - self.tail.len() as u64;
         if !has_bytes_at(file, 0, &self.segment.head())?
@@ -37,9 +38,10 @@ impl OpenFile {
             out.truncate(before);
             return Ok(None);
         }
-        Ok(Some(n))
+        Ok(Some(length))
     }
 
+    /// Moves the offset past `bytes`, and updates the head and tail that identify the file.
     pub fn advance(&mut self, bytes: &[u8]) {
         let mut head = lock(&self.segment.head);
         if self.offset == head.len() as u64 {
@@ -47,6 +49,7 @@ impl OpenFile {
             head.extend_from_slice(&bytes[..bytes.len().min(remaining)]);
         }
         drop(head);
+
         self.tail.extend_from_slice(&bytes[bytes.len().saturating_sub(TAIL_BYTES)..]);
         self.tail.drain(..self.tail.len().saturating_sub(TAIL_BYTES));
         self.offset += bytes.len() as u64;

@@ -38,6 +38,7 @@ impl Connector<()> for AddressGuard {
         let Some(policy) = self.policy.filter(|_| !is_to_proxy(self.has_proxy, details)) else {
             return Ok(None);
         };
+
         // Behind a proxy, public names often do not resolve. The proxy's own rules then decide.
         let resolve = || details.resolver.resolve(details.uri, details.config, details.timeout);
         let proxied = details.addrs.is_empty().then(resolve).and_then(Result::ok);
@@ -67,11 +68,14 @@ impl<In: Transport> Connector<In> for TlsConnector {
         if !details.needs_tls() {
             return Ok(Some(Either::A(transport)));
         }
+
         // The system's CAs are loaded for each connection, since they change while a node runs.
-        let config: Result<ClientConfig, _> = match is_to_proxy(self.has_proxy, details) {
-            true => self.options.authorities_only().client_config(),
-            false => self.options.client_config(),
+        let config: Result<ClientConfig, _> = if is_to_proxy(self.has_proxy, details) {
+            self.options.authorities_only().client_config()
+        } else {
+            self.options.client_config()
         };
+
         let host = details.uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let name = host.to_owned().try_into().map_err(refused)?;
         let session = ClientConnection::new(Arc::new(config.map_err(refused)?), name);
@@ -79,9 +83,12 @@ impl<In: Transport> Connector<In> for TlsConnector {
         let mut stream = StreamOwned::new(session.map_err(refused)?, socket);
         stream.sock.set_timeout(details.timeout);
         stream.conn.complete_io(&mut stream.sock).map_err(refused)?;
-        let (input, output) =
-            (details.config.input_buffer_size(), details.config.output_buffer_size());
-        Ok(Some(Either::B(TlsTransport { buffers: LazyBuffers::new(input, output), stream })))
+
+        let buffers = LazyBuffers::new(
+            details.config.input_buffer_size(),
+            details.config.output_buffer_size(),
+        );
+        Ok(Some(Either::B(TlsTransport { buffers, stream })))
     }
 }
 

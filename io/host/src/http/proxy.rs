@@ -53,10 +53,17 @@ fn patterns(entry: &str) -> Vec<String> {
         return vec![entry.to_owned(), format!(".{entry}")];
     }
     let Ok(network) = entry.parse::<Ipv4Net>() else { return Vec::new() };
+
+    // A pattern can only match whole octets, so the network is split at the next boundary.
     let octets = network.prefix_len().div_ceil(8);
     let pattern = |subnet: Ipv4Net| {
         let known = subnet.network().octets().map(|octet| octet.to_string());
-        known[..octets.into()].join(".") + ["*", ".*", ".*", ".*", ""][usize::from(octets)]
+        let wildcard = match octets {
+            0 => "*",
+            4 => "",
+            _ => ".*",
+        };
+        known[..octets.into()].join(".") + wildcard
     };
     network.subnets(octets * 8).into_iter().flatten().map(pattern).collect()
 }
@@ -67,22 +74,29 @@ pub(super) fn current() -> Result<Option<Proxy>, String> {
         let list = variables(&["NO_PROXY", "no_proxy"]).next().unwrap_or_default();
         list.split(',').map(|host| host.trim().to_owned()).collect()
     });
+
     // A SOCKS proxy is meant for other programs.
     let url = url.or_else(|| variables(&URL_VARIABLES).find(|url| !url.starts_with("socks")));
-    let url = url.filter(|_| !bypass.iter().any(|host| host == "*"));
+    if bypass.iter().any(|host| host == "*") {
+        return Ok(None);
+    }
     url.map(|url| build(&url, &bypass)).transpose()
 }
 
 fn build(url: &str, bypass: &[String]) -> Result<Proxy, String> {
     let invalid = || "invalid proxy URL: expected http://HOST:PORT or https://HOST:PORT".to_owned();
-    let is_http = |it: &Proxy| matches!(it.protocol(), ProxyProtocol::Http | ProxyProtocol::Https);
+    let is_http =
+        |proxy: &Proxy| matches!(proxy.protocol(), ProxyProtocol::Http | ProxyProtocol::Https);
     let parsed = Proxy::new(url).ok().filter(is_http).ok_or_else(invalid)?;
+
     let mut proxy = Proxy::builder(parsed.protocol()).host(parsed.host()).port(parsed.port());
     if let Some(user) = parsed.username() {
         proxy = proxy.username(user).password(parsed.password().unwrap_or_default());
     }
-    for host in bypass.iter().map(String::as_str).chain(LOOPBACK).filter(|it| !it.is_empty()) {
-        proxy = patterns(host).iter().fold(proxy, |proxy, pattern| proxy.no_proxy(pattern));
+    for host in bypass.iter().map(String::as_str).chain(LOOPBACK).filter(|host| !host.is_empty()) {
+        for pattern in patterns(host) {
+            proxy = proxy.no_proxy(&pattern);
+        }
     }
     proxy.build().map_err(|_| invalid())
 }

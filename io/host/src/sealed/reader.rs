@@ -41,13 +41,16 @@ impl Reader {
             return Ok(Vec::new());
         }
         let Some(key) = &self.key else { return self.read_stored(offset, end) };
-        let position = |chunk: u64| (HEADER_BYTES as u64 + chunk * RECORD).min(self.stored);
+
+        let record_offset = |chunk: u64| (HEADER_BYTES as u64 + chunk * RECORD).min(self.stored);
         let chunks = offset / CHUNK..end.div_ceil(CHUNK);
-        let mut stored = self.read_stored(position(chunks.start), position(chunks.end))?;
+        let mut stored =
+            self.read_stored(record_offset(chunks.start), record_offset(chunks.end))?;
+
         let mut content = Vec::with_capacity((end - offset) as usize);
         for (chunk, record) in chunks.zip(stored.chunks_mut(RECORD as usize)) {
-            let is_last = position(chunk + 1) == self.stored;
-            let plain = records::open(key, position(chunk), is_last, record)?;
+            let is_last = record_offset(chunk + 1) == self.stored;
+            let plain = records::open(key, record_offset(chunk), is_last, record)?;
             let within = |at: u64| (at.saturating_sub(chunk * CHUNK) as usize).min(plain.len());
             content.extend_from_slice(&plain[within(offset)..within(end)]);
         }
