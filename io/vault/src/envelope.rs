@@ -14,6 +14,8 @@ const FORMAT: u8 = 1;
 const TAG_BYTES: usize = 16;
 /// The part of the header that is authenticated but not encrypted.
 const CLEAR_BYTES: usize = 24;
+const MASTER_ID_OFFSET: usize = 8;
+const GENERATION_OFFSET: usize = 16;
 
 /// The bytes that sealing adds: a nonce and a tag.
 pub const OVERHEAD: usize = NONCE_LEN + TAG_BYTES;
@@ -55,8 +57,10 @@ impl Header {
             [FORMAT, 3, ..] => Layout::Blocks,
             _ => return Err(Error::Newer),
         };
+
         let word = |from: usize| std::array::from_fn(|at| start[from + at]);
-        let (master, generation) = (KeyId(word(8)), u64::from_le_bytes(word(16)));
+        let master = KeyId(word(MASTER_ID_OFFSET));
+        let generation = u64::from_le_bytes(word(GENERATION_OFFSET));
         Ok(Some(Self { layout, version: KeyVersion { master, generation } }))
     }
 }
@@ -75,10 +79,12 @@ pub struct FileKey {
 
 impl FileKey {
     pub(crate) fn generate(keys: &MasterKeys, header: Header) -> Option<Self> {
-        let (KeyVersion { master, generation }, key) = (header.version, random());
+        let KeyVersion { master, generation } = header.version;
         let clear =
             [&MAGIC[..], &[FORMAT, header.layout as u8], &master.0, &generation.to_le_bytes()];
         let clear = clear.concat();
+
+        let key = random();
         let mut encoded = clear.clone();
         seal(keys.get(master)?, random(), &clear, &key, &mut encoded);
         Some(Self::new(header, encoded, &key))
@@ -86,10 +92,13 @@ impl FileKey {
 
     pub(crate) fn unwrap(keys: &MasterKeys, start: &[u8]) -> Result<Option<Self>, Error> {
         let Some(header) = Header::parse(start)? else { return Ok(None) };
-        let (id, encoded) = (header.version.master, &start[..HEADER_BYTES]);
+        let master_id = header.version.master;
+        let master = keys.get(master_id).ok_or(Error::UnknownKey(master_id))?;
+
+        let encoded = &start[..HEADER_BYTES];
         let (clear, wrapped) = encoded.split_at(CLEAR_BYTES);
         let mut wrapped = wrapped.to_vec();
-        let key = open(keys.get(id).ok_or(Error::UnknownKey(id))?, clear, &mut wrapped)?;
+        let key = open(master, clear, &mut wrapped)?;
         let key = key.try_into().map_err(|_| Error::Damaged)?;
         Ok(Some(Self::new(header, encoded.to_vec(), key)))
     }

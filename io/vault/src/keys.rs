@@ -43,12 +43,23 @@ impl MasterKeys {
 /// Parses at least one key. Errors never quote the text.
 pub(crate) fn parse_keys(text: &str) -> Result<Vec<KeyBytes>, Error> {
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim).zip(1..);
-    let parse = |(line, number): (&str, usize)| {
-        let base64 = || BASE64_STANDARD.decode(line).ok()?.try_into().ok();
-        parse_hex(line).or_else(base64).ok_or(Error::InvalidKey(number))
-    };
-    let keys = lines.filter(|(line, _)| !line.is_empty() && !line.starts_with('#')).map(parse);
-    Some(keys.collect::<Result<Vec<_>, _>>()?).filter(|it| !it.is_empty()).ok_or(Error::NoKey)
+    let mut keys = Vec::new();
+    for (line, number) in lines {
+        if line.is_empty() || line.starts_with('#') {
+            continue;
+        }
+        let key = parse_hex(line).or_else(|| parse_base64(line));
+        keys.push(key.ok_or(Error::InvalidKey(number))?);
+    }
+
+    if keys.is_empty() {
+        return Err(Error::NoKey);
+    }
+    Ok(keys)
+}
+
+fn parse_base64(text: &str) -> Option<KeyBytes> {
+    BASE64_STANDARD.decode(text).ok()?.try_into().ok()
 }
 
 pub(crate) fn parse_hex(text: &str) -> Option<KeyBytes> {

@@ -169,9 +169,9 @@ impl Vault {
     }
 
     pub fn register(&self, file: Weak<dyn OpenFile>) {
-        let mut all = lock(&self.open_files);
-        all.retain(|file| file.strong_count() > 0);
-        all.push(file);
+        let mut open_files = lock(&self.open_files);
+        open_files.retain(|file| file.strong_count() > 0);
+        open_files.push(file);
     }
 
     pub fn open_files(&self) -> Vec<Weak<dyn OpenFile>> {

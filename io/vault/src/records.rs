@@ -38,6 +38,7 @@ pub fn open<'a>(
     key.open(position(key, offset, is_last), sealed)
 }
 
+/// Returns the associated data of the record at `offset`.
 fn position(key: &FileKey, offset: u64, is_last: bool) -> u64 {
     if is_last && key.header.layout == Layout::Whole { offset | LAST } else { offset }
 }
@@ -52,9 +53,11 @@ pub fn encode(key: &FileKey, content: &[u8]) -> Vec<u8> {
     let count = content.len().div_ceil(CHUNK_BYTES).max(1);
     let mut out = Vec::with_capacity(HEADER_BYTES + content.len() + count * FRAMING);
     out.extend_from_slice(key.encoded_header());
+
     for index in 0..count {
         let chunk = &content[index * CHUNK_BYTES..content.len().min((index + 1) * CHUNK_BYTES)];
-        append(key, position(key, out.len() as u64, index + 1 == count), chunk, &mut out);
+        let is_last = index + 1 == count;
+        append(key, position(key, out.len() as u64, is_last), chunk, &mut out);
     }
     out
 }
@@ -62,14 +65,20 @@ pub fn encode(key: &FileKey, content: &[u8]) -> Vec<u8> {
 /// Returns the content of a file and the number of damaged records, which are left out. A log's
 /// torn last record was never acknowledged, and does not count.
 pub fn decode_lossy(key: &FileKey, file: &[u8]) -> (Vec<u8>, u64) {
-    let (mut content, mut record) = (Vec::with_capacity(file.len()), Vec::new());
+    let mut content = Vec::with_capacity(file.len());
+    let mut record = Vec::new();
     let mut read = |from: usize, to: usize, content: &mut Vec<u8>| {
         record.clear();
         record.extend_from_slice(&file[from..to]);
         let plain = open(key, from as u64, to == file.len(), &mut record);
         plain.map(|plain| content.extend_from_slice(plain)).is_ok()
     };
-    let (mut at, mut failures, mut damaged, mut is_complete) = (HEADER_BYTES, 0, 0, false);
+
+    let mut at = HEADER_BYTES;
+    // Failures count as damage only once an intact record follows them.
+    let mut failures = 0;
+    let mut damaged = 0;
+    let mut is_complete = false;
     while let Some(end) = file[at..].first_chunk().map(|length| at + size(*length))
         && end <= file.len()
     {
@@ -81,11 +90,12 @@ pub fn decode_lossy(key: &FileKey, file: &[u8]) -> (Vec<u8>, u64) {
         }
         at = end;
     }
+
     // An intact last record shows that the reader lost its way at a damaged length.
     let last = file.last_chunk().and_then(|length| file.len().checked_sub(size(*length)));
     let mut is_torn = || last.is_none_or(|from| !read(from, file.len(), &mut Vec::new()));
-    let is_lost = !(is_complete || key.header.layout == Layout::Log && is_torn());
-    (content, damaged + u64::from(is_lost))
+    let has_valid_end = is_complete || (key.header.layout == Layout::Log && is_torn());
+    (content, damaged + u64::from(!has_valid_end))
 }
 
 impl Policy {
