@@ -36,24 +36,27 @@ impl ControlLogUsage {
 
     /// Returns a warning for each limit that is close.
     pub fn warnings(&self) -> Vec<String> {
-        let Self { unfinished_runs: runs, keys, .. } = *self;
-        let runs = (runs >= RUNS_HIGH_WATER).then(|| {
-            format!(
+        let Self { unfinished_runs: runs, runs_in_effect, keys, .. } = *self;
+        let mut warnings = Vec::new();
+
+        if runs >= RUNS_HIGH_WATER {
+            warnings.push(format!(
                 "{runs} playbook runs are unfinished (limit {MAX_RUNS}); at {RUNS_HIGH_WATER} or \
                  more, automatic runs that need approval do not start; approve or stop some \
                  (`watchfire respond list`)"
-            )
-        });
-        let keys = (keys >= KEYS_HIGH_WATER)
-            .then(|| format!("{keys} API keys exist (limit {MAX_API_KEYS}); revoke unused ones"));
-        let in_effect = (self.runs_in_effect >= IN_EFFECT_HIGH_WATER).then(|| {
-            format!(
-                "{} playbook runs are in effect (limit {MAX_STORED_RUNS}), so automatic runs do \
-                 not start; undo some (`watchfire respond undo`)",
-                self.runs_in_effect
-            )
-        });
-        runs.into_iter().chain(in_effect).chain(keys).collect()
+            ));
+        }
+        if runs_in_effect >= IN_EFFECT_HIGH_WATER {
+            warnings.push(format!(
+                "{runs_in_effect} playbook runs are in effect (limit {MAX_STORED_RUNS}), so \
+                 automatic runs do not start; undo some (`watchfire respond undo`)"
+            ));
+        }
+        if keys >= KEYS_HIGH_WATER {
+            warnings
+                .push(format!("{keys} API keys exist (limit {MAX_API_KEYS}); revoke unused ones"));
+        }
+        warnings
     }
 
     pub fn metrics(&self, out: &mut Metrics) {

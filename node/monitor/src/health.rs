@@ -32,7 +32,10 @@ impl HealthDetails {
         };
         !self.impaired_actors.is_empty()
             || self.models.iter().any(is_impaired)
-            || self.dependencies.iter().any(|it| it.status == DependencyStatus::Down)
+            || self
+                .dependencies
+                .iter()
+                .any(|dependency| dependency.status == DependencyStatus::Down)
     }
 
     /// Adds a dependency. `state` is the result of the last contact, if there was one.

@@ -63,7 +63,9 @@ impl Monitor {
     /// Brings the loss counters up to date and returns the reporters.
     pub fn poll(&self) -> Vec<Arc<dyn Reporter>> {
         let reporters = lock(&self.reporters).clone();
-        reporters.iter().for_each(|reporter| reporter.poll(&self.losses));
+        for reporter in &reporters {
+            reporter.poll(&self.losses);
+        }
         reporters
     }
 
@@ -75,8 +77,11 @@ impl Monitor {
     }
 
     pub fn health(&self) -> HealthDetails {
-        let (reporters, mut health) = (lock(&self.reporters).clone(), HealthDetails::default());
-        reporters.iter().for_each(|reporter| reporter.health(&mut health));
+        let reporters = lock(&self.reporters).clone();
+        let mut health = HealthDetails::default();
+        for reporter in &reporters {
+            reporter.health(&mut health);
+        }
         health
     }
 
@@ -91,11 +96,15 @@ impl Monitor {
 
     pub fn metrics(&self, out: &mut Metrics) {
         let reporters = self.poll();
+
         // Every series exists from the start: `increase` misses the first value of a new one.
         let series = |kind: &Loss| ([("kind", kind.name())], self.losses.total(*kind) as f64);
         let help = "Discarded data and reached limits, by kind.";
         out.add(("losses_total", "counter", help), Loss::ALL.iter().map(series));
-        reporters.iter().for_each(|reporter| reporter.metrics(out));
+
+        for reporter in &reporters {
+            reporter.metrics(out);
+        }
     }
 }
 

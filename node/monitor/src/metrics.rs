@@ -29,16 +29,10 @@ impl Metrics {
         (name, kind, help): Family<'_>,
         series: impl IntoIterator<Item = (Labels, f64)>,
     ) {
-        let own = |(labels, value): (Labels, f64)| {
-            (
-                labels.as_ref().iter().map(|&(key, value)| (key.into(), value.into())).collect(),
-                value,
-            )
-        };
-        let is_counter = kind == "counter";
-        let series = Snapshot { is_counter, series: series.into_iter().map(own).collect() };
+        let series = series.into_iter().map(|(labels, value)| Series::new(labels.as_ref(), value));
+        let snapshot = Snapshot { is_counter: kind == "counter", series: series.collect() };
         // The registry appends the suffix and the full stop.
-        self.0.register(name.trim_end_matches("_total"), help.trim_end_matches('.'), series);
+        self.0.register(name.trim_end_matches("_total"), help.trim_end_matches('.'), snapshot);
     }
 
     /// Adds a counter or gauge with one series and no labels.
@@ -63,15 +57,29 @@ impl Metrics {
 #[derive(Debug)]
 struct Snapshot {
     is_counter: bool,
-    series: Vec<(Vec<(String, String)>, f64)>,
+    series: Vec<Series>,
+}
+
+#[derive(Debug)]
+struct Series {
+    labels: Vec<(String, String)>,
+    value: f64,
+}
+
+impl Series {
+    fn new(labels: &[(&str, &str)], value: f64) -> Self {
+        let labels = labels.iter().map(|&(key, value)| (key.into(), value.into())).collect();
+        Self { labels, value }
+    }
 }
 
 impl EncodeMetric for Snapshot {
     fn encode(&self, mut encoder: MetricEncoder<'_>) -> fmt::Result {
-        for (labels, value) in &self.series {
+        for Series { labels, value } in &self.series {
             let mut series = encoder.encode_family(labels)?;
             // Whole numbers are written without a fraction.
-            match (self.is_counter, Some(*value as u64).filter(|whole| *whole as f64 == *value)) {
+            let whole = Some(*value as u64).filter(|whole| *whole as f64 == *value);
+            match (self.is_counter, whole) {
                 (true, Some(whole)) => series.encode_counter::<NoLabelSet, _, u64>(&whole, None),
                 (true, None) => series.encode_counter::<NoLabelSet, _, u64>(value, None),
                 (false, Some(whole)) => series.encode_gauge(&whole),
