@@ -19,7 +19,12 @@ use tracing_subscriber::Layer;
 use tracing_subscriber::filter::{LevelFilter, filter_fn};
 use tracing_subscriber::registry::LookupSpan;
 
-static EXPORT: OnceLock<(Collector, Box<dyn ShouldSample>)> = OnceLock::new();
+static EXPORT: OnceLock<Export> = OnceLock::new();
+
+struct Export {
+    collector: Collector,
+    sampler: Box<dyn ShouldSample>,
+}
 
 /// The `[traces]` section of a node's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -55,15 +60,16 @@ impl TracesConfig {
 pub fn start(config: &TracesConfig, node: &str, region: &str, losses: Losses) {
     EXPORT.get_or_init(|| {
         let sampler = Sampler::parent_based(Sampler::TraceIdRatioBased(config.share));
-        (Collector::new(&config.endpoint, node, region, losses), Box::new(sampler))
+        let collector = Collector::new(&config.endpoint, node, region, losses);
+        Export { collector, sampler: Box::new(sampler) }
     });
     tracing::callsite::rebuild_interest_cache();
 }
 
 /// Exports the remaining spans before the process exits.
 pub fn shutdown() {
-    if let Some((collector, _)) = EXPORT.get() {
-        collector.shutdown();
+    if let Some(export) = EXPORT.get() {
+        export.collector.shutdown();
     }
 }
 
@@ -72,9 +78,10 @@ pub(crate) fn layer<S: Subscriber + for<'a> LookupSpan<'a>>() -> impl Layer<S> {
         .with_sampler(Configured)
         .with_span_processor(Configured)
         .build();
-    let is_exported = |it: &tracing::Metadata<'_>| {
-        it.is_span() && it.target() == cluster::trace::TARGET && EXPORT.get().is_some()
+    let is_exported = |metadata: &tracing::Metadata<'_>| {
+        metadata.is_span() && metadata.target() == cluster::trace::TARGET && EXPORT.get().is_some()
     };
+
     tracing_opentelemetry::layer()
         .with_tracer(provider.tracer("watchfire"))
         .with_location(false)
@@ -98,7 +105,10 @@ impl ShouldSample for Configured {
         attributes: &[KeyValue],
         links: &[Link],
     ) -> SamplingResult {
-        let sampler = EXPORT.get().map_or(&Sampler::AlwaysOff as &dyn ShouldSample, |it| &*it.1);
+        let sampler: &dyn ShouldSample = match EXPORT.get() {
+            Some(export) => &*export.sampler,
+            None => &Sampler::AlwaysOff,
+        };
         sampler.should_sample(parent, trace, name, kind, attributes, links)
     }
 }
@@ -107,8 +117,10 @@ impl SpanProcessor for Configured {
     fn on_start(&self, _: &mut Span, _: &Context) {}
 
     fn on_end(&self, span: SpanData) {
-        if let Some((collector, _)) = EXPORT.get().filter(|_| span.span_context.is_sampled()) {
-            collector.send(span);
+        if let Some(export) = EXPORT.get()
+            && span.span_context.is_sampled()
+        {
+            export.collector.send(span);
         }
     }
 

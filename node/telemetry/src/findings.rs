@@ -33,10 +33,16 @@ pub struct Announcement {
 
 impl rpc::JsonMessage for Announcement {}
 
+/// The trace that last changed a finding.
+struct TracedChange {
+    context: TraceContext,
+    /// The position whose publication on this node is still to be traced.
+    pending: Option<Position>,
+}
+
 #[derive(Default)]
 struct Contexts {
-    /// Each context, with the position whose publication on this node is still to be traced.
-    by_finding: BTreeMap<FindingId, (TraceContext, Option<Position>)>,
+    by_finding: BTreeMap<FindingId, TracedChange>,
     oldest_first: VecDeque<FindingId>,
 }
 
@@ -54,8 +60,11 @@ impl FindingTraces {
         transport: Arc<Transport>,
         cluster: Arc<dyn ClusterView>,
     ) -> Self {
-        let (findings, peers) = (Arc::downgrade(findings), Some((transport, cluster)));
-        Self { contexts: Mutex::default(), findings, peers }
+        Self {
+            contexts: Mutex::default(),
+            findings: Arc::downgrade(findings),
+            peers: Some((transport, cluster)),
+        }
     }
 
     /// Records on all nodes that the span `context` is about to change these findings.
@@ -68,11 +77,14 @@ impl FindingTraces {
         if findings.is_empty() || !context.is_sampled {
             return;
         }
+
         let announcement = Announcement { context, findings };
         self.remember(&announcement);
+
         let Some((transport, cluster)) = &self.peers else { return };
         for peer in cluster.peers() {
-            let (transport, announcement) = (Arc::clone(transport), announcement.clone());
+            let transport = Arc::clone(transport);
+            let announcement = announcement.clone();
             tokio::spawn(async move {
                 let call =
                     rpc::call::<Self>(&transport, &peer.address, &announcement, ANNOUNCE_TIMEOUT);
@@ -84,7 +96,8 @@ impl FindingTraces {
     fn remember(&self, Announcement { context, findings }: &Announcement) {
         let mut contexts = lock(&self.contexts);
         for &(id, position) in findings.iter().take(MAX_FINDINGS) {
-            if contexts.by_finding.insert(id, (*context, Some(position))).is_none() {
+            let change = TracedChange { context: *context, pending: Some(position) };
+            if contexts.by_finding.insert(id, change).is_none() {
                 contexts.oldest_first.push_back(id);
             }
             if contexts.oldest_first.len() > MAX_FINDINGS
@@ -99,14 +112,16 @@ impl FindingTraces {
     pub fn on_published(&self, records: &[ReplicatedFinding]) {
         let mut contexts = lock(&self.contexts);
         for record in records {
-            let Some((context, pending)) = contexts.by_finding.get_mut(&record.id) else {
+            let Some(TracedChange { context, pending }) = contexts.by_finding.get_mut(&record.id)
+            else {
                 continue;
             };
             let is_contained = |&mut (source, offset): &mut Position| {
-                record.counts().iter().any(|it| it.source == source && it.offset >= offset)
+                record.counts().iter().any(|count| count.source == source && count.offset >= offset)
             };
             if pending.take_if(is_contained).is_some() {
-                let (id, class) = (record.id, record.class.name());
+                let id = record.id;
+                let class = record.class.name();
                 context.adopt(info_span!(
                     target: trace::TARGET, "publish", finding.id = %id, finding.class = class
                 ));
@@ -117,10 +132,14 @@ impl FindingTraces {
     /// Makes `span` a child of the first known trace of `findings`, and links it to the others.
     pub fn adopt(&self, span: Span, findings: impl IntoIterator<Item = FindingId>) -> Span {
         let contexts = lock(&self.contexts);
-        let mut known = findings.into_iter().filter_map(|id| Some(contexts.by_finding.get(&id)?.0));
+        let mut known =
+            findings.into_iter().filter_map(|id| Some(contexts.by_finding.get(&id)?.context));
         let Some(parent) = known.next() else { return span };
+
         let span = parent.adopt(span);
-        known.filter(|other| *other != parent).for_each(|other| other.link_from(&span));
+        for other in known.filter(|other| *other != parent) {
+            other.link_from(&span);
+        }
         span
     }
 }
@@ -148,6 +167,7 @@ impl rpc::Service for FindingTraces {
                 return Err(rpc::Error::rejected("only nodes may announce traces"));
             }
             self.remember(&announcement);
+
             // The findings may have arrived first.
             let replica = self.findings.upgrade();
             let stored =

@@ -15,8 +15,13 @@ use tracing_subscriber::{EnvFilter, Layer as _, Registry, reload};
 /// The longest filter that can be set at run time.
 const MAX_FILTER_BYTES: usize = 1_024;
 
-/// The filter at start-up, and the handle that replaces it.
-static FILTER: OnceLock<(String, reload::Handle<EnvFilter, Registry>)> = OnceLock::new();
+static FILTER: OnceLock<ReloadableFilter> = OnceLock::new();
+
+struct ReloadableFilter {
+    /// The directives at start-up.
+    initial: String,
+    handle: reload::Handle<EnvFilter, Registry>,
+}
 
 /// A failure to change the log filter.
 #[derive(Debug, thiserror::Error)]
@@ -38,16 +43,19 @@ pub fn init(default_filter: &str, is_json: bool) {
         EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(default_filter));
     let initial = filter.to_string();
     let (filter, handle) = reload::Layer::new(filter);
-    if FILTER.set((initial, handle)).is_err() {
+    if FILTER.set(ReloadableFilter { initial, handle }).is_err() {
         return;
     }
+
     let log = fmt::layer().with_writer(stderr).with_timer(write_time as fn(&mut Writer<'_>) -> _);
-    let log = match is_json {
-        true => log.json().flatten_event(true).map_event_format(WithTraceId).boxed(),
-        false => log.with_target(false).with_ansi(stderr().is_terminal()).boxed(),
+    let log = if is_json {
+        log.json().flatten_event(true).map_event_format(WithTraceId).boxed()
+    } else {
+        log.with_target(false).with_ansi(stderr().is_terminal()).boxed()
     };
-    let is_logged =
-        filter_fn(|it| it.target() != trace::TARGET).with_max_level_hint(LevelFilter::TRACE);
+
+    let is_logged = filter_fn(|metadata| metadata.target() != trace::TARGET)
+        .with_max_level_hint(LevelFilter::TRACE);
     let log = log.with_filter(filter.and(is_logged));
     tracing_subscriber::registry().with(log).with(crate::export::layer()).init();
 }
@@ -60,13 +68,13 @@ fn write_time(out: &mut Writer<'_>) -> std::fmt::Result {
 
 /// Applies `directives` on top of the filter at start-up, or restores that one for `default`.
 pub fn set_filter(directives: &str) -> Result<(), Error> {
-    let (initial, handle) = FILTER.get().ok_or(Error::NoLog)?;
+    let ReloadableFilter { initial, handle } = FILTER.get().ok_or(Error::NoLog)?;
     handle.reload(parse_filter(initial, directives)?).map_err(|_| Error::NoLog)
 }
 
 /// Returns the filter in use.
 pub fn filter() -> Option<String> {
-    FILTER.get()?.1.with_current(ToString::to_string).ok()
+    FILTER.get()?.handle.with_current(ToString::to_string).ok()
 }
 
 fn parse_filter(initial: &str, directives: &str) -> Result<EnvFilter, Error> {
@@ -76,13 +84,16 @@ fn parse_filter(initial: &str, directives: &str) -> Result<EnvFilter, Error> {
     if directives.len() > MAX_FILTER_BYTES {
         return Err(Error::TooLong);
     }
+
     // `EnvFilter` would read a misspelled level as the name of a module.
     let has_level = |directive: &str| {
         let level = directive.rsplit('=').next().unwrap_or_default();
         !level.is_empty() && level.parse::<LevelFilter>().is_ok()
     };
-    let filter = EnvFilter::try_new(format!("{initial},{directives}")).ok();
-    filter.filter(|_| directives.split(',').all(has_level)).ok_or(Error::Invalid(directives.into()))
+    match EnvFilter::try_new(format!("{initial},{directives}")) {
+        Ok(filter) if directives.split(',').all(has_level) => Ok(filter),
+        _ => Err(Error::Invalid(directives.into())),
+    }
 }
 
 /// Adds `trace_id` to the JSON lines that are logged within a trace.

@@ -35,18 +35,23 @@ fn queue_size() -> usize {
     size.and_then(|size| size.parse().ok()).unwrap_or(trace::OTEL_BSP_MAX_QUEUE_SIZE_DEFAULT)
 }
 
+fn otlp_exporter(endpoint: &str, losses: Losses) -> Result<SpanExporter, String> {
+    let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
+    let agent = http::ClientOptions::new(EXPORT_TIMEOUT).build()?;
+    let client = Client { agent, url: url.clone(), failing: AtomicBool::default(), losses };
+    SpanExporter::builder()
+        .with_http()
+        .with_http_client(client)
+        .with_endpoint(url)
+        .build()
+        .map_err(|error| error.to_string())
+}
+
 impl Collector {
     /// Creates a node's exporter. Additional headers come from `OTEL_EXPORTER_OTLP_HEADERS`.
     pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
-        let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
         let slots = Arc::new(Semaphore::new(queue_size()));
-        let exporter = http::ClientOptions::new(EXPORT_TIMEOUT).build().and_then(|agent| {
-            let failing = AtomicBool::default();
-            let client = Client { agent, url: url.clone(), failing, losses: losses.clone() };
-            let builder = SpanExporter::builder().with_http().with_http_client(client);
-            builder.with_endpoint(url).build().map_err(|error| error.to_string())
-        });
-        let mut processor = match exporter {
+        let mut processor = match otlp_exporter(endpoint, losses.clone()) {
             Ok(inner) => {
                 BatchSpanProcessor::builder(Exporter { inner, slots: Arc::clone(&slots) }).build()
             }
@@ -55,6 +60,7 @@ impl Collector {
                 return Self { processor: None, slots, losses };
             }
         };
+
         let resource = [
             KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
             KeyValue::new("service.instance.id", node.to_owned()),
@@ -123,18 +129,22 @@ impl HttpClient for Client {
     async fn send_bytes(&self, request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
         let (parts, body) = request.into_parts();
         let response = self.agent.run(Request::from_parts(parts, &body[..]));
+
         let problem = match &response {
             Ok(response) if response.status().is_success() => None,
             Ok(response) => Some(format!("HTTP status {}", response.status())),
             Err(error) => Some(error.to_string()),
         };
-        self.losses.record(Loss::TraceExportFailed, u64::from(problem.is_some()));
-        if self.failing.swap(problem.is_some(), Relaxed) != problem.is_some() {
+        let is_failing = problem.is_some();
+        self.losses.record(Loss::TraceExportFailed, u64::from(is_failing));
+        let was_failing = self.failing.swap(is_failing, Relaxed);
+        if was_failing != is_failing {
             match problem {
                 Some(reason) => tracing::warn!(url = self.url, reason, "trace export failed"),
                 None => tracing::info!(url = self.url, "trace export recovered"),
             }
         }
+
         let (parts, mut body) = response?.into_parts();
         Ok(Response::from_parts(parts, body.read_to_vec()?.into()))
     }
