@@ -40,18 +40,19 @@ impl IncidentClient<'_> {
     ) -> Result<Option<IncidentList>, rpc::Error> {
         for _ in 0..MAX_ATTEMPTS {
             let mut request = format.list_request(known);
-            let mut all = Vec::new();
+            let mut encoded = Vec::new();
             loop {
                 match self.call(request).await? {
                     IncidentResponse::Unchanged => return Ok(None),
                     IncidentResponse::Expired => break,
                     IncidentResponse::Chunk { version, total, bytes } => {
-                        all.extend(bytes);
-                        if all.len() as u64 >= total {
-                            let incidents = format.decode(&all).map_err(rpc::Error::malformed)?;
+                        encoded.extend(bytes);
+                        if encoded.len() as u64 >= total {
+                            let incidents =
+                                format.decode(&encoded).map_err(rpc::Error::malformed)?;
                             return Ok(Some(IncidentList { version, incidents }));
                         }
-                        request = format.chunk_request(version, all.len() as u64);
+                        request = format.chunk_request(version, encoded.len() as u64);
                     }
                     other => return Err(rpc::Error::unexpected(&other)),
                 }
@@ -65,14 +66,14 @@ impl IncidentClient<'_> {
         self,
         id: IncidentId,
     ) -> Result<Result<Vec<HistoryItem>, incidents::Error>, rpc::Error> {
-        let mut all = Vec::new();
+        let mut history = Vec::new();
         loop {
-            match self.call(IncidentRequest::History { id, offset: all.len() as u64 }).await? {
+            match self.call(IncidentRequest::History { id, offset: history.len() as u64 }).await? {
                 IncidentResponse::History(page) => {
                     let is_last = page.len() < MAX_RECORDS_PER_MESSAGE;
-                    all.extend(page);
+                    history.extend(page);
                     if is_last {
-                        return Ok(Ok(all));
+                        return Ok(Ok(history));
                     }
                 }
                 IncidentResponse::Refused(error) => return Ok(Err(error)),
@@ -83,7 +84,7 @@ impl IncidentClient<'_> {
 
     pub async fn risk(self, query: RiskQuery) -> Result<Vec<EntityRisk>, rpc::Error> {
         match self.call(IncidentRequest::Risk(query)).await? {
-            IncidentResponse::Risk(all) => Ok(all),
+            IncidentResponse::Risk(risks) => Ok(risks),
             other => Err(rpc::Error::unexpected(&other)),
         }
     }

@@ -84,21 +84,28 @@ pub(crate) fn save(store: &Store, records: &[Record]) -> Result<()> {
 /// Files the store's new findings, and returns all incidents.
 pub fn snapshot(store: &Store, now: Timestamp) -> Result<Snapshot> {
     let view = store.view()?;
-    let (triage, mut findings) = (LocalTriage::read(&view)?, Vec::new());
+    let triage = LocalTriage::read(&view)?;
+    let mut findings = Vec::new();
     view.for_each_finding(|finding| findings.push(triage.record(&finding)))?;
     let records: Records = view.incident_records::<Record>()?.into_iter().collect();
+
     let mut snapshot = Snapshot::new(&findings, &view.filings()?, records, stamp(now));
     save(store, &snapshot.changes)?;
     // Only `detect` deletes findings, so nothing that is obsolete can still arrive.
     store.remove_incident_records(&snapshot.obsolete().into_iter().collect::<Vec<_>>())?;
     snapshot.changes.clear();
-    let hashes = snapshot
-        .list
-        .incidents
-        .iter()
-        .map(|it| hash_bytes(&codec::encode(1, it).unwrap_or_default()));
-    snapshot.list.version = hashes.fold(snapshot.digest(), |all, it| mix64(all) ^ it);
+    snapshot.list.version = list_version(&snapshot);
     Ok(snapshot)
+}
+
+/// Returns a hash of the records and of every incident.
+fn list_version(snapshot: &Snapshot) -> u64 {
+    let mut version = snapshot.digest();
+    for incident in snapshot.list.incidents.iter() {
+        let encoded = codec::encode(1, incident).unwrap_or_default();
+        version = mix64(version) ^ hash_bytes(&encoded);
+    }
+    version
 }
 
 /// Returns the steps of as many of `findings` as fit into a response.
@@ -125,6 +132,7 @@ pub fn act(
         Ok(effects) => effects,
         Err(error) => return Ok(Err(error)),
     };
+
     // As in a cluster, the findings' updates are dated after the action's history entries.
     let entry_times = effects.records.iter().filter_map(|record| match record {
         Record::Entry(entry) => Some(entry.stamp.wall),

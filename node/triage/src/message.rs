@@ -176,9 +176,10 @@ impl Outcome {
             }
             _ => None,
         });
+        let with_status = effects.findings.iter().filter(|(_, update)| update.status.is_some());
         Self {
             is_changed: !effects.records.is_empty(),
-            findings: effects.findings.iter().filter(|(_, it)| it.status.is_some()).count() as u64,
+            findings: with_status.count() as u64,
             comment,
         }
     }

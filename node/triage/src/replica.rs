@@ -27,8 +27,14 @@ pub(crate) struct Replica {
 impl Replica {
     pub(crate) fn open(store: Arc<Store>, threads: ThreadMode) -> store::Result<Self> {
         let records = Mutex::new(store.view()?.incident_records::<Record>()?.into_iter().collect());
-        let (unsent, writing, failure) = Default::default();
-        Ok(Self { records, unsent, writing, store, threads, failure })
+        Ok(Self {
+            records,
+            unsent: Mutex::default(),
+            writing: tokio::sync::Mutex::default(),
+            store,
+            threads,
+            failure: watch::Sender::default(),
+        })
     }
 
     pub(crate) fn read(&self) -> MutexGuard<'_, Records> {
@@ -38,10 +44,11 @@ impl Replica {
     /// Waits until a write has failed, and returns the cause.
     pub(crate) async fn failure(&self) -> String {
         let mut failure = self.failure.subscribe();
-        let cause = failure.wait_for(Option::is_some).await.ok().and_then(|it| it.clone());
+        let cause = failure.wait_for(Option::is_some).await.ok().and_then(|cause| cause.clone());
         cause.unwrap_or_default()
     }
 
+    /// Runs a write on a blocking thread, and reports an error to [`Self::failure`].
     async fn on_disk(
         &self,
         write: impl FnOnce(&Store) -> store::Result<()> + Send + 'static,
@@ -58,7 +65,8 @@ impl Replica {
     async fn merge(&self, records: Vec<Record>) -> Result<Vec<Record>, rpc::Error> {
         let _writing = self.writing.lock().await;
         let erasures = self.store.erasures();
-        let records = records.into_iter().map(|it| it.redacted(&erasures).unwrap_or(it));
+        let records =
+            records.into_iter().map(|record| record.redacted(&erasures).unwrap_or(record));
         let changes = self.read().changes(records);
         if !changes.is_empty() {
             let stored = changes.clone();
@@ -83,20 +91,28 @@ impl Replica {
 
     pub(crate) async fn remove(&self, keys: Vec<RecordKey>) -> Result<(), rpc::Error> {
         let _writing = self.writing.lock().await;
-        keys.iter().for_each(|key| self.read().remove(*key));
+        for key in &keys {
+            self.read().remove(*key);
+        }
         self.on_disk(move |store| store.remove_incident_records(&keys)).await
     }
 
     /// Masks the erased names in the stored comments, and returns the number that changed.
     pub(crate) async fn erase(&self) -> Result<usize, rpc::Error> {
-        let (_writing, erasures) = (self.writing.lock().await, self.store.erasures());
+        let _writing = self.writing.lock().await;
+        let erasures = self.store.erasures();
         let masked: Vec<Record> =
-            self.read().iter().filter_map(|it| it.1.redacted(&erasures)).collect();
-        let (stored, count) = (masked.clone(), masked.len());
+            self.read().iter().filter_map(|(_, record)| record.redacted(&erasures)).collect();
+        let count = masked.len();
+
+        let stored = masked.clone();
         self.on_disk(move |store| save(store, &stored)).await?;
+
         let mut records = self.read();
         // The stamp is unchanged, so a merge alone would keep the old text.
-        masked.iter().for_each(|record| records.remove(record.key()));
+        for record in &masked {
+            records.remove(record.key());
+        }
         records.merge(masked);
         Ok(count)
     }

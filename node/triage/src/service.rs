@@ -90,8 +90,14 @@ impl IncidentService {
     /// Loads the stored records.
     pub fn open(deps: IncidentDeps) -> store::Result<Arc<Self>> {
         let replica = Replica::open(Arc::clone(&deps.store), deps.threads)?;
-        let (latest, published, encoded) = Default::default();
-        Ok(Arc::new(Self { deps, replica, latest, published, encoded, responses: OnceLock::new() }))
+        Ok(Arc::new(Self {
+            deps,
+            replica,
+            latest: tokio::sync::Mutex::default(),
+            published: Mutex::default(),
+            encoded: Mutex::default(),
+            responses: OnceLock::new(),
+        }))
     }
 
     /// Sets the source of the playbook runs that the histories record.
@@ -101,9 +107,11 @@ impl IncidentService {
 
     /// Returns the actor that files and replicates. It ends the node if the disk fails.
     pub fn service(self: &Arc<Self>) -> Service {
-        let (this, weak) = (Arc::clone(self), Arc::downgrade(self));
+        let this = Arc::clone(self);
+        let weak = Arc::downgrade(self);
         let count =
             move || Some(BTreeMap::from([("records", weak.upgrade()?.replica.read().len())]));
+
         Service::new("incidents", move |_| {
             let this = Arc::clone(&this);
             Box::pin(async move {
@@ -134,8 +142,8 @@ impl IncidentService {
         let records = self.replica.read();
         records
             .iter()
-            .map(|it| it.1)
-            .filter(|it| it.redacted(erasures).is_some())
+            .map(|(_, record)| record)
+            .filter(|record| record.redacted(erasures).is_some())
             .cloned()
             .collect()
     }
@@ -156,6 +164,7 @@ impl IncidentService {
         Ok(())
     }
 
+    /// Returns whether this is the reachable node with the lowest ID, which stores what it files.
     fn is_filer(&self) -> bool {
         let view = &self.deps.view;
         self.is_enabled() && view.live_peers().iter().all(|peer| peer.node > view.node_id())
@@ -212,44 +221,54 @@ impl IncidentService {
     /// Returns a digest of the findings, their filings and the settings that grouping depends on.
     fn findings_digest(&self, chains: &Chains) -> u64 {
         let findings = &self.deps.findings;
-        let filings = findings.filings().digests().iter().fold(0, |all, it| all ^ it);
+        let filings =
+            findings.filings().digests().iter().fold(0, |combined, digest| combined ^ digest);
         let settings = chains.digest()
             ^ self.background_severity() as u64
             ^ (u64::from(self.records_growth()) << 8);
         mix64(mix64(findings.digest()) ^ filings ^ settings)
     }
 
+    /// Regroups the findings, unless the latest snapshot is still current.
     async fn refresh(&self, latest: &mut Latest) -> Result<Arc<Snapshot>, rpc::Error> {
         let IncidentDeps { findings, threads, clock, .. } = &self.deps;
         let chains = Arc::clone(&self.deps.rules.current().chains);
-        let (started, inputs, is_filer) =
-            (clock.now(), self.findings_digest(&chains), self.is_filer());
+        let started = clock.now();
+        let inputs = self.findings_digest(&chains);
+        let is_filer = self.is_filer();
+
         let version = inputs ^ self.replica.read().digest();
-        let is_current = |it: &&Arc<Snapshot>| {
-            it.list.version == version && (it.changes.is_empty() || !is_filer)
+        let is_current = |snapshot: &&Arc<Snapshot>| {
+            snapshot.list.version == version && (snapshot.changes.is_empty() || !is_filer)
         };
         if let Some(snapshot) = latest.snapshot.as_ref().filter(is_current) {
             return Ok(Arc::clone(snapshot));
         }
-        let mut all = Vec::new();
-        findings.for_each(|finding| all.push(finding.clone())).await;
-        let count = all.len();
+
+        let mut all_findings = Vec::new();
+        findings.for_each(|finding| all_findings.push(finding.clone())).await;
+        let count = all_findings.len();
         let filings = findings.filings().all().clone();
-        let (records, stamp) = (self.replica.read().clone(), findings.stamp());
+        let records = self.replica.read().clone();
+        let stamp = findings.stamp();
         let version = inputs ^ records.digest();
+
         let background_severity = self.background_severity();
         let records_growth = self.records_growth();
         let build = move || {
             let settings = Settings { chains: &chains, background_severity, records_growth };
-            Snapshot::with_settings(&all, &filings, settings, records, stamp)
+            Snapshot::with_settings(&all_findings, &filings, settings, records, stamp)
         };
         let mut snapshot = threads.run_blocking(build).await.map_err(rpc::Error::rejected)?;
+
         snapshot.list.version = version;
         if is_filer {
             self.replica.write(std::mem::take(&mut snapshot.changes)).await?;
             snapshot.list.version = inputs ^ snapshot.digest();
         }
-        let (snapshot, finished) = (Arc::new(snapshot), clock.now());
+
+        let snapshot = Arc::new(snapshot);
+        let finished = clock.now();
         let cost = grouping_cost(count, finished - started);
         *latest = Latest { snapshot: Some(Arc::clone(&snapshot)), finished, cost };
         *lock(&self.published) = Some(Arc::clone(&snapshot));
@@ -271,15 +290,20 @@ impl IncidentService {
         if matches!(action, Action::Annotate(_)) {
             self.check_investigations()?;
         }
+
         let mut latest = self.latest.lock().await;
-        let (snapshot, findings) = (self.refresh(&mut latest).await?, &self.deps.findings);
+        let snapshot = self.refresh(&mut latest).await?;
+        let findings = &self.deps.findings;
         let effects = match snapshot.plan(id, action, author, findings.stamp()) {
             Ok(effects) => effects,
             Err(error) => return Ok(Err(error)),
         };
+
         // The author's next read must show the action.
-        (latest.finished, latest.cost) = Default::default();
+        latest.finished = Duration::ZERO;
+        latest.cost = Duration::ZERO;
         *lock(&self.published) = None;
+
         let outcome = Outcome::of(&effects);
         // The records come first, so that the findings stay together if they are closed.
         self.replica.write(effects.records).await?;
@@ -344,11 +368,13 @@ impl IncidentService {
     }
 
     async fn history(&self, id: IncidentId, offset: u64) -> Result<IncidentResponse, rpc::Error> {
-        let published = lock(&self.published).clone().filter(|it| it.list.resolve(id).is_some());
+        let published =
+            lock(&self.published).clone().filter(|snapshot| snapshot.list.resolve(id).is_some());
         let snapshot = match published {
             Some(snapshot) if self.latest.try_lock().is_err() => snapshot,
             _ => self.snapshot().await?,
         };
+
         let Some(incident) = snapshot.list.resolve(id) else {
             return Ok(IncidentResponse::Refused(incidents::Error::UnknownIncident(id)));
         };
@@ -374,6 +400,7 @@ impl IncidentService {
             Principal::Operator { name, .. } => Some(Text::from(name.as_str())),
             _ => None,
         };
+
         match request {
             IncidentRequest::List { known } => self.list(ListFormat::Plain, known).await,
             IncidentRequest::AnnotatedList { known } => {

@@ -14,27 +14,34 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Replicates until the store fails.
 pub(super) async fn run(service: &IncidentService) -> rpc::Error {
-    let (replica, deps) = (&service.replica, &service.deps);
+    let IncidentService { replica, deps, .. } = service;
     // The digest that each peer was last brought up to.
     let mut synced: BTreeMap<u64, u64> = BTreeMap::new();
     let mut obsolete = BTreeSet::new();
-    let (mut repaired_at, mut swept_at) = (deps.clock.now(), deps.clock.now());
+    let mut repaired_at = deps.clock.now();
+    let mut swept_at = deps.clock.now();
+
     loop {
         tokio::time::sleep(TICK).await;
         if !service.is_enabled() {
             continue;
         }
-        let (now, mut peers) = (deps.clock.now(), deps.view.live_peers());
+
+        let now = deps.clock.now();
+        let mut peers = deps.view.live_peers();
         // A peer that was down may have lost its disk.
         synced.retain(|node, _| peers.iter().any(|peer| peer.node == *node));
         let unsent = replica.take_unsent();
         join_all(peers.iter().map(|peer| send(service, peer, &unsent))).await;
+
         if now >= swept_at + SWEEP_INTERVAL {
-            (synced, swept_at) = (BTreeMap::new(), now);
+            synced.clear();
+            swept_at = now;
             if let Err(error) = sweep(service, &mut obsolete).await {
                 return error;
             }
         }
+
         if now >= repaired_at + REPAIR_INTERVAL && !replica.read().is_empty() {
             let digest = replica.read().digest();
             peers.retain(|peer| synced.get(&peer.node) != Some(&digest));
@@ -77,11 +84,15 @@ async fn repair(
     let IncidentResponse::Buckets(buckets) = call(service, peer, request).await? else {
         return None;
     };
+
     let records: Vec<Record> = {
-        let all = service.replica.read();
-        let differing = buckets.into_iter().flat_map(|bucket| all.bucket(bucket));
+        let records = service.replica.read();
+        let differing = buckets.into_iter().flat_map(|bucket| records.bucket(bucket));
         // The peer may already have removed the obsolete ones.
-        differing.filter(|(key, _)| !obsolete.contains(key)).map(|(_, it)| it.clone()).collect()
+        differing
+            .filter(|(key, _)| !obsolete.contains(key))
+            .map(|(_, record)| record.clone())
+            .collect()
     };
     send(service, peer, &records).await.map(|()| peer.node)
 }
