@@ -23,11 +23,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 
+struct FileName {
+    stem: &'static str,
+    extension: &'static str,
+}
+
 /// The name of the file with the [`History`].
-const HISTORY: (&str, &str) = ("gaps", "json");
+const HISTORY: FileName = FileName { stem: "gaps", extension: "json" };
 
 /// The name of the file with the [`Inventory`]. Its extension is the version of its format.
-const INVENTORY: (&str, &str) = ("inventory", "v1");
+const INVENTORY: FileName = FileName { stem: "inventory", extension: "v1" };
+
+/// The unreadable files that warnings and search results name.
+const MAX_NAMED_UNREADABLE: usize = 3;
 
 pub(crate) const SEALING: &str = "seal or delete segments";
 pub(crate) const NOT_ARCHIVED: &str = "some records could not be archived";
@@ -100,6 +108,12 @@ struct State {
     problems: BTreeMap<&'static str, String>,
 }
 
+/// The journals and segments in the directory.
+struct Listing {
+    entries: BTreeMap<String, Entry>,
+    unreadable: Vec<String>,
+}
+
 #[derive(Default)]
 pub(crate) struct Totals {
     pub bytes: u64,
@@ -152,9 +166,40 @@ impl Catalog {
         if self.is_loaded() {
             return Ok(());
         }
+
+        let Listing { entries, unreadable } = self.read_directory()?;
+        self.load_inventory();
+        let saved = self.dir.read(HISTORY.stem, HISTORY.extension).ok();
+        let saved: History =
+            saved.and_then(|json| serde_json::from_slice(&json).ok()).unwrap_or_default();
+
+        let mut state = lock(&self.state);
+        let recent = std::mem::replace(&mut state.history, saved.clone());
+        state.is_loaded = true;
+        state.entries = entries;
+        state.unreadable = unreadable;
+        state.saved = saved;
+        drop(state);
+
+        // What the previous process had yet to write is lost.
+        self.end_stall(false);
+        // Keep what this process has recorded before the history was loaded.
+        for (reason, times) in &recent.gaps {
+            self.add_gap(reason, *times);
+        }
+        if let Some(times) = recent.unwritten {
+            self.add_unwritten(times);
+        }
+        Ok(())
+    }
+
+    /// Describes the journals and segments, loads the gap marker, and deletes what a crash left.
+    fn read_directory(&self) -> Result<Listing> {
         let files = self.dir.list().map_err(reason)?;
-        let (mut entries, mut unreadable) = (BTreeMap::new(), Vec::new());
+        let mut entries = BTreeMap::new();
+        let mut unreadable = Vec::new();
         let has = |id: &str, extension| self.dir.path(id, extension).exists();
+
         for (id, extension) in files {
             let info = match &*extension {
                 SEGMENT => self.read_info(&id),
@@ -169,32 +214,22 @@ impl Catalog {
                 }
                 _ => continue,
             };
-            let (is_pending, is_uploaded) = (has(&id, PENDING), has(&id, UPLOADED));
-            let checked = self.read_digest(&id, CHECKED);
-            let parsed = self.read_digest(&id, PARSED);
+
             match info {
-                Ok(it) => {
-                    _ = entries.insert(
-                        id,
-                        Entry { is_pending, is_uploaded, checked, parsed, ..Entry::new(it) },
-                    )
+                Ok(info) => {
+                    let entry = Entry {
+                        is_pending: has(&id, PENDING),
+                        is_uploaded: has(&id, UPLOADED),
+                        checked: self.read_digest(&id, CHECKED),
+                        parsed: self.read_digest(&id, PARSED),
+                        ..Entry::new(info)
+                    };
+                    entries.insert(id, entry);
                 }
                 Err(error) => unreadable.push(format!("{id}.{extension} is unreadable: {error}")),
             }
         }
-        self.load_inventory();
-        let saved = self.dir.read(HISTORY.0, HISTORY.1).ok();
-        let saved: History =
-            saved.and_then(|it| serde_json::from_slice(&it).ok()).unwrap_or_default();
-        let mut state = lock(&self.state);
-        let recent = std::mem::replace(&mut state.history, saved.clone());
-        (state.is_loaded, state.entries, state.unreadable, state.saved) =
-            (true, entries, unreadable, saved);
-        drop(state);
-        self.end_stall(false);
-        recent.gaps.iter().for_each(|(reason, times)| self.add_gap(reason, *times));
-        recent.unwritten.inspect(|times| self.add_unwritten(*times));
-        Ok(())
+        Ok(Listing { entries, unreadable })
     }
 
     fn read_digest(&self, id: &str, extension: &str) -> u64 {
@@ -206,7 +241,8 @@ impl Catalog {
         let file = self.dir.open(id).map_err(reason)?;
         let bytes = file.reader.size();
         let mut info = read::info(&SerializedFileReader::new(file).map_err(reason)?)?;
-        (info.id, info.bytes) = (id.to_owned(), bytes);
+        info.id = id.to_owned();
+        info.bytes = bytes;
         Ok(info)
     }
 
@@ -226,13 +262,25 @@ impl Catalog {
         entries.map(|(_, entry)| entry).filter_map(visit).take(limit).collect()
     }
 
+    /// Maps all entries, oldest first, and omits those for which `visit` returns `None`.
+    pub fn select_all<T>(&self, visit: impl FnMut(&Entry) -> Option<T>) -> Vec<T> {
+        self.select("", usize::MAX, visit)
+    }
+
+    /// Returns the first value that `visit` returns, starting with the oldest entry.
+    fn select_first<T>(&self, visit: impl FnMut(&Entry) -> Option<T>) -> Option<T> {
+        self.select("", 1, visit).pop()
+    }
+
     /// Returns the description of the oldest entry for which `predicate` holds.
     pub fn first(&self, predicate: impl Fn(&Entry) -> bool) -> Option<SegmentInfo> {
-        self.select("", 1, |entry| predicate(entry).then(|| entry.info.clone())).pop()
+        self.select_first(|entry| predicate(entry).then(|| entry.info.clone()))
     }
 
     fn update(&self, id: &str, change: impl FnOnce(&mut Entry)) {
-        lock(&self.state).entries.get_mut(id).map(change);
+        if let Some(entry) = lock(&self.state).entries.get_mut(id) {
+            change(entry);
+        }
     }
 
     pub fn totals(&self) -> Totals {
@@ -263,7 +311,7 @@ impl Catalog {
 
     pub fn problems(&self) -> Vec<String> {
         let state = lock(&self.state);
-        let unreadable = state.unreadable.iter().take(3).map(|problem| {
+        let unreadable = state.unreadable.iter().take(MAX_NAMED_UNREADABLE).map(|problem| {
             format!("in the archive, {problem}; restore it from a copy or move it away")
         });
         state.problems.values().cloned().chain(unreadable).collect()
@@ -283,16 +331,16 @@ impl Catalog {
     /// Forgets the unwritten records, or turns them into a gap if they have not been written.
     pub fn end_stall(&self, is_written: bool) {
         let unwritten = lock(&self.state).history.unwritten.take();
-        if let Some(times) = unwritten.filter(|_| !is_written) {
+        if !is_written && let Some(times) = unwritten {
             self.add_gap(NOT_ARCHIVED, times);
         }
     }
 
     /// Returns whether the record at this offset is stored, and if so whether it awaits analysis.
     pub fn find(&self, source: u64, offset: u64) -> Option<bool> {
-        let has_it =
-            |it: &Entry| it.info.coverage.contains(source, offset).then_some(it.is_pending);
-        self.select("", 1, has_it).pop()
+        self.select_first(|entry| {
+            entry.info.coverage.contains(source, offset).then_some(entry.is_pending)
+        })
     }
 
     /// Counts records that were analyzed but are not in the archive.
@@ -305,22 +353,28 @@ impl Catalog {
 
     pub fn gaps(&self) -> Vec<(String, TimeRange)> {
         let state = lock(&self.state);
-        let unreadable = state.unreadable.iter().take(3).map(|it| (it.clone(), TimeRange::ALL));
-        let unwritten =
-            state.history.unwritten.map(|it| ("some records are not written yet".into(), it));
-        state.history.gaps.clone().into_iter().chain(unreadable).chain(unwritten).collect()
+        let mut gaps = Vec::from_iter(state.history.gaps.clone());
+        for problem in state.unreadable.iter().take(MAX_NAMED_UNREADABLE) {
+            gaps.push((problem.clone(), TimeRange::ALL));
+        }
+        if let Some(times) = state.history.unwritten {
+            gaps.push(("some records are not written yet".into(), times));
+        }
+        gaps
     }
 
     pub fn save_history(&self) -> Result<()> {
         self.update_gap_marker();
 
         let state = lock(&self.state);
-        let Some(history) = Some(state.history.clone()).filter(|it| *it != state.saved) else {
+        if state.history == state.saved {
             return Ok(());
-        };
+        }
+        let history = state.history.clone();
         drop(state);
+
         let json = serde_json::to_vec(&history).map_err(reason)?;
-        self.dir.write(HISTORY.0, HISTORY.1, &json).map_err(reason)?;
+        self.dir.write(HISTORY.stem, HISTORY.extension, &json).map_err(reason)?;
         lock(&self.state).saved = history;
         Ok(())
     }
@@ -351,7 +405,7 @@ impl Catalog {
 
     /// The other nodes have the same knowledge, so the next survey replaces an unreadable file.
     fn load_inventory(&self) {
-        let Ok(saved) = self.dir.read(INVENTORY.0, INVENTORY.1) else { return };
+        let Ok(saved) = self.dir.read(INVENTORY.stem, INVENTORY.extension) else { return };
         match serde_json::from_slice(&saved) {
             Ok(inventory) => *lock(&self.inventory) = inventory,
             Err(error) => tracing::warn!(%error, "rebuilding the archive's unreadable inventory"),
@@ -366,7 +420,7 @@ impl Catalog {
         let json = serde_json::to_vec(&*inventory).map_err(reason)?;
         drop(inventory);
 
-        let written = self.dir.write(INVENTORY.0, INVENTORY.1, &json);
+        let written = self.dir.write(INVENTORY.stem, INVENTORY.extension, &json);
         lock(&self.inventory).has_unsaved_changes |= written.is_err();
         written.map_err(reason)
     }
@@ -378,11 +432,14 @@ impl Catalog {
         if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             return Err(format!("{id:?} is not the ID of a segment"));
         }
+
         // This copy may replace a damaged segment, so apply parsers and erasures again.
         self.dir.remove(id, PARSED).map_err(reason)?;
         self.dir.remove(id, CHECKED).map_err(reason)?;
         self.dir.write(id, SEGMENT, &content).map_err(reason)?;
-        (info.id, info.bytes) = (id.to_owned(), content.len() as u64);
+
+        info.id = id.to_owned();
+        info.bytes = content.len() as u64;
         let mut state = lock(&self.state);
         state.entries.insert(id.to_owned(), Entry::new(info));
         // The copy may have replaced a damaged file.
@@ -408,14 +465,12 @@ impl Catalog {
     /// Marks a segment as uploaded, unless it has been replaced by one of another size meanwhile.
     pub fn mark_uploaded(&self, id: &str, rows: u64, bytes: u64) -> Result<()> {
         let _exclusive = lock(&self.rewriting);
-        if self
-            .first(|entry| {
-                entry.info.id == id && entry.info.rows == rows && entry.info.bytes == bytes
-            })
-            .is_none()
-        {
+        let is_unchanged =
+            |Entry { info, .. }: &Entry| info.id == id && info.rows == rows && info.bytes == bytes;
+        if self.first(is_unchanged).is_none() {
             return Ok(());
         }
+
         self.dir.write(id, UPLOADED, &[]).map_err(reason)?;
         self.update(id, |entry| entry.is_uploaded = true);
         Ok(())
@@ -430,21 +485,18 @@ impl Catalog {
     /// Deletes the oldest segments while they are older than `expiry` or exceed `max_bytes`.
     /// Journals do not count, because they shrink when they are sealed.
     pub fn retain(&self, expiry: Timestamp, max_bytes: u64, has_bucket: bool) -> Result<()> {
-        let sizes = self.select("", usize::MAX, |it| it.info.is_sealed.then_some(it.info.bytes));
+        let sizes = self.select_all(|entry| entry.info.is_sealed.then_some(entry.info.bytes));
         let mut bytes: u64 = sizes.iter().sum();
         let expiry = if lock(&self.state).is_held { TimeRange::ALL.from } else { expiry };
+
         while let Some(Entry { info, is_pending, is_uploaded, .. }) =
-            self.select("", 1, |it| it.info.is_sealed.then(|| it.clone())).pop()
+            self.select_first(|entry| entry.info.is_sealed.then(|| entry.clone()))
             && (info.created < expiry || bytes > max_bytes)
         {
-            for extension in [SEGMENT, PENDING, UPLOADED, CHECKED, PARSED] {
-                self.dir.remove(&info.id, extension).map_err(reason)?;
-            }
+            self.delete(&info)?;
             bytes = bytes.saturating_sub(info.bytes);
-            let mut state = lock(&self.state);
-            state.entries.remove(&info.id);
-            state.history.deleted_until = state.history.deleted_until.max(Some(info.created));
-            drop(state);
+
+            // Only a segment's origin reports its deletion.
             let Some(times) = info.times.filter(|_| info.origin == self.node) else { continue };
             self.add_gap("records were deleted by retention", times);
             let rows_if = |condition: bool| if condition { info.rows } else { 0 };
@@ -452,6 +504,17 @@ impl Catalog {
             let is_early = if has_bucket { !is_uploaded } else { info.created >= expiry };
             self.losses.record(Loss::ArchiveRecordEvicted, rows_if(is_early));
         }
+        Ok(())
+    }
+
+    fn delete(&self, info: &SegmentInfo) -> Result<()> {
+        for extension in [SEGMENT, PENDING, UPLOADED, CHECKED, PARSED] {
+            self.dir.remove(&info.id, extension).map_err(reason)?;
+        }
+
+        let mut state = lock(&self.state);
+        state.entries.remove(&info.id);
+        state.history.deleted_until = state.history.deleted_until.max(Some(info.created));
         Ok(())
     }
 }

@@ -86,6 +86,7 @@ pub async fn export(
         let ArchiveResponse::Segments { segments, has_more, .. } = response else {
             return Err(Error::unexpected(&"to an export"));
         };
+
         ids.extend(segments.into_iter().map(|info| info.id));
         if !has_more {
             return Ok(ids);
@@ -95,16 +96,23 @@ pub async fn export(
 
 /// Downloads a segment as plain Parquet. It waits for one that is still being written.
 pub async fn fetch(transport: &Transport, address: &str, id: &str) -> Result<Vec<u8>, Error> {
-    let (mut content, mut expected, mut waits) = (Vec::new(), None, 0);
+    let mut content = Vec::new();
+    let mut expected = None;
+    let mut waits = 0;
+
     while expected != Some(content.len() as u64) {
         let request = ArchiveRequest::Fetch { id: id.to_owned(), offset: content.len() as u64 };
-        match rpc::call::<Archive>(transport, address, &request, CALL_TIMEOUT).await? {
+        let response = rpc::call::<Archive>(transport, address, &request, CALL_TIMEOUT).await?;
+        if let ArchiveResponse::Part(_, size) = response {
+            let previous_size = expected.replace(size);
             // The segment was rewritten between two parts.
-            ArchiveResponse::Part(_, size)
-                if expected.replace(size).is_some_and(|it| it != size) =>
-            {
+            if previous_size.is_some_and(|previous| previous != size) {
                 content.clear();
+                continue;
             }
+        }
+
+        match response {
             ArchiveResponse::Part(part, _) if !part.is_empty() => content.extend(part),
             ArchiveResponse::Pending if waits < MAX_WAITS => {
                 waits += 1;
@@ -135,6 +143,7 @@ pub(crate) async fn run(
     let mut may_time_out = !matches!(job, Job::Scan(_) | Job::ExtendedScan(..));
     let mut request = ArchiveRequest::Start(id, job);
     let mut document = Vec::new();
+
     loop {
         match rpc::call::<Archive>(transport, address, &request, CALL_TIMEOUT).await {
             Ok(ArchiveResponse::Pending) => {}
@@ -149,6 +158,7 @@ pub(crate) async fn run(
             Err(Error::OutcomeUnknown(_)) if may_time_out => {}
             result => return result,
         }
-        (request, may_time_out) = (ArchiveRequest::Poll(id), false);
+        request = ArchiveRequest::Poll(id);
+        may_time_out = false;
     }
 }

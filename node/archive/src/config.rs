@@ -1,10 +1,13 @@
 //! The `[archive]` section of a node's configuration.
 
+use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// The largest journal that may be sealed at once, in MiB.
 pub const MAX_SEAL_MB: u64 = 64;
+
+const DEFAULT_MAX_BYTES: u64 = 10_000_000_000;
 
 /// The `[archive]` section.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -66,7 +69,8 @@ impl Default for ArchiveConfig {
 impl ArchiveConfig {
     pub fn check(&self) -> Result<(), String> {
         let bucket = self.bucket.as_ref();
-        let endpoint = bucket.and_then(|it| it.endpoint.as_deref());
+        let endpoint = bucket.and_then(|bucket| bucket.endpoint.as_deref());
+
         let problem = if self.retention_days == 0 || self.seal_secs == 0 {
             "`retention_days` and `seal_secs` must be at least 1"
         } else if !(1..=MAX_SEAL_MB).contains(&self.seal_mb) {
@@ -75,9 +79,9 @@ impl ArchiveConfig {
             "`max_gb` must be positive"
         } else if !self.enabled && !self.low_priority.is_empty() {
             "`low_priority` needs an enabled archive"
-        } else if bucket.is_some_and(|it| it.location().is_none()) {
+        } else if bucket.is_some_and(|bucket| bucket.location().is_none()) {
             "`bucket.url` must have the form s3://BUCKET/PREFIX"
-        } else if endpoint.is_some_and(|it| !host::http::is_safe(it)) {
+        } else if endpoint.is_some_and(|endpoint| !host::http::is_safe(endpoint)) {
             "`bucket.endpoint` must use HTTPS, unless it is on this machine"
         } else {
             return Ok(());
@@ -92,9 +96,17 @@ impl ArchiveConfig {
         })
     }
 
+    /// Returns the creation time before which a segment has outlived its retention.
+    pub(crate) fn expiry(&self, now: Timestamp) -> Timestamp {
+        now.plus_secs(-86_400.0 * f64::from(self.retention_days))
+    }
+
     /// Returns the size limit on a file system of `disk` bytes.
     pub(crate) fn max_bytes(&self, disk: u64) -> u64 {
-        self.max_gb.map_or((disk / 4).min(10_000_000_000), |size| (size * 1e9) as u64)
+        match self.max_gb {
+            Some(gigabytes) => (gigabytes * 1e9) as u64,
+            None => (disk / 4).min(DEFAULT_MAX_BYTES),
+        }
     }
 }
 
@@ -102,6 +114,7 @@ impl BucketConfig {
     /// Returns the bucket's name and the prefix.
     pub fn location(&self) -> Option<(&str, &str)> {
         let rest = self.url.strip_prefix("s3://")?;
-        Some(rest.split_once('/').unwrap_or((rest, ""))).filter(|(name, _)| !name.is_empty())
+        let (name, prefix) = rest.split_once('/').unwrap_or((rest, ""));
+        (!name.is_empty()).then_some((name, prefix))
     }
 }

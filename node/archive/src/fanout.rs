@@ -2,10 +2,11 @@
 
 use crate::client::{self, CALL_TIMEOUT};
 use crate::message::{ArchiveRequest, ArchiveResponse, Gaps, Scan, Selection, Task};
-use crate::scan::{Scanner, Selector};
+use crate::scan::{ScanError, Scanner, Selector};
 use crate::segment::SegmentInfo;
 use crate::{Archive, Member};
 use cluster::rpc;
+use detection::rules::RuleSet;
 use domain::mutants::{Mutant, is_live};
 use domain::{Timestamp, lock};
 use futures_util::future::join_all;
@@ -32,32 +33,38 @@ const LIVENESS_INTERVAL: Duration = Duration::from_millis(100);
 
 const UNREACHABLE: &str = "the node is unreachable";
 
-const DEADLINE: &str = "the search reached its deadline; narrow it or raise its timeout";
-
 type Result<T> = std::result::Result<T, String>;
 
 /// The segments that each node scans.
 #[derive(Default)]
 struct Plan {
-    parts: Vec<(Member, Vec<Task>)>,
-
+    parts: Vec<Part>,
     missing: Vec<Gap>,
+}
+
+/// One node's share of a [`Plan`].
+struct Part {
+    member: Member,
+    tasks: Vec<Task>,
 }
 
 /// Assigns each byte range to one segment, and each segment to one node: preferably its origin.
 pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, Vec<Task>> {
-    let mut all = Vec::new();
+    let mut copies = Vec::new();
     for (node, segments) in listed {
-        all.extend(segments.into_iter().map(|info| (node, info)));
+        copies.extend(segments.into_iter().map(|info| (node, info)));
     }
-    all.sort_by_cached_key(|(node, info)| (info.id.clone(), *node != info.origin));
-    let (mut covered, mut tasks) = (Coverage::default(), BTreeMap::<String, Vec<Task>>::new());
-    for (node, info) in all {
+    copies.sort_by_cached_key(|(node, info)| (info.id.clone(), *node != info.origin));
+
+    let mut covered = Coverage::default();
+    let mut tasks = BTreeMap::<String, Vec<Task>>::new();
+    for (node, info) in copies {
         if is_live(Mutant::CopiesCountTwice) {
             covered = Coverage::default();
         }
         let own = covered.claim(&info.coverage);
         let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
+
         // A journal may have grown by the time that it is scanned.
         let only = (!info.is_sealed || own != info.coverage).then_some(own);
         let task = Task { id: info.id, times, rows: info.rows, only };
@@ -71,13 +78,16 @@ fn add_gaps(missing: &mut Vec<Gap>, node: &str, gaps: Gaps, range: TimeRange) {
     if is_live(Mutant::SearchHidesGap) {
         return;
     }
+
     let mut by_reason: BTreeMap<String, TimeRange> = BTreeMap::new();
     for (reason, times) in gaps {
         if let Some(times) = times.intersection(range) {
-            by_reason.entry(reason).and_modify(|it| *it = it.hull(times)).or_insert(times);
+            by_reason.entry(reason).and_modify(|known| *known = known.hull(times)).or_insert(times);
         }
     }
-    for gap in by_reason.into_iter().map(|(reason, times)| Gap::new(node, times, reason)) {
+
+    for (reason, times) in by_reason {
+        let gap = Gap::new(node, times, reason);
         if !missing.contains(&gap) {
             missing.push(gap);
         }
@@ -95,21 +105,23 @@ impl Archive {
         request: &SearchRequest,
     ) -> Result<SearchResponse> {
         let deadline = self.deadline(request.timeout_secs);
-        let search = Search::new(request, self.deps.clock.wall()).map_err(|it| it.0)?;
+        let search = Search::new(request, self.deps.clock.wall()).map_err(|error| error.0)?;
         let mut plan = self.plan(search.goal.range).await;
 
         let selection = Selection::Query(request.query.clone());
         let found = self.execute(&mut plan, &selection, &search.goal, deadline).await;
         // The records of a removed site can still be searched.
-        let is_unknown = |site: &&String| self.deps.view.site_routes(site).is_empty();
-        if let Some(site) = request.site.as_ref().filter(is_unknown).filter(|_| found.searched == 0)
+        if let Some(site) = &request.site
+            && self.deps.view.site_routes(site).is_empty()
+            && found.searched == 0
         {
             return Err(format!("there is no site {site}; see `watchfire site list`"));
         }
+
         let tables = self.deps.rules.current().context.current();
         spawn_blocking(move || search.respond(found, plan.missing, &|events| tables.enrich(events)))
             .await
-            .map_err(|it| it.to_string())
+            .map_err(|error| error.to_string())
     }
 
     /// Pages through the events that the subject needs, in order of time.
@@ -118,11 +130,15 @@ impl Archive {
         request: BacktestRequest,
     ) -> Result<BacktestReport> {
         let BacktestRequest { subject, since, until, timeout_secs } = request;
-        let (deadline, now) = (self.deadline(timeout_secs), self.deps.clock.wall());
-        let range = TimeRange::parse(since.as_deref(), until.as_deref(), now).map_err(|it| it.0)?;
+        let deadline = self.deadline(timeout_secs);
+        let now = self.deps.clock.wall();
+        let range =
+            TimeRange::parse(since.as_deref(), until.as_deref(), now).map_err(|error| error.0)?;
         let mut backtest =
-            Backtest::new(&subject, &self.deps.rules.current()).map_err(|it| it.0)?;
-        let (mut plan, selection) = (self.plan(range).await, Selection::Backtest(subject));
+            Backtest::new(&subject, &self.deps.rules.current()).map_err(|error| error.0)?;
+
+        let mut plan = self.plan(range).await;
+        let selection = Selection::Backtest(subject);
         let mut goal = Goal::page(range, BACKTEST_PAGE);
         loop {
             let page = self.execute(&mut plan, &selection, &goal, deadline).await;
@@ -132,11 +148,13 @@ impl Archive {
                 backtest
             };
             backtest = spawn_blocking(feed).await.map_err(|error| error.to_string())?;
+
             let Some(last) = last else { break };
             goal.after = Some(last);
             if self.deps.clock.now() >= deadline {
-                let rest = TimeRange { from: Timestamp::from_micros(last.0), ..range };
-                plan.missing.push(Gap::new("all nodes", rest, DEADLINE));
+                let (last_micros, ..) = last;
+                let rest = TimeRange { from: Timestamp::from_micros(last_micros), ..range };
+                plan.missing.push(Gap::new("all nodes", rest, ScanError::Deadline.to_string()));
                 break;
             }
         }
@@ -151,6 +169,7 @@ impl Archive {
         if member.name == self.deps.name {
             return self.serve(request).await;
         }
+
         let transport = &self.deps.transport;
         let call = rpc::call::<Self>(transport, &member.address, &request, CALL_TIMEOUT);
         tokio::select! {
@@ -174,39 +193,43 @@ impl Archive {
         member: &Member,
         range: TimeRange,
     ) -> Result<(Vec<SegmentInfo>, Gaps)> {
-        let mut all: Vec<SegmentInfo> = Vec::new();
+        let mut listed: Vec<SegmentInfo> = Vec::new();
         loop {
-            let after = all.last().map(|info| info.id.clone()).unwrap_or_default();
+            let after = listed.last().map(|info| info.id.clone()).unwrap_or_default();
             let request = ArchiveRequest::List { range, after, has_coverage: true };
             let ArchiveResponse::Segments { segments, gaps, has_more } =
                 self.call(member, request).await?
             else {
                 return Err("it sent an unexpected response".into());
             };
-            all.extend(segments);
+            listed.extend(segments);
             if !has_more {
-                return Ok((all, gaps));
+                return Ok((listed, gaps));
             }
         }
     }
 
+    /// Asks all members for their segments in `range`, and decides which of them scans each.
     async fn plan(self: &Arc<Self>, range: TimeRange) -> Plan {
-        let (mut plan, members) = (Plan::default(), (self.deps.members)());
+        let mut plan = Plan::default();
+        let members = (self.deps.members)();
         let listings = join_all(members.iter().map(|member| self.list(member, range)));
         let (results, losses) = tokio::join!(listings, self.losses(&members, range));
         for (origin, gaps) in losses {
             add_gaps(&mut plan.missing, &origin, gaps, range);
         }
 
-        let all = || results.iter().flatten().flat_map(|(segments, _)| segments);
+        let all_segments = || results.iter().flatten().flat_map(|(segments, _)| segments);
         let is_member = |name: &str| members.iter().any(|member| member.name == name);
-        for origin in BTreeSet::from_iter(all().map(|it| &it.origin).filter(|it| !is_member(it))) {
+        let origins: BTreeSet<&String> = all_segments().map(|info| &info.origin).collect();
+        for origin in origins.into_iter().filter(|origin| !is_member(origin)) {
             let reason =
                 "the node has left the cluster, and only its copied segments were searched";
             plan.missing.push(Gap::new(origin, range, reason));
         }
-        let copied = |name: &str| all().filter(|info| info.origin == name).count() as u64;
+        let copied = |name: &str| all_segments().filter(|info| info.origin == name).count() as u64;
         let copies: Vec<u64> = members.iter().map(|member| copied(&member.name)).collect();
+
         let mut listed = Vec::new();
         for ((member, result), copies) in members.iter().zip(results).zip(copies) {
             let (segments, gaps) = result.unwrap_or_else(|mut reason| {
@@ -220,12 +243,17 @@ impl Archive {
             add_gaps(&mut plan.missing, &member.name, gaps, range);
             listed.push((&*member.name, segments));
         }
+
         let mut tasks = assign(listed);
-        plan.parts
-            .extend(members.iter().filter_map(|it| Some((it.clone(), tasks.remove(&it.name)?))));
+        for member in members {
+            if let Some(tasks) = tasks.remove(&member.name) {
+                plan.parts.push(Part { member, tasks });
+            }
+        }
         plan
     }
 
+    /// Runs all parts at once and merges their results. What fails is added to `plan.missing`.
     async fn execute(
         self: &Arc<Self>,
         plan: &mut Plan,
@@ -234,28 +262,39 @@ impl Archive {
         deadline: Duration,
     ) -> Collector {
         let timeout_ms = deadline.saturating_sub(self.deps.clock.now()).as_millis() as u64;
-        let run = async |(member, tasks): &(Member, Vec<Task>)| {
-            let (selection, goal) = (selection.clone(), goal.clone());
-            let scan = Scan { selection, goal, tasks: tasks.clone(), timeout_ms };
-            if member.name == self.deps.name {
-                return self.scan(scan).await;
-            }
-            tokio::select! {
-                found = client::scan(&self.deps.transport, &member.address, scan) => {
-                    found.map_err(describe)
-                }
-                reason = self.failure_of(member) => Err(reason),
-            }
-        };
-        let (results, mut all) = (join_all(plan.parts.iter().map(run)).await, Collector::default());
-        for ((member, tasks), result) in plan.parts.iter().zip(results) {
+        let scans = plan.parts.iter().map(|Part { member, tasks }| {
+            let scan = Scan {
+                selection: selection.clone(),
+                goal: goal.clone(),
+                tasks: tasks.clone(),
+                timeout_ms,
+            };
+            self.scan_on(member, scan)
+        });
+        let results = join_all(scans).await;
+
+        let mut merged = Collector::default();
+        for (Part { member, tasks }, result) in plan.parts.iter().zip(results) {
             let (found, gaps) = result.unwrap_or_else(|reason| {
-                (Collector::default(), tasks.iter().map(|it| (reason.clone(), it.times)).collect())
+                let gaps = tasks.iter().map(|task| (reason.clone(), task.times)).collect();
+                (Collector::default(), gaps)
             });
-            all.merge(goal, found);
+            merged.merge(goal, found);
             add_gaps(&mut plan.missing, &member.name, gaps, goal.range);
         }
-        all
+        merged
+    }
+
+    async fn scan_on(self: &Arc<Self>, member: &Member, scan: Scan) -> Result<(Collector, Gaps)> {
+        if member.name == self.deps.name {
+            return self.scan(scan).await;
+        }
+        tokio::select! {
+            found = client::scan(&self.deps.transport, &member.address, scan) => {
+                found.map_err(describe)
+            }
+            reason = self.failure_of(member) => Err(reason),
+        }
     }
 
     pub(crate) async fn scan(self: &Arc<Self>, scan: Scan) -> Result<(Collector, Gaps)> {
@@ -263,13 +302,15 @@ impl Archive {
         let deadline = self.deps.clock.now() + limit;
         let permit = timeout(limit, Arc::clone(&self.scans).acquire_owned()).await;
         let permit = permit.map_err(|_| "it is busy with other searches")?;
+
         // The threads stop when this future is dropped.
-        let (archive, caller) = (Arc::clone(self), Arc::new(()));
-        let is_wanted = Arc::downgrade(&caller);
+        let caller = Arc::new(());
+        let weak_caller = Arc::downgrade(&caller);
+        let archive = Arc::clone(self);
         let work = move || {
-            let is_late = || archive.deps.clock.now() >= deadline || is_wanted.strong_count() == 0;
-            let result = archive
-                .scan_blocking(scan, &|| if is_late() { Err(DEADLINE.into()) } else { Ok(()) });
+            let must_stop =
+                || archive.deps.clock.now() >= deadline || weak_caller.strong_count() == 0;
+            let result = archive.scan_blocking(scan, &must_stop);
             drop(permit);
             result
         };
@@ -279,55 +320,72 @@ impl Archive {
     fn scan_blocking(
         &self,
         Scan { selection, goal, mut tasks, .. }: Scan,
-        check: &(dyn Fn() -> Result<()> + Sync),
+        must_stop: &(dyn Fn() -> bool + Sync),
     ) -> Result<(Collector, Gaps)> {
         self.check_searchable()?;
         let rules = self.deps.rules.current();
-        let filter = |text: &str| Query::parse(text).and_then(|it| Filter::compile(&it));
-        let selector = match selection {
-            Selection::Query(text) => filter(&text).map(Selector::Filter),
-            Selection::Backtest(subject) => {
-                Backtest::new(&subject, &rules).and_then(|it| match it.prefilter() {
-                    Some(prefilter) => Ok(Selector::Events(Box::new(prefilter))),
-                    None => filter("").map(Selector::Filter),
-                })
-            }
-        };
-        let selector = selector.map_err(|error| error.0)?;
+        let selector = compile(selection, &rules)?;
+
         // Once the page is full, the later segments need only be counted.
         tasks.sort_by_key(|task| goal.rank_span(task.times));
         let threads = platform::task::cores().min(tasks.len());
         let queue = Mutex::new(tasks.iter());
         let work = || {
             host::usage::lower_thread_priority();
-            let mut scanner = Scanner::new(&selector, &goal, &rules, check);
+            let mut scanner = Scanner::new(&selector, &goal, &rules, must_stop);
             let mut gaps = Gaps::new();
             while let Some(task) = { lock(&queue).next() } {
-                if goal.is_counting || scanner.found.wants_range(&goal, task.times) {
-                    let erased = self.catalog.row_filter(&task.id);
-                    let result = check().and_then(|()| {
-                        let files = self.catalog.open_for_search(&task.id, task.rows)?;
-                        files.iter().try_for_each(|file| {
-                            scanner.scan(&**file, task.only.as_ref(), erased.as_ref())
-                        })
-                    });
-                    gaps.extend(result.err().map(|reason| match &*reason {
-                        DEADLINE => (reason, task.times),
-                        _ => (format!("segment {} is unreadable: {reason}", task.id), task.times),
-                    }));
+                if !goal.is_counting && !scanner.found.wants_range(&goal, task.times) {
+                    continue;
                 }
+                let reason = match self.scan_segment(&mut scanner, task) {
+                    Ok(()) => continue,
+                    Err(error @ ScanError::Deadline) => error.to_string(),
+                    Err(ScanError::Unreadable(reason)) => {
+                        format!("segment {} is unreadable: {reason}", task.id)
+                    }
+                };
+                gaps.push((reason, task.times));
             }
             (scanner.found, gaps)
         };
-        let (mut all, mut all_gaps) = (Collector::default(), Gaps::new());
+
+        let mut merged = Collector::default();
+        let mut all_gaps = Gaps::new();
         for result in platform::task::on_threads(threads, work) {
             let (found, gaps) = result.map_err(|_| "a segment is damaged")?;
-            all.merge(&goal, found);
+            merged.merge(&goal, found);
             all_gaps.extend(gaps);
         }
-        all.shrink(&goal);
-        Ok((all, all_gaps))
+        merged.shrink(&goal);
+        Ok((merged, all_gaps))
     }
+
+    fn scan_segment(&self, scanner: &mut Scanner<'_>, task: &Task) -> crate::scan::Result<()> {
+        let erased = self.catalog.row_filter(&task.id);
+        scanner.check_deadline()?;
+        for file in &self.catalog.open_for_search(&task.id, task.rows)? {
+            scanner.scan(&**file, task.only.as_ref(), erased.as_ref())?;
+        }
+        Ok(())
+    }
+}
+
+fn compile(selection: Selection, rules: &Arc<RuleSet>) -> Result<Selector> {
+    let text = match selection {
+        Selection::Query(text) => text,
+        Selection::Backtest(subject) => {
+            let backtest = Backtest::new(&subject, rules).map_err(|error| error.0)?;
+            if let Some(prefilter) = backtest.prefilter() {
+                return Ok(Selector::Events(Box::new(prefilter)));
+            }
+            // The empty query selects every event.
+            String::new()
+        }
+    };
+
+    let filter = Query::parse(&text).and_then(|query| Filter::compile(&query));
+    filter.map(Selector::Filter).map_err(|error| error.0)
 }
 
 fn describe(error: rpc::Error) -> String {

@@ -16,6 +16,9 @@ const FRAME_BYTES: usize = 512 << 10;
 /// The length and the checksum that precede a frame.
 const PREFIX_BYTES: usize = 8;
 
+/// The room that is reserved for a frame's prefix and header.
+const HEADER_CAPACITY: usize = 1_024;
+
 /// The field of an unparsed record that holds its source's offset from UTC, in seconds.
 pub(crate) const UTC_OFFSET: &str = "utc_offset";
 
@@ -49,6 +52,15 @@ impl Header {
     pub fn source_key(&self) -> u64 {
         source_key(self.site.as_bytes(), self.source.as_bytes())
     }
+
+    /// Returns the position of `schema`, counted from 1, and adds it if it is new.
+    fn schema_number(&mut self, schema: &Arc<str>) -> usize {
+        if let Some(index) = self.schemas.iter().position(|known| Arc::ptr_eq(known, schema)) {
+            return index + 1;
+        }
+        self.schemas.push(Arc::clone(schema));
+        self.schemas.len()
+    }
 }
 
 /// An encoded frame, as it is stored.
@@ -65,33 +77,33 @@ struct FrameBuilder {
 }
 
 impl FrameBuilder {
+    /// Adds a row. Without a `schema` by which to parse `raw` again, it stores the event too.
     fn add(&mut self, event: &Event, raw: &[u8], schema: Option<&Arc<str>>) {
-        let (time, offset) = (event.time, event.position.offset);
+        let time = event.time;
+        let offset = event.position.offset;
         if self.rows.len() >= FRAME_BYTES {
             self.close(offset);
         }
+
         let text = str::from_utf8(raw).map_or_else(|_| String::from_utf8_lossy(raw), Into::into);
         // The repaired text would not parse to the same event.
         let schema = schema.filter(|_| matches!(text, std::borrow::Cow::Borrowed(_)));
-        let Header { schemas, rows, times, .. } = &mut self.header;
-        let index = schema.map_or(0, |schema| {
-            1 + schemas.iter().position(|known| Arc::ptr_eq(known, schema)).unwrap_or_else(|| {
-                schemas.push(Arc::clone(schema));
-                schemas.len() - 1
-            })
-        });
+        let schema_number = schema.map_or(0, |schema| self.header.schema_number(schema));
         let encoded = if schema.is_none() { Row::encode_event(event) } else { Vec::new() };
         let row = Row { time, offset, keys: Row::keys_of(event), raw: &text, event: &encoded };
+
         // The decoder rejects records that exceed the codec's limit.
-        if codec::append(&(index as u32, row), &mut self.rows).is_ok() {
+        if codec::append(&(schema_number as u32, row), &mut self.rows).is_ok() {
+            let Header { rows, times, .. } = &mut self.header;
             *times = if *rows == 0 { TimeRange::at(time) } else { times.hull(TimeRange::at(time)) };
             *rows += 1;
         }
     }
 
+    /// Ends the current frame at the offset `end`, where the next one starts.
     fn close(&mut self, end: u64) {
         self.header.end = end;
-        let mut bytes = Vec::with_capacity(self.rows.len() + 1_024);
+        let mut bytes = Vec::with_capacity(self.rows.len() + HEADER_CAPACITY);
         bytes.extend([0; PREFIX_BYTES].into_iter().chain([VERSION]));
         if self.header.rows > 0 && codec::append(&self.header, &mut bytes).is_ok() {
             bytes.append(&mut self.rows);
@@ -100,7 +112,9 @@ impl FrameBuilder {
             prefix[4..].copy_from_slice(&crc32fast::hash(payload).to_le_bytes());
             self.frames.push(Frame { header: self.header.clone(), bytes });
         }
-        (self.header.start, self.header.rows) = (end, 0);
+
+        self.header.start = end;
+        self.header.rows = 0;
         self.header.schemas.clear();
     }
 }
@@ -108,7 +122,8 @@ impl FrameBuilder {
 /// Encodes the events and the rejected records. Unparsed ones get the time of their arrival, `now`.
 pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<Frame> {
     let Received { source, batches, notes } = received;
-    let Some(((_, start), (last, _))) = batches.first().zip(batches.last()) else { return vec![] };
+    let Some((_, start)) = batches.first() else { return Vec::new() };
+    let Some((last, _)) = batches.last() else { return Vec::new() };
     let header = Header {
         site: site.into(),
         source: source.into(),
@@ -119,6 +134,7 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
         schemas: Vec::new(),
     };
     let mut builder = FrameBuilder { header, rows: Vec::new(), frames: Vec::new() };
+
     let mut rejected = notes.rejected.iter().peekable();
     let mut add_rejected = |builder: &mut FrameBuilder, before: u64| {
         while let Some(record) = rejected.next_if(|record| record.offset < before) {
@@ -130,6 +146,7 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
             builder.add(&event, &record.raw, None);
         }
     };
+
     for (batch, _) in batches {
         for event in &batch.events {
             let offset = event.position.offset;
@@ -144,6 +161,7 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
             }
         }
     }
+
     add_rejected(&mut builder, last.end_offset);
     builder.close(last.end_offset);
     builder.frames
@@ -167,19 +185,26 @@ pub(crate) struct Contents<'a> {
 /// Splits a journal. A frame that is cut off at the end was never acknowledged, and is ignored.
 pub(crate) fn decode(mut journal: &[u8]) -> Contents<'_> {
     let mut contents = Contents::default();
-    let word = |bytes: &mut &[u8]| Some(u32::from_le_bytes(*bytes.split_off(..4)?.first_chunk()?));
-    while let Some((length, checksum)) = word(&mut journal).zip(word(&mut journal))
-        // A crash can leave zeros at the end of a file.
-        && let Some(payload) = journal.split_off(..length as usize).filter(|it| !it.is_empty())
+    while let Some(length) = take_u32(&mut journal)
+&& let Some(checksum) = take_u32(&mut journal)
+&& let Some(payload) = journal.split_off(..length as usize)
+// A crash can leave zeros at the end of a file.
+&& !payload.is_empty()
     {
         let mut rows = &payload[1..];
         let is_intact = payload[0] == VERSION && crc32fast::hash(payload) == checksum;
-        match is_intact.then(|| codec::take(&mut rows)) {
-            Some(Ok(header)) => contents.frames.push((header, rows)),
-            _ => contents.damaged += 1,
+        if is_intact && let Ok(header) = codec::take(&mut rows) {
+            contents.frames.push((header, rows));
+        } else {
+            contents.damaged += 1;
         }
     }
     contents
+}
+
+fn take_u32(bytes: &mut &[u8]) -> Option<u32> {
+    let word = bytes.split_off(..size_of::<u32>())?;
+    Some(u32::from_le_bytes(*word.first_chunk()?))
 }
 
 /// Returns the length of the fewest whole frames at the start of a journal that take `min_bytes`.
@@ -201,8 +226,8 @@ pub(crate) fn rows<'a>(
     mut bytes: &'a [u8],
 ) -> impl Iterator<Item = (&'a str, Row<'a>)> {
     std::iter::from_fn(move || {
-        let (index, row): (u32, Row<'_>) = codec::take(&mut bytes).ok()?;
-        let schema = (index as usize).checked_sub(1).and_then(|at| header.schemas.get(at));
-        Some((schema.map_or("", |it| it), row))
+        let (schema_number, row): (u32, Row<'_>) = codec::take(&mut bytes).ok()?;
+        let schema = (schema_number as usize).checked_sub(1).and_then(|at| header.schemas.get(at));
+        Some((schema.map_or("", |schema| schema), row))
     })
 }

@@ -25,6 +25,17 @@ enum Destination {
     Unknown,
 }
 
+/// What became of an [`Append`] that was offered to the writer.
+enum WriteOutcome {
+    Replied {
+        is_durable: bool,
+    },
+    /// The writer's mailbox did not take it.
+    Refused(Append),
+    /// The writer restarted without a reply.
+    Dropped,
+}
+
 impl Archive {
     /// Runs the `analysis` of the records of `site`, and returns when they are also stored.
     pub async fn store_during<T, E>(
@@ -36,14 +47,17 @@ impl Archive {
         if !self.is_enabled() {
             return analysis.await;
         }
+
         let analysis = async {
             let _ticket = self.load.start(&*self.deps.clock);
             analysis.await
         };
         let storing = async { self.store(site, self.encode(site, received)).await };
         let (analyzed, stored) = tokio::join!(biased; analysis, storing);
+
         // The site may have found an owner meanwhile. If it has not, the sender retries.
-        if let (Ok(_), Err(frames)) = (&analyzed, stored)
+        if analyzed.is_ok()
+            && let Err(frames) = stored
             && let Err(frames) = self.store(site, frames).await
         {
             self.catalog.record_loss(&frames);
@@ -54,13 +68,17 @@ impl Archive {
     /// Stores records for later analysis if the node is overloaded and the source `sender` has a
     /// low priority. Returns whether it did.
     pub async fn defer(&self, site: &str, sender: &str, received: Received<'_>) -> bool {
-        let first = received.batches.first().filter(|_| self.deps.config.is_low_priority(sender));
-        let Some((_, start)) = first else { return false };
+        let Some((_, start)) = received.batches.first() else { return false };
+        if !self.deps.config.is_low_priority(sender) {
+            return false;
+        }
+
         // A retry takes the same way as the first attempt, so that it is analyzed once.
         let source = source_key(site.as_bytes(), received.source.as_bytes());
         if let Some(is_pending) = self.catalog.find(source, *start) {
             return is_pending;
         }
+
         self.load.is_overloaded(self.deps.clock.now())
             && !self.is_stalled.load(Ordering::Relaxed)
             && matches!(self.destination(site), Destination::Here)
@@ -69,18 +87,20 @@ impl Archive {
 
     fn encode(&self, site: &str, received: &[Received<'_>]) -> Vec<Frame> {
         let now = self.deps.clock.wall();
-        received.iter().flat_map(|it| frame::encode(site, *it, now)).collect()
+        received.iter().flat_map(|records| frame::encode(site, *records, now)).collect()
     }
 
     /// Raw records stay in the home region of their site, until the site fails over.
     fn destination(&self, site: &str) -> Destination {
-        let (view, region) = (&self.deps.view, self.deps.view.region());
+        let view = &self.deps.view;
+        let region = view.region();
         let Some(route) = view.site_routes(site).into_iter().next() else {
             return if view.has_sites() { Destination::Unknown } else { Destination::Here };
         };
         if view.regions_of(route.workload).is_some_and(|(home, _)| home == region) {
             return Destination::Here;
         }
+
         let Some(owner) = route.owner else { return Destination::Unknown };
         match view.peers().into_iter().find(|peer| peer.node == owner.node) {
             Some(peer) if peer.region != region => Destination::Owner(peer.address),
@@ -93,6 +113,7 @@ impl Archive {
         if frames.is_empty() {
             return Ok(());
         }
+
         let address = match self.destination(site) {
             Destination::Here => {
                 self.append(frames, false).await;
@@ -101,13 +122,14 @@ impl Archive {
             Destination::Owner(address) => address,
             Destination::Unknown => return Err(frames),
         };
+
         while let Some(frame) = frames.last() {
             let request = ArchiveRequest::Append(frame.clone());
-            match rpc::call::<Self>(&self.deps.transport, &address, &request, FORWARD_TIMEOUT).await
-            {
-                Ok(ArchiveResponse::Accepted) => frames.pop(),
-                _ => return Err(frames),
-            };
+            let call = rpc::call::<Self>(&self.deps.transport, &address, &request, FORWARD_TIMEOUT);
+            if !matches!(call.await, Ok(ArchiveResponse::Accepted)) {
+                return Err(frames);
+            }
+            frames.pop();
         }
         Ok(())
     }
@@ -116,29 +138,37 @@ impl Archive {
     pub(crate) async fn append(&self, frames: Vec<Frame>, is_deferred: bool) -> bool {
         let (reply, is_durable) = oneshot::channel();
         let times = frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull);
+        // It stays here if the time runs out before the writer has room for it.
         let mut append =
             Some(Append { frames, is_deferred, reply, _token: Arc::clone(&self.queued) });
         let is_stalled = self.is_stalled.load(Ordering::Relaxed);
+        let time_limit = if is_stalled { Duration::ZERO } else { WRITE_TIMEOUT };
+
         let written = async {
             let credit = self.appends.acquire().await;
-            if let Some(Err(error)) = append.take().map(|it| credit.send(Message::Append(it))) {
-                return Err(error.into_message());
+            if let Some(append) = append.take()
+                && let Err(error) = credit.send(Message::Append(append))
+                && let Message::Append(refused) = error.into_message()
+            {
+                return WriteOutcome::Refused(refused);
             }
-            // Without a reply, the writer has restarted.
-            is_durable.await.map_err(|_| Message::Flush)
+            match is_durable.await {
+                Ok(is_durable) => WriteOutcome::Replied { is_durable },
+                Err(_) => WriteOutcome::Dropped,
+            }
         };
-        let unsent =
-            match timeout(if is_stalled { Duration::ZERO } else { WRITE_TIMEOUT }, written).await {
-                Ok(Ok(is_durable)) => return is_durable,
-                Ok(Err(Message::Append(append))) => Some(append),
-                Ok(Err(Message::Flush)) => {
-                    times
-                        .filter(|_| !is_deferred)
-                        .inspect(|it| self.catalog.add_gap(NOT_ARCHIVED, *it));
-                    return false;
+        let unsent = match timeout(time_limit, written).await {
+            Ok(WriteOutcome::Replied { is_durable }) => return is_durable,
+            Ok(WriteOutcome::Refused(append)) => Some(append),
+            Ok(WriteOutcome::Dropped) => {
+                if !is_deferred && let Some(times) = times {
+                    self.catalog.add_gap(NOT_ARCHIVED, times);
                 }
-                Err(_) => append,
-            };
+                return false;
+            }
+            Err(_elapsed) => append,
+        };
+
         self.is_stalled.store(true, Ordering::Relaxed);
         let reason =
             "its writer is stopped or its disk is too slow, so requests do not wait for it";

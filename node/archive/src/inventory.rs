@@ -52,8 +52,8 @@ impl From<&SegmentInfo> for Summary {
 
 fn digest(segments: &[Summary]) -> u64 {
     segments.iter().fold(0, |digest, segment| {
-        digest
-            ^ mix64(hash_bytes(segment.id.as_bytes()) ^ (segment.rows << 2) ^ segment.state as u64)
+        let id = hash_bytes(segment.id.as_bytes());
+        digest ^ mix64(id ^ (segment.rows << 2) ^ segment.state as u64)
     })
 }
 

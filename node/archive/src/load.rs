@@ -46,7 +46,8 @@ impl Load {
 
 impl Drop for Ticket<'_> {
     fn drop(&mut self) {
-        let (mut state, now) = (lock(&self.load.0), self.clock.now());
+        let mut state = lock(&self.load.0);
+        let now = self.clock.now();
         if state.running.remove(&self.number).is_some_and(|start| now >= start + SLOW) {
             state.overloaded_until = now + COOLDOWN;
         }

@@ -5,8 +5,8 @@ use crate::adapters::bucket::Bucket;
 use crate::adapters::files::SEGMENT;
 use crate::catalog::{Catalog, Entry, SEALING};
 use crate::repair::Schedule;
-use crate::segment::SegmentInfo;
 use crate::segment::read::Group;
+use crate::segment::{PRODUCT_KEY, SegmentInfo};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::losses::Loss;
 use actors::mailbox::Inbox;
@@ -102,6 +102,7 @@ impl Behavior for Maintainer {
                 ("analyze deferred records", archive.catch_up(&**analyzer).await)
             }
         };
+
         archive.catalog.report(activity, &result);
         let has_worked = result == Ok(true);
         self.status.rounds += u64::from(has_worked);
@@ -125,28 +126,38 @@ impl Archive {
         result.map_err(|error| error.to_string())?
     }
 
+    /// Runs one round of retention, sealing and rewriting. Returns whether it had work.
     async fn seal(self: &Arc<Self>) -> Result<bool> {
-        let (config, now) = (self.deps.config.clone(), self.deps.clock.wall());
+        let config = self.deps.config.clone();
+        let now = self.deps.clock.wall();
         self.jobs.cancel_abandoned(self.deps.clock.now());
         let is_overloaded = self.load.is_overloaded(self.deps.clock.now());
-        let quota = self.deps.view.quotas().map(|it| it.archive_bytes);
+        let quota = self.deps.view.quotas().map(|quotas| quotas.archive_bytes);
         let parsers = self.deps.rules.current().parsers().clone();
+
         self.with_catalog(move |catalog| {
             catalog.load()?;
             // First, because a stalled writer holds the journals.
             let saved = catalog.save_history();
+
             let due = now.plus_secs(-(config.seal_secs as f64));
             catalog.close_journal(false, due);
             catalog.close_journal(true, if is_overloaded { due } else { now });
-            let disk = host::usage::disk_space(&catalog.dir.0).map_or(u64::MAX, |it| it.1);
-            let expiry = now.plus_secs(-86_400.0 * f64::from(config.retention_days));
+
+            let disk = catalog.dir.disk_space().map_or(u64::MAX, |(_free, total)| total);
+            let expiry = config.expiry(now);
             let max_bytes = quota.unwrap_or(config.max_bytes(disk));
             catalog.retain(expiry, max_bytes, config.bucket.is_some())?;
+
             // On this actor, because retention must not delete a segment that is being rewritten.
-            let (sealed, erased) = (catalog.seal_next(), catalog.erase_next());
+            let sealed = catalog.seal_next();
+            let erased = catalog.erase_next();
             let parsed = catalog.reparse_next(&parsers);
             catalog.report("apply the added parsers", &parsed);
-            saved.and(Ok(sealed? | erased? | (parsed == Ok(true))))
+
+            let has_worked = sealed? | erased? | (parsed == Ok(true));
+            saved?;
+            Ok(has_worked)
         })
         .await
     }
@@ -160,76 +171,112 @@ impl Archive {
         Ok(repaired? | uploaded?)
     }
 
+    /// Uploads the oldest own segment that is not in the bucket. Returns whether there was one.
     async fn upload(self: &Arc<Self>) -> Result<bool> {
         let Some(config) = &self.deps.config.bucket else { return Ok(false) };
         let is_own = |info: &SegmentInfo| info.is_sealed && info.origin == self.deps.name;
         let Some(SegmentInfo { id, origin, rows, bytes, .. }) =
-            self.catalog.first(|it| is_own(&it.info) && !it.is_uploaded)
+            self.catalog.first(|entry| is_own(&entry.info) && !entry.is_uploaded)
         else {
             return Ok(false);
         };
-        let (config, own) = (config.clone(), id.clone());
+
+        let config = config.clone();
+        let segment_id = id.clone();
         let prepare = move |catalog: &Catalog| {
-            let content = catalog.dir.read_sealed(&own).map_err(|error| error.to_string())?;
+            let content =
+                catalog.dir.read_sealed(&segment_id).map_err(|error| error.to_string())?;
             Ok((Bucket::new(&config)?, content))
         };
         let (bucket, content) = self.with_catalog(prepare).await?;
+
         bucket.put(&format!("{origin}/{id}.{SEGMENT}"), content).await?;
-        self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows, bytes))
-            .await
-            .map(|()| true)
+        self.with_catalog(move |catalog| catalog.mark_uploaded(&id, rows, bytes)).await?;
+        Ok(true)
     }
 
     /// Analyzes the deferred segments, oldest first. One that fails does not hold up the others.
     async fn catch_up(self: &Arc<Self>, analyzer: &dyn Analyzer) -> Result<bool> {
-        let is_ready =
-            |it: &Entry| (it.is_pending && it.info.is_sealed).then(|| it.info.id.clone());
-        let mut result = Ok(false);
-        for id in self.catalog.select("", usize::MAX, is_ready) {
-            result = self.analyze_segment(id, analyzer).await.and(result.map(|_| true));
+        let id_if_ready = |entry: &Entry| {
+            (entry.is_pending && entry.info.is_sealed).then(|| entry.info.id.clone())
+        };
+        let ready = self.catalog.select_all(id_if_ready);
+        let mut result = Ok(!ready.is_empty());
+        for id in ready {
+            if let Err(error) = self.analyze_segment(id, analyzer).await {
+                result = Err(error);
+            }
         }
         result
     }
 
-    /// Pauses whenever the node is overloaded.
+    /// Analyzes a deferred segment. A site that fails does not hold up the others.
     async fn analyze_segment(self: &Arc<Self>, id: String, analyzer: &dyn Analyzer) -> Result<()> {
-        let (mut errors, mut orphaned) = (BTreeMap::<Text, String>::new(), 0);
+        let mut errors = BTreeMap::<Text, String>::new();
+        // The events of sites that no longer exist.
+        let mut orphaned = 0;
         // An event's offset is its position among those of its site, so a repeat is recognized.
         let mut offsets: BTreeMap<Text, u64> = BTreeMap::new();
+
         for index in 0.. {
-            let own = id.clone();
-            let read = move |catalog: &Catalog| read_batches(catalog, &own, index);
+            let segment_id = id.clone();
+            let read = move |catalog: &Catalog| read_batches(catalog, &segment_id, index);
             let Some(by_site) = self.with_catalog(read).await? else { break };
+
             for (site, mut batches) in by_site {
                 let stream = Text::from(format!("catch-up#{id}#{site}"));
-                let next = offsets.entry(site.clone()).or_default();
-                for (batch, start) in &mut batches {
-                    batch.events.iter_mut().for_each(|event| event.position.offset += *next);
-                    (*start, batch.end_offset) = (*next, *next + batch.events.len() as u64);
-                    *next = batch.end_offset;
-                }
+                number_events(&mut batches, offsets.entry(site.clone()).or_default());
                 if !site.is_empty() && self.deps.view.site_routes(&site).is_empty() {
-                    orphaned += batches.drain(..).map(|it| it.0.events.len() as u64).sum::<u64>();
-                }
-                for part in batches.chunks(CATCH_UP_BATCHES) {
-                    if errors.contains_key(&site) {
-                        break;
-                    }
-                    while self.load.is_overloaded(self.deps.clock.now()) {
-                        tokio::time::sleep(INTERVAL).await;
-                    }
-                    let result = analyzer.analyze(&site, &stream, part).await;
-                    errors.extend(result.err().map(|error| (site.clone(), error)));
+                    orphaned +=
+                        batches.iter().map(|(batch, _)| batch.events.len() as u64).sum::<u64>();
+                } else if !errors.contains_key(&site)
+                    && let Err(error) =
+                        self.analyze_batches(&site, &stream, &batches, analyzer).await
+                {
+                    errors.insert(site, error);
                 }
             }
         }
-        errors.into_values().next().map_or(Ok(()), Err)?;
+
+        if let Some(error) = errors.into_values().next() {
+            return Err(error);
+        }
         self.deps.losses.record(Loss::ArchiveRecordNotAnalyzed, orphaned);
         self.with_catalog(move |catalog| catalog.mark_analyzed(&id)).await
     }
+
+    /// Analyzes a few batches at a time, and pauses whenever the node is overloaded.
+    async fn analyze_batches(
+        &self,
+        site: &str,
+        stream: &Text,
+        batches: &Batches,
+        analyzer: &dyn Analyzer,
+    ) -> Result<()> {
+        for part in batches.chunks(CATCH_UP_BATCHES) {
+            while self.load.is_overloaded(self.deps.clock.now()) {
+                tokio::time::sleep(INTERVAL).await;
+            }
+            analyzer.analyze(site, stream, part).await?;
+        }
+        Ok(())
+    }
 }
 
+/// Consecutive batches, each with its start offset.
 type Batches = Vec<(EventBatch, u64)>;
+
+/// Gives the events consecutive offsets from `next` on, and advances it.
+fn number_events(batches: &mut Batches, next: &mut u64) {
+    for (batch, start) in batches {
+        for event in &mut batch.events {
+            event.position.offset += *next;
+        }
+        *start = *next;
+        batch.end_offset = *next + batch.events.len() as u64;
+        *next = batch.end_offset;
+    }
+}
 
 /// Restores the events of a row group by site. Returns `None` after the last group.
 fn read_batches(
@@ -241,14 +288,17 @@ fn read_batches(
     if index == file.num_row_groups() {
         return Ok(None);
     }
-    let (group, mut restorer) = (Group::open(&*file, index)?, Restorer::default());
+
+    let group = Group::open(&*file, index)?;
     let mut by_site: BTreeMap<Text, Vec<StoredRow>> = BTreeMap::new();
     for at in 0..group.len() {
-        if group.key(0)?.get(at) != search::UNPARSED.as_bytes() {
+        if group.key(PRODUCT_KEY)?.get(at) != search::UNPARSED.as_bytes() {
             let row = group.row(at)?;
             by_site.entry(row.site.clone()).or_default().push(row);
         }
     }
+
+    let mut restorer = Restorer::default();
     let restore = |(site, rows): (Text, Vec<StoredRow>)| {
         (site, restorer.batches(&rows).map(|(batch, _)| (batch, 0)).collect())
     };

@@ -66,16 +66,19 @@ impl Archive {
     /// Returns the covered records in a sample of the archive, and the sample's size. It blocks.
     pub fn sample(&self, erasures: &Arc<Erasures>) -> Result<(u64, u64), String> {
         self.load_if_present()?;
-        let all =
-            self.catalog.select("", usize::MAX, |it| (it.info.rows > 0).then(|| it.info.clone()));
-        let (mut covered, mut rows) = (0, 0);
-        for info in all.iter().step_by(all.len().div_ceil(SAMPLED_SEGMENTS).max(1)) {
+        let segments =
+            self.catalog.select_all(|entry| (entry.info.rows > 0).then(|| entry.info.clone()));
+        let step = segments.len().div_ceil(SAMPLED_SEGMENTS).max(1);
+
+        let mut covered = 0;
+        let mut rows = 0;
+        for info in segments.iter().step_by(step) {
             let Ok(file) = self.catalog.open(&info.id) else { continue };
             if file.num_row_groups() > 0 {
                 let filter = RowFilter { erasures: Arc::clone(erasures), arrived: info.created };
                 let group = Group::open(&*file, 0)?;
-                (covered, rows) =
-                    (covered + filter.rows(&group, true)?.len() as u64, rows + group.len() as u64);
+                covered += filter.rows(&group, true)?.len() as u64;
+                rows += group.len() as u64;
             }
         }
         Ok((covered, rows))
@@ -89,19 +92,26 @@ impl Archive {
         mut found: impl FnMut(Option<StoredRow>) -> ControlFlow<()>,
     ) -> Result<(), String> {
         self.load_if_present()?;
-        for info in self.catalog.select("", usize::MAX, |it| Some(it.info.clone())) {
+
+        for info in self.catalog.select_all(|entry| Some(entry.info.clone())) {
             let filter = RowFilter { erasures: Arc::clone(erasures), arrived: info.created };
             let file = match self.catalog.open(&info.id) {
                 // Retention has deleted it.
-                Err(_) if self.catalog.first(|it| it.info.id == info.id).is_none() => continue,
+                Err(_) if self.catalog.first(|entry| entry.info.id == info.id).is_none() => {
+                    continue;
+                }
                 file => file?,
             };
+
             for index in 0..file.num_row_groups() {
                 let group = Group::open(&*file, index)?;
-                for row in filter.rows(&group, true)?.into_iter().map(Some).chain([None]) {
-                    if found(row.map(|row| group.row(row)).transpose()?).is_break() {
+                for row in filter.rows(&group, true)? {
+                    if found(Some(group.row(row)?)).is_break() {
                         return Ok(());
                     }
+                }
+                if found(None).is_break() {
+                    return Ok(());
                 }
             }
         }

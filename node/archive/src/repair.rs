@@ -72,7 +72,7 @@ impl Archive {
     /// Returns the selected segments of this node that no other node has.
     fn single_copies(&self, is_selected: fn(&Entry) -> bool) -> Vec<Summary> {
         let summary = |entry: &Entry| is_selected(entry).then(|| Summary::from(&entry.info));
-        let mut segments = self.catalog.select("", usize::MAX, summary);
+        let mut segments = self.catalog.select_all(summary);
 
         let inventory = self.inventory();
         let elsewhere = inventory.held(Some(&self.deps.name));
@@ -126,6 +126,7 @@ impl Archive {
         if is_live(Mutant::SegmentsNotRepaired) && segment.origin != self.deps.name {
             return Ok(false);
         }
+
         let mut candidates: Vec<&Member> = reachable
             .iter()
             .filter(|member| member.name != self.deps.name && self.would_keep(member, segment))

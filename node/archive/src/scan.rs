@@ -2,7 +2,7 @@
 //! still undecided are parsed.
 
 use crate::segment::filter::RowFilter;
-use crate::segment::read::{Column, Group, Result};
+use crate::segment::read::{Column, Group};
 use crate::segment::{EVENT, RAW, SCHEMA, SITE, SOURCE};
 use detection::rules::{EventView, RuleSet, WindowValues};
 use parquet::file::reader::FileReader;
@@ -12,6 +12,23 @@ use search::{
 };
 use serde_json::Value;
 use std::collections::HashMap;
+
+/// The reason why a segment was not scanned to its end.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum ScanError {
+    #[error("the search reached its deadline; narrow it or raise its timeout")]
+    Deadline,
+    #[error("{0}")]
+    Unreadable(String),
+}
+
+impl From<String> for ScanError {
+    fn from(reason: String) -> Self {
+        Self::Unreadable(reason)
+    }
+}
+
+pub(crate) type Result<T> = std::result::Result<T, ScanError>;
 
 /// Selects the matching events.
 pub(crate) enum Selector {
@@ -25,8 +42,7 @@ pub(crate) struct Scanner<'a> {
     goal: &'a Goal,
     /// Supplies the context tables.
     rules: &'a RuleSet,
-    /// Fails once the scan must stop. One row can take milliseconds, so it runs for each.
-    check: &'a dyn Fn() -> Result<()>,
+    must_stop: &'a dyn Fn() -> bool,
     restorer: Restorer,
     pub found: Collector,
 }
@@ -36,16 +52,21 @@ impl<'a> Scanner<'a> {
         selector: &'a Selector,
         goal: &'a Goal,
         rules: &'a RuleSet,
-        check: &'a dyn Fn() -> Result<()>,
+        must_stop: &'a dyn Fn() -> bool,
     ) -> Self {
         Self {
             selector,
             goal,
             rules,
-            check,
+            must_stop,
             restorer: Restorer::default(),
             found: Collector::default(),
         }
+    }
+
+    /// Fails once the scan must stop. One row can take milliseconds, so it runs for each.
+    pub fn check_deadline(&self) -> Result<()> {
+        if (self.must_stop)() { Err(ScanError::Deadline) } else { Ok(()) }
     }
 
     /// Scans the rows of `file`, or those in `only`.
@@ -56,15 +77,15 @@ impl<'a> Scanner<'a> {
         erased: Option<&RowFilter>,
     ) -> Result<()> {
         let count = file.num_row_groups();
-        for index in
-            (0..count).map(|at| if self.goal.is_oldest_first { at } else { count - 1 - at })
-        {
+        for step in 0..count {
+            let index = if self.goal.is_oldest_first { step } else { count - 1 - step };
             let group = Group::open(file, index)?;
             let Some(span) = group.span().intersection(self.goal.range) else { continue };
             if !self.goal.is_counting && !self.found.wants_range(self.goal, span) {
                 continue;
             }
-            (self.check)()?;
+            self.check_deadline()?;
+
             let rows = self.rows_in_scope(&group, only)?;
             let searched = rows.len() as u64;
             let mut rows = self.select(&group, rows)?;
@@ -72,6 +93,7 @@ impl<'a> Scanner<'a> {
             if let Some(erased) = erased {
                 rows = try_retain(rows, |row| Ok(!erased.covers(&group, row)?))?;
             }
+
             if !rows.is_empty() {
                 self.count(&group, &rows)?;
                 self.collect_fields(&group, &rows)?;
@@ -81,28 +103,33 @@ impl<'a> Scanner<'a> {
         Ok(())
     }
 
+    /// Returns the rows that are within the goal's times and site, and within `only`.
     fn rows_in_scope(&self, group: &Group<'_>, only: Option<&Coverage>) -> Result<Vec<usize>> {
-        let (range, span) = (self.goal.range, group.span());
-        let mut rows: Vec<usize> = match range.contains(span.from) && range.contains(span.to) {
-            true => (0..group.len()).collect(),
-            false => {
-                let times = group.times()?;
-                let start = times.partition_point(|time| *time < range.from.micros());
-                (start..times.partition_point(|time| *time <= range.to.micros())).collect()
-            }
+        let range = self.goal.range;
+        let span = group.span();
+        let mut rows: Vec<usize> = if range.contains(span.from) && range.contains(span.to) {
+            (0..group.len()).collect()
+        } else {
+            let times = group.times()?;
+            let start = times.partition_point(|time| *time < range.from.micros());
+            let end = times.partition_point(|time| *time <= range.to.micros());
+            (start..end).collect()
         };
+
         if let Some(site) = &self.goal.site {
             let sites = group.column(SITE)?;
             rows.retain(|row| sites.get(*row) == site.as_bytes());
         }
         if let Some(only) = only {
-            let (mut key, offsets) = (source_keys(group)?, group.offsets()?);
-            rows.retain(|row| only.contains(key(*row), offsets[*row].cast_unsigned()));
+            let mut source_of = source_keys(group)?;
+            let offsets = group.offsets()?;
+            rows.retain(|row| only.contains(source_of(*row), offsets[*row].cast_unsigned()));
         }
         Ok(rows)
     }
 
-    fn select(&mut self, group: &Group<'_>, mut rows: Vec<usize>) -> Result<Vec<usize>> {
+    /// Returns those of `rows` that match.
+    fn select(&mut self, group: &Group<'_>, rows: Vec<usize>) -> Result<Vec<usize>> {
         let filter = match self.selector {
             Selector::Filter(filter) if filter.predicates.is_empty() => return Ok(rows),
             Selector::Filter(filter) => filter,
@@ -112,69 +139,84 @@ impl<'a> Scanner<'a> {
                 });
             }
         };
-        let by_key = |predicate: &Predicate| match predicate.operand {
-            Operand::Key(index) => {
-                (self.check)()?;
-                let column = group.key(index)?;
-                Ok(Some((&column.rows, results(predicate, column, KEYS[index].is_number))))
-            }
-            _ => Ok(None),
-        };
-        let keys = filter.predicates.iter().map(by_key).collect::<Result<Vec<_>>>()?;
-        let known = |index: usize, row: usize| {
-            let (values, results) = keys[index].as_ref()?;
-            results[values[row] as usize]
-        };
-        rows = try_retain(rows, |row| {
+
+        let keys = filter
+            .predicates
+            .iter()
+            .map(|predicate| self.evaluate_on_key(group, predicate))
+            .collect::<Result<Vec<_>>>()?;
+        let known = |index: usize, row: usize| keys[index].as_ref()?.get(row);
+
+        try_retain(rows, |row| {
             if let Some(is_match) = filter.evaluate(|index| known(index, row)) {
                 return Ok(is_match);
             }
-            (self.check)()?;
+
+            self.check_deadline()?;
             let raw = group.column(RAW)?.get(row);
             let with_raw = |index: usize| match &filter.predicates[index] {
                 predicate if predicate.operand == Operand::Raw => Some(predicate.matches_text(raw)),
                 _ => known(index, row),
             };
-            let parsed = || {
-                self.with_event(group, row, |view, found| {
-                    found.extension.census.observe(view, filter.event_fields());
-                    filter.matches(view)
-                })
-            };
-            filter.evaluate(with_raw).map_or_else(parsed, Ok)
-        })?;
-        Ok(rows)
+            if let Some(is_match) = filter.evaluate(with_raw) {
+                return Ok(is_match);
+            }
+
+            self.with_event(group, row, |view, found| {
+                found.extension.census.observe(view, filter.event_fields());
+                filter.matches(view)
+            })
+        })
     }
 
+    /// Evaluates a predicate for the whole group, if its operand is a key column.
+    fn evaluate_on_key<'g>(
+        &self,
+        group: &'g Group<'_>,
+        predicate: &Predicate,
+    ) -> Result<Option<KeyResults<'g>>> {
+        let Operand::Key(index) = predicate.operand else { return Ok(None) };
+        self.check_deadline()?;
+
+        let column = group.key(index)?;
+        let by_value = results(predicate, column, KEYS[index].is_number);
+        Ok(Some(KeyResults { column, by_value }))
+    }
+
+    /// Restores and enriches the event of a row, and passes it to `read`.
     fn with_event<T>(
         &mut self,
         group: &Group<'_>,
         row: usize,
         read: impl FnOnce(&EventView<'_>, &mut Collector) -> T,
     ) -> Result<T> {
-        (self.check)()?;
+        self.check_deadline()?;
         let cell = |position| group.column(position).map(|column| column.get(row));
         let raw = cell(RAW)?;
+
         let mut event = [self.restorer.restore(group.time(row)?, raw, cell(SCHEMA)?, cell(EVENT)?)];
         self.rules.context.current().enrich(&mut event);
         Ok(read(&EventView::new(&event[0], &WindowValues::default(), raw), &mut self.found))
     }
 
+    /// Adds the matching rows to the total, the timeline and the groupings.
     fn count(&mut self, group: &Group<'_>, rows: &[usize]) -> Result<()> {
         self.found.matched += rows.len() as u64;
         if self.goal.timeline.is_some() {
-            let (times, secs) = (group.times()?, self.found.interval(self.goal));
+            let times = group.times()?;
+            let secs = self.found.interval(self.goal);
             let start = |row: &usize| times[*row].div_euclid(secs * 1_000_000) * secs;
             for run in rows.chunk_by(|a, b| start(a) == start(b)) {
                 self.found.add_interval(self.goal, start(&run[0]), run.len() as u64);
             }
         }
+
         for (grouping, fields) in self.goal.groupings.iter().enumerate() {
             let Some(columns) = key_columns(group, fields)? else {
                 for row in rows {
                     let read = |view: &EventView<'_>, found: &mut Collector| {
                         found.extension.census.observe(view, fields);
-                        fields.iter().map(|it| field_text(view, it)).collect()
+                        fields.iter().map(|field| field_text(view, field)).collect()
                     };
                     let values = self.with_event(group, *row, read)?;
                     self.found.add_group(grouping, values, 1);
@@ -183,8 +225,9 @@ impl<'a> Scanner<'a> {
             };
 
             let columns: Vec<&Column> = columns.into_iter().map(|(_, column)| column).collect();
-            for (row, count) in count_values(&columns, rows) {
-                let values = columns.iter().map(|it| String::from_utf8_lossy(it.get(row)).into());
+            for Occurrences { row, count } in count_values(&columns, rows) {
+                let values =
+                    columns.iter().map(|column| String::from_utf8_lossy(column.get(row)).into());
                 self.found.add_group(grouping, values.collect(), count);
             }
         }
@@ -233,14 +276,30 @@ impl<'a> Scanner<'a> {
         if !self.goal.is_oldest_first {
             rows.reverse();
         }
-        let (mut key, offsets) = (source_keys(group)?, group.offsets()?);
+
+        let mut source_of = source_keys(group)?;
+        let offsets = group.offsets()?;
         for row in rows {
-            let rank = self.goal.rank(group.time(row)?, key(row), offsets[row].cast_unsigned());
+            let rank =
+                self.goal.rank(group.time(row)?, source_of(row), offsets[row].cast_unsigned());
             if self.found.wants(self.goal, rank) {
                 self.found.add_event(self.goal, rank, group.row(row)?);
             }
         }
         Ok(())
+    }
+}
+
+/// The results of a predicate on a key column.
+struct KeyResults<'g> {
+    column: &'g Column,
+    /// `None` for a value that does not decide the predicate.
+    by_value: Vec<Option<bool>>,
+}
+
+impl KeyResults<'_> {
+    fn get(&self, row: usize) -> Option<bool> {
+        self.by_value[self.column.rows[row] as usize]
     }
 }
 
@@ -263,8 +322,19 @@ fn key_columns<'g>(
     Ok(Some(columns))
 }
 
-fn try_retain(rows: Vec<usize>, mut keep: impl FnMut(usize) -> Result<bool>) -> Result<Vec<usize>> {
-    rows.into_iter().filter_map(|row| keep(row).map(|it| it.then_some(row)).transpose()).collect()
+fn try_retain(
+    mut rows: Vec<usize>,
+    mut keep: impl FnMut(usize) -> Result<bool>,
+) -> Result<Vec<usize>> {
+    let mut kept = 0;
+    for index in 0..rows.len() {
+        if keep(rows[index])? {
+            rows[kept] = rows[index];
+            kept += 1;
+        }
+    }
+    rows.truncate(kept);
+    Ok(rows)
 }
 
 /// Evaluates a predicate on each value of a key column.
@@ -278,30 +348,53 @@ fn results(predicate: &Predicate, column: &Column, is_number: bool) -> Vec<Optio
     column.values.iter().map(|value| result(value.data())).collect()
 }
 
+/// The number of rows with the same values, and the last of those rows.
+#[derive(Clone, Copy, Default)]
+struct Occurrences {
+    row: usize,
+    count: u64,
+}
+
+impl Occurrences {
+    const fn add(&mut self, row: usize) {
+        self.row = row;
+        self.count += 1;
+    }
+}
+
 /// Returns one row and the count for each combination of values.
-fn count_values(columns: &[&Column], rows: &[usize]) -> Vec<(usize, u64)> {
-    let add = |entry: &mut (usize, u64), row: usize| *entry = (row, entry.1 + 1);
+fn count_values(columns: &[&Column], rows: &[usize]) -> Vec<Occurrences> {
     if let [column] = columns {
-        let mut counts = vec![(0, 0); column.values.len()];
-        rows.iter().for_each(|row| add(&mut counts[column.rows[*row] as usize], *row));
-        counts.retain(|(_, count)| *count > 0);
+        let mut counts = vec![Occurrences::default(); column.values.len()];
+        for &row in rows {
+            counts[column.rows[row] as usize].add(row);
+        }
+        counts.retain(|occurrences| occurrences.count > 0);
         return counts;
     }
-    let mut counts = HashMap::new();
+
+    let mut counts: HashMap<u128, Occurrences> = HashMap::new();
     for row in rows {
-        let key = columns.iter().fold(0, |key: u128, it| key << 32 | u128::from(it.rows[*row]));
-        add(counts.entry(key).or_default(), *row);
+        let key =
+            columns.iter().fold(0, |key: u128, column| key << 32 | u128::from(column.rows[*row]));
+        counts.entry(key).or_default().add(*row);
     }
     counts.into_values().collect()
 }
 
 /// Returns a function from a row to its [`source_key`].
 fn source_keys<'g>(group: &'g Group<'_>) -> Result<impl FnMut(usize) -> u64 + 'g> {
-    let (sites, sources) = (group.column(SITE)?, group.column(SOURCE)?);
+    let sites = group.column(SITE)?;
+    let sources = group.column(SOURCE)?;
+
     // The site's index and the key, by the index of the source.
     let mut known = vec![None; sources.values.len()];
     Ok(move |row: usize| match &mut known[sources.rows[row] as usize] {
         Some((site, key)) if *site == sites.rows[row] => *key,
-        slot => slot.insert((sites.rows[row], source_key(sites.get(row), sources.get(row)))).1,
+        slot => {
+            let key = source_key(sites.get(row), sources.get(row));
+            *slot = Some((sites.rows[row], key));
+            key
+        }
     })
 }

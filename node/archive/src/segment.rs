@@ -39,6 +39,10 @@ pub(crate) const RAW: usize = FIRST_KEY + KEYS.len();
 pub(crate) const SCHEMA: usize = RAW + 1;
 pub(crate) const EVENT: usize = RAW + 2;
 
+// Positions among the key columns.
+pub(crate) const PRODUCT_KEY: usize = 0;
+const CLASS_KEY: usize = 2;
+
 /// The description of a segment or of a journal.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SegmentInfo {
@@ -58,17 +62,16 @@ pub struct SegmentInfo {
 
 impl SegmentInfo {
     pub(crate) fn new(id: String, origin: String, created: Timestamp) -> Self {
-        let (times, rows, bytes, is_sealed, coverage) = Default::default();
         Self {
             version: FORMAT_VERSION,
             id,
             origin,
             created,
-            times,
-            rows,
-            bytes,
-            is_sealed,
-            coverage,
+            times: None,
+            rows: 0,
+            bytes: 0,
+            is_sealed: false,
+            coverage: Coverage::default(),
         }
     }
 
@@ -107,9 +110,11 @@ pub(crate) fn write_piece(seen: &mut SegmentInfo, frames: &[(Header, &[u8])]) ->
 fn new_records<'a>(info: &mut SegmentInfo, frames: &'a [(Header, &[u8])]) -> Vec<Record<'a>> {
     let rows = frames.iter().map(|(header, bytes)| bytes.len().min(header.rows as usize));
     let mut records = Vec::with_capacity(rows.sum());
+
     for (header, bytes) in frames {
         let ranges = info.add(header);
-        let is_new = |row: &Row<'_>| ranges.iter().any(|it| (it.0..it.1).contains(&row.offset));
+        let is_new =
+            |row: &Row<'_>| ranges.iter().any(|&(start, end)| (start..end).contains(&row.offset));
         let rows = frame::rows(header, bytes).filter(|(_, row)| is_new(row));
         records.extend(rows.map(|(schema, row)| Record {
             site: &header.site,
@@ -128,33 +133,39 @@ fn write_records(
 ) -> Result<(SegmentInfo, Vec<u8>)> {
     let mut order: Vec<&Record<'_>> = records.iter().collect();
     order.sort_by_key(|record| record.row.time);
-    (info.rows, info.is_sealed) = (records.len() as u64, true);
+    info.rows = records.len() as u64;
+    info.is_sealed = true;
 
     let properties = Arc::new(properties(&info, is_compressed)?);
     let mut file = SerializedFileWriter::new(Vec::new(), Arc::new(schema()?), properties)?;
     let mut rest = &order[..];
     while !rest.is_empty() {
-        let mut bytes = 0;
-        let fitting = rest.iter().take(GROUP_ROWS).take_while(|record| {
-            let has_room = bytes < GROUP_BYTES;
-            bytes += record.row.raw.len() + record.row.event.len();
-            has_room
-        });
-        let group;
-        (group, rest) = rest.split_at(fitting.count());
+        let (group, later) = rest.split_at(next_group_len(rest));
         let mut writer = file.next_row_group()?;
         write_group(&mut writer, group)?;
         writer.close()?;
+        rest = later;
     }
+
     let bytes = file.into_inner()?;
     Ok((SegmentInfo { bytes: bytes.len() as u64, ..info }, bytes))
 }
 
+/// Returns the number of leading records that fill one row group.
+fn next_group_len(records: &[&Record<'_>]) -> usize {
+    let mut bytes = 0;
+    let fitting = records.iter().take(GROUP_ROWS).take_while(|record| {
+        let has_room = bytes < GROUP_BYTES;
+        bytes += record.row.raw.len() + record.row.event.len();
+        has_room
+    });
+    fitting.count()
+}
+
 fn schema() -> Result<parquet::schema::types::Type> {
     let text = |name: &str| format!("optional binary {name} (STRING);");
-    let key = |key: search::Key| match key.is_number {
-        true => format!("optional int32 {};", key.column),
-        false => text(key.column),
+    let key = |key: search::Key| {
+        if key.is_number { format!("optional int32 {};", key.column) } else { text(key.column) }
     };
     parse_message_type(&format!(
         "message record {{ required int64 time (TIMESTAMP(MICROS, true)); {} \
@@ -167,10 +178,12 @@ fn schema() -> Result<parquet::schema::types::Type> {
 
 fn properties(info: &SegmentInfo, is_compressed: bool) -> Result<WriterProperties> {
     let info = serde_json::to_string(info).map_err(|error| ParquetError::External(error.into()))?;
-    let compression = match is_compressed {
-        true => Compression::ZSTD(ZstdLevel::try_new(1)?),
-        false => Compression::UNCOMPRESSED,
+    let compression = if is_compressed {
+        Compression::ZSTD(ZstdLevel::try_new(1)?)
+    } else {
+        Compression::UNCOMPRESSED
     };
+
     let mut builder = WriterProperties::builder()
         .set_compression(compression)
         .set_statistics_enabled(EnabledStatistics::Chunk)
@@ -193,16 +206,20 @@ fn write_group(group: &mut GroupWriter<'_>, records: &[&Record<'_>]) -> Result<(
     let all = || records.iter().copied();
     write_column::<Int64Type>(group, all().map(|record| Some(record.row.time.micros())))?;
     write_bytes(group, all().map(|record| record.site.as_bytes()))?;
+    // The column `tenant` is always null.
     write_bytes(group, all().map(|_| &[][..]))?;
     write_bytes(group, all().map(|record| record.source.as_bytes()))?;
     write_column::<Int64Type>(group, all().map(|record| Some(record.row.offset.cast_signed())))?;
+
     for (index, key) in KEYS.iter().enumerate() {
         let values = all().map(|record| &record.row.keys[index]);
-        match key.is_number {
-            true => write_column::<Int32Type>(group, values.map(|it| it.parse().ok()))?,
-            false => write_bytes(group, values.map(|it| it.as_bytes()))?,
+        if key.is_number {
+            write_column::<Int32Type>(group, values.map(|value| value.parse().ok()))?;
+        } else {
+            write_bytes(group, values.map(|value| value.as_bytes()))?;
         }
     }
+
     write_bytes(group, all().map(|record| record.row.raw.as_bytes()))?;
     write_bytes(group, all().map(|record| record.schema.as_bytes()))?;
     write_bytes(group, all().map(|record| record.row.event))
@@ -216,12 +233,13 @@ fn write_bytes<'a>(
     let mut last = ByteArray::from(Vec::new());
     // Neighbors are often equal, and can then share a buffer.
     let share = |value: &[u8]| {
-        (!value.is_empty()).then(|| {
-            if last.data() != value {
-                last = value.to_vec().into();
-            }
-            last.clone()
-        })
+        if value.is_empty() {
+            return None;
+        }
+        if last.data() != value {
+            last = value.to_vec().into();
+        }
+        Some(last.clone())
     };
     write_column::<ByteArrayType>(group, values.map(share))
 }
@@ -234,11 +252,17 @@ fn write_column<T: DataType>(
     let mut column = group.next_column()?.ok_or_else(missing)?;
     let writer = column.typed::<T>();
     let is_optional = writer.get_descriptor().max_def_level() > 0;
+
     loop {
+        // Parquet takes the values without nulls, and a definition level of 0 for each null.
         let mut levels = Vec::with_capacity(BATCH_ROWS);
-        let batch = values.by_ref().take(BATCH_ROWS);
-        let batch: Vec<T::T> =
-            batch.inspect(|it| levels.push(it.is_some().into())).flatten().collect();
+        let mut batch = Vec::new();
+        for value in values.by_ref().take(BATCH_ROWS) {
+            levels.push(value.is_some().into());
+            if let Some(value) = value {
+                batch.push(value);
+            }
+        }
         if levels.is_empty() {
             break;
         }

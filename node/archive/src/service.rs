@@ -1,7 +1,7 @@
 //! Serves the requests of operators and of other nodes.
 
 use crate::Archive;
-use crate::catalog::{Catalog, Entry};
+use crate::catalog::Entry;
 use crate::message::{ArchiveRequest, ArchiveResponse, Job, encode_scanned};
 use cluster::BoxFuture;
 use cluster::rpc::{self, Error};
@@ -29,9 +29,14 @@ const PAGE_ITEMS: usize = 20_000;
 
 type Result<T> = std::result::Result<T, String>;
 
-/// The jobs that wait for a poll, with the time of the last one.
+/// The jobs that wait for a poll, by ID.
 #[derive(Default)]
-pub(crate) struct Jobs(Mutex<BTreeMap<u64, (Duration, RunningJob)>>);
+pub(crate) struct Jobs(Mutex<BTreeMap<u64, WaitingJob>>);
+
+struct WaitingJob {
+    job: RunningJob,
+    polled_at: Duration,
+}
 
 struct RunningJob(JoinHandle<Result<ArchiveResponse>>);
 
@@ -43,7 +48,19 @@ impl Drop for RunningJob {
 
 impl Jobs {
     pub fn cancel_abandoned(&self, now: Duration) {
-        lock(&self.0).retain(|_, (polled, _)| now < *polled + ABANDONED_AFTER);
+        lock(&self.0).retain(|_, waiting| now < waiting.polled_at + ABANDONED_AFTER);
+    }
+
+    fn is_full(&self) -> bool {
+        lock(&self.0).len() >= MAX_JOBS
+    }
+
+    fn insert(&self, id: u64, job: RunningJob, now: Duration) {
+        lock(&self.0).insert(id, WaitingJob { job, polled_at: now });
+    }
+
+    fn take(&self, id: u64) -> Option<RunningJob> {
+        lock(&self.0).remove(&id).map(|waiting| waiting.job)
     }
 }
 
@@ -55,32 +72,20 @@ impl Archive {
         match request {
             ArchiveRequest::Start(id, job) => self.start(id, job).await,
             ArchiveRequest::Poll(id) => {
-                let job = lock(&self.jobs.0).remove(&id);
-                self.poll(id, job.ok_or("the node has restarted; repeat the search")?.1).await
+                let job = self.jobs.take(id).ok_or("the node has restarted; repeat the search")?;
+                self.poll(id, job).await
             }
             ArchiveRequest::List { range, after, has_coverage } => {
                 self.list_page(range, &after, has_coverage)
             }
-            ArchiveRequest::Fetch { id, offset } => {
-                let info =
-                    self.catalog.first(|entry| entry.info.id == id).ok_or("no such segment")?;
-                if !info.is_sealed || self.catalog.row_filter(&id).is_some() {
-                    return Ok(ArchiveResponse::Pending);
-                }
-                let read = move |catalog: &Catalog| {
-                    let reader = catalog.dir.open(&id)?.reader;
-                    Ok(ArchiveResponse::Part(reader.read_at(offset, PART_BYTES)?, reader.size()))
-                };
-                self.with_catalog(move |it| read(it).map_err(|it: std::io::Error| it.to_string()))
-                    .await
-            }
+            ArchiveRequest::Fetch { id, offset } => self.read_part(id, offset).await,
             ArchiveRequest::Export { range, after } => {
                 let page = self.list_page(range, &after, false);
-                let close = move |catalog: &Catalog| {
+                self.with_catalog(move |catalog| {
                     catalog.close_journals();
                     page
-                };
-                self.with_catalog(close).await
+                })
+                .await
             }
             ArchiveRequest::Inventory { digests, from } => {
                 self.inventory_page(&digests, from).map(ArchiveResponse::Inventory)
@@ -99,33 +104,54 @@ impl Archive {
         }
     }
 
+    /// Returns a part of a segment, once it is sealed and all erasures are applied to it.
+    async fn read_part(self: &Arc<Self>, id: String, offset: u64) -> Result<ArchiveResponse> {
+        let info = self.catalog.first(|entry| entry.info.id == id).ok_or("no such segment")?;
+        if !info.is_sealed || self.catalog.row_filter(&id).is_some() {
+            return Ok(ArchiveResponse::Pending);
+        }
+
+        self.with_catalog(move |catalog| {
+            let reader = catalog.dir.open(&id).map_err(|error| error.to_string())?.reader;
+            let part = reader.read_at(offset, PART_BYTES).map_err(|error| error.to_string())?;
+            Ok(ArchiveResponse::Part(part, reader.size()))
+        })
+        .await
+    }
+
     async fn start(self: &Arc<Self>, id: u64, job: Job) -> Result<ArchiveResponse> {
         self.jobs.cancel_abandoned(self.deps.clock.now());
-        if lock(&self.jobs.0).len() >= MAX_JOBS {
+        if self.jobs.is_full() {
             return Err("too many searches are running on this node; retry later".into());
         }
+
         let is_internal = matches!(job, Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. });
         if !is_internal {
-            let quota = self.deps.view.quotas().map(|it| it.searches_per_hour);
+            let quota = self.deps.view.quotas().map(|quotas| quotas.searches_per_hour);
             lock(&self.searches).admit(quota, self.deps.clock.now())?;
         }
+
         let job = RunningJob(tokio::spawn(Arc::clone(self).run(job)));
         if is_internal {
             return self.poll(id, job).await;
         }
-        lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
+        self.jobs.insert(id, job, self.deps.clock.now());
         Ok(ArchiveResponse::Pending)
     }
 
     fn run(self: Arc<Self>, job: Job) -> BoxFuture<'static, Result<ArchiveResponse>> {
         Box::pin(async move {
             Ok(match job {
-                Job::Search(it) => ArchiveResponse::Search(self.search(&it).await?.into()),
+                Job::Search(request) => {
+                    ArchiveResponse::Search(self.search(&request).await?.into())
+                }
                 Job::ExtendedSearch { request, all_fields } => {
                     let response = self.search(&SearchRequest { all_fields, ..request }).await?;
                     document(move || serde_json::to_vec(&response)).await?
                 }
-                Job::Backtest(it) => ArchiveResponse::Backtest(self.backtest(it).await?.into()),
+                Job::Backtest(request) => {
+                    ArchiveResponse::Backtest(self.backtest(request).await?.into())
+                }
                 Job::Copy { id, holder } => {
                     self.fetch_copy(id, &holder).await?;
                     ArchiveResponse::Accepted
@@ -145,7 +171,7 @@ impl Archive {
 
     async fn poll(&self, id: u64, mut job: RunningJob) -> Result<ArchiveResponse> {
         let Ok(result) = timeout(POLL_TIME, &mut job.0).await else {
-            lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
+            self.jobs.insert(id, job, self.deps.clock.now());
             return Ok(ArchiveResponse::Pending);
         };
 
@@ -154,7 +180,7 @@ impl Archive {
                 let part = bytes.drain(..PART_BYTES).collect();
                 let rest = ArchiveResponse::Document { bytes, has_more: false };
                 let job = RunningJob(tokio::spawn(async { Ok(rest) }));
-                lock(&self.jobs.0).insert(id, (self.deps.clock.now(), job));
+                self.jobs.insert(id, job, self.deps.clock.now());
                 Ok(ArchiveResponse::Document { bytes: part, has_more: true })
             }
             response => Ok(response),
@@ -178,9 +204,12 @@ impl Archive {
         has_coverage: bool,
     ) -> Result<ArchiveResponse> {
         self.check_open()?;
+
         let mut items = 0;
         let segments = self.catalog.select(after, usize::MAX, |Entry { info, .. }| {
-            info.times?.intersection(range).filter(|_| items < PAGE_ITEMS)?;
+            if info.times?.intersection(range).is_none() || items >= PAGE_ITEMS {
+                return None;
+            }
             let mut info = info.clone();
             if !has_coverage {
                 info.coverage = Default::default();
@@ -188,6 +217,7 @@ impl Archive {
             items += 1 + info.coverage.len();
             Some(info)
         });
+
         let has_more = items >= PAGE_ITEMS;
         Ok(ArchiveResponse::Segments { segments, gaps: self.catalog.gaps(), has_more })
     }
@@ -200,6 +230,40 @@ async fn document<E: ToString>(
     let encoding = spawn_blocking(|| encode().map_err(|error| error.to_string()));
     let bytes = encoding.await.map_err(|error| error.to_string())??;
     Ok(ArchiveResponse::Document { bytes, has_more: false })
+}
+
+fn export_audit_entry(range: TimeRange) -> String {
+    let is_open = |time| time == TimeRange::ALL.from || time == TimeRange::ALL.to;
+    let describe = |time| if is_open(time) { "any time".into() } else { text::time(time) };
+    let from = describe(range.from);
+    let to = describe(range.to);
+    format!("ExportArchive export the records from {from} to {to}")
+}
+
+/// Describes a search or backtest. The jobs between nodes are not audited.
+fn job_audit_entry(job: &Job) -> Option<String> {
+    match job {
+        Job::Search(request) | Job::ExtendedSearch { request, .. } => {
+            let period = describe_period(request.since.as_deref(), request.until.as_deref());
+            Some(format!("Search {}{period}", request.query))
+        }
+        Job::Backtest(request) => {
+            let subject = match &request.subject {
+                BacktestSubject::Rules { ids, .. } => format!("rule {}", ids.join(", ")),
+                BacktestSubject::Indicators(list) => format!("list {list}"),
+            };
+            let period = describe_period(request.since.as_deref(), request.until.as_deref());
+            Some(format!("Backtest {subject}{period}"))
+        }
+        Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. } => None,
+    }
+}
+
+/// Returns the given bounds, each after a space.
+fn describe_period(since: Option<&str>, until: Option<&str>) -> String {
+    let since = since.map(|time| format!(" since {time}"));
+    let until = until.map(|time| format!(" until {time}"));
+    since.into_iter().chain(until).collect()
 }
 
 impl rpc::Service for Archive {
@@ -215,30 +279,11 @@ impl rpc::Service for Archive {
     }
 
     fn audit(request: &ArchiveRequest) -> Option<String> {
-        if let ArchiveRequest::Export { range: TimeRange { from, to }, .. } = request {
-            let is_open = |time| time == TimeRange::ALL.from || time == TimeRange::ALL.to;
-            let format = |time| if is_open(time) { "any time".into() } else { text::time(time) };
-            let [from, to] = [*from, *to].map(format);
-            return Some(format!("ExportArchive export the records from {from} to {to}"));
+        match request {
+            ArchiveRequest::Export { range, .. } => Some(export_audit_entry(*range)),
+            ArchiveRequest::Start(_, job) => job_audit_entry(job),
+            _ => None,
         }
-        let ArchiveRequest::Start(_, job) = request else { return None };
-        let (action, since, until) = match job {
-            Job::Search(it) | Job::ExtendedSearch { request: it, .. } => {
-                (format!("Search {}", it.query), &it.since, &it.until)
-            }
-            Job::Backtest(it) => match &it.subject {
-                BacktestSubject::Rules { ids, .. } => {
-                    (format!("Backtest rule {}", ids.join(", ")), &it.since, &it.until)
-                }
-                BacktestSubject::Indicators(list) => {
-                    (format!("Backtest list {list}"), &it.since, &it.until)
-                }
-            },
-            Job::Scan(_) | Job::ExtendedScan(..) | Job::Copy { .. } => return None,
-        };
-        let bounds = [("since", since), ("until", until)].into_iter();
-        let bounds = bounds.filter_map(|(name, it)| Some(format!(" {name} {}", it.as_ref()?)));
-        Some(action + &bounds.collect::<String>())
     }
 
     fn handle(
@@ -257,6 +302,7 @@ impl rpc::Service for Archive {
         let is_allowed = is_audited
             || matches!(request, ArchiveRequest::RecordsWithoutCopy)
             || caller.operator().is_none();
+
         Box::pin(async move {
             if !is_allowed {
                 return Err(Error::rejected("only nodes may list, scan or write segments"));

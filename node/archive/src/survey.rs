@@ -35,7 +35,7 @@ impl Archive {
         let now = self.deps.clock.wall();
         let mut inventory = self.inventory();
         inventory.update(pages);
-        inventory.expire(now.plus_secs(-86_400.0 * f64::from(self.deps.config.retention_days)));
+        inventory.expire(self.deps.config.expiry(now));
         let lost_rows = inventory.lost().map(|segment| segment.rows).sum();
         self.deps.losses.raise_to(Loss::ArchiveRecordLost, lost_rows);
         reachable
@@ -59,8 +59,7 @@ impl Archive {
     /// Answers a survey with this node's segments and the losses that it knows.
     pub(crate) fn inventory_page(&self, digests: &BTreeMap<Day, u64>, from: Day) -> Result<Page> {
         self.check_open()?;
-        let mut segments =
-            self.catalog.select("", usize::MAX, |entry| Some(Summary::from(&entry.info)));
+        let mut segments = self.catalog.select_all(|entry| Some(Summary::from(&entry.info)));
         segments.extend(self.inventory().lost().cloned());
         // Read after the segments, so that it explains every one that retention has just deleted.
         let deleted_until = self.catalog.deleted_until();
@@ -99,14 +98,14 @@ impl Archive {
     /// Returns the lost records in `range` that any member knows of.
     pub(crate) async fn losses(self: &Arc<Self>, members: &[Member], range: TimeRange) -> Losses {
         let calls = members.iter().map(|member| self.call(member, ArchiveRequest::Losses(range)));
-        let mut all = Losses::new();
+        let mut merged = Losses::new();
         // The search names an unreachable node anyway, and an older one has no inventory.
         for response in join_all(calls).await {
             let Ok(ArchiveResponse::Losses(losses)) = response else { continue };
             for (origin, gaps) in losses {
-                all.entry(origin).or_default().extend(gaps);
+                merged.entry(origin).or_default().extend(gaps);
             }
         }
-        all
+        merged
     }
 }

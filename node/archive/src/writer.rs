@@ -39,17 +39,25 @@ impl Writer {
         Self { archive, waiting: Vec::new(), status: WriterStatus::default() }
     }
 
+    /// Writes the waiting appends for one of the two journals, with a single sync.
     async fn flush(&mut self, is_deferred: bool) -> Handled {
-        let own = self.waiting.extract_if(.., |append| append.is_deferred == is_deferred);
-        // A request that gave up on deferring its records has had them analyzed.
-        let own = own.filter(|append| !(is_deferred && append.reply.is_closed()));
-        let (frames, replies): (Vec<_>, Vec<_>) = own.map(|it| (it.frames, it.reply)).unzip();
-        let frames: Vec<Frame> = frames.into_iter().flatten().collect();
+        let mut frames = Vec::new();
+        let mut replies = Vec::new();
+        for append in self.waiting.extract_if(.., |append| append.is_deferred == is_deferred) {
+            // A request that gave up on deferring its records has had them analyzed.
+            if is_deferred && append.reply.is_closed() {
+                continue;
+            }
+            frames.extend(append.frames);
+            replies.push(append.reply);
+        }
         if frames.is_empty() {
             return Ok(());
         }
-        self.status.records += frames.iter().map(|it| u64::from(it.header.rows)).sum::<u64>();
+
+        self.status.records += frames.iter().map(|frame| u64::from(frame.header.rows)).sum::<u64>();
         self.status.syncs += 1;
+
         let archive = Arc::clone(&self.archive);
         let write = move || {
             let result = archive.catalog.append(&frames, is_deferred, archive.deps.clock.wall());
@@ -60,7 +68,9 @@ impl Writer {
                 archive.catalog.record_loss(&frames);
                 archive.catalog.update_gap_marker();
             }
-            replies.into_iter().for_each(|reply| _ = reply.send(result.is_ok()));
+            for reply in replies {
+                let _gave_up = reply.send(result.is_ok());
+            }
         };
         Ok(platform::task::spawn_blocking(write).await?)
     }

@@ -51,6 +51,7 @@ impl Bucket {
             platform::process::variable(name)
                 .ok_or_else(|| format!("set {name} in the node's environment"))
         };
+
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(name)
             .with_region(config.region.as_deref().unwrap_or("us-east-1"))
@@ -67,6 +68,7 @@ impl Bucket {
         if let Some(endpoint) = &config.endpoint {
             builder = builder.with_endpoint(endpoint).with_allow_http(true);
         }
+
         let store = builder.build().map_err(|error| error.to_string())?;
         Ok(Self { store, prefix: prefix.to_owned() })
     }
@@ -97,7 +99,9 @@ impl Bucket {
         let path = Path::parse(&object.key).map_err(|error| error.to_string())?;
         let if_match = Some(object.etag.clone()).filter(|etag| !etag.is_empty());
         let options = GetOptions { if_match, ..GetOptions::default() };
-        match async { self.store.get_opts(&path, options).await?.bytes().await }.await {
+
+        let download = async { self.store.get_opts(&path, options).await?.bytes().await };
+        match download.await {
             Ok(bytes) => Ok(Download::Content(bytes.into())),
             Err(Error::NotFound { .. }) => Ok(Download::Deleted),
             Err(Error::Precondition { .. }) => Ok(Download::Replaced),
@@ -122,6 +126,7 @@ impl HttpService for Client {
     async fn call(&self, request: HttpRequest) -> Result<HttpResponse, HttpError> {
         let (head, body) = request.into_parts();
         let body = http_body_util::BodyExt::collect(body).await?.to_bytes();
+
         let agent = self.0.clone();
         let exchange = move || {
             let (head, mut body) =
@@ -129,6 +134,7 @@ impl HttpService for Client {
             let body = body.with_config().limit(MAX_OBJECT_BYTES + 1).read_to_vec()?;
             Ok::<_, ureq::Error>(HttpResponse::from_parts(head, body.into()))
         };
+
         let response = platform::task::spawn_waiting(exchange).await;
         let response = response.map_err(|error| HttpError::new(HttpErrorKind::Unknown, error))?;
         response.map_err(|error| HttpError::new(HttpErrorKind::Request, error))

@@ -33,6 +33,11 @@ pub(crate) const UNFINISHED: &str = "new";
 pub(crate) struct Directory(pub PathBuf);
 
 impl Directory {
+    /// Returns the free and the total bytes of the file system, if known.
+    pub fn disk_space(&self) -> Option<(u64, u64)> {
+        host::usage::disk_space(&self.0)
+    }
+
     pub fn path(&self, id: &str, extension: &str) -> PathBuf {
         self.0.join(format!("{id}.{extension}"))
     }
@@ -40,12 +45,15 @@ impl Directory {
     /// Creates the directory if necessary, and returns the ID and extension of each file.
     pub fn list(&self) -> io::Result<Vec<(String, String)>> {
         host::files::create_private_dir(&self.0).map_err(io::Error::other)?;
-        let mut all = Vec::new();
+
+        let mut files = Vec::new();
         for entry in fs::read_dir(&self.0)? {
             let name = entry?.file_name().to_string_lossy().into_owned();
-            all.extend(name.rsplit_once('.').map(|(id, it)| (id.to_owned(), it.to_owned())));
+            if let Some((id, extension)) = name.rsplit_once('.') {
+                files.push((id.to_owned(), extension.to_owned()));
+            }
         }
-        Ok(all)
+        Ok(files)
     }
 
     pub fn open(&self, id: &str) -> io::Result<SegmentFile> {
@@ -116,7 +124,10 @@ impl ChunkReader for SegmentFile {
     }
 
     fn get_bytes(&self, offset: u64, length: usize) -> parquet::errors::Result<Bytes> {
-        let bytes = Some(self.reader.read_at(offset, length)?).filter(|it| it.len() == length);
-        Ok(bytes.ok_or(io::Error::from(ErrorKind::UnexpectedEof))?.into())
+        let bytes = self.reader.read_at(offset, length)?;
+        if bytes.len() != length {
+            return Err(io::Error::from(ErrorKind::UnexpectedEof).into());
+        }
+        Ok(bytes.into())
     }
 }

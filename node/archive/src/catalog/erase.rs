@@ -42,13 +42,13 @@ impl Catalog {
     /// Returns the number of closed journals and of segments that may hold erased records.
     pub fn unchecked(&self, has_bucket: bool) -> usize {
         let state = lock(&self.state);
-        let awaits_upload = |it: &Entry| {
-            has_bucket && it.checked != 0 && !it.is_uploaded && it.info.origin == self.node
+        let awaits_upload = |entry: &Entry| {
+            has_bucket && entry.checked != 0 && !entry.is_uploaded && entry.info.origin == self.node
         };
-        let due = state
-            .entries
-            .values()
-            .filter(|it| !it.is_open && state.filter(it).is_some() || awaits_upload(it));
+        let awaits_rewrite = |entry: &Entry| !entry.is_open && state.filter(entry).is_some();
+
+        let due =
+            state.entries.values().filter(|entry| awaits_rewrite(entry) || awaits_upload(entry));
         due.count() + state.unreadable.len()
     }
 
@@ -57,24 +57,28 @@ impl Catalog {
     }
 
     pub fn close_journals(&self) {
-        [false, true].into_iter().for_each(|it| self.close_journal(it, TimeRange::ALL.to));
+        for is_deferred in [false, true] {
+            self.close_journal(is_deferred, TimeRange::ALL.to);
+        }
     }
 
     /// Removes the erased records from the next segment. Returns whether there was one.
     pub fn erase_next(&self) -> Result<bool> {
         let state = lock(&self.state);
         // Deferred analysis identifies a record by its position in the segment.
-        let ready = state.entries.values().filter(|it| it.info.is_sealed && !it.is_pending);
+        let ready =
+            state.entries.values().filter(|entry| entry.info.is_sealed && !entry.is_pending);
         let due: Vec<_> = ready
-            .filter_map(|it| Some((it.info.id.clone(), state.filter(it)?)))
+            .filter_map(|entry| Some((entry.info.id.clone(), state.filter(entry)?)))
             .take(ATTEMPTS)
             .collect();
         drop(state);
+
         let mut result = Ok(false);
         for (id, filter) in due {
-            result = self.erase(&id, &filter).map(|()| true).map_err(|it| format!("{id}: {it}"));
-            if result.is_ok() {
-                break;
+            match self.erase(&id, &filter) {
+                Ok(()) => return Ok(true),
+                Err(error) => result = Err(format!("{id}: {error}")),
             }
         }
         result
@@ -84,6 +88,7 @@ impl Catalog {
         if let Some((info, content)) = filter::without_covered(&*self.open(id)?, filter)? {
             self.replace(id, info, &content)?;
         }
+
         let digest = filter.erasures.digest();
         self.dir.write(id, CHECKED, &digest.to_le_bytes()).map_err(reason)?;
         self.update(id, |entry| entry.checked = digest);

@@ -29,16 +29,18 @@ impl Catalog {
     }
 
     pub(super) fn recover_journal(&self, id: &str) -> Result<SegmentInfo> {
-        let ((bytes, _), mut info) =
-            (self.dir.read_journal(id).map_err(reason)?, self.new_info(id));
-        frame::decode(&bytes).frames.iter().for_each(|(header, _)| _ = info.add(header));
+        let (bytes, _) = self.dir.read_journal(id).map_err(reason)?;
+        let mut info = self.new_info(id);
+        for (header, _) in &frame::decode(&bytes).frames {
+            info.add(header);
+        }
         info.bytes = bytes.len() as u64;
         Ok(info)
     }
 
     /// Fails if the disk is so full that detection, which stops at a failed write, is at risk.
     pub(super) fn check_space(&self) -> Result<()> {
-        let Some((free, total)) = host::usage::disk_space(&self.dir.0) else { return Ok(()) };
+        let Some((free, total)) = self.dir.disk_space() else { return Ok(()) };
         if free >= RESERVED_BYTES.min(total / 10) {
             return Ok(());
         }
@@ -53,16 +55,24 @@ impl Catalog {
     pub fn append(&self, frames: &[Frame], is_deferred: bool, now: Timestamp) -> Result<()> {
         self.load()?;
         self.check_space()?;
+
         let slot = &mut lock(&self.journals)[usize::from(is_deferred)];
-        let mut journal = slot.take().map_or_else(|| self.create_journal(is_deferred, now), Ok)?;
+        let mut journal = match slot.take() {
+            Some(journal) => journal,
+            None => self.create_journal(is_deferred, now)?,
+        };
         let written = journal.file.append(frames.iter().map(|frame| &frame.bytes[..]));
         journal.bytes += frames.iter().map(|frame| frame.bytes.len() as u64).sum::<u64>();
+
         // Nothing may follow a partial frame.
         let stays_open = written.is_ok() && journal.bytes < self.journal_bytes;
         self.update(&journal.id, |entry| {
-            (entry.is_open, entry.info.bytes) = (stays_open, journal.bytes);
+            entry.is_open = stays_open;
+            entry.info.bytes = journal.bytes;
             if written.is_ok() {
-                frames.iter().for_each(|frame| _ = entry.info.add(&frame.header));
+                for frame in frames {
+                    entry.info.add(&frame.header);
+                }
             }
         });
         *slot = stays_open.then_some(journal);
@@ -76,6 +86,7 @@ impl Catalog {
             self.dir.write(&id, PENDING, &[]).map_err(reason)?;
         }
         let file = self.dir.create_journal(&id).map_err(reason)?;
+
         let entry = Entry { is_open: true, is_pending, ..Entry::new(self.new_info(&id)) };
         lock(&self.state).entries.insert(id.clone(), entry);
         Ok(Journal { id, file, created, bytes: 0 })
@@ -95,10 +106,11 @@ impl Catalog {
     /// Converts the oldest closed journal to a segment. Returns whether there was one.
     pub fn seal_next(&self) -> Result<bool> {
         let Some(SegmentInfo { id, times, .. }) =
-            self.first(|it| !it.is_open && !it.info.is_sealed)
+            self.first(|entry| !entry.is_open && !entry.info.is_sealed)
         else {
             return Ok(false);
         };
+
         let (bytes, damaged) = self.dir.read_journal(&id).map_err(reason)?;
         let mut journal = frame::decode(&bytes);
         journal.damaged += damaged;
@@ -106,10 +118,12 @@ impl Catalog {
             self.add_gap("a journal was damaged", times.unwrap_or(TimeRange::ALL));
             self.losses.record(actors::losses::Loss::ArchiveFrameDamaged, journal.damaged);
         }
+
         let (info, content) = segment::write(self.new_info(&id), &journal).map_err(reason)?;
         self.dir.write(&id, SEGMENT, &content).map_err(reason)?;
         self.update(&id, |entry| entry.info = info);
         self.drop_snapshot(&id);
-        self.dir.remove(&id, JOURNAL).map_err(reason).map(|()| true)
+        self.dir.remove(&id, JOURNAL).map_err(reason)?;
+        Ok(true)
     }
 }

@@ -23,7 +23,7 @@ impl RowFilter {
     /// Checks the parsed names too, because the raw text may escape them.
     pub fn covers(&self, group: &Group<'_>, row: usize) -> Result<bool> {
         let mut texts = Vec::with_capacity(KEYS.len() + 1);
-        for position in (FIRST_KEY..=RAW).filter(|it| !is_number(*it)) {
+        for position in (FIRST_KEY..=RAW).filter(|position| !is_number(*position)) {
             texts.push(str::from_utf8(group.column(position)?.get(row)).unwrap_or_default());
         }
         Ok(self.erasures.covers(texts, group.time(row)?.min(self.arrived)))
@@ -31,8 +31,13 @@ impl RowFilter {
 
     /// Returns the rows of a group that are covered, or those that are not.
     pub fn rows(&self, group: &Group<'_>, are_covered: bool) -> Result<Vec<usize>> {
-        let select = |row| self.covers(group, row).map(|it| (it == are_covered).then_some(row));
-        (0..group.len()).map(select).filter_map(Result::transpose).collect()
+        let mut rows = Vec::new();
+        for row in 0..group.len() {
+            if self.covers(group, row)? == are_covered {
+                rows.push(row);
+            }
+        }
+        Ok(rows)
     }
 }
 
@@ -50,21 +55,27 @@ pub(crate) fn without_covered(
     file: &dyn FileReader,
     filter: &RowFilter,
 ) -> Result<Option<(SegmentInfo, Vec<u8>)>> {
-    let kept = (0..file.num_row_groups()).map(|at| filter.rows(&Group::open(file, at)?, false));
-    let (kept, before) = (kept.collect::<Result<Vec<_>>>()?, read::info(file)?);
+    let kept = (0..file.num_row_groups())
+        .map(|index| filter.rows(&Group::open(file, index)?, false))
+        .collect::<Result<Vec<_>>>()?;
+    let before = read::info(file)?;
     let rows = kept.iter().map(|rows| rows.len() as u64).sum();
     if rows == before.rows {
         return Ok(None);
     }
+
     let info = SegmentInfo { rows, ..before };
-    let (schema, properties) =
-        (schema().map_err(reason)?, properties(&info, true).map_err(reason)?);
+    let schema = schema().map_err(reason)?;
+    let properties = properties(&info, true).map_err(reason)?;
     let mut copy =
         SerializedFileWriter::new(Vec::new(), schema.into(), properties.into()).map_err(reason)?;
+
     for (index, rows) in kept.iter().enumerate().filter(|(_, rows)| !rows.is_empty()) {
-        let (group, mut writer) =
-            (Group::open(file, index)?, copy.next_row_group().map_err(reason)?);
-        (0..=EVENT).try_for_each(|position| copy_column(&group, position, rows, &mut writer))?;
+        let group = Group::open(file, index)?;
+        let mut writer = copy.next_row_group().map_err(reason)?;
+        for position in 0..=EVENT {
+            copy_column(&group, position, rows, &mut writer)?;
+        }
         writer.close().map_err(reason)?;
     }
     Ok(Some((info, copy.into_inner().map_err(reason)?)))
@@ -81,12 +92,14 @@ fn copy_column(
         return write_column::<Int64Type>(writer, rows.iter().map(|row| Some(values[*row])))
             .map_err(reason);
     }
+
     let column = group.column(position)?;
     let values = rows.iter().map(|row| column.get(*row));
     let number = |text| str::from_utf8(text).ok()?.parse().ok();
-    let written = match is_number(position) {
-        true => write_column::<Int32Type>(writer, values.map(number)),
-        false => write_bytes(writer, values),
+    let written = if is_number(position) {
+        write_column::<Int32Type>(writer, values.map(number))
+    } else {
+        write_bytes(writer, values)
     };
     written.map_err(reason)
 }

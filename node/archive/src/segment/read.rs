@@ -12,7 +12,15 @@ use search::{StoredRow, TimeRange};
 use std::cell::OnceCell;
 
 /// The slots of the table that recognizes repeated values.
-const CACHE_SLOTS: usize = 1 << 13;
+const CACHE_SLOTS: usize = 1 << CACHE_BITS;
+const CACHE_BITS: usize = 13;
+
+#[derive(Clone, Copy, Default)]
+struct CacheSlot {
+    identity: usize,
+    /// The index in [`Column::values`], or 0 if the slot is unused.
+    index: u32,
+}
 
 /// The reason why a segment cannot be read.
 pub(crate) type Result<T> = std::result::Result<T, String>;
@@ -24,9 +32,10 @@ fn reason(error: ParquetError) -> String {
 pub(crate) fn info(file: &dyn FileReader) -> Result<SegmentInfo> {
     let metadata = file.metadata().file_metadata();
     let mut entries = metadata.key_value_metadata().into_iter().flatten();
-    let json = entries.find(|it| it.key == INFO_KEY).and_then(|it| it.value.as_deref());
+    let json = entries.find(|entry| entry.key == INFO_KEY).and_then(|entry| entry.value.as_deref());
     let info: SegmentInfo = serde_json::from_str(json.ok_or("it is not a segment of Watchfire")?)
         .map_err(|error| error.to_string())?;
+
     let has_columns = metadata.schema().get_fields() == schema().map_err(reason)?.get_fields();
     if info.version != FORMAT_VERSION || !has_columns {
         return Err("it was written by a newer release".into());
@@ -54,16 +63,18 @@ impl Column {
         identity: impl Fn(&T) -> usize,
         convert: impl Fn(T) -> ByteArray,
     ) -> Self {
-        let (mut values, mut cache) = (vec![Vec::new().into()], vec![(0, 0); CACHE_SLOTS]);
+        let mut values = vec![Vec::new().into()];
+        let mut cache = vec![CacheSlot::default(); CACHE_SLOTS];
         let mut indices = present.into_iter().map(|value| {
             let identity = identity(&value);
-            let slot = &mut cache[(identity ^ (identity >> 13)) % CACHE_SLOTS];
-            if slot.1 == 0 || slot.0 != identity {
-                *slot = (identity, values.len() as u32);
+            let slot = &mut cache[(identity ^ (identity >> CACHE_BITS)) % CACHE_SLOTS];
+            if slot.index == 0 || slot.identity != identity {
+                *slot = CacheSlot { identity, index: values.len() as u32 };
                 values.push(convert(value));
             }
-            slot.1
+            slot.index
         });
+
         let index = |level: &i16| if *level > 0 { indices.next().unwrap_or(0) } else { 0 };
         let rows = levels.iter().map(index).collect();
         Self { values, rows }
@@ -74,14 +85,19 @@ impl Column {
 pub(crate) struct Group<'a> {
     reader: Box<dyn RowGroupReader + 'a>,
     columns: [OnceCell<Result<Column>>; EVENT + 1],
-    /// The times and the offsets.
-    integers: [OnceCell<Result<Vec<i64>>>; 2],
+    times: OnceCell<Result<Vec<i64>>>,
+    offsets: OnceCell<Result<Vec<i64>>>,
 }
 
 impl<'a> Group<'a> {
     pub fn open(file: &'a dyn FileReader, index: usize) -> Result<Self> {
         let reader = file.get_row_group(index).map_err(reason)?;
-        Ok(Self { reader, columns: Default::default(), integers: Default::default() })
+        Ok(Self {
+            reader,
+            columns: Default::default(),
+            times: OnceCell::new(),
+            offsets: OnceCell::new(),
+        })
     }
 
     pub fn len(&self) -> usize {
@@ -102,11 +118,11 @@ impl<'a> Group<'a> {
 
     /// Returns the times in microseconds, which ascend.
     pub fn times(&self) -> Result<&[i64]> {
-        self.integers(0, TIME)
+        self.times.get_or_init(|| self.read_integers(TIME)).as_deref().map_err(Clone::clone)
     }
 
     pub fn offsets(&self) -> Result<&[i64]> {
-        self.integers(1, OFFSET)
+        self.offsets.get_or_init(|| self.read_integers(OFFSET)).as_deref().map_err(Clone::clone)
     }
 
     pub fn key(&self, index: usize) -> Result<&Column> {
@@ -114,42 +130,42 @@ impl<'a> Group<'a> {
     }
 
     pub fn column(&self, position: usize) -> Result<&Column> {
-        let read = || {
-            let (mut levels, rows) = (Vec::with_capacity(self.len()), self.len());
-            let column = match self.reader.get_column_reader(position).map_err(reason)? {
-                ColumnReader::ByteArrayColumnReader(mut reader) => {
-                    let mut values = Vec::with_capacity(rows);
-                    reader
-                        .read_records(rows, Some(&mut levels), None, &mut values)
-                        .map_err(reason)?;
-                    // The occurrences of a dictionary's entry share its bytes.
-                    Column::new(&levels, values, |it| it.data().as_ptr().addr(), |it| it)
-                }
-                ColumnReader::Int32ColumnReader(mut reader) => {
-                    let mut values = Vec::with_capacity(rows);
-                    reader
-                        .read_records(rows, Some(&mut levels), None, &mut values)
-                        .map_err(reason)?;
-                    let to_text = |number: i32| number.to_string().into_bytes().into();
-                    Column::new(&levels, values, |it| *it as usize, to_text)
-                }
-                _ => return Err("a column has the wrong type".to_owned()),
-            };
-            self.check_length(column.rows.len()).map(|()| column)
-        };
-        self.columns[position].get_or_init(read).as_ref().map_err(Clone::clone)
+        let column = self.columns[position].get_or_init(|| self.read_column(position));
+        column.as_ref().map_err(Clone::clone)
     }
 
-    fn integers(&self, slot: usize, position: usize) -> Result<&[i64]> {
-        let read = || {
-            let mut values = Vec::with_capacity(self.len());
-            let reader = self.reader.get_column_reader(position).map_err(reason)?;
-            if let ColumnReader::Int64ColumnReader(mut reader) = reader {
-                reader.read_records(self.len(), None, None, &mut values).map_err(reason)?;
+    fn read_column(&self, position: usize) -> Result<Column> {
+        let rows = self.len();
+        let mut levels = Vec::with_capacity(rows);
+
+        let column = match self.reader.get_column_reader(position).map_err(reason)? {
+            ColumnReader::ByteArrayColumnReader(mut reader) => {
+                let mut values = Vec::with_capacity(rows);
+                reader.read_records(rows, Some(&mut levels), None, &mut values).map_err(reason)?;
+                // The occurrences of a dictionary's entry share its bytes.
+                Column::new(&levels, values, |value| value.data().as_ptr().addr(), |value| value)
             }
-            self.check_length(values.len()).map(|()| values)
+            ColumnReader::Int32ColumnReader(mut reader) => {
+                let mut values = Vec::with_capacity(rows);
+                reader.read_records(rows, Some(&mut levels), None, &mut values).map_err(reason)?;
+                let to_text = |number: i32| number.to_string().into_bytes().into();
+                Column::new(&levels, values, |number| *number as usize, to_text)
+            }
+            _ => return Err("a column has the wrong type".to_owned()),
         };
-        self.integers[slot].get_or_init(read).as_deref().map_err(Clone::clone)
+
+        self.check_length(column.rows.len())?;
+        Ok(column)
+    }
+
+    fn read_integers(&self, position: usize) -> Result<Vec<i64>> {
+        let mut values = Vec::with_capacity(self.len());
+        let reader = self.reader.get_column_reader(position).map_err(reason)?;
+        if let ColumnReader::Int64ColumnReader(mut reader) = reader {
+            reader.read_records(self.len(), None, None, &mut values).map_err(reason)?;
+        }
+        self.check_length(values.len())?;
+        Ok(values)
     }
 
     fn check_length(&self, rows: usize) -> Result<()> {

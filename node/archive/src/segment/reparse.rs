@@ -4,7 +4,7 @@
 //! search of its true time would not even open the segment.
 
 use super::read::{self, Group, Result};
-use super::{Record, SegmentInfo, write_records};
+use super::{CLASS_KEY, PRODUCT_KEY, Record, SegmentInfo, write_records};
 use crate::frame::UTC_OFFSET;
 use domain::event::Value;
 use domain::{Event, SourceId, Text, Timestamp};
@@ -12,10 +12,6 @@ use parquet::file::reader::FileReader;
 use parsers::{Decoder, DecoderOptions, Parsers};
 use search::{KEYS, Restorer, Row, StoredRow, TimeRange, UNPARSED};
 use std::collections::BTreeMap;
-
-// Positions among the key columns.
-const PRODUCT: usize = 0;
-const CLASS: usize = 2;
 
 /// The decoders that remember a source's table header.
 const MAX_DECODERS: usize = 256;
@@ -113,7 +109,7 @@ pub(crate) fn rejected_header(
     for index in 0..file.num_row_groups() {
         let group = Group::open(file, index)?;
         for at in 0..group.len() {
-            if group.key(PRODUCT)?.get(at) != UNPARSED.as_bytes() {
+            if group.key(PRODUCT_KEY)?.get(at) != UNPARSED.as_bytes() {
                 continue;
             }
             let row = group.row(at)?;
@@ -134,9 +130,9 @@ fn source_of(row: &StoredRow) -> u64 {
 
 /// Returns whether a record was rejected, or was read only as plain JSON, CSV or syslog.
 fn is_unknown(group: &Group<'_>, at: usize) -> Result<bool> {
-    Ok(match str::from_utf8(group.key(PRODUCT)?.get(at)) {
+    Ok(match str::from_utf8(group.key(PRODUCT_KEY)?.get(at)) {
         Ok(UNPARSED | "json" | "csv") => true,
-        Ok("linux") => group.key(CLASS)?.get(at) == b"generic",
+        Ok("linux") => group.key(CLASS_KEY)?.get(at) == b"generic",
         _ => false,
     })
 }
@@ -160,15 +156,17 @@ struct RowContext {
 
 impl LateParser<'_> {
     fn parse_row(&mut self, mut stored: KeyedRow) -> Option<Vec<KeyedRow>> {
-        if stored.keys[PRODUCT] == UNPARSED {
+        if stored.keys[PRODUCT_KEY] == UNPARSED {
             return self.parse_rejected(stored);
         }
+
         let context = RowContext {
             source: source_of(&stored.row),
             utc_offset_seconds: 0,
             header: Restorer::table_header(&stored.row),
         };
         let (event, raw) = self.parse(&stored.row, &context)?;
+
         // The stored time was read in the source's zone, which is not known any more.
         let event = Event { time: stored.row.time, ..event };
         let known_keys = stored.keys.clone();
