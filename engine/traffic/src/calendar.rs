@@ -8,6 +8,10 @@ use domain::entropy::{Rng, mix64};
 
 /// Microseconds in a day.
 const DAY: i64 = 86_400_000_000;
+/// Days in an era, the 400 years after which the calendar repeats.
+const DAYS_PER_ERA: i64 = 146_097;
+/// Days from 1 March of year 0 to the Unix epoch.
+const DAYS_BEFORE_EPOCH: i64 = 719_468;
 
 /// A date and time of day, UTC.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -24,40 +28,46 @@ pub(super) struct CivilTime {
 }
 
 impl CivilTime {
-    pub(super) fn from_timestamp(t: Timestamp) -> Self {
-        let (days, within) = (t.micros().div_euclid(DAY), t.micros().rem_euclid(DAY));
-        let z = days + 719_468;
-        let era = z.div_euclid(146_097);
-        let doe = z.rem_euclid(146_097);
-        let yoe = (doe - doe / 1_460 + doe / 36_524 - doe / 146_096) / 365;
-        let doy = doe - (365 * yoe + yoe / 4 - yoe / 100);
-        let mp = (5 * doy + 2) / 153;
-        let month = if mp < 10 { mp + 3 } else { mp - 9 };
-        let secs = within / 1_000_000;
+    pub(super) fn from_timestamp(time: Timestamp) -> Self {
+        let days = time.micros().div_euclid(DAY) + DAYS_BEFORE_EPOCH;
+        let micros_of_day = time.micros().rem_euclid(DAY);
+
+        // Years start in March here, so that the leap day comes last.
+        let era = days.div_euclid(DAYS_PER_ERA);
+        let day_of_era = days.rem_euclid(DAYS_PER_ERA);
+        let year_of_era =
+            (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
+        let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
+        let months_since_march = (5 * day_of_year + 2) / 153;
+        let month =
+            if months_since_march < 10 { months_since_march + 3 } else { months_since_march - 9 };
+
+        let secs = micros_of_day / 1_000_000;
         Self {
-            year: yoe + era * 400 + i64::from(month <= 2),
+            year: year_of_era + era * 400 + i64::from(month <= 2),
             month: month as u32,
-            day: (doy - (153 * mp + 2) / 5 + 1) as u32,
+            day: (day_of_year - (153 * months_since_march + 2) / 5 + 1) as u32,
             hour: (secs / 3_600) as u32,
             minute: (secs / 60 % 60) as u32,
             second: (secs % 60) as u32,
-            micros: (within % 1_000_000) as u32,
+            micros: (micros_of_day % 1_000_000) as u32,
         }
     }
 
     /// Converts to a timestamp. Returns `None` if the date does not exist.
     pub(super) fn timestamp(self) -> Option<Timestamp> {
-        let y = self.year - i64::from(self.month <= 2);
-        let era = y.div_euclid(400);
-        let yoe = y.rem_euclid(400);
-        let mp = (i64::from(self.month) + 9) % 12;
-        let doy = (153 * mp + 2) / 5 + i64::from(self.day) - 1;
-        let doe = yoe * 365 + yoe / 4 - yoe / 100 + doy;
-        let days = era * 146_097 + doe - 719_468;
+        let year = self.year - i64::from(self.month <= 2);
+        let era = year.div_euclid(400);
+        let year_of_era = year.rem_euclid(400);
+        let months_since_march = (i64::from(self.month) + 9) % 12;
+        let day_of_year = (153 * months_since_march + 2) / 5 + i64::from(self.day) - 1;
+        let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
+        let days = era * DAYS_PER_ERA + day_of_era - DAYS_BEFORE_EPOCH;
+
         let secs =
             i64::from(self.hour) * 3_600 + i64::from(self.minute) * 60 + i64::from(self.second);
-        let t = Timestamp::from_micros(days * DAY + secs * 1_000_000 + i64::from(self.micros));
-        (Self::from_timestamp(t) == self).then_some(t)
+        let time = Timestamp::from_micros(days * DAY + secs * 1_000_000 + i64::from(self.micros));
+        (Self::from_timestamp(time) == self).then_some(time)
     }
 
     /// Parses a time such as `2026-03-02T09:00:00Z`. The seconds or the whole time of day may be
@@ -65,28 +75,28 @@ impl CivilTime {
     pub(super) fn parse(text: &str) -> Option<Self> {
         let text = text.strip_suffix('Z').unwrap_or(text);
         let (date, time) = text.split_once(['T', ' ']).unwrap_or((text, "00:00:00"));
-        let mut d = date.splitn(3, '-');
-        let mut t = time.splitn(3, ':');
+        let mut date = date.splitn(3, '-');
+        let mut time = time.splitn(3, ':');
         Some(Self {
-            year: d.next()?.parse().ok().filter(|y| (1970..=9999).contains(y))?,
-            month: d.next()?.parse().ok()?,
-            day: d.next()?.parse().ok()?,
-            hour: t.next()?.parse().ok()?,
-            minute: t.next()?.parse().ok()?,
-            second: t.next().map_or(Some(0), |s| s.parse().ok())?,
+            year: date.next()?.parse().ok().filter(|year| (1970..=9999).contains(year))?,
+            month: date.next()?.parse().ok()?,
+            day: date.next()?.parse().ok()?,
+            hour: time.next()?.parse().ok()?,
+            minute: time.next()?.parse().ok()?,
+            second: time.next().map_or(Some(0), |second| second.parse().ok())?,
             micros: 0,
         })
     }
 }
 
 /// Returns the number of days since the Unix epoch.
-pub(super) fn day(t: Timestamp) -> i64 {
-    t.micros().div_euclid(DAY)
+pub(super) fn day(time: Timestamp) -> i64 {
+    time.micros().div_euclid(DAY)
 }
 
 /// Returns the fractional hours since midnight.
-pub(super) fn hour_of_day(t: Timestamp) -> f64 {
-    t.micros().rem_euclid(DAY) as f64 / 3.6e9
+pub(super) fn hour_of_day(time: Timestamp) -> f64 {
+    time.micros().rem_euclid(DAY) as f64 / 3.6e9
 }
 
 pub(super) fn is_weekend(day: i64) -> bool {
@@ -99,12 +109,12 @@ pub(super) fn at(day: i64, hours: f64) -> Timestamp {
     Timestamp::from_micros(day * DAY + (hours * 3.6e9) as i64)
 }
 
-/// Returns the relative level of external activity at `t`, which peaks at 1 around midday on a
+/// Returns the relative level of external activity at `time`, which peaks at 1 around midday on a
 /// weekday.
-pub(super) fn activity_level(t: Timestamp) -> f64 {
-    let h = hour_of_day(t);
-    let bump = (-((h - 13.0) / 4.5).powi(2)).exp();
-    let week = if is_weekend(day(t)) { 0.3 } else { 1.0 };
+pub(super) fn activity_level(time: Timestamp) -> f64 {
+    let hour = hour_of_day(time);
+    let bump = (-((hour - 13.0) / 4.5).powi(2)).exp();
+    let week = if is_weekend(day(time)) { 0.3 } else { 1.0 };
     0.08 + 0.92 * bump * week
 }
 
@@ -145,35 +155,39 @@ impl WorkSchedule {
         works.then_some((from, to))
     }
 
-    pub(super) fn is_active(&self, t: Timestamp) -> bool {
-        let h = hour_of_day(t);
-        self.hours(day(t)).is_some_and(|(from, to)| {
-            h >= from && h < to && !(h >= self.lunch && h < self.lunch + self.lunch_hours)
+    pub(super) fn is_active(&self, time: Timestamp) -> bool {
+        let hour = hour_of_day(time);
+        self.hours(day(time)).is_some_and(|(from, to)| {
+            hour >= from
+                && hour < to
+                && !(hour >= self.lunch && hour < self.lunch + self.lunch_hours)
         })
     }
 
-    /// Returns `t` if the user is working then, and otherwise the next start of work within two
+    /// Returns `time` if the user is working then, and otherwise the next start of work within two
     /// weeks.
-    pub(super) fn next_active(&self, t: Timestamp) -> Timestamp {
-        if self.is_active(t) {
-            return t;
+    pub(super) fn next_active(&self, time: Timestamp) -> Timestamp {
+        if self.is_active(time) {
+            return time;
         }
-        let today = day(t);
-        for d in today..today + 14 {
-            let Some((from, to)) = self.hours(d) else { continue };
-            let back = self.lunch + self.lunch_hours;
-            for hour in [from, if back < to { back } else { from }] {
-                if at(d, hour) > t {
-                    return at(d, hour).plus_secs(1e-3);
+
+        let today = day(time);
+        for date in today..today + 14 {
+            let Some((from, to)) = self.hours(date) else { continue };
+            let lunch_end = self.lunch + self.lunch_hours;
+            for hour in [from, if lunch_end < to { lunch_end } else { from }] {
+                if at(date, hour) > time {
+                    return at(date, hour).plus_secs(1e-3);
                 }
             }
         }
         at(today + 14, self.start)
     }
 
-    /// Returns whether the day's work started within `secs` before `t`.
-    pub(super) fn just_started(&self, t: Timestamp, secs: f64) -> bool {
-        self.hours(day(t)).is_some_and(|(from, _)| (0.0..secs).contains(&t.since(at(day(t), from))))
+    /// Returns whether the day's work started within `secs` before `time`.
+    pub(super) fn just_started(&self, time: Timestamp, secs: f64) -> bool {
+        self.hours(day(time))
+            .is_some_and(|(from, _)| (0.0..secs).contains(&time.since(at(day(time), from))))
     }
 }
 

@@ -3,7 +3,7 @@
 //! Each client has its own RNG, ports and caches, so behaviours do not affect each other. Adding a
 //! campaign to a scenario therefore leaves the benign records unchanged.
 
-use super::conn::{self, FlowShape};
+use super::conn::{self, Datagrams, FlowShape};
 use super::distributions::{between, lognormal};
 use super::names;
 use super::net::Network;
@@ -20,10 +20,43 @@ const MAX_CACHE_ENTRIES: usize = 256;
 /// A lookup that takes the internal resolver more than this many seconds was forwarded upstream.
 const UPSTREAM_RTT_THRESHOLD: f64 = 4e-3;
 
-/// The response code, the records and their TTL in seconds.
-type DnsAnswer = (RCode, Vec<Text>, f64);
+/// The response to a DNS query.
+#[derive(Clone, Debug)]
+pub(super) struct DnsAnswer {
+    rcode: RCode,
+    records: Vec<Text>,
+    /// In seconds.
+    ttl: f64,
+}
 
-pub(super) const NX_DOMAIN: DnsAnswer = (RCode::NxDomain, Vec::new(), 0.0);
+impl DnsAnswer {
+    pub(super) const fn found(records: Vec<Text>, ttl: f64) -> Self {
+        Self { rcode: RCode::NoError, records, ttl }
+    }
+}
+
+pub(super) const NX_DOMAIN: DnsAnswer =
+    DnsAnswer { rcode: RCode::NxDomain, records: Vec::new(), ttl: 0.0 };
+
+/// A DNS query with its response.
+#[derive(Clone, Debug)]
+struct Lookup {
+    query: Text,
+    qtype: QType,
+    answer: DnsAnswer,
+}
+
+/// The traffic of a UDP flow.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct UdpExchange {
+    /// A fixed source port, or `None` for an ephemeral one.
+    pub source_port: Option<u16>,
+    pub service: Option<&'static str>,
+    pub sent: Datagrams,
+    pub answered: Datagrams,
+    /// In seconds.
+    pub duration: f64,
+}
 
 /// The parameters of a TLS session.
 #[derive(Clone, Debug)]
@@ -70,8 +103,16 @@ pub(super) struct Client {
 impl Client {
     pub(super) fn new(mut rng: Rng, addr: IpAddr, linux: bool) -> Self {
         let port = 49_152 + rng.below(16_000) as u16;
-        let (names, open) = (BTreeMap::new(), BTreeMap::new());
-        Self { rng, addr, linux, campaign: None, speedup: 1.0, port, names, open }
+        Self {
+            rng,
+            addr,
+            linux,
+            campaign: None,
+            speedup: 1.0,
+            port,
+            names: BTreeMap::new(),
+            open: BTreeMap::new(),
+        }
     }
 
     /// Allocates a connection ID with the next ephemeral port.
@@ -88,11 +129,12 @@ impl Client {
     pub(super) fn connect_from(
         &mut self,
         port: u16,
-        (resp, resp_port): (IpAddr, u16),
+        to: (IpAddr, u16),
         protocol: Protocol,
     ) -> ConnId {
-        let (uid, orig) = (Uid::random(&mut self.rng), self.addr);
-        ConnId { uid, orig, orig_port: port, resp, resp_port, protocol }
+        let (resp, resp_port) = to;
+        let uid = Uid::random(&mut self.rng);
+        ConnId { uid, orig: self.addr, orig_port: port, resp, resp_port, protocol }
     }
 
     /// Samples the round-trip time to `to`, in seconds.
@@ -120,10 +162,11 @@ impl Client {
         mut shape: FlowShape,
     ) -> (ConnId, Timestamp) {
         let id = self.connect(to, Protocol::Tcp);
-        let inside = is_local(self.addr) && is_local(to.0);
+        let inside = is_local(self.addr) && is_local(id.resp);
         shape.speed = conn::speed(&mut self.rng, inside);
-        shape.rtt = self.rtt(to.0);
+        shape.rtt = self.rtt(id.resp);
         shape.timestamps = self.linux;
+
         let conn = conn::tcp(id, service, state, &shape, &mut self.rng);
         let end = at.plus_secs(conn.duration.unwrap_or(0.0));
         self.emit_conn(net, at, conn);
@@ -139,7 +182,8 @@ impl Client {
         service: &'static str,
         shape: FlowShape,
     ) -> Timestamp {
-        self.tcp(net, at, to, Some(service), ConnState::SF, shape).1
+        let (_, end) = self.tcp(net, at, to, Some(service), ConnState::SF, shape);
+        end
     }
 
     /// Emits a remote desktop session whose screen updates take `rate` bytes per second.
@@ -158,7 +202,8 @@ impl Client {
 
     /// Emits a half-open probe of an open port.
     pub(super) fn half_open(&mut self, net: &mut Network, at: Timestamp, to: (IpAddr, u16)) {
-        let probe = conn::half_open(self.connect(to, Protocol::Tcp), self.rtt(to.0));
+        let id = self.connect(to, Protocol::Tcp);
+        let probe = conn::half_open(id, self.rtt(id.resp));
         self.emit_conn(net, at, probe);
     }
 
@@ -168,25 +213,24 @@ impl Client {
         net: &mut Network,
         at: Timestamp,
         to: (IpAddr, u16),
-        s: ConnState,
+        state: ConnState,
     ) {
         let id = self.connect(to, Protocol::Tcp);
-        let rtt = self.rtt(to.0);
-        let conn = conn::attempt(id, s, rtt, &mut self.rng);
+        let rtt = self.rtt(id.resp);
+        let conn = conn::attempt(id, state, rtt, &mut self.rng);
         self.emit_conn(net, at, conn);
     }
 
-    /// Emits a UDP exchange, given each side's packet and byte counts.
+    /// Emits a UDP flow.
     pub(super) fn udp(
         &mut self,
         net: &mut Network,
         at: Timestamp,
-        (from, to): (Option<u16>, (IpAddr, u16)),
-        service: Option<&'static str>,
-        (sent, answered): ((u64, u64), (u64, u64)),
-        duration: f64,
+        to: (IpAddr, u16),
+        exchange: UdpExchange,
     ) {
-        let id = match from {
+        let UdpExchange { source_port, service, sent, answered, duration } = exchange;
+        let id = match source_port {
             Some(port) => self.connect_from(port, to, Protocol::Udp),
             None => self.connect(to, Protocol::Udp),
         };
@@ -212,21 +256,23 @@ impl Client {
         &mut self,
         net: &mut Network,
         at: Timestamp,
-        question: (Text, QType),
+        query: Text,
+        qtype: QType,
         answer: DnsAnswer,
         rtt: f64,
     ) -> Timestamp {
         let server = net.world.resolver();
-        if !question.0.ends_with(names::CORP) && rtt > UPSTREAM_RTT_THRESHOLD {
+        let lookup = Lookup { query, qtype, answer };
+        if !lookup.query.ends_with(names::CORP) && rtt > UPSTREAM_RTT_THRESHOLD {
             let mut resolver = Self::new(Rng::new(self.rng.next_u64()), server, false);
             resolver.campaign = self.campaign;
             let upstream = net.world.upstream[self.rng.below(2)];
-            let (question, answer) = (question.clone(), answer.clone());
-            resolver.emit_query(net, at.plus_secs(2e-4), upstream, question, answer, rtt * 0.97);
+            resolver.emit_query(net, at.plus_secs(2e-4), upstream, lookup.clone(), rtt * 0.97);
         }
+
         // The sensor does not see a server querying itself.
         if self.addr != server {
-            self.emit_query(net, at, server, question, answer, rtt);
+            self.emit_query(net, at, server, lookup, rtt);
         }
         at.plus_secs(rtt)
     }
@@ -236,17 +282,28 @@ impl Client {
         net: &mut Network,
         at: Timestamp,
         server: IpAddr,
-        (query, qtype): (Text, QType),
-        (rcode, answers, ttl): DnsAnswer,
+        lookup: Lookup,
         rtt: f64,
     ) {
+        let Lookup { query, qtype, answer } = lookup;
         let id = self.connect((server, 53), Protocol::Udp);
         let query_bytes = 18 + query.len() as u64 + 11 * u64::from(self.linux);
-        let answer_bytes: usize = answers.iter().map(|a| 14 + a.len().max(4)).sum();
-        let answered = (1, query_bytes + answer_bytes as u64);
-        self.emit_conn(net, at, conn::udp(id, Some("dns"), (1, query_bytes), answered, rtt));
-        let (trans_id, rcode, rtt) = (self.rng.next_u64() as u16, Some(rcode), Some(rtt));
-        let dns = Dns { id, trans_id, query, qtype, rcode, rtt, answers, ttl };
+        let answer_bytes: usize =
+            answer.records.iter().map(|record| 14 + record.len().max(4)).sum();
+        let sent = Datagrams { packets: 1, bytes: query_bytes };
+        let answered = Datagrams { packets: 1, bytes: query_bytes + answer_bytes as u64 };
+        self.emit_conn(net, at, conn::udp(id, Some("dns"), sent, answered, rtt));
+
+        let dns = Dns {
+            id,
+            trans_id: self.rng.next_u64() as u16,
+            query,
+            qtype,
+            rcode: Some(answer.rcode),
+            rtt: Some(rtt),
+            answers: answer.records,
+            ttl: answer.ttl,
+        };
         net.emit(at, self.campaign, RecordBody::Dns(Box::new(dns)));
     }
 
@@ -256,26 +313,33 @@ impl Client {
         if self.names.get(&site).is_some_and(|&until| until > at) {
             return at;
         }
-        let s = &net.world.sites[site];
-        let (name, ttl, server) = (s.name.clone(), s.ttl, net.world.resolver());
-        let addrs = s.addrs.iter().map(|a| Text::from(a.to_string()));
-        let answers: Vec<Text> = s.alias.iter().cloned().chain(addrs).collect();
-        let local = median_rtt(server) * lognormal(&mut self.rng, 1.0, 0.2);
+
+        let target = &net.world.sites[site];
+        let name = target.name.clone();
+        let ttl = target.ttl;
+        let addrs = target.addrs.iter().map(|addr| Text::from(addr.to_string()));
+        let answers: Vec<Text> = target.alias.iter().cloned().chain(addrs).collect();
+
+        // The resolver has its own cache, and a miss there takes longer.
+        let local = median_rtt(net.world.resolver()) * lognormal(&mut self.rng, 1.0, 0.2);
         let rtt = if net.resolved[site] > at {
             local
         } else {
             net.resolved[site] = at.plus_secs(ttl);
             local + lognormal(&mut self.rng, 0.03, 0.6)
         };
+
         self.maybe_fail_lookup(net, at, &name);
-        let done = self.dns(net, at, (name.clone(), QType::A), (RCode::NoError, answers, ttl), rtt);
+        let done = self.dns(net, at, name.clone(), QType::A, DnsAnswer::found(answers, ttl), rtt);
+
         // Browsers also query AAAA or HTTPS records.
-        let more = [QType::Aaaa, QType::Https][self.rng.below(2)];
+        let extra_type = [QType::Aaaa, QType::Https][self.rng.below(2)];
         if self.rng.chance(0.45) {
             let alias: Vec<Text> = net.world.sites[site].alias.iter().cloned().collect();
             let after = at.plus_secs(2e-4);
-            self.dns(net, after, (name, more), (RCode::NoError, alias, ttl), rtt * 1.05);
+            self.dns(net, after, name, extra_type, DnsAnswer::found(alias, ttl), rtt * 1.05);
         }
+
         insert_bounded(&mut self.names, site, at, at.plus_secs(ttl / self.speedup));
         done
     }
@@ -300,7 +364,7 @@ impl Client {
         };
         let before = at.plus_secs(-self.rng.range(0.01, 1.5));
         let rtt = self.resolver_rtt(net) + 0.012;
-        self.dns(net, before, (bad_name, QType::A), NX_DOMAIN, rtt);
+        self.dns(net, before, bad_name, QType::A, NX_DOMAIN, rtt);
     }
 
     /// Returns whether a connection to the site is still open. If not, records a new one that stays
@@ -324,14 +388,17 @@ impl Client {
         let rng = &mut self.rng;
         let hello = between(rng, 500, 680);
         let flight = if tls.resumed { between(rng, 220, 340) } else { between(rng, 2_900, 5_200) };
+
         let mut shape = tls.shape;
         shape.up += hello + 80;
         shape.down += flight;
         shape.turns += 2;
+
         let state = conn::typical_end_state(rng);
         let (id, end) = self.tcp(net, at, to, Some("ssl"), state, shape);
+
         let ssl = self.session(id, &tls);
-        let hello_at = at.plus_secs(median_rtt(to.0) * 1.2);
+        let hello_at = at.plus_secs(median_rtt(id.resp) * 1.2);
         net.emit(hello_at, self.campaign, RecordBody::Ssl(Box::new(ssl)));
         end
     }
@@ -341,11 +408,13 @@ impl Client {
             ["TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384"];
         const TLS_13: [&str; 2] = ["TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384"];
         let (version, ciphers) = if tls.tls13 { ("TLSv13", TLS_13) } else { ("TLSv12", TLS_12) };
+
         // A server always picks the same parameters, and the same client software always offers the
         // same ones.
         let server = domain::Host::Ip(id.resp).hash64();
         let client = mix64(tls.software ^ u64::from(self.linux) << 40);
-        let wide = |h: u64| (u128::from(mix64(h)) << 64) | u128::from(mix64(h ^ 0x5a5a));
+        let wide = |hash: u64| (u128::from(mix64(hash)) << 64) | u128::from(mix64(hash ^ 0x5a5a));
+
         Ssl {
             id,
             version,
@@ -369,14 +438,15 @@ impl Client {
         to: (IpAddr, u16),
         request: HttpRequest<'_>,
     ) {
-        let n = u64::from(request.repeats) + 1;
-        let up = n * (between(&mut self.rng, 180, 520) + request.uri.len() as u64);
-        let down = n * (between(&mut self.rng, 190, 420) + request.down);
-        let shape = FlowShape { turns: n, ..FlowShape::new(up, down) };
+        let requests = u64::from(request.repeats) + 1;
+        let up = requests * (between(&mut self.rng, 180, 520) + request.uri.len() as u64);
+        let down = requests * (between(&mut self.rng, 190, 420) + request.down);
+        let shape = FlowShape { turns: requests, ..FlowShape::new(up, down) };
         let (id, end) = self.tcp(net, at, to, Some("http"), ConnState::SF, shape);
-        let mut sent = at.plus_secs(median_rtt(to.0) * 1.1);
-        let step = end.since(sent).max(0.0) / n as f64;
-        let page = (n > 1).then(|| format!("http://{}{}", request.host, request.uri));
+
+        let mut sent = at.plus_secs(median_rtt(id.resp) * 1.1);
+        let step = end.since(sent).max(0.0) / requests as f64;
+        let page = (requests > 1).then(|| format!("http://{}{}", request.host, request.uri));
         let mut uri = request.uri;
         for depth in 1..=request.repeats + 1 {
             let http = Http {
@@ -406,9 +476,10 @@ impl Client {
         proxy: IpAddr,
         to: ProxyTunnel<'_>,
     ) {
-        let (site, port) = to.site;
+        let ProxyTunnel { site, port, .. } = to;
         let shape = FlowShape { idle: to.idle, ..FlowShape::new(to.up + 240, to.down + 90) };
         let (id, _) = self.tcp(net, at, (proxy, 3128), Some("http"), ConnState::SF, shape);
+
         let http = Http {
             id,
             depth: 1,
@@ -434,8 +505,9 @@ impl Client {
 /// The traffic in a proxy tunnel.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ProxyTunnel<'a> {
-    /// The destination's name and port.
-    pub site: (&'a Text, u16),
+    /// The destination's name.
+    pub site: &'a Text,
+    pub port: u16,
     pub up: u64,
     pub down: u64,
     /// Seconds for which the tunnel stays idle.
@@ -468,6 +540,7 @@ impl<'a> HttpRequest<'a> {
     }
 }
 
+/// Caches `key`. A full cache first drops its expired entries, or all if none has expired.
 fn insert_bounded(
     cache: &mut BTreeMap<usize, Timestamp>,
     key: usize,

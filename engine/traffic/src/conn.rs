@@ -42,8 +42,31 @@ pub(super) struct FlowShape {
 impl FlowShape {
     /// Creates the profile of a single short exchange.
     pub(super) const fn new(up: u64, down: u64) -> Self {
-        let (rtt, idle, speed) = (0.0, 0.0, 4e6);
-        Self { up, down, turns: 1, rtt, idle, speed, server_first: false, timestamps: true }
+        Self {
+            up,
+            down,
+            turns: 1,
+            rtt: 0.0,
+            idle: 0.0,
+            speed: 4e6,
+            server_first: false,
+            timestamps: true,
+        }
+    }
+}
+
+/// What one side of a UDP flow sends.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Datagrams {
+    pub packets: u64,
+    /// Payload bytes in all packets.
+    pub bytes: u64,
+}
+
+impl Datagrams {
+    /// Returns the packet count, raised until the payload fits, or 0 without payload.
+    fn packets_needed(self) -> u64 {
+        if self.bytes == 0 { 0 } else { self.packets.max(1).max(self.bytes.div_ceil(DATAGRAM)) }
     }
 }
 
@@ -58,14 +81,17 @@ pub(super) fn tcp(
     let segments = |bytes: u64| {
         if bytes == 0 { 0 } else { bytes.div_ceil(SEGMENT).max(shape.turns.min(bytes)) }
     };
-    let (up, down) = (segments(shape.up), segments(shape.down));
-    let (lost_up, lost_down) = (losses(rng, up), losses(rng, down));
-    let (fin_up, fin_down, late_reset) = match state {
-        ConnState::SF => (true, true, rng.chance(0.06)),
-        ConnState::S2 => (true, false, false),
-        ConnState::S3 => (false, true, false),
-        _ => (false, false, false),
-    };
+    let up = segments(shape.up);
+    let down = segments(shape.down);
+    let lost_up = losses(rng, up);
+    let lost_down = losses(rng, down);
+
+    let fin_up = matches!(state, ConnState::SF | ConnState::S2);
+    let fin_down = matches!(state, ConnState::SF | ConnState::S3);
+    let late_reset = state == ConnState::SF && rng.chance(0.06);
+
+    // Each side sends its part of the handshake, its data, an ACK for every other segment,
+    // retransmissions, its FIN or RST, and an ACK of the peer's FIN.
     let flags = |fin: bool, reset: bool| u64::from(fin) + u64::from(reset);
     let orig_packets = 2
         + up
@@ -76,15 +102,18 @@ pub(super) fn tcp(
     let acks = if shape.up > 0 { up.div_ceil(2) } else { 0 };
     let resp_packets =
         1 + down + acks + lost_down + flags(fin_down, state == ConnState::RSTR) + u64::from(fin_up);
+
     let header = if shape.timestamps { 52 } else { 40 };
     let syn = if shape.timestamps { 8 } else { 12 };
     let wire = |bytes: u64, packets: u64, lost: u64| {
         // A retransmission repeats one segment, or the whole payload if that is smaller.
         bytes + packets * header + syn + lost * bytes.min(SEGMENT)
     };
+
     let transfer = (shape.up + shape.down) as f64 / shape.speed;
     let turns = shape.rtt * (1.5 + shape.turns as f64);
     let duration = (turns + transfer + shape.idle) * rng.range(0.97, 1.06);
+
     Conn {
         id,
         service,
@@ -92,7 +121,7 @@ pub(super) fn tcp(
         orig_bytes: Some(shape.up),
         resp_bytes: Some(shape.down),
         state,
-        history: history(rng, shape, state, (lost_up > 0, lost_down > 0), late_reset),
+        history: history(rng, shape, state, lost_up, lost_down, late_reset),
         orig_packets,
         orig_ip_bytes: wire(shape.up, orig_packets, lost_up),
         resp_packets,
@@ -100,6 +129,7 @@ pub(super) fn tcp(
     }
 }
 
+/// Samples how many of `packets` are retransmitted.
 fn losses(rng: &mut Rng, packets: u64) -> u64 {
     if packets == 0 || !rng.chance((packets as f64 * 2e-3).min(0.4)) {
         return 0;
@@ -107,16 +137,18 @@ fn losses(rng: &mut Rng, packets: u64) -> u64 {
     between(rng, 1, 1 + packets / 200)
 }
 
+/// Builds Zeek's history string, in which the originator's letters are upper case.
 fn history(
     rng: &mut Rng,
     shape: &FlowShape,
     state: ConnState,
-    lost: (bool, bool),
+    lost_up: u64,
+    lost_down: u64,
     late_reset: bool,
 ) -> Text {
-    let mut h = Text::const_new("ShA");
-    let ours = if lost.0 { "DT" } else { "D" };
-    let theirs = if lost.1 { "dt" } else { "d" };
+    let mut history = Text::const_new("ShA");
+    let ours = if lost_up > 0 { "DT" } else { "D" };
+    let theirs = if lost_down > 0 { "dt" } else { "d" };
     let data = match (shape.up > 0, shape.down > 0) {
         (true, true) if shape.server_first => [theirs, ours, "a"],
         (true, true) if rng.chance(0.25) => [ours, theirs, "a"],
@@ -125,8 +157,9 @@ fn history(
         (false, true) => [theirs, "", ""],
         (false, false) => [""; 3],
     };
-    h.extend(data);
-    h.push_str(match state {
+    history.extend(data);
+
+    history.push_str(match state {
         ConnState::SF if late_reset => "FfR",
         ConnState::SF if shape.server_first || rng.chance(0.6) => "Ff",
         ConnState::SF => "fF",
@@ -136,43 +169,68 @@ fn history(
         ConnState::RSTR => "r",
         _ => "",
     });
-    h
+    history
 }
 
 /// Builds a failed TCP attempt. `state` is one of S0, REJ, RSTOS0 and SH. Any other state yields
 /// midstream traffic (OTH).
 pub(super) fn attempt(id: ConnId, state: ConnState, rtt: f64, rng: &mut Rng) -> Conn {
-    // The history, each side's packet count and packet size, and the duration.
-    let (letters, sent, answered, duration) = match state {
+    let mut conn = Conn {
+        id,
+        service: None,
+        duration: None,
+        orig_bytes: None,
+        resp_bytes: None,
+        state,
+        history: Text::default(),
+        orig_packets: 0,
+        orig_ip_bytes: 0,
+        resp_packets: 0,
+        resp_ip_bytes: 0,
+    };
+
+    match state {
         ConnState::S0 => {
             let tries = [1u32, 1, 1, 2, 3, 4][rng.below(6)];
             // The retransmission timeout starts at one second and doubles.
             let wait = f64::from((1u32 << (tries - 1)) - 1) * rng.range(0.99, 1.04);
-            ("S", (u64::from(tries), 60), (0, 0), (tries > 1).then_some(wait))
+            conn.history = "S".into();
+            conn.orig_packets = u64::from(tries);
+            conn.orig_ip_bytes = u64::from(tries) * 60;
+            conn.duration = (tries > 1).then_some(wait);
         }
-        ConnState::REJ => ("Sr", (1, 60), (1, 40), Some(rtt)),
-        ConnState::RSTOS0 => ("SR", (2, 50), (0, 0), Some(rng.range(0.1, 3.0))),
-        ConnState::SH => ("SF", (2, 50), (0, 0), Some(rng.range(0.1, 3.0))),
+        ConnState::REJ => {
+            conn.history = "Sr".into();
+            conn.orig_packets = 1;
+            conn.orig_ip_bytes = 60;
+            conn.resp_packets = 1;
+            conn.resp_ip_bytes = 40;
+            conn.duration = Some(rtt);
+        }
+        ConnState::RSTOS0 | ConnState::SH => {
+            conn.history = if state == ConnState::SH { "SF" } else { "SR" }.into();
+            conn.orig_packets = 2;
+            conn.orig_ip_bytes = 2 * 50;
+            conn.duration = Some(rng.range(0.1, 3.0));
+        }
         _ => {
             let packets = between(rng, 1, 3);
-            ("Aa", (packets, 52), (packets, 52), Some(rtt * packets as f64))
+            conn.state = ConnState::OTH;
+            conn.history = "Aa".into();
+            conn.orig_packets = packets;
+            conn.orig_ip_bytes = packets * 52;
+            conn.resp_packets = packets;
+            conn.resp_ip_bytes = packets * 52;
+            conn.duration = Some(rtt * packets as f64);
         }
-    };
-    let state = if letters == "Aa" { ConnState::OTH } else { state };
-    let seen = duration.map(|_| 0);
-    Conn {
-        id,
-        service: None,
-        duration,
-        orig_bytes: seen,
-        resp_bytes: seen,
-        state,
-        history: letters.into(),
-        orig_packets: sent.0,
-        orig_ip_bytes: sent.0 * sent.1,
-        resp_packets: answered.0,
-        resp_ip_bytes: answered.0 * answered.1,
     }
+
+    // Payload sizes are logged only together with a duration.
+    if conn.duration.is_some() {
+        conn.orig_bytes = Some(0);
+        conn.resp_bytes = Some(0);
+    }
+    conn
 }
 
 /// Builds a half-open probe of an open port: SYN, SYN-ACK, RST.
@@ -197,46 +255,45 @@ pub(super) fn half_open(id: ConnId, rtt: f64) -> Conn {
 pub(super) fn udp(
     id: ConnId,
     service: Option<&'static str>,
-    sent: (u64, u64),
-    answered: (u64, u64),
+    sent: Datagrams,
+    answered: Datagrams,
     duration: f64,
 ) -> Conn {
     let header = if id.orig.is_ipv6() { 48 } else { 28 };
-    let packets = |(n, bytes): (u64, u64)| {
-        if bytes == 0 { 0 } else { n.max(1).max(bytes.div_ceil(DATAGRAM)) }
-    };
-    let (orig, resp) = (packets(sent), packets(answered));
+    let orig = sent.packets_needed();
+    let resp = answered.packets_needed();
     let (state, history) = match (orig, resp) {
         (_, 0) => (ConnState::S0, "D"),
         (0, _) => (ConnState::SHR, "d"),
         _ => (ConnState::SF, "Dd"),
     };
-    let seen = orig + resp > 1;
+
+    let has_duration = orig + resp > 1;
     Conn {
         id,
         service,
-        duration: seen.then_some(duration),
-        orig_bytes: seen.then_some(sent.1),
-        resp_bytes: seen.then_some(answered.1),
+        duration: has_duration.then_some(duration),
+        orig_bytes: has_duration.then_some(sent.bytes),
+        resp_bytes: has_duration.then_some(answered.bytes),
         state,
         history: history.into(),
         orig_packets: orig,
-        orig_ip_bytes: sent.1 + orig * header,
+        orig_ip_bytes: sent.bytes + orig * header,
         resp_packets: resp,
-        resp_ip_bytes: answered.1 + resp * header,
+        resp_ip_bytes: answered.bytes + resp * header,
     }
 }
 
 /// Builds an ICMP flow with `echoes` 56-byte requests and `answers` replies.
 pub(super) fn icmp(id: ConnId, echoes: u64, answers: u64, rtt: f64) -> Conn {
     let header = if id.orig.is_ipv6() { 48 } else { 28 };
-    let seen = echoes + answers > 1;
+    let has_duration = echoes + answers > 1;
     Conn {
         id,
         service: None,
-        duration: seen.then_some(rtt + echoes.saturating_sub(1) as f64),
-        orig_bytes: seen.then_some(echoes * 56),
-        resp_bytes: seen.then_some(answers * 56),
+        duration: has_duration.then_some(rtt + echoes.saturating_sub(1) as f64),
+        orig_bytes: has_duration.then_some(echoes * 56),
+        resp_bytes: has_duration.then_some(answers * 56),
         state: ConnState::OTH,
         history: Text::default(),
         orig_packets: echoes,
@@ -353,7 +410,9 @@ pub(super) mod tests {
                 check_invariants(&attempt(id(Protocol::Tcp), state, 0.03, &mut rng));
             }
             if up + down > 0 {
-                check_invariants(&udp(id(Protocol::Udp), None, (turns, up), (turns, down), 0.1));
+                let sent = Datagrams { packets: turns, bytes: up };
+                let answered = Datagrams { packets: turns, bytes: down };
+                check_invariants(&udp(id(Protocol::Udp), None, sent, answered, 0.1));
             }
             check_invariants(&icmp(id(Protocol::Icmp), 1 + up % 5, down % 5, 0.01));
             check_invariants(&half_open(id(Protocol::Tcp), 0.01));

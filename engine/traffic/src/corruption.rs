@@ -62,8 +62,9 @@ pub struct DamagedLog {
 impl DamagedLog {
     /// Returns the number of unmodified records, including those that were moved.
     pub fn intact(&self) -> u64 {
-        let harmless = |d: &Damage| matches!(d, Damage::Blank | Damage::Backwards);
-        let lost: u64 = self.counts.iter().filter(|(d, _)| !harmless(d)).map(|(_, n)| n).sum();
+        let harmless = |kind: &Damage| matches!(kind, Damage::Blank | Damage::Backwards);
+        let lost: u64 =
+            self.counts.iter().filter(|(kind, _)| !harmless(kind)).map(|(_, count)| count).sum();
         self.records - lost
     }
 }
@@ -77,7 +78,8 @@ pub fn damage(seed: u64, log: &[u8], rate: f64, kinds: &[Damage]) -> DamagedLog 
     let mut records = 0;
     // Delayed lines, with the number of lines that each still waits for.
     let mut delayed: Vec<(usize, Vec<u8>)> = Vec::new();
-    for (i, line) in log.split(|&b| b == b'\n').enumerate() {
+
+    for (i, line) in log.split(|&byte| byte == b'\n').enumerate() {
         if line.is_empty() {
             continue;
         }
@@ -86,6 +88,7 @@ pub fn damage(seed: u64, log: &[u8], rate: f64, kinds: &[Damage]) -> DamagedLog 
             push(&mut bytes, line);
             continue;
         }
+
         records += 1;
         let kind = kinds.get(rng.below(kinds.len())).copied().filter(|_| rng.chance(rate));
         if let Some(kind) = kind {
@@ -100,6 +103,7 @@ pub fn damage(seed: u64, log: &[u8], rate: f64, kinds: &[Damage]) -> DamagedLog 
             Some(Damage::Backwards) => delayed.push((DELAY_LINES, line.to_vec())),
             Some(kind) => push(&mut bytes, &break_line(&mut rng, line, kind)),
         }
+
         for (wait, line) in &mut delayed {
             *wait -= 1;
             if *wait == 0 {
@@ -108,7 +112,10 @@ pub fn damage(seed: u64, log: &[u8], rate: f64, kinds: &[Damage]) -> DamagedLog 
         }
         delayed.retain(|(wait, _)| *wait > 0);
     }
-    delayed.iter().for_each(|(_, line)| push(&mut bytes, line));
+
+    for (_, line) in &delayed {
+        push(&mut bytes, line);
+    }
     DamagedLog { bytes, counts, records }
 }
 
@@ -121,9 +128,9 @@ fn break_line(rng: &mut Rng, line: &[u8], kind: Damage) -> Vec<u8> {
     let middle = 1 + rng.below(line.len().saturating_sub(2).max(1));
     match kind {
         Damage::Garbage => {
-            let n = 20 + rng.below(120);
+            let length = 20 + rng.below(120);
             // These bytes include no newline or comment marker, so the line stays one record.
-            (0..n).map(|_| 0x80 | rng.below(128) as u8).collect()
+            (0..length).map(|_| 0x80 | rng.below(128) as u8).collect()
         }
         Damage::Truncated => line[..middle.min(line.len() / 2).max(1)].to_vec(),
         Damage::ColumnMissing => {
@@ -174,24 +181,26 @@ fn random_position(rng: &mut Rng, line: &[u8], separator: u8) -> Option<usize> {
 
 /// Replaces a random numeric field with `word`. If there is none, prepends `word`.
 fn replace_number(rng: &mut Rng, line: &[u8], word: &[u8]) -> Vec<u8> {
-    let outside = |b: u8| !(b.is_ascii_digit() || b == b'.');
+    let outside = |byte: u8| !(byte.is_ascii_digit() || byte == b'.');
     let mut numbers: Vec<(usize, usize)> = Vec::new();
     let mut start = 0usize;
     for i in 0..=line.len() {
         if i < line.len() && !outside(line[i]) {
             continue;
         }
-        let before = start.checked_sub(1).map_or(b'\t', |b| line[b]);
+
+        let before = start.checked_sub(1).map_or(b'\t', |previous| line[previous]);
         let after = line.get(i).copied().unwrap_or(b'\t');
         let text = &line[start..i];
         let bounded = matches!(before, b'\t' | b',' | b':' | b' ' | b'[')
             && matches!(after, b'\t' | b',' | b'}' | b']' | b' ');
-        let number = std::str::from_utf8(text).is_ok_and(|t| t.parse::<f64>().is_ok());
+        let number = std::str::from_utf8(text).is_ok_and(|text| text.parse::<f64>().is_ok());
         if bounded && number {
             numbers.push((start, i));
         }
         start = i + 1;
     }
+
     let (from, to) = rng.pick(&numbers).copied().unwrap_or((0, 0));
     [&line[..from], word, &line[to..]].concat()
 }

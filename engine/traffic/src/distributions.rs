@@ -50,13 +50,16 @@ impl Zipf {
                 sum
             })
             .collect();
-        cumulative.iter_mut().for_each(|c| *c /= sum);
+        for weight in &mut cumulative {
+            *weight /= sum;
+        }
         Self { cumulative }
     }
 
     pub(super) fn sample(&self, rng: &mut Rng) -> usize {
-        let u = rng.unit();
-        self.cumulative.partition_point(|&c| c <= u).min(self.cumulative.len().saturating_sub(1))
+        let draw = rng.unit();
+        let rank = self.cumulative.partition_point(|&probability| probability <= draw);
+        rank.min(self.cumulative.len().saturating_sub(1))
     }
 }
 

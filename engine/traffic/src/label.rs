@@ -45,16 +45,19 @@ impl Label {
         self.first.get_or_insert(record.time);
         self.last = Some(record.time);
         self.records += 1;
+
         let target: Text = match &record.body {
             // A tunnel's target is its domain. Otherwise the resolver is not a target.
-            RecordBody::Dns(d) if matches!(self.kind, CampaignKind::DnsTunnel(_)) => {
-                registered_domain(&d.query).into()
+            RecordBody::Dns(dns) if matches!(self.kind, CampaignKind::DnsTunnel(_)) => {
+                registered_domain(&dns.query).into()
             }
-            RecordBody::Conn(c) if c.service != Some("dns") => c.id.resp.to_string().into(),
-            RecordBody::Ssl(s) => s.server_name.clone().unwrap_or_default(),
-            RecordBody::Auth(a) => a.host.clone(),
-            RecordBody::Windows(w) => w.computer.clone(),
-            RecordBody::Audit(a) => a.host.clone(),
+            RecordBody::Conn(conn) if conn.service != Some("dns") => {
+                conn.id.resp.to_string().into()
+            }
+            RecordBody::Ssl(ssl) => ssl.server_name.clone().unwrap_or_default(),
+            RecordBody::Auth(auth) => auth.host.clone(),
+            RecordBody::Windows(event) => event.computer.clone(),
+            RecordBody::Audit(event) => event.host.clone(),
             _ => return,
         };
         if !target.is_empty() && self.targets.len() < MAX_TARGETS {

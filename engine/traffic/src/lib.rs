@@ -85,18 +85,28 @@ impl Traffic {
         if scenario.host_logs {
             planned.extend(hosts::benign(scenario, &world));
         }
+
         let mut labels = Vec::new();
         for (index, campaign) in scenario.campaigns.iter().enumerate() {
             let (attack, label) = attacks::plan(scenario, index, campaign, &world);
             planned.push((attack.start, Box::new(attack)));
             labels.push(label);
         }
+
         let agenda = planned.iter().zip(0..).map(|((first, _), i)| Reverse((*first, i))).collect();
         let behaviours = planned.into_iter().map(|(_, behaviour)| behaviour).collect();
-        let (start, end) = (scenario.start, scenario.end());
         let actors = labels.iter().map(|label| label.actors.clone()).collect();
-        let (leases, net) = (leases::Leases::new(scenario, &world), Network::new(world));
-        Ok(Self { net, behaviours, agenda, labels, actors, leases, start, end })
+        let leases = leases::Leases::new(scenario, &world);
+        Ok(Self {
+            net: Network::new(world),
+            behaviours,
+            agenda,
+            labels,
+            actors,
+            leases,
+            start: scenario.start,
+            end: scenario.end(),
+        })
     }
 
     /// Returns the campaign labels. They cover the records yielded so far, and are complete after
@@ -114,6 +124,7 @@ impl Traffic {
             }
             other => other.clone(),
         });
+
         if label.records == 0 {
             label.actors = current.collect();
         } else {
@@ -128,10 +139,12 @@ impl Traffic {
     /// Wakes due behaviours until none can emit a record before the earliest pending one.
     fn settle(&mut self) {
         while let Some(&Reverse((due, index))) = self.agenda.peek() {
-            let settled = self.net.pending.next_time().is_some_and(|t| t.plus_secs(SLACK) <= due);
+            let settled =
+                self.net.pending.next_time().is_some_and(|time| time.plus_secs(SLACK) <= due);
             if settled || due >= self.end.plus_secs(SLACK) {
                 return;
             }
+
             self.agenda.pop();
             // Always advance time, even if a behaviour asks to be woken immediately.
             let soonest = Timestamp::from_micros(due.micros() + 1);
@@ -156,6 +169,7 @@ impl Iterator for Traffic {
             if record.time < self.start {
                 continue;
             }
+
             self.leases.translate(&mut record);
             if let Some(CampaignId(campaign)) = record.campaign {
                 self.label(campaign.into(), &record);

@@ -53,6 +53,18 @@ const COMMANDS: [&str; 8] = [
     "/usr/sbin/reboot --dry-run",
 ];
 
+/// Seconds by which PAM delays its response to a wrong password.
+const PAM_DELAY: f64 = 1.6;
+
+/// The connection of a login, as the server's sshd sees it.
+struct Session<'a> {
+    host: &'a Text,
+    pid: u32,
+    client_port: u16,
+    start: Timestamp,
+    end: Timestamp,
+}
+
 impl Login {
     /// Creates a public key login that succeeds on the first attempt.
     pub(super) fn with_key(user: &Text, uid: u32, key: u128, shape: FlowShape) -> Self {
@@ -96,9 +108,11 @@ impl Login {
         at: Timestamp,
         server: &Machine,
     ) -> Timestamp {
-        let waits: Vec<f64> =
-            (0..self.failures).map(|_| 1.6 + lognormal(&mut client.rng, self.pause, 0.3)).collect();
+        let waits: Vec<f64> = (0..self.failures)
+            .map(|_| PAM_DELAY + lognormal(&mut client.rng, self.pause, 0.3))
+            .collect();
         let tried: f64 = waits.iter().sum();
+
         let mut shape = FlowShape { server_first: true, ..self.shape };
         shape.turns += 6 + u64::from(self.failures);
         shape.up += 1_900 + 140 * u64::from(self.failures);
@@ -110,6 +124,7 @@ impl Login {
             _ => ConnState::SF,
         };
         let (id, end) = client.tcp(net, at, (server.addr, 22), Some("ssh"), state, shape);
+
         let ssh = Ssh {
             id,
             success: Some(self.succeeds),
@@ -120,71 +135,90 @@ impl Login {
                 .wrapping_mul(0x9e37_79b9_7f4a_7c15_f39c_c060_5ced_c835),
         };
         net.emit(at.plus_secs(0.05), client.campaign, RecordBody::Ssh(Box::new(ssh)));
+
         if server.linux {
-            self.write_auth(net, client, (at, end), server, (id.orig_port, &waits));
+            let pid = between(&mut client.rng, 1_200, 65_000) as u32;
+            let session =
+                Session { host: &server.name, pid, client_port: id.orig_port, start: at, end };
+            self.write_auth(net, client, &session, &waits);
         }
         end
     }
 
+    /// Emits the server's log lines. `waits` has the seconds that each wrong password takes.
     fn write_auth(
         &self,
         net: &mut Network,
         client: &mut Client,
-        (at, end): (Timestamp, Timestamp),
-        server: &Machine,
-        (port, waits): (u16, &[f64]),
+        session: &Session<'_>,
+        waits: &[f64],
     ) {
-        let pid = between(&mut client.rng, 1_200, 65_000) as u32;
-        let (campaign, from) = (client.campaign, (client.addr, port));
+        let Session { host, pid, client_port, start, end } = *session;
+        let from = (client.addr, client_port);
         let invalid = self.invalid;
-        let mut log = |t: Timestamp, event| {
-            net.auth(t, campaign, (&server.name, pid), &self.user, event);
-        };
-        let mut t = at.plus_secs(0.25);
+        let mut log = |time, event| net.auth(time, client.campaign, host, pid, &self.user, event);
+
+        let mut now = start.plus_secs(0.25);
         if invalid {
-            log(t, AuthEvent::InvalidUser { from });
+            log(now, AuthEvent::InvalidUser { from });
         }
         for (i, wait) in waits.iter().enumerate() {
-            t = t.plus_secs(wait - 1.6);
+            now = now.plus_secs(wait - PAM_DELAY);
             if i == 0 {
-                log(t, AuthEvent::PamFailure { from: client.addr, invalid });
+                log(now, AuthEvent::PamFailure { from: client.addr, invalid });
             }
             if self.sssd {
-                log(t.plus_secs(0.02), AuthEvent::Sssd { from: client.addr, accepted: false });
+                log(now.plus_secs(0.02), AuthEvent::Sssd { from: client.addr, accepted: false });
             }
-            // PAM delays its response to a wrong password.
-            t = t.plus_secs(1.6);
-            log(t, AuthEvent::Failed { from, invalid });
+            now = now.plus_secs(PAM_DELAY);
+            log(now, AuthEvent::Failed { from, invalid });
         }
         if !self.succeeds {
             log(end, AuthEvent::Closed { from, invalid });
             return;
         }
+
         if self.sssd && self.key.is_none() {
             if waits.is_empty() {
-                log(t, AuthEvent::PamFailure { from: client.addr, invalid });
+                log(now, AuthEvent::PamFailure { from: client.addr, invalid });
             }
-            log(t.plus_secs(0.01), AuthEvent::Sssd { from: client.addr, accepted: true });
+            log(now.plus_secs(0.01), AuthEvent::Sssd { from: client.addr, accepted: true });
         }
         if self.expired {
-            log(t.plus_secs(0.02), AuthEvent::Expired);
+            log(now.plus_secs(0.02), AuthEvent::Expired);
         }
-        log(t.plus_secs(0.06), AuthEvent::Accepted { from, key: self.key });
-        log(t.plus_secs(0.07), AuthEvent::Opened { program: "sshd", uid: self.uid });
+        log(now.plus_secs(0.06), AuthEvent::Accepted { from, key: self.key });
+        log(now.plus_secs(0.07), AuthEvent::Opened { program: "sshd", uid: self.uid });
         log(end, AuthEvent::Ended { program: "sshd" });
-        let inside = end.since(t);
+
+        self.write_sudo(net, client, session, now);
+    }
+
+    /// Emits the `sudo` commands at random times between `logged_in` and the session's end.
+    fn write_sudo(
+        &self,
+        net: &mut Network,
+        client: &mut Client,
+        session: &Session<'_>,
+        logged_in: Timestamp,
+    ) {
+        let Session { host, pid, end, .. } = *session;
+        let root = Text::const_new("root");
+        let mut log =
+            |time, user, event| net.auth(time, client.campaign, host, pid + 7, user, event);
+
         for _ in 0..self.sudo {
-            let when = t.plus_secs(1.0 + client.rng.range(0.02, 0.9) * inside);
+            let when =
+                logged_in.plus_secs(1.0 + client.rng.range(0.02, 0.9) * end.since(logged_in));
             if when >= end {
                 continue;
             }
+
             let command = COMMANDS[client.rng.below(COMMANDS.len())];
-            let origin = (&server.name, pid + 7);
-            net.auth(when, campaign, origin, &self.user, AuthEvent::Sudo { command });
-            let opened = AuthEvent::Opened { program: "sudo", uid: 0 };
-            net.auth(when.plus_secs(0.001), campaign, origin, &"root".into(), opened);
+            log(when, &self.user, AuthEvent::Sudo { command });
+            log(when.plus_secs(0.001), &root, AuthEvent::Opened { program: "sudo", uid: 0 });
             let done = when.plus_secs(client.rng.range(0.05, 3.0));
-            net.auth(done, campaign, origin, &"root".into(), AuthEvent::Ended { program: "sudo" });
+            log(done, &root, AuthEvent::Ended { program: "sudo" });
         }
     }
 }

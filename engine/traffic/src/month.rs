@@ -1,6 +1,6 @@
 //! A month of connections in which an organization changes and is attacked twice.
 
-use super::{Error, RecordBody, Scenario, Traffic, TrafficRecord};
+use super::{Campaign, Error, RecordBody, Scenario, Traffic, TrafficRecord};
 use domain::Timestamp;
 use domain::entropy::Rng;
 use std::net::IpAddr;
@@ -23,7 +23,10 @@ pub fn describe_day(day: u32) -> Option<String> {
     match day {
         SECOND_OFFICE_DAY => Some("second office opens behind a slow link".into()),
         NEW_APPLICATION_DAY => Some("new application deployed".into()),
-        _ => ATTACKS.iter().find(|it| it.0 == day).map(|(_, kind)| format!("attack: {kind}")),
+        _ => {
+            let (_, kind) = ATTACKS.iter().find(|(start, _)| *start == day)?;
+            Some(format!("attack: {kind}"))
+        }
     }
 }
 
@@ -35,23 +38,38 @@ pub fn day_start(day: u32) -> Timestamp {
 /// Returns all connections in time order. Attack records are labelled with their campaign.
 pub fn connections(seed: u64) -> Result<impl Iterator<Item = TrafficRecord>, Error> {
     let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
-    let office = |seed, from: u32, campaigns| {
-        let (start, duration) = (day_start(from), f64::from(DAYS + 1 - from) * DAY);
-        let size =
-            Scenario { hosts: 36, users: 18, rate: 3.0, changes: false, ..Scenario::default() };
-        let all = Traffic::new(&Scenario { seed, start, duration, campaigns, ..size })?;
-        Ok::<_, Error>(all.filter(|record| matches!(record.body, RecordBody::Conn(_))))
-    };
-    let mut first =
-        office(seed, 1, ATTACKS.iter().map(attack).collect::<Result<_, _>>()?)?.peekable();
+    let attacks = ATTACKS.iter().map(attack).collect::<Result<_, _>>()?;
+
+    let mut first = office(seed, 1, attacks)?.peekable();
     let mut second =
         office(!seed, SECOND_OFFICE_DAY, Vec::new())?.filter_map(to_second_office).peekable();
     let both = std::iter::from_fn(move || {
         let next = first.peek()?.time;
         second.next_if(|record| record.time < next).or_else(|| first.next())
     });
+
     let mut rng = Rng::fork(seed, "application");
     Ok(both.map(move |record| with_application(record, &mut rng)))
+}
+
+/// Returns the connections of one office from `first_day` to the end of the month.
+fn office(
+    seed: u64,
+    first_day: u32,
+    campaigns: Vec<Campaign>,
+) -> Result<impl Iterator<Item = TrafficRecord>, Error> {
+    let scenario = Scenario {
+        seed,
+        start: day_start(first_day),
+        duration: f64::from(DAYS + 1 - first_day) * DAY,
+        campaigns,
+        hosts: 36,
+        users: 18,
+        rate: 3.0,
+        changes: false,
+        ..Scenario::default()
+    };
+    Ok(Traffic::new(&scenario)?.filter(|record| matches!(record.body, RecordBody::Conn(_))))
 }
 
 /// Returns the last two octets of an internal address outside the server subnet.
@@ -80,7 +98,8 @@ fn with_application(mut record: TrafficRecord, rng: &mut Rng) -> TrafficRecord {
         && workstation_octets(conn.id.orig).is_some()
         && rng.chance(0.15)
     {
-        (conn.id.resp, conn.id.resp_port) = ([10, 20, 0, 120].into(), 873);
+        conn.id.resp = [10, 20, 0, 120].into();
+        conn.id.resp_port = 873;
         conn.service = Some("rsync");
         std::mem::swap(&mut conn.orig_bytes, &mut conn.resp_bytes);
         std::mem::swap(&mut conn.orig_ip_bytes, &mut conn.resp_ip_bytes);

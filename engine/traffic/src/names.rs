@@ -34,7 +34,8 @@ pub(super) const CORP: &str = "corp.example";
 
 /// Returns the login name of the `i`-th user. Names are unique for `i` below a million.
 pub(super) fn user(i: usize) -> Text {
-    let (name, round) = (PEOPLE[i % PEOPLE.len()], i / PEOPLE.len());
+    let name = PEOPLE[i % PEOPLE.len()];
+    let round = i / PEOPLE.len();
     let letter = char::from(SURNAMES[(i * 7 + round) % SURNAMES.len()]);
     match round {
         0 => format!("{name}.{letter}").into(),
@@ -44,12 +45,13 @@ pub(super) fn user(i: usize) -> Text {
 
 /// Generates a registered domain of rank `i`.
 pub(super) fn domain(rng: &mut Rng, i: usize) -> String {
-    let (a, b) = (one_of(rng, &FIRST), one_of(rng, &SECOND));
+    let first = one_of(rng, &FIRST);
+    let second = one_of(rng, &SECOND);
     let end = SUFFIXES[[0, 0, 1, 2, 3][rng.below(5)]];
     match i / 8 {
-        0 => format!("{a}{b}.{end}"),
-        _ if rng.chance(0.3) => format!("{a}-{b}{}.{end}", i % 97),
-        n => format!("{a}{b}{n}.{end}"),
+        0 => format!("{first}{second}.{end}"),
+        _ if rng.chance(0.3) => format!("{first}-{second}{}.{end}", i % 97),
+        n => format!("{first}{second}{n}.{end}"),
     }
 }
 

@@ -11,6 +11,7 @@ use std::collections::BinaryHeap;
 /// per behaviour: a page or session each, a few hundred records at most.
 #[derive(Debug, Default)]
 pub(super) struct PendingRecords {
+    /// The time, sequence number and slot of each record. The sequence number breaks ties.
     order: BinaryHeap<Reverse<(Timestamp, u64, u32)>>,
     slots: Vec<Option<TrafficRecord>>,
     free: Vec<u32>,
@@ -30,7 +31,7 @@ impl PendingRecords {
     }
 
     pub(super) fn next_time(&self) -> Option<Timestamp> {
-        self.order.peek().map(|r| r.0.0)
+        self.order.peek().map(|&Reverse((time, ..))| time)
     }
 
     pub(super) fn pop(&mut self) -> Option<TrafficRecord> {
@@ -69,7 +70,8 @@ impl Network {
         &mut self,
         time: Timestamp,
         campaign: Option<CampaignId>,
-        (host, pid): (&Text, u32),
+        host: &Text,
+        pid: u32,
         user: &Text,
         event: AuthEvent,
     ) {

@@ -39,11 +39,11 @@ impl RecordBody {
     /// Returns the connection that a network record belongs to.
     pub fn conn_id(&self) -> Option<&ConnId> {
         match self {
-            Self::Conn(c) => Some(&c.id),
-            Self::Dns(d) => Some(&d.id),
-            Self::Http(h) => Some(&h.id),
-            Self::Ssl(s) => Some(&s.id),
-            Self::Ssh(s) => Some(&s.id),
+            Self::Conn(conn) => Some(&conn.id),
+            Self::Dns(dns) => Some(&dns.id),
+            Self::Http(http) => Some(&http.id),
+            Self::Ssl(ssl) => Some(&ssl.id),
+            Self::Ssh(ssh) => Some(&ssh.id),
             Self::Auth(_) | Self::Windows(_) | Self::Audit(_) => None,
         }
     }

@@ -1,45 +1,52 @@
 //! Replaces the addresses in a record.
 
-use crate::record::{AuthEvent, RecordBody, TrafficRecord};
+use crate::record::{AuthEvent, ConnId, RecordBody, TrafficRecord};
 use std::net::IpAddr;
 
 pub(crate) fn renumber(record: &mut TrafficRecord, map: impl Fn(IpAddr) -> IpAddr) {
-    let replace = |address: &mut IpAddr| *address = map(*address);
-    let text = |text: &str| text.parse().map(|it| map(it).to_string());
-    let id = match &mut record.body {
-        RecordBody::Conn(it) => &mut it.id,
-        RecordBody::Dns(it) => &mut it.id,
-        RecordBody::Http(it) => &mut it.id,
-        RecordBody::Ssl(it) => &mut it.id,
-        RecordBody::Ssh(it) => &mut it.id,
-        RecordBody::Auth(auth) => {
-            return match &mut auth.event {
-                AuthEvent::Failed { from: (from, _), .. }
-                | AuthEvent::InvalidUser { from: (from, _) }
-                | AuthEvent::Accepted { from: (from, _), .. }
-                | AuthEvent::Closed { from: (from, _), .. }
-                | AuthEvent::Sssd { from, .. }
-                | AuthEvent::PamFailure { from, .. } => replace(from),
-                _ => {}
-            };
-        }
+    let renumber_id = |id: &mut ConnId| {
+        id.orig = map(id.orig);
+        id.resp = map(id.resp);
+    };
+
+    match &mut record.body {
+        RecordBody::Conn(conn) => renumber_id(&mut conn.id),
+        RecordBody::Dns(dns) => renumber_id(&mut dns.id),
+        RecordBody::Http(http) => renumber_id(&mut http.id),
+        RecordBody::Ssl(ssl) => renumber_id(&mut ssl.id),
+        RecordBody::Ssh(ssh) => renumber_id(&mut ssh.id),
+        RecordBody::Auth(auth) => match &mut auth.event {
+            AuthEvent::Failed { from: (from, _), .. }
+            | AuthEvent::InvalidUser { from: (from, _) }
+            | AuthEvent::Accepted { from: (from, _), .. }
+            | AuthEvent::Closed { from: (from, _), .. }
+            | AuthEvent::Sssd { from, .. }
+            | AuthEvent::PamFailure { from, .. } => *from = map(*from),
+            _ => {}
+        },
         RecordBody::Windows(event) => {
             for (_, value) in &mut event.data {
-                _ = text(value).map(|new| *value = new);
+                if let Ok(address) = value.parse() {
+                    *value = map(address).to_string();
+                }
             }
-            return;
         }
         RecordBody::Audit(event) => {
-            let word = |word: &str| {
-                let new = |(key, value)| Some(format!("{key}={}", text(value).ok()?));
-                word.split_once('=').and_then(new).unwrap_or_else(|| word.to_owned())
-            };
             for (_, line) in &mut event.lines {
-                *line = line.split(' ').map(word).collect::<Vec<_>>().join(" ");
+                let fields: Vec<_> =
+                    line.split(' ').map(|field| renumber_field(field, &map)).collect();
+                *line = fields.join(" ");
             }
-            return;
         }
-    };
-    replace(&mut id.orig);
-    replace(&mut id.resp);
+    }
+}
+
+/// Maps the value of a `key=value` field if it is an address.
+fn renumber_field(field: &str, map: impl Fn(IpAddr) -> IpAddr) -> String {
+    if let Some((key, value)) = field.split_once('=')
+        && let Ok(address) = value.parse()
+    {
+        return format!("{key}={}", map(address));
+    }
+    field.to_owned()
 }

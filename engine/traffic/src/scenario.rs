@@ -128,9 +128,10 @@ impl Scenario {
         check_range("users", self.users as f64, 1.0, MAX_USERS as f64)?;
         check_range("rate", self.rate, 0.01, MAX_RATE)?;
         check_range("number of campaigns", self.campaigns.len() as f64, 0.0, MAX_CAMPAIGNS as f64)?;
+
         for campaign in &self.campaigns {
             campaign.validate()?;
-            if let Some(start) = campaign.start.filter(|&s| s >= self.duration) {
+            if let Some(start) = campaign.start.filter(|&start| start >= self.duration) {
                 let kind = campaign.kind.name();
                 return Err(Error::Late { kind, start, duration: self.duration });
             }
@@ -160,9 +161,10 @@ pub(super) fn parse_seconds(text: &str) -> Result<f64, Error> {
         Some((at, 'd')) => (&text[..at], 86_400.0),
         _ => (text, 1.0),
     };
+
     let expected = "a duration such as 90s, 15m, 2h or 1d";
-    let number = digits.parse().ok().filter(|n: &f64| n.is_finite() && *n >= 0.0);
-    number.map(|n| n * unit).ok_or_else(|| Error::Value { expected, value: text.into() })
+    let number = digits.parse().ok().filter(|number: &f64| number.is_finite() && *number >= 0.0);
+    number.map(|number| number * unit).ok_or_else(|| Error::Value { expected, value: text.into() })
 }
 
 pub(super) fn check_range(name: &'static str, value: f64, min: f64, max: f64) -> Result<(), Error> {

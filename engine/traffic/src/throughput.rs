@@ -4,9 +4,9 @@
 //! covers as many distinct entities as the event count allows. There are no campaigns and no other
 //! logs.
 
-use super::conn::{self, FlowShape};
+use super::conn::{self, Datagrams, FlowShape};
 use super::distributions::lognormal;
-use super::record::{ConnId, RecordBody, TrafficRecord, Uid};
+use super::record::{Conn, ConnId, RecordBody, TrafficRecord, Uid};
 use domain::Timestamp;
 use domain::entropy::{Rng, mix64};
 use domain::event::{ConnState, Protocol};
@@ -30,6 +30,7 @@ pub fn throughput(seed: u64, events: u64, entities: u32, hot: u32) -> Throughput
         (_, 0) => 1.0,
         _ => (1.0 - HOT_SHARE).max(needed).min(0.95),
     };
+
     Throughput {
         rng: Rng::fork(seed, "throughput"),
         remaining: events,
@@ -87,55 +88,60 @@ impl Iterator for Throughput {
         let orig = self.address(entity);
         let rng = &mut self.rng;
         self.micros += rng.range(0.0, 2e6 / EVENTS_PER_SECOND);
+
         // Each host has few peers: some globally popular ones and its own.
         let peer =
             if rng.chance(0.7) { rng.below(64) as u64 } else { u64::from(entity % 65_536) << 3 };
         let peer = mix64(peer);
         let resp =
             IpAddr::from([198, 18 | (peer as u8 & 1), (peer >> 8) as u8, (peer >> 16) as u8]);
-        let kind = rng.below(100);
-        let (port, protocol) = match kind {
-            0..30 => (53, Protocol::Udp),
-            30..35 => (123, Protocol::Udp),
-            35..80 => (443, Protocol::Tcp),
-            80..92 => (80, Protocol::Tcp),
-            92..96 => (22, Protocol::Tcp),
-            _ => (1_024 + rng.below(9_000) as u16, Protocol::Tcp),
-        };
-        let uid = Uid::random(rng);
-        let orig_port = 32_768 + rng.below(28_000) as u16;
-        let id = ConnId { uid, orig, orig_port, resp, resp_port: port, protocol };
-        let rtt = 0.004 + 0.08 * rng.unit();
-        let conn = match kind {
-            0..30 => {
-                let query_bytes = 30 + rng.below(30) as u64;
-                let response_bytes = query_bytes + 16 + rng.below(120) as u64;
-                conn::udp(id, Some("dns"), (1, query_bytes), (1, response_bytes), rtt)
-            }
-            30..35 => conn::udp(id, Some("ntp"), (1, 48), (1, 48), rtt),
-            96..98 => conn::attempt(id, ConnState::S0, rtt, rng),
-            98 => conn::attempt(id, ConnState::REJ, rtt, rng),
-            _ => {
-                let service = match port {
-                    443 => Some("ssl"),
-                    80 => Some("http"),
-                    22 => Some("ssh"),
-                    _ => None,
-                };
-                let (up, down) =
-                    (lognormal(rng, 900.0, 0.9) as u64, lognormal(rng, 7_000.0, 1.6) as u64);
-                let shape = FlowShape {
-                    turns: 3,
-                    rtt,
-                    server_first: port == 22,
-                    ..FlowShape::new(up, down)
-                };
-                let state = conn::typical_end_state(rng);
-                conn::tcp(id, service, state, &shape, rng)
-            }
-        };
+
+        let conn = random_connection(rng, orig, resp);
         let time = Timestamp::from_micros(self.micros as i64);
         Some(TrafficRecord { time, campaign: None, body: RecordBody::Conn(conn) })
+    }
+}
+
+/// Samples a connection from a typical mix of services, with a few failed attempts.
+fn random_connection(rng: &mut Rng, orig: IpAddr, resp: IpAddr) -> Conn {
+    let kind = rng.below(100);
+    let (port, protocol) = match kind {
+        0..30 => (53, Protocol::Udp),
+        30..35 => (123, Protocol::Udp),
+        35..80 => (443, Protocol::Tcp),
+        80..92 => (80, Protocol::Tcp),
+        92..96 => (22, Protocol::Tcp),
+        _ => (1_024 + rng.below(9_000) as u16, Protocol::Tcp),
+    };
+    let uid = Uid::random(rng);
+    let orig_port = 32_768 + rng.below(28_000) as u16;
+    let id = ConnId { uid, orig, orig_port, resp, resp_port: port, protocol };
+
+    let rtt = 0.004 + 0.08 * rng.unit();
+    let datagram = |bytes| Datagrams { packets: 1, bytes };
+    match kind {
+        0..30 => {
+            let query_bytes = 30 + rng.below(30) as u64;
+            let response_bytes = query_bytes + 16 + rng.below(120) as u64;
+            conn::udp(id, Some("dns"), datagram(query_bytes), datagram(response_bytes), rtt)
+        }
+        30..35 => conn::udp(id, Some("ntp"), datagram(48), datagram(48), rtt),
+        96..98 => conn::attempt(id, ConnState::S0, rtt, rng),
+        98 => conn::attempt(id, ConnState::REJ, rtt, rng),
+        _ => {
+            let service = match port {
+                443 => Some("ssl"),
+                80 => Some("http"),
+                22 => Some("ssh"),
+                _ => None,
+            };
+            let up = lognormal(rng, 900.0, 0.9) as u64;
+            let down = lognormal(rng, 7_000.0, 1.6) as u64;
+            let shape =
+                FlowShape { turns: 3, rtt, server_first: port == 22, ..FlowShape::new(up, down) };
+            let state = conn::typical_end_state(rng);
+            conn::tcp(id, service, state, &shape, rng)
+        }
     }
 }
 

@@ -147,7 +147,7 @@ impl World {
     }
 
     pub(super) fn with_role(&self, role: Role) -> impl Iterator<Item = &Machine> {
-        self.machines.iter().filter(move |m| m.role == role)
+        self.machines.iter().filter(move |machine| machine.role == role)
     }
 
     /// Returns the first machine with `role`, which must be one that every organization has.
@@ -161,9 +161,9 @@ impl World {
         rng: &mut Rng,
         filter: impl Fn(&Machine) -> bool,
     ) -> &Machine {
-        let n = self.machines.iter().filter(|m| filter(m)).count();
-        let at = rng.below(n);
-        self.machines.iter().filter(|m| filter(m)).nth(at).unwrap_or(&self.machines[0])
+        let candidates = self.machines.iter().filter(|machine| filter(machine)).count();
+        let at = rng.below(candidates);
+        self.machines.iter().filter(|machine| filter(machine)).nth(at).unwrap_or(&self.machines[0])
     }
 
     /// Returns the address of the internal resolver, a domain controller.
@@ -172,14 +172,14 @@ impl World {
     }
 
     pub(super) fn by_addr(&self, addr: IpAddr) -> Option<&Machine> {
-        self.machines.iter().find(|m| m.addr == addr)
+        self.machines.iter().find(|machine| machine.addr == addr)
     }
 
     /// Picks an external address that belongs to no site.
     pub(super) fn unused_address(&self, rng: &mut Rng) -> IpAddr {
         loop {
             let addr = external_address(rng);
-            if !self.sites.iter().any(|s| s.addrs.contains(&addr)) {
+            if !self.sites.iter().any(|site| site.addrs.contains(&addr)) {
                 return addr;
             }
         }
@@ -189,17 +189,18 @@ impl World {
 /// Returns whether an address is internal, as in Zeek's `Site::local_nets`.
 pub(super) fn is_local(addr: IpAddr) -> bool {
     match addr {
-        IpAddr::V4(a) => matches!(a.octets()[0], 10 | PUBLIC_PREFIX),
-        IpAddr::V6(a) => a.segments()[0] == 0xfe80,
+        IpAddr::V4(addr) => matches!(addr.octets()[0], 10 | PUBLIC_PREFIX),
+        IpAddr::V6(addr) => addr.segments()[0] == 0xfe80,
     }
 }
 
 /// Moves an address of 10.20.0.0/16 to 240.20.0.0/16.
 pub(super) fn to_public(addr: IpAddr) -> IpAddr {
     match addr {
-        IpAddr::V4(a) if a.octets()[0] == 10 => {
-            let [_, b, c, d] = a.octets();
-            [PUBLIC_PREFIX, b, c, d].into()
+        IpAddr::V4(addr) if addr.octets()[0] == 10 => {
+            let mut octets = addr.octets();
+            octets[0] = PUBLIC_PREFIX;
+            octets.into()
         }
         other => other,
     }
@@ -219,11 +220,11 @@ pub(super) fn external_address(rng: &mut Rng) -> IpAddr {
 
 /// Returns the median round-trip time to an address, in seconds. It is stable per address.
 pub(super) fn median_rtt(addr: IpAddr) -> f64 {
-    let h = domain::Host::Ip(addr).hash64();
+    let hash = domain::Host::Ip(addr).hash64();
     if is_local(addr) {
-        2e-4 + (h % 64) as f64 * 1e-5
+        2e-4 + (hash % 64) as f64 * 1e-5
     } else {
-        let spread = (mix64(h) % 1_000) as f64 / 1_000.0;
+        let spread = (mix64(hash) % 1_000) as f64 / 1_000.0;
         0.006 + 0.14 * spread * spread
     }
 }
@@ -234,6 +235,7 @@ fn client_addr(subnet: u8, i: usize) -> IpAddr {
 }
 
 fn machines(scenario: &Scenario) -> Vec<Machine> {
+    // The role, the name, the last octet of the address, and whether it runs Linux.
     const SERVERS: [(Role, &str, u8, bool); 15] = [
         (Role::Directory, "dc1", 10, false),
         (Role::Directory, "dc2", 11, false),
@@ -251,6 +253,7 @@ fn machines(scenario: &Scenario) -> Vec<Machine> {
         (Role::Deploy, "deploy1", 95, true),
         (Role::Gateway, "guests1", 1, true),
     ];
+
     let machine =
         |role, name: String, addr, linux| Machine { addr, name: name.into(), role, linux };
     let server = |(role, name, host, linux): (Role, &str, u8, bool)| {
@@ -261,8 +264,10 @@ fn machines(scenario: &Scenario) -> Vec<Machine> {
     if scenario.scanner {
         all.push(machine(Role::Scanner, "holes1".into(), [10, 20, 0, 65].into(), true));
     }
+
     let left = scenario.hosts.saturating_sub(all.len());
-    let (devices, apps) = (left / 7, left / 40);
+    let devices = left / 7;
+    let apps = left / 40;
     for i in 0..apps {
         all.push(machine(Role::App, format!("app{}", i + 2), client_addr(2, i), true));
     }
@@ -298,31 +303,32 @@ fn people(scenario: &Scenario, machines: &[Machine]) -> Vec<Person> {
 }
 
 fn sites(rng: &mut Rng) -> Vec<Site> {
-    (0..SITES + EMBEDDED_SITES)
-        .map(|i| {
-            let part = i >= SITES;
-            let domain = names::domain(rng, i);
-            let name = match rng.below(4) {
-                _ if part && rng.chance(0.6) => names::cdn(rng),
-                0 => format!("api.{domain}"),
-                1 => domain,
-                _ => format!("www.{domain}"),
-            };
-            let many = if rng.chance(0.4) { between(rng, 2, 4) } else { 1 };
-            let pulled = if part { 0 } else { rng.below(7) };
-            Site {
-                name: name.into(),
-                addrs: (0..many).map(|_| external_address(rng)).collect(),
-                alias: rng.chance(0.35).then(|| names::cdn(rng).into()),
-                ttl: [30.0, 60.0, 300.0, 300.0, 3_600.0][rng.below(5)],
-                https: rng.chance(0.93),
-                quic: rng.chance(0.2),
-                tls13: rng.chance(0.8),
-                embedded: (0..pulled).map(|_| SITES + rng.below(EMBEDDED_SITES)).collect(),
-                bytes: super::distributions::lognormal(rng, 9_000.0, 0.9),
-            }
-        })
-        .collect()
+    (0..SITES + EMBEDDED_SITES).map(|rank| random_site(rng, rank)).collect()
+}
+
+fn random_site(rng: &mut Rng, rank: usize) -> Site {
+    let is_embedded = rank >= SITES;
+    let domain = names::domain(rng, rank);
+    let name = match rng.below(4) {
+        _ if is_embedded && rng.chance(0.6) => names::cdn(rng),
+        0 => format!("api.{domain}"),
+        1 => domain,
+        _ => format!("www.{domain}"),
+    };
+
+    let addresses = if rng.chance(0.4) { between(rng, 2, 4) } else { 1 };
+    let embeds = if is_embedded { 0 } else { rng.below(7) };
+    Site {
+        name: name.into(),
+        addrs: (0..addresses).map(|_| external_address(rng)).collect(),
+        alias: rng.chance(0.35).then(|| names::cdn(rng).into()),
+        ttl: [30.0, 60.0, 300.0, 300.0, 3_600.0][rng.below(5)],
+        https: rng.chance(0.93),
+        quic: rng.chance(0.2),
+        tls13: rng.chance(0.8),
+        embedded: (0..embeds).map(|_| SITES + rng.below(EMBEDDED_SITES)).collect(),
+        bytes: super::distributions::lognormal(rng, 9_000.0, 0.9),
+    }
 }
 
 #[cfg(test)]

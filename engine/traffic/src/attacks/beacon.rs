@@ -46,6 +46,7 @@ impl Behaviour for Beacon {
             resolved = resolve_attacker(&mut self.client, net, now, &self.name, self.controller);
         }
         let start = resolved.plus_secs(0.002);
+
         let rng = &mut self.client.rng;
         if self.tasks == 0 && rng.chance(1.0 / CALLS_PER_TASK) {
             self.tasks = between(rng, 3, 12) as u32;
@@ -55,11 +56,13 @@ impl Behaviour for Beacon {
         } else {
             (between(rng, 180, 240), between(rng, 140, 190))
         };
+
         let mut tls = TlsParams::new(&self.name, up, down);
         tls.tls13 = false;
         tls.validation = "unable to get local issuer certificate";
         tls.software = self.software;
         self.client.tls(net, start, (self.controller, 443), tls);
+
         let rng = &mut self.client.rng;
         if self.tasks > 0 {
             self.tasks -= 1;

@@ -35,14 +35,17 @@ pub(super) fn plan(
             plan.client(addr, true)
         })
         .collect();
-    let lucky = plan.rng.below(plan.world.people.len());
-    let victim = &plan.world.people[lucky];
+
+    let victim_index = plan.rng.below(plan.world.people.len());
+    let victim = &plan.world.people[victim_index];
+
     // A single source is fast. A botnet stays below per-address limits and is slower overall.
     let gap = if sources == 1 { 2.2 } else { 3.5 } / plan.intensity;
-    let valid_account = (success).then(|| (victim.name.clone(), victim.uid));
+    let valid_account = success.then(|| (victim.name.clone(), victim.uid));
     // A short campaign must reach its successful login before it ends.
     let max_guesses = plan.end.since(plan.start) / gap * 0.8;
     let guesses = BEFORE_SUCCESS.min(max_guesses).max(1.0) as u32;
+
     let tool = one_of(&mut plan.rng, &TOOLS);
     Box::new(BruteForce { clients, target, gap, attempts: 0, guesses, valid_account, tool })
 }
@@ -58,7 +61,8 @@ struct BruteForce {
 }
 
 impl BruteForce {
-    fn login(&mut self, index: usize) -> Login {
+    /// Builds a failed login of the client at `index`.
+    fn wrong_guess(&mut self, index: usize) -> Login {
         let rng = &mut self.clients[index].rng;
         let root = rng.chance(0.5);
         let user = Text::from(if root { "root" } else { one_of(rng, &ACCOUNTS) });
@@ -76,9 +80,10 @@ impl BruteForce {
 impl Behaviour for BruteForce {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let index = self.attempts as usize % self.clients.len();
-        let mut login = self.login(index);
+        let mut login = self.wrong_guess(index);
         self.attempts += 1;
         let done = self.attempts > self.guesses;
+
         let client = &mut self.clients[index];
         let found = self.valid_account.as_ref().filter(|_| done);
         if let Some((user, uid)) = found {
@@ -87,6 +92,7 @@ impl Behaviour for BruteForce {
             login = Login { software: self.tool, ..Login::with_password(user, *uid, shape) };
         }
         login.run(net, client, now, &self.target);
+
         if found.is_some() {
             return None;
         }

@@ -2,10 +2,10 @@
 //! and the answers carry commands in. The tunnel alternates between bursts and idle polling.
 
 use super::AttackContext;
-use crate::client::Client;
+use crate::client::{Client, DnsAnswer};
 use crate::distributions::{between, geometric, lognormal, one_of};
 use crate::net::Network;
-use crate::record::{QType, RCode};
+use crate::record::QType;
 use crate::scenario::campaign::TunnelRecord;
 use crate::{Behaviour, names};
 use domain::{Text, Timestamp};
@@ -72,11 +72,14 @@ impl Behaviour for Tunnel {
                 one_of(&mut self.client.rng, &[QType::Txt, QType::Null, QType::Cname])
             }
         };
-        let (name, answer) = (self.name(in_burst), self.answer(qtype, in_burst));
-        let c = &mut self.client;
-        let rtt = c.resolver_rtt(net) + lognormal(&mut c.rng, 0.06, 0.3);
-        c.dns(net, now, (name, qtype), (RCode::NoError, vec![answer], 1.0), rtt);
-        let rng = &mut c.rng;
+        let name = self.name(in_burst);
+        let answer = DnsAnswer::found(vec![self.answer(qtype, in_burst)], 1.0);
+
+        let client = &mut self.client;
+        let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.06, 0.3);
+        client.dns(net, now, name, qtype, answer, rtt);
+
+        let rng = &mut client.rng;
         let gap = if in_burst {
             self.burst -= 1;
             lognormal(rng, 0.25, 0.5)

@@ -16,6 +16,7 @@ pub(super) fn plan(plan: &mut AttackContext<'_>, slow: bool) -> Box<dyn Behaviou
     } else {
         (between(&mut plan.rng, 3, 8), 2.2e8, 45.0)
     };
+
     Box::new(Upload {
         client: plan.client_on(victim),
         chunks: chunks as u32,
@@ -41,17 +42,19 @@ pub(super) struct Upload {
 impl Behaviour for Upload {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         self.chunks = self.chunks.checked_sub(1)?;
-        let c = &mut self.client;
+
+        let client = &mut self.client;
         let mut start = now;
         if !self.resolved {
             self.resolved = true;
-            start = resolve_attacker(c, net, now, &self.name, self.to);
+            start = resolve_attacker(client, net, now, &self.name, self.to);
         }
-        let up = lognormal(&mut c.rng, self.bytes, 0.5) as u64;
-        let mut tls = TlsParams::new(&self.name, up, between(&mut c.rng, 900, 6_000));
+
+        let up = lognormal(&mut client.rng, self.bytes, 0.5) as u64;
+        let mut tls = TlsParams::new(&self.name, up, between(&mut client.rng, 900, 6_000));
         tls.software = 9;
-        tls.shape.turns = between(&mut c.rng, 2, 9);
-        let done = c.tls(net, start, (self.to, 443), tls);
-        Some(done.plus_secs(lognormal(&mut c.rng, self.gap, 0.6)))
+        tls.shape.turns = between(&mut client.rng, 2, 9);
+        let done = client.tls(net, start, (self.to, 443), tls);
+        Some(done.plus_secs(lognormal(&mut client.rng, self.gap, 0.6)))
     }
 }

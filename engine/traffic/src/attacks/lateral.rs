@@ -24,16 +24,19 @@ pub(super) fn plan(plan: &mut AttackContext<'_>) -> Box<dyn Behaviour> {
         (0..plan.world.people.len()).filter(|&i| plan.world.people[i].admin).collect();
     let stolen = &plan.world.people[admins[plan.rng.below(admins.len())]];
     plan.label.actors.push(Entity::User(stolen.name.clone()));
+
     let mut targets: Vec<Machine> =
-        plan.world.machines.iter().filter(|m| m.addr != victim.addr).cloned().collect();
+        plan.world.machines.iter().filter(|machine| machine.addr != victim.addr).cloned().collect();
     plan.rng.shuffle(&mut targets);
     targets.truncate(((REACHED * plan.intensity) as usize).max(5));
+
     let span = SPAN.min(plan.end.since(plan.start) * 0.95);
     Box::new(LateralMovement {
         client: plan.client_on(victim),
         gap: span / targets.len() as f64,
         targets,
-        account: (stolen.name.clone(), stolen.uid),
+        user: stolen.name.clone(),
+        uid: stolen.uid,
     })
 }
 
@@ -42,29 +45,41 @@ struct LateralMovement {
     gap: f64,
     /// Machines not yet reached.
     targets: Vec<Machine>,
-    account: (Text, u32),
+    /// The stolen account.
+    user: Text,
+    uid: u32,
 }
 
 impl LateralMovement {
     fn ssh(&mut self, net: &mut Network, now: Timestamp, target: &Machine) {
         let rng = &mut self.client.rng;
         let minutes = lognormal(rng, 2.0, 0.6);
-        let (failures, succeeds) = (rng.below(2) as u32, rng.chance(0.75));
+        let failures = rng.below(2) as u32;
+        let succeeds = rng.chance(0.75);
         let shape = Login::terminal(rng, minutes);
-        let login = Login::with_password(&self.account.0, self.account.1, shape);
+
+        let login = Login::with_password(&self.user, self.uid, shape);
         let login = Login { failures, succeeds, pause: 1.0, sudo: rng.below(3), ..login };
         login.run(net, &mut self.client, now, target);
     }
 
     /// Copies a tool to the administrative share and starts it as a service.
     fn smb(&mut self, net: &mut Network, now: Timestamp, target: &Machine) {
-        let c = &mut self.client;
-        let tool = pareto(&mut c.rng, 3e5, 1.3, 2e7) as u64;
+        let client = &mut self.client;
+        let tool = pareto(&mut client.rng, 3e5, 1.3, 2e7) as u64;
         let shape = FlowShape { turns: 40, idle: 2.0, ..FlowShape::new(tool, 22_000) };
-        let end = c.complete_tcp(net, now, (target.addr, 445), "gssapi,ntlm,smb", shape);
+        let end = client.complete_tcp(net, now, (target.addr, 445), "gssapi,ntlm,smb", shape);
+
         let calls = FlowShape { turns: 14, idle: 1.5, ..FlowShape::new(5_200, 3_900) };
         let to = (target.addr, 135);
-        c.tcp(net, end.plus_secs(0.1), to, Some("dce_rpc,gssapi,ntlm"), ConnState::RSTO, calls);
+        client.tcp(
+            net,
+            end.plus_secs(0.1),
+            to,
+            Some("dce_rpc,gssapi,ntlm"),
+            ConnState::RSTO,
+            calls,
+        );
     }
 }
 
@@ -72,6 +87,7 @@ impl Behaviour for LateralMovement {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let target = self.targets.pop()?;
         let open = target.open_ports();
+
         // Probe the usual remote access ports first.
         for port in [445u16, 3_389, 5_985, 22] {
             if !open.contains(&port) && self.client.rng.chance(0.35) {
@@ -79,6 +95,7 @@ impl Behaviour for LateralMovement {
                 self.client.attempt(net, before, (target.addr, port), ConnState::REJ);
             }
         }
+
         let start = now.plus_secs(between(&mut self.client.rng, 1, 6) as f64);
         if open.contains(&22) {
             self.ssh(net, start, &target);
@@ -90,6 +107,7 @@ impl Behaviour for LateralMovement {
         } else {
             self.client.attempt(net, start, (target.addr, 445), ConnState::S0);
         }
+
         let pause = lognormal(&mut self.client.rng, self.gap * 0.85, 0.5).min(self.gap * 3.0);
         Some(now.plus_secs(pause))
     }

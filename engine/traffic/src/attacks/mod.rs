@@ -11,11 +11,11 @@ mod lateral;
 mod scan;
 
 use super::Behaviour;
-use super::client::Client;
+use super::client::{Client, DnsAnswer};
 use super::distributions::lognormal;
 use super::label::Label;
 use super::net::Network;
-use super::record::{CampaignId, QType, RCode};
+use super::record::{CampaignId, QType};
 use super::scenario::Scenario;
 use super::world::{Machine, World};
 use crate::scenario::campaign::{Campaign, CampaignKind};
@@ -84,7 +84,7 @@ impl<'a> AttackContext<'a> {
         loop {
             let rank = 8 + self.rng.below(1_000);
             let domain = super::names::domain(&mut self.rng, rank);
-            if !self.world.sites.iter().any(|s| s.name.ends_with(domain.as_str())) {
+            if !self.world.sites.iter().any(|site| site.name.ends_with(domain.as_str())) {
                 return domain;
             }
         }
@@ -104,10 +104,18 @@ pub(super) fn plan(
     if campaign.start.is_none() && campaign.kind == CampaignKind::Insider {
         start = insider::unusual_hour(scenario, start, &mut rng);
     }
-    let end = campaign.duration.map_or(scenario.end(), |d| start.plus_secs(d).min(scenario.end()));
-    let (id, label) = (CampaignId(index as u16), Label::new(index, campaign.kind));
-    let intensity = campaign.intensity;
-    let mut plan = AttackContext { world, rng, id, start, end, intensity, label };
+    let end =
+        campaign.duration.map_or(scenario.end(), |secs| start.plus_secs(secs).min(scenario.end()));
+
+    let mut plan = AttackContext {
+        world,
+        rng,
+        id: CampaignId(index as u16),
+        start,
+        end,
+        intensity: campaign.intensity,
+        label: Label::new(index, campaign.kind),
+    };
     let behaviour = match campaign.kind {
         CampaignKind::Scan(shape) => scan::plan(&mut plan, shape),
         CampaignKind::BruteForce { sources, success } => {
@@ -132,6 +140,6 @@ fn resolve_attacker(
     addr: IpAddr,
 ) -> Timestamp {
     let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.03, 0.4);
-    let answer = (RCode::NoError, vec![Text::from(addr.to_string())], ATTACKER_TTL);
-    client.dns(net, at, (name.clone(), QType::A), answer, rtt)
+    let answer = DnsAnswer::found(vec![Text::from(addr.to_string())], ATTACKER_TTL);
+    client.dns(net, at, name.clone(), QType::A, answer, rtt)
 }

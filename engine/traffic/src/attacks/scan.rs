@@ -25,12 +25,14 @@ pub(super) fn plan(plan: &mut AttackContext<'_>, shape: ScanShape) -> Box<dyn Be
     let outside = shape == ScanShape::Vertical && plan.rng.chance(0.4);
     let addr = if outside { plan.world.unused_address(&mut plan.rng) } else { victim.addr };
     plan.add_actor(addr);
+
     let (probes, gap) = match shape {
         ScanShape::Vertical => (vertical(plan), 0.06),
         ScanShape::Horizontal => (horizontal(plan, addr), 0.12),
         ScanShape::Slow => (slow(plan, addr), 25.0),
     };
-    let (client, gap) = (plan.client(addr, true), gap / plan.intensity);
+    let client = plan.client(addr, true);
+    let gap = gap / plan.intensity;
     Box::new(Scan { client, gap, probes: probes.into_iter(), filtered: outside })
 }
 
@@ -38,7 +40,7 @@ pub(super) fn plan(plan: &mut AttackContext<'_>, shape: ScanShape) -> Box<dyn Be
 /// shuffled.
 fn vertical(plan: &mut AttackContext<'_>) -> Vec<(IpAddr, u16)> {
     let target = plan.world.random_machine(&mut plan.rng, Machine::is_server).addr;
-    let mut rest: Vec<u16> = (1..=1_024u16).filter(|p| !COMMON_PORTS.contains(p)).collect();
+    let mut rest: Vec<u16> = (1..=1_024u16).filter(|port| !COMMON_PORTS.contains(port)).collect();
     plan.rng.shuffle(&mut rest);
     let mut ports = COMMON_PORTS;
     plan.rng.shuffle(&mut ports);
@@ -55,7 +57,7 @@ fn horizontal(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
 /// Returns probes for a few ports of the known machines, in random order.
 fn slow(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
     let mut probes: Vec<(IpAddr, u16)> = Vec::new();
-    for machine in plan.world.machines.iter().filter(|m| m.addr != own).take(1_000) {
+    for machine in plan.world.machines.iter().filter(|machine| machine.addr != own).take(1_000) {
         probes.extend(SWEEP_PORTS.iter().map(|&port| (machine.addr, port)));
     }
     plan.rng.shuffle(&mut probes);
@@ -73,13 +75,16 @@ struct Scan {
 impl Behaviour for Scan {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let to = self.probes.next()?;
-        let c = &mut self.client;
-        match net.world.by_addr(to.0).map(|m| m.open_ports().contains(&to.1)) {
-            Some(true) => c.half_open(net, now, to),
-            Some(false) if !self.filtered || c.rng.chance(0.03) => {
-                c.attempt(net, now, to, ConnState::REJ);
+        let (addr, port) = to;
+        let is_open = net.world.by_addr(addr).map(|machine| machine.open_ports().contains(&port));
+
+        let client = &mut self.client;
+        match is_open {
+            Some(true) => client.half_open(net, now, to),
+            Some(false) if !self.filtered || client.rng.chance(0.03) => {
+                client.attempt(net, now, to, ConnState::REJ);
             }
-            _ => c.attempt(net, now, to, ConnState::S0),
+            _ => client.attempt(net, now, to, ConnState::S0),
         }
         Some(now.plus_secs(self.client.rng.exponential(self.gap)))
     }

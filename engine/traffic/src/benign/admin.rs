@@ -22,6 +22,7 @@ impl Behaviour for Administrator {
         if !schedule.is_active(now) {
             return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(900.0)));
         }
+
         let server = net.world.random_machine(&mut self.client.rng, Machine::is_server).clone();
         if server.linux {
             let minutes = lognormal(&mut self.client.rng, 6.0, 1.1).min(300.0);
@@ -48,19 +49,23 @@ impl Behaviour for Developer {
         if !schedule.is_active(now) {
             return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(900.0)));
         }
+
         if self.client.rng.chance(0.7) {
             let server = net.world.first_with_role(Role::Build).clone();
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 3_000.0, 0.95, 3e8) as u64;
             let (up, down) = if rng.chance(0.3) { (bytes, 4_000) } else { (2_500, bytes) };
             let shape = FlowShape { turns: between(rng, 6, 20), ..FlowShape::new(up, down) };
+
             let person = &net.world.people[self.person];
             let mut login = Login::with_key(&person.name, person.uid, person.key, shape);
             login.software = client_banner(&self.client);
             login.run(net, &mut self.client, now, &server);
         } else {
-            let server =
-                net.world.random_machine(&mut self.client.rng, |m| m.role == Role::App).clone();
+            let server = net
+                .world
+                .random_machine(&mut self.client.rng, |machine| machine.role == Role::App)
+                .clone();
             let minutes = lognormal(&mut self.client.rng, 4.0, 1.2).min(300.0);
             let login = login(net, &mut self.client, self.person, minutes);
             login.run(net, &mut self.client, now, &server);
@@ -81,16 +86,15 @@ impl Behaviour for NatUser {
         if !schedule.is_active(now) {
             return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(300.0)));
         }
+
         let server = net.world.first_with_role(Role::Jump).clone();
         let minutes = lognormal(&mut self.client.rng, 10.0, 1.0).min(300.0);
         let login = login(net, &mut self.client, self.person, minutes);
         let end = login.run(net, &mut self.client, now, &server);
+
         // A user whom sshd disconnected after three wrong passwords tries again at once.
-        Some(end.plus_secs(self.client.rng.exponential(if login.succeeds {
-            5_000.0
-        } else {
-            20.0
-        })))
+        let mean_pause = if login.succeeds { 5_000.0 } else { 20.0 };
+        Some(end.plus_secs(self.client.rng.exponential(mean_pause)))
     }
 }
 
@@ -101,8 +105,10 @@ fn login(net: &Network, client: &mut Client, person: usize, minutes: f64) -> Log
     let shape = Login::terminal(&mut client.rng, minutes);
     let mut login = Login::with_key(&person.name, person.uid, person.key, shape);
     login.software = client_banner(client);
+
     if client.rng.chance(0.45) {
-        (login.key, login.sssd) = (None, true);
+        login.key = None;
+        login.sssd = true;
         login.failures =
             if client.rng.chance(0.22) { between(&mut client.rng, 1, 3) as u32 } else { 0 };
         login.expired = client.rng.chance(0.02);

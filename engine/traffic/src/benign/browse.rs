@@ -2,7 +2,8 @@
 //! personal taste, embedded resources, and heavy-tailed videos and downloads.
 
 use crate::Behaviour;
-use crate::client::{Client, HttpRequest, ProxyTunnel, TlsParams};
+use crate::client::{Client, HttpRequest, ProxyTunnel, TlsParams, UdpExchange};
+use crate::conn::Datagrams;
 use crate::distributions::{between, geometric, lognormal, pareto};
 use crate::names;
 use crate::net::Network;
@@ -26,6 +27,7 @@ pub(super) struct Browser {
     behind: Option<Client>,
     person: usize,
     scale: f64,
+    /// Pages remaining in the current session.
     pages: usize,
     site: usize,
 }
@@ -56,6 +58,7 @@ impl Browser {
         }
         let parts = net.world.sites[self.site].embedded.clone();
         let loaded = self.fetch(net, at, self.site);
+
         let mut then = loaded.plus_secs(self.client.rng.range(0.02, 0.12));
         for part in parts {
             if self.client.rng.chance(0.75) {
@@ -83,6 +86,7 @@ impl Browser {
             _ => between(rng, 150, 900),
         };
         let repeats = if status == 200 { rng.below(4) as u32 } else { 0 };
+
         let host = &net.world.sites[site].name.clone();
         let request = HttpRequest::new(host, uri, agent, down, "text/html");
         let request = HttpRequest { status, repeats, ..request };
@@ -94,42 +98,54 @@ impl Browser {
         if self.client.reuse_connection(at, site, KEEP_ALIVE) {
             return at;
         }
+
         let resolved = self.client.resolve(net, at, site);
         let rng = &mut self.client.rng;
         let start = resolved.plus_secs(rng.range(0.001, 0.006));
-        let s = &net.world.sites[site];
+
+        let server = &net.world.sites[site];
         let turns = geometric(rng, 4.0) as u64;
         // Most responses are small. A few are videos or downloads.
-        let down = (turns as f64 * lognormal(rng, s.bytes, 0.8)) as u64
+        let down = (turns as f64 * lognormal(rng, server.bytes, 0.8)) as u64
             + if rng.chance(0.03) { pareto(rng, 4e5, 1.15, 2e9) as u64 } else { 0 };
         let up = turns * between(rng, 90, 700)
             + if rng.chance(0.012) { pareto(rng, 5e4, 1.2, 3e7) as u64 } else { 0 };
-        let addr = s.addrs[rng.below(s.addrs.len())];
-        let port = if s.https { 443 } else { 80 };
+
+        let addr = server.addrs[rng.below(server.addrs.len())];
+        let port = if server.https { 443 } else { 80 };
         if rng.chance(0.008) {
             // One of the site's servers is down.
             self.client.attempt(net, start, (addr, port), ConnState::S0);
             return resolved;
         }
+
         let idle = rng.exponential(KEEP_ALIVE * 0.4).min(KEEP_ALIVE);
         if let Some(desk) = &mut self.behind {
-            let name = s.name.clone();
+            let name = server.name.clone();
             let proxy = net.world.first_with_role(Role::Proxy).addr;
-            desk.tunnel(net, at, proxy, ProxyTunnel { site: (&name, port), up, down, idle });
+            desk.tunnel(net, at, proxy, ProxyTunnel { site: &name, port, up, down, idle });
         }
-        let s = &net.world.sites[site];
-        if !s.https {
+
+        let server = &net.world.sites[site];
+        if !server.https {
             self.fetch_http(net, start, site, (addr, 80), down);
-        } else if s.quic && rng.chance(0.7) {
-            let packets = |bytes: u64| (bytes.div_ceil(1_200) + 3, bytes + 2_600);
-            let time = idle + down as f64 / lognormal(rng, 3e6, 0.6);
-            let (sent, answered) = (packets(up), packets(down));
-            self.client.udp(net, start, (None, (addr, 443)), Some("quic"), (sent, answered), time);
+        } else if server.quic && rng.chance(0.7) {
+            let datagrams =
+                |bytes: u64| Datagrams { packets: bytes.div_ceil(1_200) + 3, bytes: bytes + 2_600 };
+            let exchange = UdpExchange {
+                source_port: None,
+                service: Some("quic"),
+                sent: datagrams(up),
+                answered: datagrams(down),
+                duration: idle + down as f64 / lognormal(rng, 3e6, 0.6),
+            };
+            self.client.udp(net, start, (addr, 443), exchange);
         } else {
-            let mut tls = TlsParams::new(&s.name, up, down);
-            tls.tls13 = s.tls13;
+            let mut tls = TlsParams::new(&server.name, up, down);
+            tls.tls13 = server.tls13;
             tls.resumed = rng.chance(0.3);
-            (tls.shape.turns, tls.shape.idle) = (turns, idle);
+            tls.shape.turns = turns;
+            tls.shape.idle = idle;
             self.client.tls(net, start, (addr, 443), tls);
         }
         resolved
@@ -142,10 +158,12 @@ impl Behaviour for Browser {
         if self.pages == 0 && !schedule.is_active(now) {
             return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(600.0)));
         }
+
         let pages =
             if self.pages == 0 { geometric(&mut self.client.rng, PAGES) } else { self.pages };
         self.page(net, now);
         self.pages = pages - 1;
+
         let rng = &mut self.client.rng;
         let pause = if self.pages > 0 {
             lognormal(rng, 14.0, 1.1).min(900.0)

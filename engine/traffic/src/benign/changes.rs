@@ -4,12 +4,12 @@
 use super::{Planner, browse, fleet, machines, office};
 use crate::Behaviour;
 use crate::calendar::{at, day, is_weekend};
-use crate::client::{Client, TlsParams};
+use crate::client::{Client, DnsAnswer, TlsParams};
 use crate::conn::FlowShape;
 use crate::distributions::{between, lognormal};
 use crate::names;
 use crate::net::Network;
-use crate::record::{QType, RCode};
+use crate::record::QType;
 use crate::world::Role;
 use domain::entropy::Rng;
 use domain::{Text, Timestamp};
@@ -49,36 +49,42 @@ struct Installation {
 
 impl Behaviour for Installation {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let (client, software) = (&mut self.client, &self.software);
+        let Self { client, software, .. } = self;
         if self.installed.is_none() {
             let updates = (net.world.first_with_role(Role::Deploy).addr, 8_530);
             let shape = FlowShape { turns: 12, ..FlowShape::new(4_000, software.installer_bytes) };
             client.complete_tcp(net, now, updates, "http", shape);
         }
+
         if fleet::is_on(client.addr, now) {
-            let answer = (RCode::NoError, vec![software.vendor.to_string().into()], 60.0);
+            let answer = DnsAnswer::found(vec![software.vendor.to_string().into()], 60.0);
             let rtt = client.resolver_rtt(net);
-            let start = client.dns(net, now, (software.name.clone(), QType::A), answer, rtt);
+            let start = client.dns(net, now, software.name.clone(), QType::A, answer, rtt);
+
             let sent = lognormal(&mut client.rng, 6_000.0, 1.0) as u64;
             let tls = TlsParams::new(&software.name, sent, 900);
             client.tls(net, start, (software.vendor, 443), tls);
             client.complete_tcp(net, now, software.service, "http", FlowShape::new(700, 2_400));
         }
+
         let next = now.plus_secs(software.interval * client.rng.range(0.95, 1.05));
-        (next.since(*self.installed.get_or_insert(now)) < SOFTWARE_LIFETIME).then_some(next)
+        let installed = *self.installed.get_or_insert(now);
+        (next.since(installed) < SOFTWARE_LIFETIME).then_some(next)
     }
 }
 
 impl Planner<'_> {
     pub(super) fn changes(&mut self, scale: f64) {
         let scenario = self.scenario;
-        let (settled, mut arrivals) = (scenario.start.plus_secs(86_400.0), 0);
+        let settled = scenario.start.plus_secs(86_400.0);
+        let mut arrivals = 0;
         for today in (day(settled)..=day(scenario.end())).filter(|today| !is_weekend(*today)) {
             let mut rng = self.rng(today as usize, "changes");
             let start = at(today, rng.range(9.0, 14.0));
             if start < settled {
                 continue;
             }
+
             self.roll_out(start, &mut rng);
             for _ in 0..scenario.hosts.div_ceil(HOSTS_PER_ARRIVAL) {
                 if (arrivals as f64) < MAX_GROWTH * scenario.hosts as f64 {
@@ -100,6 +106,7 @@ impl Planner<'_> {
             interval: rng.range(600.0, 3_600.0),
             installer_bytes: lognormal(rng, 8e7, 0.7) as u64,
         });
+
         let one_in = if rng.chance(0.5) { 1 } else { 4 };
         for desk in world.with_role(Role::Desk).step_by(one_in) {
             let client = Client::new(Rng::new(rng.next_u64()), desk.addr, desk.linux);
@@ -112,7 +119,9 @@ impl Planner<'_> {
     /// Adds a workstation with a new address, whose user has the habits of a colleague.
     fn add_workstation(&mut self, number: usize, start: Timestamp, scale: f64) {
         let address = Ipv4Addr::new(10, 20, 200 + (number / 240) as u8, 11 + (number % 240) as u8);
-        let (mut rng, person) = (self.rng(number, "arrival"), number % self.world.people.len());
+        let mut rng = self.rng(number, "arrival");
+        let person = number % self.world.people.len();
+
         let mut client = || Client::new(Rng::new(rng.next_u64()), address.into(), false);
         let behaviours: [Box<dyn Behaviour>; 5] = [
             Box::new(machines::TimeSync::new(client())),
@@ -121,6 +130,7 @@ impl Planner<'_> {
             Box::new(browse::Browser::new(client(), person, scale)),
             Box::new(office::Office { client: client(), person, scale }),
         ];
+
         for behaviour in behaviours {
             self.planned.push((start.plus_secs(rng.range(0.0, 600.0)), behaviour));
         }

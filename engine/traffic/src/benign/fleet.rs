@@ -40,11 +40,12 @@ pub(super) fn is_on(desk: IpAddr, now: Timestamp) -> bool {
 impl Behaviour for PingSweep {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let machines = &net.world.machines;
-        let (machine, interval) =
-            (&machines[self.turn % machines.len()], self.round / machines.len() as f64);
+        let machine = &machines[self.turn % machines.len()];
+        let interval = self.round / machines.len() as f64;
         self.turn += 1;
-        let (to, rarely_off) = (machine.addr, machine.role != Role::Desk);
-        let on = rarely_off || is_on(to, now);
+
+        let to = machine.addr;
+        let on = machine.role != Role::Desk || is_on(to, now);
         if to != self.client.addr {
             self.client.ping(net, now, to, 1, u64::from(on));
         }
@@ -66,11 +67,13 @@ impl Behaviour for Agent {
         if !is_on(self.client.addr, now) {
             return Some(now.plus_secs(CHECK_IN_INTERVAL));
         }
+
         let (start, addr, name) = self.client.resolve_site(net, now, VENDOR_SITE);
         let rng = &mut self.client.rng;
         let mut tls = TlsParams::new(&name, between(rng, 610, 640), between(rng, 200, 220));
         tls.software = 5;
         self.client.tls(net, start, (addr, 443), tls);
+
         if self.client.rng.chance(0.1) {
             let updates = (net.world.first_with_role(Role::Deploy).addr, 8_530);
             let shape = FlowShape::new(1_900, between(&mut self.client.rng, 5_000, 20_000));
@@ -99,11 +102,17 @@ pub(super) enum JobKind {
 }
 
 impl JobKind {
-    /// Returns the start hour and the duration in hours.
-    const fn hours(self) -> (f64, f64) {
+    const fn start_hour(self) -> f64 {
         match self {
-            Self::Update => (12.4, 0.7),
-            Self::Backup => (21.0, 4.0),
+            Self::Update => 12.4,
+            Self::Backup => 21.0,
+        }
+    }
+
+    const fn duration_hours(self) -> f64 {
+        match self {
+            Self::Update => 0.7,
+            Self::Backup => 4.0,
         }
     }
 
@@ -120,28 +129,46 @@ impl DailyJob {
         Self { client, kind, remaining: Vec::new() }
     }
 
+    /// Starts a round if one is due. Returns the next wake time.
+    fn start_round_if_due(&mut self, net: &Network, now: Timestamp) -> Timestamp {
+        let hour = self.kind.start_hour();
+        let is_due = (hour_of_day(now) - hour).abs() < 0.01;
+        let is_day_off = self.kind == JobKind::Update && is_weekend(day(now));
+        if is_due && !is_day_off {
+            let own = self.client.addr;
+            let is_visited =
+                |machine: &&Machine| machine.addr != own && self.kind.applies_to(machine);
+            self.remaining = net.world.machines.iter().filter(is_visited).cloned().collect();
+            return now.plus_secs(60.0);
+        }
+
+        let today = at(day(now), hour);
+        if today > now { today } else { at(day(now) + 1, hour) }
+    }
+
     fn update(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
-        let c = &mut self.client;
+        let client = &mut self.client;
         let shape = FlowShape { turns: 20, idle: 8.0, ..FlowShape::new(26_000, 9_000) };
         if machine.linux {
             let login = Login::with_key(&Text::const_new("deploy"), 35, 0x5eed_0000_cafe, shape);
-            login.run(net, c, now, machine);
+            login.run(net, client, now, machine);
         } else {
-            c.complete_tcp(net, now, (machine.addr, 5_985), "http", shape);
+            client.complete_tcp(net, now, (machine.addr, 5_985), "http", shape);
         }
+
         // The machine then downloads the packages itself.
-        let own = Rng::new(c.rng.next_u64());
+        let own = Rng::new(client.rng.next_u64());
         let mut fetching = Client::new(own, machine.addr, machine.linux);
-        let packages = pareto(&mut c.rng, 8e6, 1.2, 1e9) as u64;
+        let packages = pareto(&mut client.rng, 8e6, 1.2, 1e9) as u64;
         let shape = FlowShape { turns: 12, ..FlowShape::new(4_000, packages) };
-        fetching.complete_tcp(net, now.plus_secs(3.0), (c.addr, 8_530), "http", shape);
+        fetching.complete_tcp(net, now.plus_secs(3.0), (client.addr, 8_530), "http", shape);
     }
 
     fn back_up(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
-        let c = &mut self.client;
-        let changed = pareto(&mut c.rng, 1e7, 1.1, 2e10) as u64;
+        let client = &mut self.client;
+        let changed = pareto(&mut client.rng, 1e7, 1.1, 2e10) as u64;
         let shape = FlowShape { turns: 200, ..FlowShape::new(changed / 500, changed) };
-        c.complete_tcp(net, now, (machine.addr, 445), "gssapi,smb,krb", shape);
+        client.complete_tcp(net, now, (machine.addr, 445), "gssapi,smb,krb", shape);
     }
 
     /// Uploads a backup to the same external site every night.
@@ -157,18 +184,10 @@ impl DailyJob {
 
 impl Behaviour for DailyJob {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let (hour, lasts) = self.kind.hours();
         let Some(machine) = self.remaining.pop() else {
-            let due = (hour_of_day(now) - hour).abs() < 0.01;
-            if due && !(self.kind == JobKind::Update && is_weekend(day(now))) {
-                let own = self.client.addr;
-                let reached = |m: &&Machine| m.addr != own && self.kind.applies_to(m);
-                self.remaining = net.world.machines.iter().filter(reached).cloned().collect();
-                return Some(now.plus_secs(60.0));
-            }
-            let today = at(day(now), hour);
-            return Some(if today > now { today } else { at(day(now) + 1, hour) });
+            return Some(self.start_round_if_due(net, now));
         };
+
         match self.kind {
             JobKind::Update => self.update(net, now, &machine),
             JobKind::Backup => self.back_up(net, now, &machine),
@@ -176,8 +195,9 @@ impl Behaviour for DailyJob {
         if self.remaining.is_empty() && self.kind == JobKind::Backup {
             self.upload_offsite(net, now.plus_secs(60.0));
         }
-        let all = net.world.machines.len() as f64;
-        Some(now.plus_secs(lasts * 3_600.0 / all * self.client.rng.range(0.6, 1.4)))
+
+        let interval = self.kind.duration_hours() * 3_600.0 / net.world.machines.len() as f64;
+        Some(now.plus_secs(interval * self.client.rng.range(0.6, 1.4)))
     }
 }
 
@@ -192,7 +212,8 @@ pub(super) struct HealthCheck {
 impl Behaviour for HealthCheck {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let shape = FlowShape::new(95, between(&mut self.client.rng, 180, 184));
-        let service = (self.to.1 == 80).then_some("http");
+        let (_, port) = self.to;
+        let service = (port == 80).then_some("http");
         self.client.tcp(net, now, self.to, service, ConnState::SF, shape);
         Some(now.plus_secs(self.interval * self.client.rng.range(0.99, 1.01)))
     }

@@ -2,11 +2,12 @@
 //! updates, and antivirus lookups that resemble DNS tunnelling.
 
 use crate::Behaviour;
-use crate::client::{Client, HttpRequest, TlsParams};
+use crate::client::{Client, DnsAnswer, HttpRequest, TlsParams, UdpExchange};
+use crate::conn::Datagrams;
 use crate::distributions::{between, lognormal, one_of, pareto};
 use crate::names;
 use crate::net::Network;
-use crate::record::{QType, RCode};
+use crate::record::QType;
 use crate::world::Role;
 use domain::event::{ConnState, Protocol};
 use domain::{Text, Timestamp};
@@ -15,7 +16,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 const MDNS: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(224, 0, 0, 251)), 5353);
 const LLMNR: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(224, 0, 0, 252)), 5355);
 const SSDP: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(239, 255, 255, 250)), 1900);
-const BROADCAST: IpAddr = IpAddr::V4(Ipv4Addr::new(10, 20, 255, 255));
+const NETBIOS: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(10, 20, 255, 255)), 137);
 const ROUTERS: IpAddr = IpAddr::V6(Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 2));
 
 /// NTP at a fixed poll interval, the most regular benign traffic.
@@ -34,12 +35,18 @@ impl TimeSync {
 impl Behaviour for TimeSync {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let server = net.world.resolver();
-        let c = &mut self.client;
-        let to = if server == c.addr { net.world.sites[0].addrs[0] } else { server };
-        let rtt = c.rtt(to);
-        // The reference implementation uses source port 123.
-        let from = c.linux.then_some(123);
-        c.udp(net, now, (from, (to, 123)), Some("ntp"), ((1, 48), (1, 48)), rtt);
+        let client = &mut self.client;
+        let to = if server == client.addr { net.world.sites[0].addrs[0] } else { server };
+        let exchange = UdpExchange {
+            // The reference implementation uses source port 123.
+            source_port: client.linux.then_some(123),
+            service: Some("ntp"),
+            sent: Datagrams { packets: 1, bytes: 48 },
+            answered: Datagrams { packets: 1, bytes: 48 },
+            duration: client.rtt(to),
+        };
+        client.udp(net, now, (to, 123), exchange);
+
         let jitter = self.client.rng.range(-2.0, 2.0);
         Some(now.plus_secs(self.poll + jitter))
     }
@@ -65,37 +72,62 @@ impl Chatter {
         Self { client, role, gap, vendor }
     }
 
+    /// Emits a multicast or broadcast for service discovery, which nobody answers.
     fn announce(&mut self, net: &mut Network, at: Timestamp) {
-        let c = &mut self.client;
-        let n = between(&mut c.rng, 1, 4);
-        match c.rng.below(5) {
+        let client = &mut self.client;
+        let repeats = between(&mut client.rng, 1, 4);
+        let unanswered = |source_port, service, sent, duration| UdpExchange {
+            source_port,
+            service,
+            sent,
+            answered: Datagrams { packets: 0, bytes: 0 },
+            duration,
+        };
+
+        match client.rng.below(5) {
             0 => {
-                let (packets, duration) = (((n, n * 93), (0, 0)), 3.1 * n as f64);
-                c.udp(net, at, (Some(5353), MDNS), Some("dns"), packets, duration);
+                let sent = Datagrams { packets: repeats, bytes: repeats * 93 };
+                let duration = 3.1 * repeats as f64;
+                client.udp(net, at, MDNS, unanswered(Some(5353), Some("dns"), sent, duration));
             }
-            1 => c.udp(net, at, (None, SSDP), None, ((4, 700), (0, 0)), 3.03),
-            2 => c.udp(net, at, (None, LLMNR), Some("dns"), ((2, 44), (0, 0)), 0.41),
+            1 => {
+                let sent = Datagrams { packets: 4, bytes: 700 };
+                client.udp(net, at, SSDP, unanswered(None, None, sent, 3.03));
+            }
+            2 => {
+                let sent = Datagrams { packets: 2, bytes: 44 };
+                client.udp(net, at, LLMNR, unanswered(None, Some("dns"), sent, 0.41));
+            }
             3 => {
-                let to = (BROADCAST, 137);
-                c.udp(net, at, (Some(137), to), Some("dns"), ((3, 150), (0, 0)), 1.53);
+                let sent = Datagrams { packets: 3, bytes: 150 };
+                client.udp(net, at, NETBIOS, unanswered(Some(137), Some("dns"), sent, 1.53));
             }
-            _ => {
-                let IpAddr::V4(own) = c.addr else { return };
-                let [_, _, b, d] = own.octets();
-                let link =
-                    Ipv6Addr::new(0xfe80, 0, 0, 0, 0x0250, 0x56ff, 0xfe00 | u16::from(b), d.into());
-                let mut id = c.connect_from(133, (ROUTERS, 134), Protocol::Icmp);
-                id.orig = link.into();
-                c.emit_conn(net, at, crate::conn::icmp(id, 1, 0, 0.0));
-            }
+            _ => self.solicit_routers(net, at),
         }
+    }
+
+    /// Emits an IPv6 router solicitation from the machine's link-local address.
+    fn solicit_routers(&mut self, net: &mut Network, at: Timestamp) {
+        let IpAddr::V4(own) = self.client.addr else { return };
+        let [_, _, subnet, host] = own.octets().map(u16::from);
+        let link_local = Ipv6Addr::new(0xfe80, 0, 0, 0, 0x0250, 0x56ff, 0xfe00 | subnet, host);
+
+        // Zeek logs the ICMP types of the request and its reply as ports.
+        let mut id = self.client.connect_from(133, (ROUTERS, 134), Protocol::Icmp);
+        id.orig = link_local.into();
+        self.client.emit_conn(net, at, crate::conn::icmp(id, 1, 0, 0.0));
     }
 
     fn lease(&mut self, net: &mut Network, at: Timestamp) {
         let server = net.world.resolver();
-        let took = self.client.rng.range(0.001, 0.02);
-        let ports = (Some(68), (server, 67));
-        self.client.udp(net, at, ports, Some("dhcp"), ((1, 308), (1, 300)), took);
+        let exchange = UdpExchange {
+            source_port: Some(68),
+            service: Some("dhcp"),
+            sent: Datagrams { packets: 1, bytes: 308 },
+            answered: Datagrams { packets: 1, bytes: 300 },
+            duration: self.client.rng.range(0.001, 0.02),
+        };
+        self.client.udp(net, at, (server, 67), exchange);
     }
 
     /// Makes an OCSP request over plain HTTP.
@@ -111,7 +143,9 @@ impl Chatter {
     fn telemetry(&mut self, net: &mut Network, at: Timestamp) {
         let (start, addr, name) = self.client.resolve_site(net, at, self.vendor);
         let rng = &mut self.client.rng;
-        let (up, down) = (lognormal(rng, 2_500.0, 0.7) as u64, between(rng, 300, 1_500));
+        let up = lognormal(rng, 2_500.0, 0.7) as u64;
+        let down = between(rng, 300, 1_500);
+
         let mut tls = TlsParams::new(&name, up, down);
         tls.tls13 = false;
         tls.software = 3;
@@ -133,22 +167,23 @@ impl Chatter {
 
     /// Looks up a file hash with the antivirus vendor over DNS.
     fn reputation(&mut self, net: &mut Network, at: Timestamp) {
-        let c = &mut self.client;
-        let name = Text::from(format!("{}.avqs.sentrysoft.example", names::hex(&mut c.rng, 40)));
-        let rtt = c.resolver_rtt(net) + lognormal(&mut c.rng, 0.03, 0.4);
-        let answer = (RCode::NoError, vec![Text::const_new("TXT 4 v=0;")], 900.0);
-        c.dns(net, at, (name, QType::Txt), answer, rtt);
+        let client = &mut self.client;
+        let name =
+            Text::from(format!("{}.avqs.sentrysoft.example", names::hex(&mut client.rng, 40)));
+        let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.03, 0.4);
+        let answer = DnsAnswer::found(vec![Text::const_new("TXT 4 v=0;")], 900.0);
+        client.dns(net, at, name, QType::Txt, answer, rtt);
     }
 
     /// Emits a failed or partial connection: a machine that is off, a service that moved, or a
     /// capture that started late.
     fn failed_connection(&mut self, net: &mut Network, at: Timestamp) {
-        let c = &mut self.client;
-        let to = net.world.random_machine(&mut c.rng, |_| true).addr;
-        let port = one_of(&mut c.rng, &[80, 443, 445, 631, 8_080, 9_100]);
+        let client = &mut self.client;
+        let to = net.world.random_machine(&mut client.rng, |_| true).addr;
+        let port = one_of(&mut client.rng, &[80, 443, 445, 631, 8_080, 9_100]);
         use ConnState::{OTH, REJ, RSTOS0, S0, SH};
-        let state = one_of(&mut c.rng, &[S0, S0, S0, REJ, REJ, OTH, OTH, RSTOS0, SH]);
-        c.attempt(net, at, (to, port), state);
+        let state = one_of(&mut client.rng, &[S0, S0, S0, REJ, REJ, OTH, OTH, RSTOS0, SH]);
+        client.attempt(net, at, (to, port), state);
     }
 
     /// Emits a device's long-lived connection to its vendor's cloud.
@@ -159,7 +194,8 @@ impl Chatter {
         let keepalives = (idle / 30.0) as u64;
         let mut tls = TlsParams::new(&name, keepalives * 31, keepalives * 31);
         tls.software = 4;
-        (tls.shape.turns, tls.shape.idle) = (keepalives, idle);
+        tls.shape.turns = keepalives;
+        tls.shape.idle = idle;
         self.client.tls(net, start, (addr, 8_883), tls);
     }
 }

@@ -27,7 +27,8 @@ const MACHINE_FLOWS: f64 = 0.018;
 const SERVICE_FLOWS: f64 = 0.8;
 /// Range of the user activity scale. Users would fall silent below it, and stop resembling humans
 /// above it.
-const SCALE: (f64, f64) = (0.02, 2_000.0);
+const MIN_SCALE: f64 = 0.02;
+const MAX_SCALE: f64 = 2_000.0;
 /// Period of the monitoring ping sweep in seconds, unless that exceeds its share of the traffic.
 const PING_SWEEP_PERIOD: f64 = 60.0;
 /// Maximum share of all traffic for the ping sweep.
@@ -42,17 +43,19 @@ struct Planner<'a> {
 
 /// Returns all benign behaviours with their first wake times.
 pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
-    let mut plan = Planner { scenario, world, planned: Vec::new() };
     let hosts = scenario.hosts as f64;
     let baseline = SERVICE_FLOWS + MACHINE_FLOWS * hosts;
     let sweep_period =
         PING_SWEEP_PERIOD.max(hosts / (MAX_PING_SWEEP_SHARE * scenario.rate.max(baseline)));
+
     let guests = scenario.hosts / 4;
-    let machines = baseline + hosts / sweep_period;
-    let people = PERSON_FLOWS * scenario.users as f64 + GUEST_FLOWS * guests as f64;
-    let raw_scale = (scenario.rate - machines) / people;
+    let machine_flows = baseline + hosts / sweep_period;
+    let user_flows = PERSON_FLOWS * scenario.users as f64 + GUEST_FLOWS * guests as f64;
+    let raw_scale = (scenario.rate - machine_flows) / user_flows;
     // Less active users have colder browser caches, and so make relatively more flows.
-    let scale = (raw_scale - 0.3 * raw_scale.min(1.0)).clamp(SCALE.0, SCALE.1);
+    let scale = (raw_scale - 0.3 * raw_scale.min(1.0)).clamp(MIN_SCALE, MAX_SCALE);
+
+    let mut plan = Planner { scenario, world, planned: Vec::new() };
     plan.people(scale);
     plan.guests(guests, scale);
     plan.nat_users();
@@ -65,6 +68,7 @@ pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
 }
 
 impl Planner<'_> {
+    /// Adds a behaviour that first wakes within `spread` seconds of the scenario's start.
     fn add(&mut self, rng: &mut Rng, spread: f64, behaviour: impl Behaviour + 'static) {
         let first = self.scenario.start.plus_secs(rng.range(0.0, spread));
         self.planned.push((first, Box::new(behaviour)));
@@ -88,6 +92,7 @@ impl Planner<'_> {
             }
             let office = office::Office { client: client("office"), person: i, scale };
             let developer = admin::Developer { client: client("develop"), person: i };
+
             let mut rng = self.rng(i, "first");
             self.add(&mut rng, 300.0 / scale, browser);
             self.add(&mut rng, 200.0 / scale, office);
@@ -104,8 +109,8 @@ impl Planner<'_> {
 
     /// Adds guests, which the sensor sees behind one NAT address.
     fn guests(&mut self, guests: usize, scale: f64) {
-        let (world, people) = (self.world, self.world.people.len());
-        let gateway = world.first_with_role(Role::Gateway);
+        let people = self.world.people.len();
+        let gateway = self.world.first_with_role(Role::Gateway);
         for i in 0..guests {
             let mut rng = self.rng(i, "guest");
             let client = Client::new(Rng::new(rng.next_u64()), gateway.addr, rng.chance(0.3));
@@ -130,8 +135,12 @@ impl Planner<'_> {
         for (i, machine) in self.world.machines.iter().enumerate() {
             let mut rng = self.rng(i, "machine");
             let client = |name: &str| Client::new(self.rng(i, name), machine.addr, machine.linux);
-            let (ntp, chatter, agent) = (client("ntp"), client("chatter"), client("agent"));
-            let (cron, backup) = (client("cron"), client("backup"));
+            let ntp = client("ntp");
+            let chatter = client("chatter");
+            let agent = client("agent");
+            let cron = client("cron");
+            let backup = client("backup");
+
             self.add(&mut rng, 1_024.0, machines::TimeSync::new(ntp));
             self.add(&mut rng, 240.0, machines::Chatter::new(chatter, machine.role));
             if machine.linux && machine.is_server() {
@@ -147,20 +156,25 @@ impl Planner<'_> {
     /// Adds the organization-wide services.
     fn services(&mut self, sweep_period: f64) {
         use fleet::{DailyJob, HealthCheck, JobKind, PingSweep};
-        let (scenario, world) = (self.scenario, self.world);
+
+        let Self { scenario, world, .. } = *self;
         let mut rng = Rng::fork(scenario.seed, "services");
         let client_on = |role: Role, name: &str| {
             let machine = world.first_with_role(role);
             Client::new(Rng::fork(scenario.seed, name), machine.addr, machine.linux)
         };
+
         let client = client_on(Role::Monitor, "monitor");
         self.add(&mut rng, 60.0, servers::Monitor { client, turn: 0 });
         self.add(&mut rng, 1.0, PingSweep::new(client_on(Role::Monitor, "pulse"), sweep_period));
+
         let busy = (scenario.rate / Scenario::default().rate).clamp(0.25, 40.0);
         let client = client_on(Role::Mail, "relay");
         self.add(&mut rng, 120.0, servers::MailRelay { client, busy });
+
         self.add(&mut rng, 1.0, DailyJob::new(client_on(Role::Deploy, "updates"), JobKind::Update));
         self.add(&mut rng, 1.0, DailyJob::new(client_on(Role::Backup, "copies"), JobKind::Backup));
+
         let mut check = |client, to, interval| {
             self.add(&mut rng, interval, HealthCheck { client, to, interval })
         };
@@ -173,9 +187,11 @@ impl Planner<'_> {
             let from = external_address(&mut own);
             check(Client::new(own, from, true), website, 180.0);
         }
+
         let lookups = servers::ReverseLookups { client: client_on(Role::Web, "visitors") };
         let night = crate::calendar::at(crate::calendar::day(scenario.start) + 1, 2.5);
         self.planned.push((night, Box::new(lookups)));
+
         if scenario.scanner {
             let client = client_on(Role::Scanner, "holes");
             self.add(&mut rng, 600.0, servers::VulnerabilityScanner { client, probe: 0 });

@@ -2,12 +2,12 @@
 //! printing.
 
 use crate::Behaviour;
-use crate::client::{Client, HttpRequest, TlsParams};
+use crate::client::{Client, DnsAnswer, HttpRequest, TlsParams};
 use crate::conn::{FlowShape, typical_end_state};
 use crate::distributions::{between, lognormal, pareto};
 use crate::names::CORP;
 use crate::net::Network;
-use crate::record::{QType, RCode};
+use crate::record::QType;
 use crate::world::Role;
 use domain::event::ConnState;
 use domain::{Text, Timestamp};
@@ -25,74 +25,91 @@ pub(super) struct Office {
 impl Office {
     /// Emits a domain logon: DC discovery, Kerberos tickets, LDAP and group policies.
     fn log_on(&mut self, net: &mut Network, at: Timestamp) {
-        let c = &mut self.client;
+        let client = &mut self.client;
         let dc = net.world.first_with_role(Role::Directory);
-        let (dc, dc_name) = (dc.addr, Text::from(format!("{}.{CORP}", dc.name)));
-        let find = Text::from(format!("_ldap._tcp.dc._msdcs.{CORP}"));
-        let rtt = c.rtt(dc);
-        let mut t = c.dns(net, at, (find, QType::Srv), (RCode::NoError, vec![dc_name], 600.0), rtt);
+        let dc_name = Text::from(format!("{}.{CORP}", dc.name));
+        let dc = dc.addr;
+
+        let query = Text::from(format!("_ldap._tcp.dc._msdcs.{CORP}"));
+        let answer = DnsAnswer::found(vec![dc_name], 600.0);
+        let rtt = client.rtt(dc);
+        let mut now = client.dns(net, at, query, QType::Srv, answer, rtt);
+
         for delay in [0.004, 0.002] {
-            let (up, down) = (between(&mut c.rng, 220, 1_700), between(&mut c.rng, 240, 1_800));
+            let up = between(&mut client.rng, 220, 1_700);
+            let down = between(&mut client.rng, 240, 1_800);
             let shape = FlowShape::new(up, down);
-            t = c.complete_tcp(net, t.plus_secs(delay), (dc, 88), "krb_tcp", shape);
+            now = client.complete_tcp(net, now.plus_secs(delay), (dc, 88), "krb_tcp", shape);
         }
+
         let shape = FlowShape { turns: 5, ..FlowShape::new(2_100, 6_900) };
-        let t = c.complete_tcp(net, t, (dc, 389), "ldap_tcp", shape);
+        let now = client.complete_tcp(net, now, (dc, 389), "ldap_tcp", shape);
         let policies = FlowShape { turns: 24, idle: 11.0, ..FlowShape::new(9_800, 61_000) };
-        c.complete_tcp(net, t.plus_secs(0.01), (dc, 445), "gssapi,smb,krb", policies);
+        client.complete_tcp(net, now.plus_secs(0.01), (dc, 445), "gssapi,smb,krb", policies);
     }
 
     fn files(&mut self, net: &mut Network, at: Timestamp) {
-        let servers: Vec<_> = net.world.with_role(Role::Files).map(|m| m.addr).collect();
-        let c = &mut self.client;
+        let servers: Vec<_> =
+            net.world.with_role(Role::Files).map(|machine| machine.addr).collect();
+        let client = &mut self.client;
         // Each user has a home file server, and sometimes uses the other one.
         let home = self.person % servers.len();
-        let at_server = if c.rng.chance(0.9) { home } else { c.rng.below(servers.len()) };
-        let read = pareto(&mut c.rng, 8_000.0, 1.05, 8e8) as u64;
-        let written = if c.rng.chance(0.35) {
-            pareto(&mut c.rng, 6_000.0, 1.1, 2e8) as u64
+        let at_server = if client.rng.chance(0.9) { home } else { client.rng.below(servers.len()) };
+
+        let read = pareto(&mut client.rng, 8_000.0, 1.05, 8e8) as u64;
+        let written = if client.rng.chance(0.35) {
+            pareto(&mut client.rng, 6_000.0, 1.1, 2e8) as u64
         } else {
-            between(&mut c.rng, 1_500, 4_000)
+            between(&mut client.rng, 1_500, 4_000)
         };
-        let turns = between(&mut c.rng, 8, 60);
-        let idle = lognormal(&mut c.rng, 25.0, 1.0).min(900.0);
+        let turns = between(&mut client.rng, 8, 60);
+        let idle = lognormal(&mut client.rng, 25.0, 1.0).min(900.0);
         let shape = FlowShape { turns, idle, ..FlowShape::new(written, read) };
-        let state = typical_end_state(&mut c.rng);
-        c.tcp(net, at, (servers[at_server], 445), Some("gssapi,smb,krb"), state, shape);
+
+        let state = typical_end_state(&mut client.rng);
+        client.tcp(net, at, (servers[at_server], 445), Some("gssapi,smb,krb"), state, shape);
     }
 
     fn mail(&mut self, net: &mut Network, at: Timestamp) {
         let mail = net.world.first_with_role(Role::Mail);
-        let (addr, name) = (mail.addr, Text::from(format!("{}.{CORP}", mail.name)));
-        let c = &mut self.client;
-        let sends = c.rng.chance(0.12);
-        let size = pareto(&mut c.rng, 3_000.0, 1.15, 2.4e7) as u64;
-        let (up, down) =
-            if sends { (size, 700) } else { (450, if c.rng.chance(0.4) { size } else { 900 }) };
+        let addr = mail.addr;
+        let name = Text::from(format!("{}.{CORP}", mail.name));
+
+        let client = &mut self.client;
+        let sends = client.rng.chance(0.12);
+        let size = pareto(&mut client.rng, 3_000.0, 1.15, 2.4e7) as u64;
+        let (up, down) = if sends {
+            (size, 700)
+        } else {
+            (450, if client.rng.chance(0.4) { size } else { 900 })
+        };
+
         let mut tls = TlsParams::new(&name, up, down);
         tls.software = 2;
-        tls.resumed = c.rng.chance(0.7);
-        tls.shape.turns = between(&mut c.rng, 4, 12);
-        c.tls(net, at, (addr, if sends { 465 } else { 993 }), tls);
+        tls.resumed = client.rng.chance(0.7);
+        tls.shape.turns = between(&mut client.rng, 4, 12);
+        client.tls(net, at, (addr, if sends { 465 } else { 993 }), tls);
     }
 
     fn intranet(&mut self, net: &mut Network, at: Timestamp) {
         let web = net.world.first_with_role(Role::Web).addr;
-        let c = &mut self.client;
+        let client = &mut self.client;
         let host = Text::from(format!("intranet.{CORP}"));
-        let uri = format!("/wiki/page/{}", between(&mut c.rng, 1, 800));
-        let down = lognormal(&mut c.rng, 14_000.0, 0.9) as u64;
-        let request = HttpRequest::new(&host, uri, c.agent(), down, "text/html");
-        c.http(net, at, (web, 80), request);
+        let uri = format!("/wiki/page/{}", between(&mut client.rng, 1, 800));
+        let down = lognormal(&mut client.rng, 14_000.0, 0.9) as u64;
+        let request = HttpRequest::new(&host, uri, client.agent(), down, "text/html");
+        client.http(net, at, (web, 80), request);
     }
 
     fn print(&mut self, net: &mut Network, at: Timestamp) {
-        let c = &mut self.client;
-        let printers: Vec<_> = net.world.with_role(Role::Printer).map(|m| m.addr).collect();
+        let client = &mut self.client;
+        let printers: Vec<_> =
+            net.world.with_role(Role::Printer).map(|machine| machine.addr).collect();
         let Some(&printer) = printers.get(self.person % printers.len().max(1)) else { return };
-        let job = pareto(&mut c.rng, 60_000.0, 1.1, 6e7) as u64;
-        let shape = FlowShape { idle: 3.0, ..FlowShape::new(job, between(&mut c.rng, 0, 200)) };
-        c.tcp(net, at, (printer, 9_100), None, ConnState::SF, shape);
+        let job = pareto(&mut client.rng, 60_000.0, 1.1, 6e7) as u64;
+        let shape =
+            FlowShape { idle: 3.0, ..FlowShape::new(job, between(&mut client.rng, 0, 200)) };
+        client.tcp(net, at, (printer, 9_100), None, ConnState::SF, shape);
     }
 }
 
@@ -102,6 +119,7 @@ impl Behaviour for Office {
         if !schedule.is_active(now) {
             return Some(schedule.next_active(now).plus_secs(self.client.rng.exponential(120.0)));
         }
+
         if schedule.just_started(now, 400.0) && self.client.rng.chance(0.6) {
             self.log_on(net, now);
         } else {
@@ -113,6 +131,7 @@ impl Behaviour for Office {
                 _ => self.print(net, now),
             }
         }
+
         let gap = self.client.rng.exponential(GAP / self.scale);
         Some(now.plus_secs(gap.max(0.02)))
     }

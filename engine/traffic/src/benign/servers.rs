@@ -3,16 +3,17 @@
 
 use crate::Behaviour;
 use crate::calendar::{activity_level, at, day, hour_of_day};
-use crate::client::{Client, HttpRequest, NX_DOMAIN};
-use crate::conn::FlowShape;
+use crate::client::{Client, DnsAnswer, HttpRequest, NX_DOMAIN, UdpExchange};
+use crate::conn::{Datagrams, FlowShape};
 use crate::distributions::{between, lognormal, pareto};
 use crate::login::Login;
 use crate::names;
 use crate::net::Network;
-use crate::record::{AuthEvent, QType, RCode};
+use crate::record::{AuthEvent, QType};
 use crate::world::{Machine, Role, external_address};
 use domain::event::ConnState;
 use domain::{Text, Timestamp};
+use std::net::IpAddr;
 
 /// Seconds per monitoring round.
 const ROUND: f64 = 60.0;
@@ -27,24 +28,32 @@ impl Behaviour for Monitor {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let own = self.client.addr;
         // In a large organization, this server monitors only the first sixty.
-        let servers = net.world.machines.iter().filter(|m| m.is_server() && m.addr != own);
+        let servers =
+            net.world.machines.iter().filter(|machine| machine.is_server() && machine.addr != own);
         let watched: Vec<Machine> = servers.take(60).cloned().collect();
         let machine = &watched[self.turn % watched.len()];
         self.turn += 1;
-        let c = &mut self.client;
+
+        let client = &mut self.client;
         if machine.open_ports().contains(&9_100) {
             let host = Text::from(format!("{}.{}", machine.name, names::CORP));
-            let down = between(&mut c.rng, 41_000, 44_500);
+            let down = between(&mut client.rng, 41_000, 44_500);
             let request =
                 HttpRequest::new(&host, "/metrics".into(), "Prometheus/2.53.0", down, "text/plain");
-            c.http(net, now, (machine.addr, 9_100), request);
+            client.http(net, now, (machine.addr, 9_100), request);
         } else if machine.linux {
-            c.ping(net, now, machine.addr, 1, 1);
+            client.ping(net, now, machine.addr, 1, 1);
         } else {
-            let rtt = c.rtt(machine.addr) * 3.0;
-            let to = (machine.addr, 161);
-            c.udp(net, now, (None, to), Some("snmp"), ((3, 129), (3, 141)), rtt);
+            let exchange = UdpExchange {
+                source_port: None,
+                service: Some("snmp"),
+                sent: Datagrams { packets: 3, bytes: 129 },
+                answered: Datagrams { packets: 3, bytes: 141 },
+                duration: client.rtt(machine.addr) * 3.0,
+            };
+            client.udp(net, now, (machine.addr, 161), exchange);
         }
+
         let interval = ROUND / watched.len() as f64;
         Some(now.plus_secs(interval * self.client.rng.range(0.99, 1.01)))
     }
@@ -59,15 +68,16 @@ pub(super) struct Cron {
 impl Behaviour for Cron {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let pid = between(&mut self.client.rng, 1_200, 65_000) as u32;
-        let origin = (&self.machine.name, pid);
+        let host = &self.machine.name;
         let root = Text::const_new("root");
         let opened = AuthEvent::Opened { program: "cron", uid: 0 };
-        net.auth(now, None, origin, &root, opened);
+        net.auth(now, None, host, pid, &root, opened);
         let done = now.plus_secs(self.client.rng.range(0.02, 2.0));
-        net.auth(done, None, origin, &root, AuthEvent::Ended { program: "cron" });
+        net.auth(done, None, host, pid, &root, AuthEvent::Ended { program: "cron" });
+
         // Run every ten minutes.
-        let tens = (now.micros().div_euclid(600_000_000) + 1) * 600_000_000;
-        Some(Timestamp::from_micros(tens).plus_secs(1.0 + self.client.rng.range(0.0, 0.3)))
+        let next_run = (now.micros().div_euclid(600_000_000) + 1) * 600_000_000;
+        Some(Timestamp::from_micros(next_run).plus_secs(1.0 + self.client.rng.range(0.0, 0.3)))
     }
 }
 
@@ -92,6 +102,7 @@ impl Behaviour for Backup {
         if backup.addr == self.machine.addr {
             return None;
         }
+
         if (hour_of_day(now) - self.slot).abs() < 0.02 {
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 4e8, 1.1, 6e10) as u64;
@@ -100,6 +111,7 @@ impl Behaviour for Backup {
             let login = Login::with_key(&Text::const_new("backup"), 34, key, shape);
             login.run(net, &mut self.client, now, &backup);
         }
+
         let today = at(day(now), self.slot);
         let next = if today > now { today } else { at(day(now) + 1, self.slot) };
         Some(next.plus_secs(self.client.rng.range(0.0, 20.0)))
@@ -114,65 +126,87 @@ pub(super) struct MailRelay {
 }
 
 impl MailRelay {
+    /// Accepts a message from an external server and checks its sender.
+    fn receive(&mut self, net: &mut Network, now: Timestamp, domain: &Text, shape: FlowShape) {
+        let mut sender = self.client.clone();
+        sender.addr = external_address(&mut self.client.rng);
+        sender.linux = true;
+        sender.rng = domain::entropy::Rng::new(self.client.rng.next_u64());
+        sender.complete_tcp(net, now, (self.client.addr, 25), "smtp", shape);
+
+        if self.client.rng.chance(0.2) {
+            self.check_forged_sender(net, now.plus_secs(0.15));
+        } else {
+            self.check_sender(net, now.plus_secs(0.15), domain);
+        }
+    }
+
+    /// Looks up the domain's mail server, and delivers a message unless that server is down.
+    fn send(
+        &mut self,
+        net: &mut Network,
+        now: Timestamp,
+        domain: Text,
+        to: IpAddr,
+        shape: FlowShape,
+    ) {
+        let client = &mut self.client;
+        let answer = DnsAnswer::found(vec![Text::from(format!("mx1.{domain}"))], 300.0);
+        let rtt = client.resolver_rtt(net) + 0.02;
+        let start = client.dns(net, now, domain, QType::Mx, answer, rtt).plus_secs(0.01);
+
+        if client.rng.chance(0.05) {
+            client.attempt(net, start, (to, 25), ConnState::S0);
+        } else {
+            client.complete_tcp(net, start, (to, 25), "smtp", shape);
+        }
+    }
+
     /// Looks up a sender domain that does not exist, as happens for one in five senders.
     fn check_forged_sender(&mut self, net: &mut Network, now: Timestamp) {
         let rank = between(&mut self.client.rng, 900, 90_000) as usize;
         let domain = Text::from(names::domain(&mut self.client.rng, rank));
         let rtt = self.client.resolver_rtt(net) + lognormal(&mut self.client.rng, 0.04, 0.5);
         for qtype in [QType::Mx, QType::A] {
-            self.client.dns(net, now, (domain.clone(), qtype), NX_DOMAIN, rtt);
+            self.client.dns(net, now, domain.clone(), qtype, NX_DOMAIN, rtt);
         }
     }
 
+    /// Looks up a sender's SPF record, DKIM key and blocklist entry.
     fn check_sender(&mut self, net: &mut Network, now: Timestamp, domain: &Text) {
-        let c = &mut self.client;
-        let rtt = c.resolver_rtt(net) + lognormal(&mut c.rng, 0.04, 0.5);
-        let txt = |text: String| (RCode::NoError, vec![Text::from(text)], 3_600.0);
+        let client = &mut self.client;
+        let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.04, 0.5);
+        let txt = |text: String| DnsAnswer::found(vec![Text::from(text)], 3_600.0);
         let spf = txt(format!("TXT 45 v=spf1 ip4:203.0.113.0/24 include:_spf.{domain} -all"));
-        let key = txt(format!("TXT 216 v=DKIM1; k=rsa; p={}", names::base32(&mut c.rng, 180)));
-        let blocklist = format!("{}.dnsbl.mailguard.example", between(&mut c.rng, 1, 254));
+        let key = txt(format!("TXT 216 v=DKIM1; k=rsa; p={}", names::base32(&mut client.rng, 180)));
+        let blocklist = format!("{}.dnsbl.mailguard.example", between(&mut client.rng, 1, 254));
         let queries = [
             (domain.to_string(), QType::Txt, spf),
             (format!("s1._domainkey.{domain}"), QType::Txt, key),
             (blocklist, QType::A, NX_DOMAIN),
         ];
-        let mut t = now;
+
+        let mut at = now;
         for (name, qtype, answer) in queries {
-            t = c.dns(net, t, (name.into(), qtype), answer, rtt).plus_secs(0.002);
+            at = client.dns(net, at, name.into(), qtype, answer, rtt).plus_secs(0.002);
         }
     }
 }
 
 impl Behaviour for MailRelay {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let own = self.client.addr;
         let site = net.world.popularity.sample(&mut self.client.rng);
         let domain = net.world.sites[site].name.clone();
-        let c = &mut self.client;
-        let size = pareto(&mut c.rng, 4_000.0, 1.1, 2.5e7) as u64;
+        let size = pareto(&mut self.client.rng, 4_000.0, 1.1, 2.5e7) as u64;
         let shape = FlowShape { turns: 9, server_first: true, ..FlowShape::new(size, 620) };
-        if c.rng.chance(0.6) {
-            let mut sender = c.clone();
-            sender.addr = external_address(&mut c.rng);
-            sender.linux = true;
-            sender.rng = domain::entropy::Rng::new(c.rng.next_u64());
-            sender.complete_tcp(net, now, (own, 25), "smtp", shape);
-            if self.client.rng.chance(0.2) {
-                self.check_forged_sender(net, now.plus_secs(0.15));
-            } else {
-                self.check_sender(net, now.plus_secs(0.15), &domain);
-            }
+
+        if self.client.rng.chance(0.6) {
+            self.receive(net, now, &domain, shape);
         } else {
             let to = net.world.sites[site].addrs[0];
-            let mx = (RCode::NoError, vec![Text::from(format!("mx1.{domain}"))], 300.0);
-            let rtt = c.resolver_rtt(net) + 0.02;
-            let start = c.dns(net, now, (domain, QType::Mx), mx, rtt).plus_secs(0.01);
-            if c.rng.chance(0.05) {
-                c.attempt(net, start, (to, 25), ConnState::S0);
-            } else {
-                c.complete_tcp(net, start, (to, 25), "smtp", shape);
-            }
+            self.send(net, now, domain, to, shape);
         }
+
         let gap = self.client.rng.exponential(90.0 / (activity_level(now) * self.busy));
         Some(now.plus_secs(gap.min(3_600.0)))
     }
@@ -211,6 +245,7 @@ impl Behaviour for VulnerabilityScanner {
             self.probe += PORTS.len();
             return Some(now);
         }
+
         let port = PORTS[self.probe % PORTS.len()];
         self.probe += 1;
         if machine.open_ports().contains(&port) {
@@ -219,6 +254,7 @@ impl Behaviour for VulnerabilityScanner {
         } else {
             self.client.attempt(net, now, (machine.addr, port), ConnState::REJ);
         }
+
         if self.probe.is_multiple_of(machines * PORTS.len()) {
             return Some(at(day(now) + 1, 4.0));
         }
@@ -236,15 +272,16 @@ impl Behaviour for ReverseLookups {
         let client = &mut self.client;
         let mut at = now;
         for _ in 0..between(&mut client.rng, 100, 400) {
-            let [host, network] = [254, 256].map(|bound| client.rng.below(bound));
+            let host = client.rng.below(254);
+            let network = client.rng.below(256);
             let name = format!("{host}.{network}.18.198.in-addr.arpa");
             let answer = if client.rng.chance(0.6) {
-                (RCode::NoError, vec![format!("host-{network}-{host}.isp.example").into()], 3_600.0)
+                DnsAnswer::found(vec![format!("host-{network}-{host}.isp.example").into()], 3_600.0)
             } else {
-                (RCode::NxDomain, Vec::new(), 0.0)
+                NX_DOMAIN
             };
             let rtt = client.resolver_rtt(net) + lognormal(&mut client.rng, 0.08, 0.6);
-            at = client.dns(net, at, (name.into(), QType::Ptr), answer, rtt);
+            at = client.dns(net, at, name.into(), QType::Ptr, answer, rtt);
         }
         Some(now.plus_secs(86_400.0))
     }

@@ -18,6 +18,7 @@ pub(super) fn run_step(
 ) {
     let user = ("User", parent.account.qualified_name());
     let mut data = process_fields(runner, parent);
+
     match verb {
         "file" => {
             let created = ("CreationUtcTime", utc(runner.at));
@@ -52,12 +53,20 @@ pub(super) fn run_step(
 
 /// Resolves a name. An internal name maps to its machine, and an external one to a stable address.
 pub(super) fn address(runner: &StoryRunner<'_>, name: &str) -> IpAddr {
+    if let Ok(address) = name.parse() {
+        return address;
+    }
+
+    let world = &runner.net.world;
     let short = name.split('.').next().unwrap_or(name);
-    let machine = runner.net.world.machines.iter().find(|m| m.name == short);
-    name.parse().ok().or_else(|| machine.map(|m| m.addr)).unwrap_or_else(|| {
-        let site = runner.net.world.sites.iter().find(|s| s.name == name);
-        site.map_or_else(|| external_address(&mut Rng::new(hash(name))), |s| s.addrs[0])
-    })
+    if let Some(machine) = world.machines.iter().find(|machine| machine.name == short) {
+        return machine.addr;
+    }
+
+    match world.sites.iter().find(|site| site.name == name) {
+        Some(site) => site.addrs[0],
+        None => external_address(&mut Rng::new(hash(name))),
+    }
 }
 
 fn dns_query(runner: &mut StoryRunner<'_>, process: &Process, name: &str) {
@@ -83,6 +92,7 @@ fn network_connection(runner: &mut StoryRunner<'_>, process: &Process, text: &st
         _ => "-",
     };
     let named = if name.parse::<IpAddr>().is_ok() { "-" } else { name };
+
     let mut data = process_fields(runner, process);
     data.extend([
         ("User", process.account.qualified_name()),
@@ -110,6 +120,7 @@ fn process_access(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let default_trace =
         r"C:\Windows\SYSTEM32\ntdll.dll+9fc24|C:\Windows\System32\KERNELBASE.dll+2c13e";
     let calls = if calls.is_empty() { default_trace } else { calls };
+
     let data = vec![
         ("SourceProcessGUID", runner.guid(process)),
         ("SourceProcessId", process.pid.to_string()),
@@ -139,14 +150,11 @@ fn script(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
         ("Path", path.to_owned()),
     ];
     runner.log("powershell", 4104, data);
+
     // A third of the machines also have module logging enabled.
-    let is_command = |w: &&str| {
-        let (verb, noun) = w.split_once('-').unwrap_or(("", ""));
-        verb.starts_with(char::is_uppercase) && noun.starts_with(char::is_uppercase)
-    };
-    let words = block.split(|c: char| !c.is_alphanumeric() && c != '-');
+    let mut words = block.split(|c: char| !c.is_alphanumeric() && c != '-');
     if hash(&runner.host.name).is_multiple_of(3)
-        && let Some(command) = words.into_iter().find(is_command)
+        && let Some(command) = words.find(|word| is_cmdlet(word))
     {
         let context = format!(
             "        Severity = Informational\r\n        Host Name = ConsoleHost\r\n        \
@@ -162,11 +170,19 @@ fn script(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     }
 }
 
+/// Returns whether `word` has the form `Verb-Noun`.
+fn is_cmdlet(word: &str) -> bool {
+    let Some((verb, noun)) = word.split_once('-') else { return false };
+    verb.starts_with(char::is_uppercase) && noun.starts_with(char::is_uppercase)
+}
+
 /// Emits a service installation. `text` has the form `name | path | start type`.
 fn service(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
     let mut parts = text.split(" | ");
-    let mut part = |or: &str| parts.next().unwrap_or(or).to_owned();
-    let (name, path, start) = (part("-"), part("-"), part("auto start"));
+    let name = parts.next().unwrap_or("-").to_owned();
+    let path = parts.next().unwrap_or("-").to_owned();
+    let start = parts.next().unwrap_or("auto start").to_owned();
+
     let data = vec![
         ("ServiceName", name.clone()),
         ("ImagePath", path.clone()),
@@ -175,6 +191,7 @@ fn service(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
         ("AccountName", "LocalSystem".to_owned()),
     ];
     runner.log("system", 7045, data);
+
     if runner.host.is_server() {
         let mut data = runner.subject(account);
         let number = if start.starts_with("auto") { "2" } else { "3" };
@@ -192,8 +209,10 @@ fn service(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
 /// Emits a scheduled task registration. `text` has the form `\name | command | arguments`.
 fn task(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
     let mut parts = text.split(" | ");
-    let mut part = || parts.next().unwrap_or_default().to_owned();
-    let (name, command, arguments) = (part(), part(), part());
+    let name = parts.next().unwrap_or_default().to_owned();
+    let command = parts.next().unwrap_or_default();
+    let arguments = parts.next().unwrap_or_default();
+
     let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
     let content = format!(
         "<?xml version=\"1.0\" encoding=\"UTF-16\"?>\r\n<Task version=\"1.2\" \
@@ -202,9 +221,10 @@ fn task(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
          <Actions Context=\"Author\">\r\n    <Exec>\r\n      <Command>{}</Command>\r\n      \
          <Arguments>{}</Arguments>\r\n    </Exec>\r\n  </Actions>\r\n</Task>",
         account.qualified_name(),
-        escaped(&command),
-        escaped(&arguments),
+        escaped(command),
+        escaped(arguments),
     );
+
     let mut data = runner.subject(account);
     data.extend([("TaskName", name.clone()), ("TaskContent", content)]);
     runner.log("security", 4698, data);
@@ -222,6 +242,7 @@ pub(super) fn raw_event(
     let channel = words.next().unwrap_or_default();
     let id = words.next().and_then(|id| id.parse().ok()).unwrap_or_default();
     let account = run_as.unwrap_or_else(|| parent.account.clone());
+
     let mut data = match channel {
         "security" => runner.subject(&account),
         "sysmon" => process_fields(runner, parent),
@@ -239,8 +260,9 @@ pub(super) fn raw_event(
 
     // Windows names the client of a remote logon and of every access to a share.
     let has_client = data.iter().any(|(name, _)| *name == "IpAddress");
-    if let Some(client) =
-        runner.from.as_ref().filter(|_| matches!(id, 4625 | 5140 | 5145) && !has_client)
+    if let Some(client) = &runner.from
+        && matches!(id, 4625 | 5140 | 5145)
+        && !has_client
     {
         data.push(("IpAddress", client.addr.to_string()));
     }

@@ -42,13 +42,22 @@ const SYSTEM_ACCOUNTS: [(&str, u32); 9] = [
 ];
 
 pub(super) fn system_uid(name: &str) -> u32 {
-    SYSTEM_ACCOUNTS.iter().find(|(n, _)| *n == name).map_or(900 + (hash(name) % 90) as u32, |s| s.1)
+    let known = SYSTEM_ACCOUNTS.iter().find(|(account, _)| *account == name);
+    known.map_or(900 + (hash(name) % 90) as u32, |&(_, uid)| uid)
 }
 
 /// Returns the name that auditd logs for a UID.
 fn user_name(runner: &StoryRunner<'_>, uid: u32) -> String {
-    let service = SYSTEM_ACCOUNTS.iter().find(|(_, n)| *n == uid).map(|(name, _)| *name);
-    let person = || runner.net.world.people.iter().find(|p| p.uid == uid).map(|p| p.name.as_str());
+    let service = SYSTEM_ACCOUNTS.iter().find(|(_, known)| *known == uid).map(|(name, _)| *name);
+    let person = || {
+        runner
+            .net
+            .world
+            .people
+            .iter()
+            .find(|person| person.uid == uid)
+            .map(|person| person.name.as_str())
+    };
     let none = if uid == UNSET { "unset" } else { "unknown" };
     service.or_else(person).unwrap_or(none).to_owned()
 }
@@ -73,10 +82,12 @@ pub(super) fn image(command: &str) -> String {
         "reboot",
         "service",
     ];
+
     if command == "runc init" {
         // runc executes an in-memory copy of itself, so that no container can modify the binary.
         return "/memfd:runc_cloned:/proc/self/exe (deleted)".to_owned();
     }
+
     let first = command.split(' ').next().unwrap_or(command).trim_start_matches('-');
     let first = first.trim_end_matches(':');
     let first = first.strip_prefix("/bin/").unwrap_or(first);
@@ -86,40 +97,70 @@ pub(super) fn image(command: &str) -> String {
     if let Some(local) = first.strip_prefix("./") {
         return format!("/srv/app/{local}");
     }
+
     let dir = if SBIN.contains(&first) { "sbin" } else { "bin" };
     format!("/usr/{dir}/{}", if first == "sh" { "dash" } else { first })
 }
 
 /// Splits a command line at spaces, respecting quotes.
 fn arguments(command: &str) -> Vec<String> {
-    let (mut all, mut one, mut quote) = (Vec::new(), String::new(), None);
-    for c in command.chars() {
-        match (c, quote) {
-            ('\'' | '"', None) => quote = Some(c),
-            (c, Some(q)) if c == q => quote = None,
-            (' ', None) => all.extend(Some(std::mem::take(&mut one)).filter(|a| !a.is_empty())),
-            _ => one.push(c),
+    let mut arguments = Vec::new();
+    let mut current = String::new();
+    let mut quote = None;
+    for character in command.chars() {
+        match (character, quote) {
+            ('\'' | '"', None) => quote = Some(character),
+            (_, Some(opening)) if character == opening => quote = None,
+            (' ', None) => arguments.push(std::mem::take(&mut current)),
+            _ => current.push(character),
         }
     }
-    all.extend(Some(one).filter(|a| !a.is_empty()));
-    all
+    arguments.push(current);
+
+    arguments.retain(|argument| !argument.is_empty());
+    arguments
 }
 
 /// Encodes a value as auditd does: quoted, or in hex if it contains spaces, quotes, control
 /// characters or non-ASCII bytes.
 fn encode(text: &str) -> String {
-    if text.bytes().any(|b| b <= b' ' || b == b'"' || b > b'~') {
-        text.bytes().fold(String::with_capacity(text.len() * 2), |mut hex, b| {
-            // Writing to a `String` cannot fail.
-            let _ = write!(hex, "{b:02X}");
-            hex
-        })
-    } else {
-        format!("\"{text}\"")
+    let needs_hex = text.bytes().any(|byte| byte <= b' ' || byte == b'"' || byte > b'~');
+    if !needs_hex {
+        return format!("\"{text}\"");
     }
+
+    let mut hex = String::with_capacity(text.len() * 2);
+    for byte in text.bytes() {
+        // Writing to a `String` cannot fail.
+        let _ = write!(hex, "{byte:02X}");
+    }
+    hex
 }
 
-const CALLS: [(&str, &str); 2] = [("syscall=42 ", "connect"), ("syscall=257 ", "openat")];
+/// The fixed fields of a `SYSCALL` record.
+struct Syscall {
+    /// The number on x86-64.
+    number: u32,
+    /// The return value.
+    exit: u32,
+    /// The number of `PATH` records that follow.
+    items: u32,
+}
+
+const EXECVE: Syscall = Syscall { number: 59, exit: 0, items: 3 };
+const OPENAT: Syscall = Syscall { number: 257, exit: 3, items: 2 };
+const CONNECT: Syscall = Syscall { number: 42, exit: 0, items: 0 };
+
+/// Returns the name of the call in a `SYSCALL` record.
+fn syscall_name(record: &str) -> &'static str {
+    if record.contains("syscall=42 ") {
+        "connect"
+    } else if record.contains("syscall=257 ") {
+        "openat"
+    } else {
+        "execve"
+    }
+}
 
 impl Account {
     /// Returns the login UID and session ID.
@@ -144,40 +185,41 @@ fn enriched(runner: &StoryRunner<'_>, text: &str) -> String {
         let name = user_name(runner, number(field)?);
         Some(format!("{}\"{name}\"", field.to_ascii_uppercase()))
     };
+
     let fields = ["auid=", "uid=", "gid=", "euid=", "suid=", "fsuid=", "egid=", "sgid=", "fsgid="];
     fields.into_iter().filter_map(name).collect::<Vec<_>>().join(" ")
 }
 
+/// Emits `lines` as one event, in auditd's enriched format.
 fn write(runner: &mut StoryRunner<'_>, mut lines: Vec<(&'static str, String)>) {
     for (kind, text) in &mut lines {
-        let more = match *kind {
+        let resolved = match *kind {
             "EXECVE" | "CWD" | "PROCTITLE" => continue,
             "PATH" => "OUID=\"root\" OGID=\"root\"".to_owned(),
             "SOCKADDR" => "SADDR={ saddr_fam=inet }".to_owned(),
             "SYSCALL" => {
-                let call = CALLS.iter().find(|c| text.contains(c.0)).map_or("execve", |c| c.1);
+                let call = syscall_name(text);
                 format!("ARCH=x86_64 SYSCALL={call} {}", enriched(runner, text))
             }
             _ => enriched(runner, text),
         };
         text.push('\u{1d}');
-        text.push_str(&more);
+        text.push_str(&resolved);
     }
+
     let event = AuditEvent { host: runner.host.name.clone(), lines };
     runner.emit(runner.at, RecordBody::Audit(Box::new(event)));
 }
 
-fn syscall(
-    runner: &mut StoryRunner<'_>,
-    process: &Process,
-    (number, exit, items): (u32, u32, u32),
-    key: &str,
-) -> String {
-    let account = &process.account;
-    let ((auid, ses), uid) = (account.login(), account.number);
+/// Formats a `SYSCALL` record. `key` names the audit rule that matched.
+fn syscall(runner: &mut StoryRunner<'_>, process: &Process, call: Syscall, key: &str) -> String {
+    let Syscall { number, exit, items } = call;
+    let (auid, ses) = process.account.login();
+    let uid = process.account.number;
     // Only human users have a terminal.
     let tty = if ses == UNSET || auid < 1_000 { "(none)" } else { "pts0" };
     let [a0, a1, a2, a3] = [(); 4].map(|()| names::hex(runner.rng, 12));
+
     format!(
         "arch=c000003e syscall={number} success=yes exit={exit} a0={a0} a1={a1} a2={a2} a3={a3} \
          items={items} ppid={} pid={} auid={auid} uid={uid} gid={uid} euid={uid} suid={uid} \
@@ -207,7 +249,7 @@ fn home(account: &Account) -> String {
         0 if account.logon == 0 => "/".to_owned(),
         0 => "/root".to_owned(),
         33 => "/var/www/html".to_owned(),
-        n if n < 1_000 => format!("/var/lib/{}", account.name),
+        uid if uid < 1_000 => format!("/var/lib/{}", account.name),
         _ => format!("/home/{}", account.name),
     }
 }
@@ -219,10 +261,17 @@ pub(super) fn start(
     account: Account,
     command: String,
 ) -> Process {
-    let (pid, since, image) = (runner.pid(), runner.at, image(&command));
-    let process = Process { pid, since, image, command, account, parent: parent.pid };
+    let process = Process {
+        pid: runner.pid(),
+        since: runner.at,
+        image: image(&command),
+        command,
+        account,
+        parent: parent.pid,
+    };
     let arguments = arguments(&process.command);
-    let call = syscall(runner, &process, (59, 0, 3), "exec");
+    let call = syscall(runner, &process, EXECVE, "exec");
+
     let mut encoded_arguments = format!("argc={}", arguments.len());
     for (i, argument) in arguments.iter().enumerate() {
         // Writing to a `String` cannot fail.
@@ -233,6 +282,7 @@ pub(super) fn start(
         _ => process.image.clone(),
     };
     let title: String = arguments.join("\0").chars().take(128).collect();
+
     let lines = vec![
         ("SYSCALL", call),
         ("EXECVE", encoded_arguments),
@@ -281,11 +331,12 @@ pub(super) fn run_step(
         "refused" => {
             let account = account.unwrap_or_else(|| runner.account("user", None));
             let message =
-                pam(runner, parent, &account, ("authentication", "failed"), "/usr/sbin/sshd");
+                pam(runner, parent, &account, "authentication", "failed", "/usr/sbin/sshd");
             write(runner, vec![("USER_AUTH", message)]);
         }
         "sudo" => {
-            let (uid, (auid, ses)) = (parent.account.number, parent.account.login());
+            let uid = parent.account.number;
+            let (auid, ses) = parent.account.login();
             let message = format!(
                 "pid={} uid={uid} auid={auid} ses={ses} subj=unconfined msg='cwd={} cmd={} \
                  exe=\"/usr/bin/sudo\" terminal=pts/0 res=success'",
@@ -297,8 +348,9 @@ pub(super) fn run_step(
         }
         "log" => {
             let (kind, text) = text.split_once(' ').unwrap_or((text, ""));
-            if let Some(kind) = RAW_RECORD_TYPES.iter().find(|k| **k == kind) {
-                let (uid, (auid, ses)) = (parent.account.number, parent.account.login());
+            if let Some(kind) = RAW_RECORD_TYPES.iter().find(|known| **known == kind) {
+                let uid = parent.account.number;
+                let (auid, ses) = parent.account.login();
                 let first = format!("pid={} uid={uid} auid={auid} ses={ses}", parent.pid);
                 write(runner, vec![(kind, format!("{first} subj=unconfined {text}"))]);
             }
@@ -323,9 +375,10 @@ const RAW_RECORD_TYPES: [&str; 9] = [
 /// Emits a write to a watched file. `text` has the form `path key`.
 fn file(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let (name, key) = text.rsplit_once(' ').unwrap_or((text, ""));
-    let call = syscall(runner, process, (257, 3, 2), key);
+    let call = syscall(runner, process, OPENAT, key);
     let dir = name.rsplit_once('/').map_or("/", |(dir, _)| dir);
     let title = encode(&arguments(&process.command).join("\0"));
+
     let lines = vec![
         ("SYSCALL", call),
         ("CWD", format!("cwd={}", encode(&home(&process.account)))),
@@ -341,9 +394,11 @@ fn connection(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let (name, port) = text.rsplit_once(':').unwrap_or((text, "443"));
     let port: u16 = port.parse().unwrap_or(443);
     let std::net::IpAddr::V4(to) = super::activity::address(runner, name) else { return };
-    let call = syscall(runner, process, (42, 0, 0), "network");
-    let octets: String = to.octets().iter().map(|b| format!("{b:02X}")).collect();
+
+    let call = syscall(runner, process, CONNECT, "network");
+    let octets: String = to.octets().iter().map(|octet| format!("{octet:02X}")).collect();
     let title = encode(&arguments(&process.command).join("\0"));
+
     let lines = vec![
         ("SYSCALL", call),
         ("SOCKADDR", format!("saddr=0200{port:04X}{octets}0000000000000000")),
@@ -352,15 +407,17 @@ fn connection(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     write(runner, lines);
 }
 
+/// Formats the record of one PAM operation.
 fn pam(
     runner: &StoryRunner<'_>,
     process: &Process,
     account: &Account,
-    (operation, outcome): (&str, &str),
+    operation: &str,
+    outcome: &str,
     program: &str,
 ) -> String {
     let ssh = program.ends_with("sshd");
-    let from = runner.from.as_ref().map(|m| m.addr.to_string()).filter(|_| ssh);
+    let from = runner.from.as_ref().map(|machine| machine.addr.to_string()).filter(|_| ssh);
     let from = from.as_deref().unwrap_or("?");
     let (auid, ses) = account.login();
     let terminal = match program.rsplit('/').next() {
@@ -368,6 +425,7 @@ fn pam(
         Some("cron") => "cron",
         _ => "/dev/pts/0",
     };
+
     format!(
         "pid={} uid=0 auid={auid} ses={ses} subj=unconfined msg='op=PAM:{operation} \
          grantors=pam_permit acct={} exe={} hostname={from} addr={from} terminal={terminal} \
@@ -378,6 +436,7 @@ fn pam(
     )
 }
 
+/// Emits a successful PAM record of each of `kinds`.
 fn session(
     runner: &mut StoryRunner<'_>,
     process: &Process,
@@ -392,7 +451,7 @@ fn session(
             "USER_END" => "session_close",
             _ => "setcred",
         };
-        let message = pam(runner, process, account, (operation, "success"), program);
+        let message = pam(runner, process, account, operation, "success", program);
         write(runner, vec![(kind, message)]);
         runner.at = runner.at.plus_secs(0.002);
     }
@@ -405,12 +464,13 @@ fn logon(runner: &mut StoryRunner<'_>, account: Option<Account>, text: &str) {
     account.login = account.number;
     let mut daemon = runner.resident_process("sshd", None);
     daemon.pid = runner.pid();
+
     if text == "password" {
-        let message =
-            pam(runner, &daemon, &account, ("authentication", "success"), "/usr/sbin/sshd");
+        let message = pam(runner, &daemon, &account, "authentication", "success", "/usr/sbin/sshd");
         write(runner, vec![("USER_AUTH", message)]);
     }
     session(runner, &daemon, &account, &["USER_ACCT", "CRED_ACQ"], "/usr/sbin/sshd");
+
     let (auid, ses) = account.login();
     let login = format!(
         "pid={} uid=0 subj=unconfined old-auid={UNSET} auid={auid} tty=(none) old-ses={UNSET} \

@@ -7,6 +7,17 @@ use crate::distributions::between;
 use crate::record::{RecordBody, WindowsEvent};
 use crate::world::Role;
 
+/// Logon types, as they appear in stories and events.
+const INTERACTIVE: &str = "2";
+const NETWORK: &str = "3";
+const BATCH: &str = "4";
+const SERVICE: &str = "5";
+const UNLOCK: &str = "7";
+const REMOTE_INTERACTIVE: &str = "10";
+
+/// The Kerberos encryption type AES256-CTS-HMAC-SHA1-96.
+const AES_256: &str = "0x12";
+
 /// Emits the records of an account-related step.
 pub(super) fn run_step(
     runner: &mut StoryRunner<'_>,
@@ -15,17 +26,17 @@ pub(super) fn run_step(
     verb: &str,
     text: &str,
 ) {
-    let (kind, more) = text.split_once(' ').unwrap_or((text, ""));
+    let (kind, detail) = text.split_once(' ').unwrap_or((text, ""));
     let acting = account.clone().unwrap_or_else(|| parent.account.clone());
     match verb {
         "logon" => {
             let mut account = account.unwrap_or_else(|| runner.account("guest", None));
-            if kind != "2" && kind != "5" {
+            if kind != INTERACTIVE && kind != SERVICE {
                 // Each logon gets a new ID, except that interactive and service logons keep the
                 // account's own.
                 account.logon = between(runner.rng, 0x10_0000, 0xffff_ffff);
             }
-            logon(runner, &account, kind, more);
+            logon(runner, &account, kind, detail);
             runner.last_logon = Some(account);
         }
         "logoff" => {
@@ -35,8 +46,8 @@ pub(super) fn run_step(
                 runner.log("security", 4634, data);
             }
         }
-        "refused" => failed_logon(runner, &acting, kind, more),
-        "ticket" => ticket(runner, &acting, kind, if more.is_empty() { "0x12" } else { more }),
+        "refused" => failed_logon(runner, &acting, kind, detail),
+        "ticket" => ticket(runner, &acting, kind, if detail.is_empty() { AES_256 } else { detail }),
         "check" => ntlm_validation(runner, &acting, kind),
         _ => {}
     }
@@ -51,30 +62,41 @@ fn target(runner: &StoryRunner<'_>, account: &Account) -> EventData {
     ]
 }
 
-/// Returns the authentication package, logon process and process name for a logon type.
-fn logon_details(kind: &str, package: &str) -> (&'static str, &'static str, &'static str) {
+/// The components of Windows that handle a logon.
+struct LogonDetails {
+    /// The authentication package.
+    package: &'static str,
+    /// The logon process.
+    process: &'static str,
+    program: &'static str,
+}
+
+fn logon_details(kind: &str, package: &str) -> LogonDetails {
+    let negotiated = |process, program| LogonDetails { package: "Negotiate", process, program };
     match (kind, package) {
-        ("3", "NTLM") => ("NTLM", "NtLmSsp ", "-"),
-        ("3", _) => ("Kerberos", "Kerberos", "-"),
-        ("5", _) => ("Negotiate", "Advapi  ", r"C:\Windows\System32\services.exe"),
-        ("4", _) => ("Negotiate", "Advapi  ", r"C:\Windows\System32\svchost.exe"),
-        _ => ("Negotiate", "User32 ", r"C:\Windows\System32\svchost.exe"),
+        (NETWORK, "NTLM") => LogonDetails { package: "NTLM", process: "NtLmSsp ", program: "-" },
+        (NETWORK, _) => LogonDetails { package: "Kerberos", process: "Kerberos", program: "-" },
+        (SERVICE, _) => negotiated("Advapi  ", r"C:\Windows\System32\services.exe"),
+        (BATCH, _) => negotiated("Advapi  ", r"C:\Windows\System32\svchost.exe"),
+        _ => negotiated("User32 ", r"C:\Windows\System32\svchost.exe"),
     }
 }
 
+/// Emits a successful logon (4624), and its authentication on a domain controller.
 fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &str) {
-    let (package, process, program) = logon_details(kind, package);
-    let from = runner.from.clone().filter(|_| matches!(kind, "3" | "10"));
+    let LogonDetails { package, process, program } = logon_details(kind, package);
+    let from = runner.from.clone().filter(|_| matches!(kind, NETWORK | REMOTE_INTERACTIVE));
     let (addr, port, name) = match &from {
-        Some(m) => {
+        Some(machine) => {
             let port = between(runner.rng, 49_700, 65_500).to_string();
-            (m.addr.to_string(), port, workstation(m))
+            (machine.addr.to_string(), port, workstation(machine))
         }
-        None if kind == "3" || kind == "5" => ("-".into(), "-".into(), "-".into()),
+        None if kind == NETWORK || kind == SERVICE => ("-".into(), "-".into(), "-".into()),
         None => ("127.0.0.1".into(), "0".into(), workstation(&runner.host)),
     };
+
     let system = runner.account("system", None);
-    let mut data = if kind == "3" {
+    let mut data = if kind == NETWORK {
         vec![
             ("SubjectUserSid", "S-1-0-0".to_owned()),
             ("SubjectUserName", "-".to_owned()),
@@ -85,6 +107,7 @@ fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &
         runner.subject(&system)
     };
     data.extend(target(runner, account));
+
     let elevated = account.level >= IntegrityLevel::High;
     data.extend([
         ("LogonType", kind.to_owned()),
@@ -95,7 +118,7 @@ fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &
         ("TransmittedServices", "-".to_owned()),
         ("LmPackageName", if package == "NTLM" { "NTLM V2" } else { "-" }.to_owned()),
         ("KeyLength", if package == "NTLM" { "128" } else { "0" }.to_owned()),
-        ("ProcessId", if kind == "3" { "0x0" } else { "0x5d4" }.to_owned()),
+        ("ProcessId", if kind == NETWORK { "0x0" } else { "0x5d4" }.to_owned()),
         ("ProcessName", program.to_owned()),
         ("IpAddress", addr),
         ("IpPort", port),
@@ -103,33 +126,42 @@ fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &
         ("ElevatedToken", if elevated { "%%1842" } else { "%%1843" }.to_owned()),
     ]);
     runner.log("security", 4624, data);
+
     if elevated {
-        let mut data = runner.subject(account);
-        let privileges = "SeSecurityPrivilege\r\n\t\t\tSeBackupPrivilege\r\n\t\t\t\
-            SeRestorePrivilege\r\n\t\t\tSeTakeOwnershipPrivilege\r\n\t\t\t\
-            SeDebugPrivilege\r\n\t\t\t\
-            SeSystemEnvironmentPrivilege\r\n\t\t\tSeLoadDriverPrivilege\r\n\t\t\t\
-            SeImpersonatePrivilege";
-        data.push(("PrivilegeList", privileges.to_owned()));
-        runner.log("security", 4672, data);
+        special_privileges(runner, account);
     }
     match (package, kind) {
         ("NTLM", _) => ntlm_validation(runner, account, "0x0"),
-        (_, "2" | "10" | "7") => ticket(runner, account, "krbtgt", "0x12"),
+        (_, INTERACTIVE | REMOTE_INTERACTIVE | UNLOCK) => {
+            ticket(runner, account, "krbtgt", AES_256)
+        }
         ("Kerberos", _) => {
-            ticket(runner, account, &format!("{}$", workstation(&runner.host)), "0x12")
+            ticket(runner, account, &format!("{}$", workstation(&runner.host)), AES_256)
         }
         _ => {}
     }
 }
 
+/// Emits the privileges that an elevated logon receives (4672).
+fn special_privileges(runner: &mut StoryRunner<'_>, account: &Account) {
+    let mut data = runner.subject(account);
+    let privileges = "SeSecurityPrivilege\r\n\t\t\tSeBackupPrivilege\r\n\t\t\t\
+        SeRestorePrivilege\r\n\t\t\tSeTakeOwnershipPrivilege\r\n\t\t\t\
+        SeDebugPrivilege\r\n\t\t\t\
+        SeSystemEnvironmentPrivilege\r\n\t\t\tSeLoadDriverPrivilege\r\n\t\t\t\
+        SeImpersonatePrivilege";
+    data.push(("PrivilegeList", privileges.to_owned()));
+    runner.log("security", 4672, data);
+}
+
 /// Emits a failed logon (4625). `status` is the NTSTATUS sub-status, by default a wrong password.
 fn failed_logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, status: &str) {
-    let (package, process, program) = logon_details(kind, "NTLM");
+    let LogonDetails { package, process, program } = logon_details(kind, "NTLM");
     let from = runner.from.clone();
     let system = runner.account("system", None);
     let mut data = runner.subject(&system);
     let status = if status.is_empty() { "0xc000006a" } else { status };
+
     data.extend([
         ("TargetUserSid", "S-1-0-0".to_owned()),
         ("TargetUserName", account.name.to_string()),
@@ -146,11 +178,12 @@ fn failed_logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, sta
         ("KeyLength", "0".to_owned()),
         ("ProcessId", "0x5d4".to_owned()),
         ("ProcessName", program.to_owned()),
-        ("IpAddress", from.as_ref().map_or("127.0.0.1".into(), |m| m.addr.to_string())),
+        ("IpAddress", from.as_ref().map_or("127.0.0.1".into(), |machine| machine.addr.to_string())),
         ("IpPort", "0".to_owned()),
     ]);
     runner.log("security", 4625, data);
-    if kind == "3" {
+
+    if kind == NETWORK {
         ntlm_validation(runner, account, status)
     } else {
         preauth_failure(runner, account)
@@ -189,8 +222,10 @@ fn preauth_failure(runner: &mut StoryRunner<'_>, account: &Account) {
 /// Emits a domain controller's TGT (4768) or service ticket (4769) request.
 fn ticket(runner: &mut StoryRunner<'_>, account: &Account, service: &str, cipher: &str) {
     let client = runner.from.as_ref().unwrap_or(&runner.host).addr;
-    let (is_tgt, realm) = (service == "krbtgt", crate::names::CORP.to_ascii_uppercase());
+    let is_tgt = service == "krbtgt";
+    let realm = crate::names::CORP.to_ascii_uppercase();
     let port = between(runner.rng, 49_700, 65_500).to_string();
+
     let mut data = if is_tgt {
         vec![
             ("TargetUserName", account.name.to_string()),
@@ -212,13 +247,14 @@ fn ticket(runner: &mut StoryRunner<'_>, account: &Account, service: &str, cipher
     if is_tgt {
         data.push(("PreAuthType", "2".to_owned()));
     }
+
     emit_on_dc(runner, if is_tgt { 4768 } else { 4769 }, data);
 }
 
 fn emit_on_dc(runner: &mut StoryRunner<'_>, id: u16, data: EventData) {
     let servers: Vec<_> = runner.net.world.with_role(Role::Directory).map(fqdn).collect();
     let Some(computer) = runner.rng.pick(&servers).cloned() else { return };
-    let (channel, provider) = ("Security", "Microsoft-Windows-Security-Auditing");
-    let event = WindowsEvent { computer, channel, provider, id, data };
+    let provider = "Microsoft-Windows-Security-Auditing";
+    let event = WindowsEvent { computer, channel: "Security", provider, id, data };
     runner.emit(runner.at, RecordBody::Windows(Box::new(event)));
 }

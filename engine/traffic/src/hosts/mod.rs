@@ -47,8 +47,8 @@ fn stable_unit(seed: u64, name: &str, salt: u64) -> f64 {
 
 /// Returns whether all of a story's selectors match this machine and user.
 fn matches_selectors(selectors: &[&str], machine: &Machine, person: Option<&Person>) -> bool {
-    let writes = !matches!(machine.role, Role::Printer | Role::Camera);
-    writes
+    let has_logs = !matches!(machine.role, Role::Printer | Role::Camera);
+    has_logs
         && machine.linux == selectors.contains(&"linux")
         && selectors.iter().all(|word| match *word {
             "linux" | "windows" => true,
@@ -63,9 +63,9 @@ fn matches_selectors(selectors: &[&str], machine: &Machine, person: Option<&Pers
             "build" => machine.role == Role::Build,
             "jump" => machine.role == Role::Admin,
             "person" => person.is_some(),
-            "developer" => person.is_some_and(|p| p.developer),
-            "office" => person.is_some_and(|p| !p.developer && !p.admin),
-            "admin" => person.is_some_and(|p| p.admin),
+            "developer" => person.is_some_and(|person| person.developer),
+            "office" => person.is_some_and(|person| !person.developer && !person.admin),
+            "admin" => person.is_some_and(|person| person.admin),
             _ => false,
         })
 }
@@ -77,6 +77,7 @@ pub(super) fn benign(scenario: &Scenario, world: &World) -> Vec<Planned> {
     for (i, person) in world.people.iter().enumerate() {
         owners.entry(person.desk).or_insert(i);
     }
+
     let mut planned: Vec<Planned> = Vec::new();
     for story in story::all() {
         if story.schedule == StorySchedule::Campaign
@@ -84,14 +85,15 @@ pub(super) fn benign(scenario: &Scenario, world: &World) -> Vec<Planned> {
         {
             continue;
         }
+
         for (host, machine) in world.machines.iter().enumerate() {
             let person = owners.get(&host).copied();
-            let own = stable_unit(seed, story.name, 1 + host as u64);
-            if own >= story.share
-                || !matches_selectors(&story.selectors, machine, person.map(|p| &world.people[p]))
-            {
+            let user = person.map(|index| &world.people[index]);
+            let is_in_share = stable_unit(seed, story.name, 1 + host as u64) < story.share;
+            if !is_in_share || !matches_selectors(&story.selectors, machine, user) {
                 continue;
             }
+
             let rng = Rng::fork(seed ^ ((host as u64) << 20), story.name);
             let mut recurring = RecurringStory { story, seed, rng, host, person };
             let first = recurring.first(scenario.start, world);
@@ -112,27 +114,8 @@ impl RecurringStory {
     fn next(&mut self, now: Timestamp, world: &World) -> Timestamp {
         let later = |days: i64, hour: f64| at(day(now) + days, hour);
         match self.story.schedule {
-            StorySchedule::Work(times) => {
-                let gap = self.rng.exponential(8.0 * 3_600.0 / times);
-                let then = now.plus_secs(gap);
-                let Some(person) = self.person.map(|p| &world.people[p]) else { return then };
-                if person.schedule.is_active(then) {
-                    return then;
-                }
-                let back = person.schedule.next_active(then);
-                back.plus_secs(120.0 + self.rng.exponential(4.0 * 3_600.0 / times))
-            }
-            StorySchedule::Day(times) => {
-                let then = now.plus_secs(self.rng.exponential(9.0 * 3_600.0 / times));
-                if !is_weekend(day(then)) && OFFICE_HOURS.contains(&hour_of_day(then)) {
-                    return then;
-                }
-                // Sample the earliest of that many runs on the next working day.
-                let first = 1.0 - (1.0 - self.rng.unit()).powf(1.0 / times.max(1.0));
-                let hour = OFFICE_HOURS.start + first * (OFFICE_HOURS.end - OFFICE_HOURS.start);
-                let days = (0..4).filter(|d| !is_weekend(day(then) + d));
-                days.map(|d| at(day(then) + d, hour)).find(|t| *t > then).unwrap_or(then)
-            }
+            StorySchedule::Work(times) => self.next_at_work(now, times, world),
+            StorySchedule::Day(times) => self.next_in_office_hours(now, times),
             StorySchedule::Any(times) => now.plus_secs(self.rng.exponential(86_400.0 / times)),
             StorySchedule::Every(gap) => now.plus_secs(gap * self.rng.range(0.97, 1.03)),
             StorySchedule::Daily(hour) => {
@@ -141,26 +124,55 @@ impl RecurringStory {
             }
             StorySchedule::Boot | StorySchedule::Logon => {
                 let lead = if self.story.schedule == StorySchedule::Boot { -90.0 } else { 5.0 };
-                let starts = (0..15).filter_map(|d| self.boot_time(day(now) + d, world));
-                let mut starts = starts.map(|t| t.plus_secs(lead));
-                starts.find(|t| *t > now).unwrap_or_else(|| later(15, 8.0))
+                let starts = (0..15).filter_map(|days| self.boot_time(day(now) + days, world));
+                let mut starts = starts.map(|time| time.plus_secs(lead));
+                starts.find(|time| *time > now).unwrap_or_else(|| later(15, 8.0))
             }
             StorySchedule::Wave(share) => (0..60)
-                .filter_map(|d| self.wave(day(now) + d, share))
-                .find(|t| *t > now)
+                .filter_map(|days| self.wave(day(now) + days, share))
+                .find(|time| *time > now)
                 .unwrap_or_else(|| later(60, 8.0)),
             StorySchedule::Campaign => later(10_000, 0.0),
         }
     }
 
+    /// Samples the next of `times` runs per working day of the machine's user.
+    fn next_at_work(&mut self, now: Timestamp, times: f64, world: &World) -> Timestamp {
+        let then = now.plus_secs(self.rng.exponential(8.0 * 3_600.0 / times));
+        let Some(person) = self.person else { return then };
+        let schedule = &world.people[person].schedule;
+        if schedule.is_active(then) {
+            return then;
+        }
+
+        let back = schedule.next_active(then);
+        back.plus_secs(120.0 + self.rng.exponential(4.0 * 3_600.0 / times))
+    }
+
+    /// Samples the next of `times` runs per day within [`OFFICE_HOURS`].
+    fn next_in_office_hours(&mut self, now: Timestamp, times: f64) -> Timestamp {
+        let then = now.plus_secs(self.rng.exponential(9.0 * 3_600.0 / times));
+        if !is_weekend(day(then)) && OFFICE_HOURS.contains(&hour_of_day(then)) {
+            return then;
+        }
+
+        // Sample the earliest of that many runs on the next working day.
+        let first = 1.0 - (1.0 - self.rng.unit()).powf(1.0 / times.max(1.0));
+        let hour = OFFICE_HOURS.start + first * (OFFICE_HOURS.end - OFFICE_HOURS.start);
+        let working_days = (day(then)..day(then) + 4).filter(|date| !is_weekend(*date));
+        working_days.map(|date| at(date, hour)).find(|time| *time > then).unwrap_or(then)
+    }
+
     /// Returns the time at which the machine boots on `day`, if it does.
     fn boot_time(&self, day: i64, world: &World) -> Option<Timestamp> {
-        match self.person {
-            Some(person) => Some(at(day, world.people[person].schedule.hours(day)?.0)),
-            // Servers occasionally reboot at night after updates.
-            None => (stable_unit(self.seed ^ day as u64, "restart", self.host as u64) < 0.03)
-                .then(|| at(day, 3.0 + self.host as f64 % 7.0 / 10.0)),
+        if let Some(person) = self.person {
+            let (arrival, _) = world.people[person].schedule.hours(day)?;
+            return Some(at(day, arrival));
         }
+
+        // Servers occasionally reboot at night after updates.
+        let reboots = stable_unit(self.seed ^ day as u64, "restart", self.host as u64) < 0.03;
+        reboots.then(|| at(day, 3.0 + self.host as f64 % 7.0 / 10.0))
     }
 
     /// Returns the time at which a fleet-wide wave on `day` reaches this machine, if there is one.
@@ -179,6 +191,7 @@ impl RecurringStory {
         if mix64(self.seed ^ (self.host as u64) << 8).is_multiple_of(3) {
             return true;
         }
+
         let hours = world.people[person].schedule.hours(day(now));
         let hour = hour_of_day(now);
         hours.is_some_and(|(from, to)| hour > from - 0.05 && hour < to + 0.2)
@@ -188,8 +201,12 @@ impl RecurringStory {
 impl Behaviour for RecurringStory {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         if self.is_on(now, &net.world) {
+            // All machines install the same release on one day.
             let mut shared_rng = Rng::fork(self.seed ^ mix64(day(now) as u64), self.story.name);
-            let [major, minor, patch] = [20, 12, 900].map(|n| shared_rng.below(n));
+            let major = shared_rng.below(20);
+            let minor = shared_rng.below(12);
+            let patch = shared_rng.below(900);
+
             let host = net.world.machines[self.host].clone();
             let mut runner =
                 StoryRunner::new(net, &mut self.rng, self.seed, host, self.person, now);
@@ -215,10 +232,11 @@ pub(super) struct AttackStory {
 
 impl Behaviour for AttackStory {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
-        let story = story::all().iter().find(|s| s.name == self.story)?;
+        let story = story::all().iter().find(|story| story.name == self.story)?;
         let host = self.host.clone();
         let mut runner = StoryRunner::new(net, &mut self.rng, self.seed, host, self.person, now);
-        (runner.end, runner.campaign) = (self.end, Some(self.campaign));
+        runner.end = self.end;
+        runner.campaign = Some(self.campaign);
         runner.variables.insert("evil".into(), self.c2_host.clone());
         runner.run(&story.lines, None);
         None

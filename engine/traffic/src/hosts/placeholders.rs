@@ -54,6 +54,7 @@ impl StoryRunner<'_> {
                 rest = placeholder;
                 continue;
             };
+
             match self.placeholder_value(name) {
                 Some(word) => full.push_str(&word),
                 None => full.extend(["{{", name, "}}"]),
@@ -71,9 +72,10 @@ impl StoryRunner<'_> {
         if let Some(script) = name.strip_prefix("encoded ") {
             return Some(encoded(script));
         }
+
         if name.contains('|') {
             let words = alternatives(name);
-            return self.rng.pick(&words).map(|w| (*w).to_owned());
+            return self.rng.pick(&words).map(|word| (*word).to_owned());
         }
         if let Some((low, high)) = name.split_once('-')
             && let (Ok(low), Ok(high)) = (low.parse(), high.parse())
@@ -86,6 +88,7 @@ impl StoryRunner<'_> {
         if let Some(digits) = name.strip_prefix("base") {
             return Some(names::letters(self.rng, BASE64, digits.parse().ok()?));
         }
+
         self.entity_value(name).or_else(|| self.generated_value(name))
     }
 
@@ -101,11 +104,11 @@ impl StoryRunner<'_> {
             "sid" => return Some(self.sid(&self.account("user", None))),
             "admin" => self.administrator().name.to_string(),
             "colleague" => self.rng.pick(&self.net.world.people)?.name.to_string(),
-            "dc" => self.pick_machine(|m| m.role == Role::Directory)?,
-            "files" => self.pick_machine(|m| m.role == Role::Files)?,
-            "peer" => self.pick_machine(|m| m.role == Role::Desk && !m.linux)?,
-            "server" => self.pick_machine(|m| m.is_server() && !m.linux)?,
-            "linux" => self.pick_machine(|m| m.is_server() && m.linux)?,
+            "dc" => self.pick_machine(|machine| machine.role == Role::Directory)?,
+            "files" => self.pick_machine(|machine| machine.role == Role::Files)?,
+            "peer" => self.pick_machine(|machine| machine.role == Role::Desk && !machine.linux)?,
+            "server" => self.pick_machine(|machine| machine.is_server() && !machine.linux)?,
+            "linux" => self.pick_machine(|machine| machine.is_server() && machine.linux)?,
             "jump" => self.net.world.first_with_role(Role::Admin).name.to_string(),
             "backup" => self.net.world.first_with_role(Role::Backup).name.to_string(),
             "mail" => self.net.world.first_with_role(Role::Mail).name.to_string(),
@@ -113,6 +116,7 @@ impl StoryRunner<'_> {
             "git" => self.net.world.first_with_role(Role::Build).name.to_string(),
             _ => return None,
         };
+
         self.variables.insert(name.to_owned(), chosen.clone());
         Some(chosen)
     }
@@ -121,16 +125,16 @@ impl StoryRunner<'_> {
         let here = self.host.name.clone();
         let world = &self.net.world;
         let fitting: Vec<&Machine> =
-            world.machines.iter().filter(|m| m.name != here && fits(m)).collect();
-        self.rng.pick(&fitting).map(|m| m.name.to_string())
+            world.machines.iter().filter(|machine| machine.name != here && fits(machine)).collect();
+        self.rng.pick(&fitting).map(|machine| machine.name.to_string())
     }
 
     fn generated_value(&mut self, name: &str) -> Option<String> {
         Some(match name {
             "guid" | "clsid" => {
                 let digits = names::hex(self.rng, 32);
-                let (a, b, c) = (&digits[..8], &digits[8..12], &digits[12..16]);
-                let guid = format!("{a}-{b}-{c}-{}-{}", &digits[16..20], &digits[20..]);
+                let guid =
+                    [0..8, 8..12, 12..16, 16..20, 20..32].map(|group| &digits[group]).join("-");
                 if name == "guid" { guid } else { format!("{{{guid}}}") }
             }
             "doc" => format!("{} {}", one_of(self.rng, &TOPICS), one_of(self.rng, &SUFFIXES)),
@@ -139,8 +143,8 @@ impl StoryRunner<'_> {
                 world.sites[world.popularity.sample(self.rng)].name.to_string()
             }
             "date" => {
-                let c = crate::calendar::CivilTime::from_timestamp(self.at);
-                format!("{:04}-{:02}-{:02}", c.year, c.month, c.day)
+                let date = crate::calendar::CivilTime::from_timestamp(self.at);
+                format!("{:04}-{:02}-{:02}", date.year, date.month, date.day)
             }
             // An organization-wide choice, such as a product or version that all machines share.
             _ if name.starts_with("our ") => {
@@ -156,23 +160,25 @@ impl StoryRunner<'_> {
     /// Returns an administrator's privileged account.
     fn administrator(&self) -> Account {
         let people = &self.net.world.people;
-        if self.person.is_some_and(|p| people[p].admin) {
+        if self.person.is_some_and(|index| people[index].admin) {
             return self.person_account(self.person, true);
         }
+
         let admins: Vec<usize> = (0..people.len()).filter(|&i| people[i].admin).collect();
         let index = admins.get(self.at.secs().div_euclid(7_200) as usize % admins.len().max(1));
         self.person_account(index.copied(), true)
     }
 
     fn person_account(&self, index: Option<usize>, privileged: bool) -> Account {
-        let person = index.and_then(|p| self.net.world.people.get(p));
-        let name = person.map_or("administrator", |p| p.name.as_str());
+        let person = index.and_then(|index| self.net.world.people.get(index));
+        let name = person.map_or("administrator", |person| person.name.as_str());
         // Windows administrators have a separate privileged account.
         let name: Text = match (privileged && !self.host.linux, person) {
             (true, Some(_)) => format!("adm-{name}").into(),
             _ => name.into(),
         };
-        let number = person.map_or(500, |p| p.uid + if privileged { 4_000 } else { 100 });
+
+        let number = person.map_or(500, |person| person.uid + if privileged { 4_000 } else { 100 });
         let level = if privileged { IntegrityLevel::High } else { IntegrityLevel::Medium };
         self.domain_account(&name, number, level)
     }
@@ -186,7 +192,7 @@ impl StoryRunner<'_> {
     /// Returns the account called `name`, which belongs to a service or a user.
     fn named_account(&self, name: &str) -> Account {
         let account = |number| self.domain_account(name, number, IntegrityLevel::High);
-        match self.net.world.people.iter().find(|p| p.name == name) {
+        match self.net.world.people.iter().find(|person| person.name == name) {
             _ if !self.host.linux => account(1_200 + (hash(name) % 700) as u32),
             Some(person) => {
                 let account = account(person.uid);
@@ -199,7 +205,7 @@ impl StoryRunner<'_> {
 
     /// Resolves an account keyword of a story. `parent` is the account of the parent process.
     pub fn account(&self, word: &str, parent: Option<&Account>) -> Account {
-        let fixed = |name: &str, number, logon| Account {
+        let built_in = |name: &str, number, logon| Account {
             name: name.into(),
             domain: "NT AUTHORITY".into(),
             number,
@@ -207,26 +213,28 @@ impl StoryRunner<'_> {
             login: number,
             level: IntegrityLevel::System,
         };
-        let with = |level| {
+        let at_level = |level| {
             let account =
                 parent.cloned().unwrap_or_else(|| self.person_account(self.person, false));
             Account { level, ..account }
         };
+
         match word {
-            "system" => fixed("SYSTEM", 18, 0x3e7),
-            "network" => fixed("NETWORK SERVICE", 20, 0x3e4),
-            "local" => fixed("LOCAL SERVICE", 19, 0x3e5),
-            "low" => with(IntegrityLevel::Low),
-            "medium" => with(IntegrityLevel::Medium),
-            "high" => with(IntegrityLevel::High),
+            "system" => built_in("SYSTEM", 18, 0x3e7),
+            "network" => built_in("NETWORK SERVICE", 20, 0x3e4),
+            "local" => built_in("LOCAL SERVICE", 19, 0x3e5),
+            "low" => at_level(IntegrityLevel::Low),
+            "medium" => at_level(IntegrityLevel::Medium),
+            "high" => at_level(IntegrityLevel::High),
             "user" => self.person_account(self.person, false),
             // A user with local administrator rights.
             "own" => {
                 Account { level: IntegrityLevel::High, ..self.person_account(self.person, false) }
             }
             "root" => {
-                let (logon, login) = parent.map_or((0, 0), |a| (a.logon, a.login));
-                let elevated = with(IntegrityLevel::System);
+                let logon = parent.map_or(0, |account| account.logon);
+                let login = parent.map_or(0, |account| account.login);
+                let elevated = at_level(IntegrityLevel::System);
                 Account { name: "root".into(), number: 0, logon, login, ..elevated }
             }
             "guest" => {
@@ -242,7 +250,7 @@ impl StoryRunner<'_> {
                 Some(name) => {
                     let people = &self.net.world.people;
                     let own = name.trim_start_matches("adm-");
-                    self.person_account(people.iter().position(|p| p.name == own), true)
+                    self.person_account(people.iter().position(|person| person.name == own), true)
                 }
                 None => self.administrator(),
             },
@@ -255,11 +263,12 @@ impl StoryRunner<'_> {
 fn encoded(script: &str) -> String {
     let bytes: Vec<u8> = script.encode_utf16().flat_map(u16::to_le_bytes).collect();
     let mut text = String::with_capacity(bytes.len() * 4 / 3 + 4);
-    for three in bytes.chunks(3) {
-        let n = three.iter().fold(0u32, |n, b| n << 8 | u32::from(*b)) << (8 * (3 - three.len()));
+    for chunk in bytes.chunks(3) {
+        let bits = chunk.iter().fold(0u32, |bits, byte| bits << 8 | u32::from(*byte));
+        let padded = bits << (8 * (3 - chunk.len()));
         for position in 0..4 {
-            let digit = BASE64[(n >> (18 - 6 * position)) as usize & 63];
-            text.push(if position <= three.len() { char::from(digit) } else { '=' });
+            let digit = BASE64[(padded >> (18 - 6 * position)) as usize & 63];
+            text.push(if position <= chunk.len() { char::from(digit) } else { '=' });
         }
     }
     text
@@ -269,6 +278,7 @@ fn encoded(script: &str) -> String {
 fn alternatives(text: &str) -> Vec<&str> {
     let bytes = text.as_bytes();
     let blank = |at: Option<usize>| at.and_then(|i| bytes.get(i)) == Some(&b' ');
+
     let mut words = Vec::new();
     let mut from = 0;
     for (at, _) in text.match_indices('|') {

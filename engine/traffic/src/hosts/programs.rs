@@ -32,6 +32,7 @@ pub(super) fn image(command: &str) -> String {
         Some((path, _)) => path,
         None => unquoted(command),
     };
+
     let mut program = program.replace("%SystemRoot%", r"C:\Windows").replace('/', r"\");
     if let Some(rest) = program.strip_prefix(r"\SystemRoot") {
         program = format!(r"C:\Windows{rest}");
@@ -39,24 +40,32 @@ pub(super) fn image(command: &str) -> String {
     if !program.rsplit('\\').next().is_some_and(|file| file.contains('.')) {
         program.push_str(".exe");
     }
+
     if let Some(native) = program.strip_prefix(r"\??\") {
         return image(native);
     }
     if program.contains('\\') {
-        // Command lines use any case, but records use the case on disk.
-        let dir = program.get(..19).filter(|f| f.eq_ignore_ascii_case(r"C:\Windows\System32"));
-        if dir.is_some() {
-            program.replace_range(..19, r"C:\Windows\System32");
-        }
-        let at = program.rfind('\\').map_or(0, |at| at + 1);
-        if let Some(known) = program_info(&program[at..]) {
-            program.replace_range(at.., known.0);
-        }
-        return program;
+        return with_case_on_disk(program);
     }
-    let home = INSTALL_DIRS.iter().find(|(name, _)| program.eq_ignore_ascii_case(name));
-    let file = program_info(&program).map_or(program.as_str(), |known| known.0);
-    format!("{}{file}", home.map_or(r"C:\Windows\System32\", |h| h.1))
+
+    let installed = INSTALL_DIRS.iter().find(|(name, _)| program.eq_ignore_ascii_case(name));
+    let dir = installed.map_or(r"C:\Windows\System32\", |(_, dir)| dir);
+    let file = program_info(&program).map_or(program.as_str(), |known| known.file);
+    format!("{dir}{file}")
+}
+
+/// Corrects the case of `path`. Command lines use any case, but records use the case on disk.
+fn with_case_on_disk(mut path: String) -> String {
+    const SYSTEM32: &str = r"C:\Windows\System32";
+    if path.get(..SYSTEM32.len()).is_some_and(|dir| dir.eq_ignore_ascii_case(SYSTEM32)) {
+        path.replace_range(..SYSTEM32.len(), SYSTEM32);
+    }
+
+    let file_start = path.rfind('\\').map_or(0, |at| at + 1);
+    if let Some(known) = program_info(&path[file_start..]) {
+        path.replace_range(file_start.., known.file);
+    }
+    path
 }
 
 /// Returns the program in an unquoted command line. Paths may contain spaces, so it ends at the
@@ -66,15 +75,23 @@ fn unquoted(command: &str) -> &str {
     if !first.contains('\\') {
         return first;
     }
+
     let lower = command.to_ascii_lowercase();
-    let end = [".exe", ".com", ".scr", ".tmp"].iter().filter_map(|e| lower.find(e)).min();
+    let end =
+        [".exe", ".com", ".scr", ".tmp"].iter().filter_map(|extension| lower.find(extension)).min();
     end.map_or(first, |at| &command[..at + 4])
 }
 
-type ProgramInfo = (&'static str, &'static str, &'static str);
+/// A row of [`PROGRAMS`].
+#[derive(Clone, Copy)]
+struct ProgramInfo {
+    file: &'static str,
+    original: &'static str,
+    description: &'static str,
+}
 
 /// File name, original file name and description of well-known programs.
-const PROGRAMS: [ProgramInfo; 62] = [
+const PROGRAMS: [(&str, &str, &str); 62] = [
     ("cmd.exe", "Cmd.Exe", "Windows Command Processor"),
     ("powershell.exe", "PowerShell.EXE", "Windows PowerShell"),
     ("pwsh.exe", "pwsh.dll", "pwsh"),
@@ -140,38 +157,50 @@ const PROGRAMS: [ProgramInfo; 62] = [
 ];
 
 fn program_info(file: &str) -> Option<ProgramInfo> {
-    PROGRAMS.into_iter().find(|(name, ..)| name.eq_ignore_ascii_case(file))
+    let (file, original, description) =
+        PROGRAMS.into_iter().find(|(name, ..)| name.eq_ignore_ascii_case(file))?;
+    Some(ProgramInfo { file, original, description })
 }
 
-/// Returns an image's file version, description, product, company and original file name.
-pub(super) fn version_resource(image: &str) -> [String; 5] {
+/// What an executable says about itself.
+pub(super) struct VersionResource {
+    pub version: String,
+    pub description: String,
+    pub product: String,
+    pub company: String,
+    /// The original file name.
+    pub original: String,
+}
+
+/// Returns the version resource of an image. What is not known is derived from its path.
+pub(super) fn version_resource(image: &str) -> VersionResource {
     let file = image.rsplit('\\').next().unwrap_or(image);
-    let known = program_info(file);
     let stem = file.rsplit_once('.').map_or(file, |(stem, _)| stem);
-    let dir = image.strip_prefix(r"C:\Program Files (x86)\");
-    let dir = dir.or_else(|| image.strip_prefix(r"C:\Program Files\"));
-    let company = dir.and_then(|f| f.split('\\').next());
-    let version = super::runner::hash(image);
-    let (major, minor) = (version % 30 + 1, version >> 8 & 15);
-    let system_file = |version, description, original| {
-        let product = "Microsoft® Windows® Operating System";
-        [version, description, product, "Microsoft Corporation", original].map(str::to_owned)
-    };
-    match (known, company) {
-        (Some((_, original, description)), None) => {
-            system_file("10.0.22621.4391 (WinBuild.160101.0800)", description, original)
-        }
-        (_, None) if image.starts_with(r"C:\Windows\") => {
-            system_file("10.0.22621.4249 (WinBuild.160101.0800)", stem, file)
-        }
-        (known, company) => {
-            let description = known.map_or(stem, |k| k.2).to_owned();
-            let company = company.unwrap_or("-");
-            let version = format!("{major}.{minor}.{}.0", version >> 16 & 4_095);
-            let original = known.map_or(file, |k| k.1).to_owned();
-            [version, description, company.to_owned(), company.to_owned(), original]
-        }
+    let known = program_info(file);
+    let description = known.map_or(stem, |program| program.description).to_owned();
+    let original = known.map_or(file, |program| program.original).to_owned();
+
+    let company = image
+        .strip_prefix(r"C:\Program Files (x86)\")
+        .or_else(|| image.strip_prefix(r"C:\Program Files\"))
+        .and_then(|path| path.split('\\').next());
+    let is_system_file =
+        company.is_none() && (known.is_some() || image.starts_with(r"C:\Windows\"));
+    if is_system_file {
+        let revision = if known.is_some() { 4391 } else { 4249 };
+        return VersionResource {
+            version: format!("10.0.22621.{revision} (WinBuild.160101.0800)"),
+            description,
+            product: "Microsoft® Windows® Operating System".to_owned(),
+            company: "Microsoft Corporation".to_owned(),
+            original,
+        };
     }
+
+    let hash = super::runner::hash(image);
+    let version = format!("{}.{}.{}.0", hash % 30 + 1, hash >> 8 & 15, hash >> 16 & 4_095);
+    let company = company.unwrap_or("-").to_owned();
+    VersionResource { version, description, product: company.clone(), company, original }
 }
 
 #[cfg(test)]

@@ -75,9 +75,19 @@ impl<'a> StoryRunner<'a> {
         person: Option<usize>,
         at: Timestamp,
     ) -> Self {
-        let (end, variables) = (Timestamp::from_micros(i64::MAX), BTreeMap::new());
-        let (campaign, last_logon, from) = (None, None, None);
-        Self { net, rng, seed, host, person, at, end, campaign, variables, last_logon, from }
+        Self {
+            net,
+            rng,
+            seed,
+            host,
+            person,
+            at,
+            end: Timestamp::from_micros(i64::MAX),
+            campaign: None,
+            variables: BTreeMap::new(),
+            last_logon: None,
+            from: None,
+        }
     }
 
     /// Executes `lines` as children of `parent`.
@@ -86,7 +96,8 @@ impl<'a> StoryRunner<'a> {
             if !self.rng.chance(line.chance) {
                 continue;
             }
-            for _ in 0..between(self.rng, line.times.0, line.times.1) {
+            let (min, max) = line.times;
+            for _ in 0..between(self.rng, min, max) {
                 self.run_line(line, parent);
             }
         }
@@ -97,9 +108,10 @@ impl<'a> StoryRunner<'a> {
         let current = parent.cloned().unwrap_or_else(|| self.resident_process("first", None));
         let level = line.level.map(|word| self.expand(word));
         let run_as = level.map(|word| self.account(&word, Some(&current.account)));
+
         let process = match line.kind {
             StepKind::Action(verb) => {
-                return self.run_step(verb, &text, (line, run_as), parent, &current);
+                return self.run_step(verb, &text, line, run_as, parent, &current);
             }
             StepKind::Resident => self.resident_process(&text, run_as),
             StepKind::Start => {
@@ -119,7 +131,8 @@ impl<'a> StoryRunner<'a> {
         &mut self,
         verb: &str,
         text: &str,
-        (line, run_as): (&StoryLine, Option<Account>),
+        line: &StoryLine,
+        run_as: Option<Account>,
         parent: Option<&Process>,
         current: &Process,
     ) {
@@ -150,6 +163,7 @@ impl<'a> StoryRunner<'a> {
                 } else {
                     activity::run_step(self, current, run_as, verb, text);
                 }
+
                 self.run(&line.children, parent);
                 if verb == "logon" && !line.children.is_empty() {
                     self.at = self.at.plus_secs(lognormal(self.rng, 1.0, 1.0));
@@ -168,7 +182,7 @@ impl<'a> StoryRunner<'a> {
     }
 
     fn machine(&self, name: &str) -> Option<Machine> {
-        self.net.world.machines.iter().find(|m| m.name == name).cloned()
+        self.net.world.machines.iter().find(|machine| machine.name == name).cloned()
     }
 
     /// Executes `lines` on another machine, accessed from this one.
@@ -177,7 +191,9 @@ impl<'a> StoryRunner<'a> {
         let here = std::mem::replace(&mut self.host, remote);
         let before = self.from.replace(here);
         let last_logon = self.last_logon.take();
+
         self.run(lines, None);
+
         self.last_logon = last_logon;
         if let Some(here) = std::mem::replace(&mut self.from, before) {
             self.host = here;
@@ -191,6 +207,7 @@ impl<'a> StoryRunner<'a> {
         let (command, word) =
             if linux { linux::resident_process(name) } else { windows::resident_process(name) };
         let account = run_as.unwrap_or_else(|| self.account(word, None));
+
         let key = mix64(self.key() ^ hash(command));
         let (first, step) = if linux { (400, 1) } else { (600, 4) };
         Process {
@@ -213,9 +230,9 @@ impl<'a> StoryRunner<'a> {
     pub fn booted(&self) -> Timestamp {
         let day = day(self.at);
         let person = self.person.filter(|_| self.host.role == Role::Desk && self.from.is_none());
-        let hours = person.and_then(|p| self.net.world.people.get(p)?.schedule.hours(day));
+        let hours = person.and_then(|index| self.net.world.people.get(index)?.schedule.hours(day));
         let arrived = hours.map(|(from, _)| at(day, from).plus_secs(-90.0));
-        arrived.filter(|t| *t < self.at).unwrap_or_else(|| at(day, 0.01))
+        arrived.filter(|time| *time < self.at).unwrap_or_else(|| at(day, 0.01))
     }
 
     pub fn pid(&mut self) -> u32 {
@@ -240,5 +257,5 @@ pub(crate) fn fqdn(machine: &Machine) -> Text {
 
 /// Returns a platform-independent hash of `text`.
 pub(super) fn hash(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |h, b| mix64(h ^ u64::from(b)))
+    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| mix64(hash ^ u64::from(byte)))
 }

@@ -98,6 +98,7 @@ pub(crate) fn parse(text: &'static str, errors: &mut Vec<String>) -> Vec<Story> 
         if body.is_empty() || body.starts_with("# ") {
             continue;
         }
+
         if let Some(head) = line.strip_prefix('[') {
             finish_story(&mut stories, &mut pending);
             match parse_header(head) {
@@ -106,6 +107,7 @@ pub(crate) fn parse(text: &'static str, errors: &mut Vec<String>) -> Vec<Story> 
             }
             continue;
         }
+
         match parse_line(body) {
             Some(parsed) => {
                 let depth = (line.len() - line.trim_start().len()) / 2;
@@ -117,6 +119,7 @@ pub(crate) fn parse(text: &'static str, errors: &mut Vec<String>) -> Vec<Story> 
             None => errors.push(line.to_owned()),
         }
     }
+
     finish_story(&mut stories, &mut pending);
     stories
 }
@@ -134,7 +137,7 @@ fn nest(
     depth: usize,
 ) -> Vec<StoryLine> {
     let mut all = Vec::new();
-    while let Some((_, mut line)) = lines.next_if(|(d, _)| *d >= depth) {
+    while let Some((_, mut line)) = lines.next_if(|(indent, _)| *indent >= depth) {
         line.children = nest(lines, depth + 1);
         all.push(line);
     }
@@ -151,6 +154,7 @@ fn parse_header(text: &'static str) -> Option<Story> {
         common: 1.0,
         lines: Vec::new(),
     };
+
     for word in rest.split_whitespace() {
         let Some((key, value)) = word.split_once('=') else {
             match word {
@@ -160,6 +164,7 @@ fn parse_header(text: &'static str) -> Option<Story> {
             }
             continue;
         };
+
         let number: f64 = value.parse().ok()?;
         match key {
             "work" => story.schedule = StorySchedule::Work(number),
@@ -177,14 +182,13 @@ fn parse_header(text: &'static str) -> Option<Story> {
 }
 
 fn parse_line(mut text: &'static str) -> Option<StoryLine> {
-    let (mut times, mut chance, mut level) = ((1, 1), 1.0, None);
+    let mut times = (1, 1);
+    let mut chance = 1.0;
+    let mut level = None;
+
     loop {
-        let spaces = text.match_indices(' ').map(|(at, _)| at);
-        // A placeholder in a prefix may contain spaces.
-        let outside =
-            |at: &usize| text[..*at].matches("{{").count() == text[..*at].matches("}}").count();
-        let end = spaces.take(16).find(outside).unwrap_or(text.len());
-        let (word, rest) = (&text[..end], text[end..].trim_start());
+        let (word, rest) = split_first_word(text);
+
         match word.split_at_checked(1)? {
             ("*", range) => {
                 let (low, high) = range.split_once('-').unwrap_or((range, range));
@@ -203,6 +207,15 @@ fn parse_line(mut text: &'static str) -> Option<StoryLine> {
         }
         text = rest;
     }
+}
+
+/// Splits `text` at the first space outside a placeholder, since one in a prefix may have spaces.
+fn split_first_word(text: &str) -> (&str, &str) {
+    let is_outside =
+        |&at: &usize| text[..at].matches("{{").count() == text[..at].matches("}}").count();
+    let spaces = text.match_indices(' ').map(|(at, _)| at);
+    let end = spaces.take(16).find(is_outside).unwrap_or(text.len());
+    (&text[..end], text[end..].trim_start())
 }
 
 #[cfg(test)]

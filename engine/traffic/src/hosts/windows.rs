@@ -57,31 +57,48 @@ pub(super) fn resident_process(name: &str) -> (&str, &str) {
     }
 }
 
-/// Returns whether Sysmon and the Security log, respectively, record processes on this machine.
-fn process_logging(runner: &StoryRunner<'_>) -> (bool, bool) {
+/// The logs that record processes on a machine.
+struct ProcessLogging {
+    sysmon: bool,
+    /// The Security log.
+    audit: bool,
+}
+
+fn process_logging(runner: &StoryRunner<'_>) -> ProcessLogging {
     let kind = mix64(runner.seed ^ hash(&runner.host.name)) % 6;
-    (kind < 5, kind > 3 || runner.host.is_server())
+    ProcessLogging { sysmon: kind < 5, audit: kind > 3 || runner.host.is_server() }
 }
 
 impl Account {
     pub fn qualified_name(&self) -> String {
         format!("{}\\{}", self.domain, self.name)
     }
+}
 
-    const fn integrity(&self) -> (&'static str, &'static str) {
-        match self.level {
-            IntegrityLevel::Low => ("Low", "S-1-16-4096"),
-            IntegrityLevel::Medium => ("Medium", "S-1-16-8192"),
-            IntegrityLevel::High => ("High", "S-1-16-12288"),
-            IntegrityLevel::System => ("System", "S-1-16-16384"),
+impl IntegrityLevel {
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Low => "Low",
+            Self::Medium => "Medium",
+            Self::High => "High",
+            Self::System => "System",
+        }
+    }
+
+    const fn sid(self) -> &'static str {
+        match self {
+            Self::Low => "S-1-16-4096",
+            Self::Medium => "S-1-16-8192",
+            Self::High => "S-1-16-12288",
+            Self::System => "S-1-16-16384",
         }
     }
 }
 
 /// Formats a time as Sysmon does: `2026-03-02 09:00:00.123`.
-pub(super) fn utc(t: Timestamp) -> String {
+pub(super) fn utc(time: Timestamp) -> String {
     let mut line = Vec::with_capacity(26);
-    crate::writers::line::iso(&mut line, t);
+    crate::writers::line::iso(&mut line, time);
     String::from_utf8_lossy(&line[..23]).replace('T', " ")
 }
 
@@ -97,22 +114,25 @@ impl StoryRunner<'_> {
 
     /// Returns a process's Sysmon GUID, derived from the machine, start time and PID.
     pub fn guid(&self, process: &Process) -> String {
-        let (secs, machine) = (process.since.secs() as u32, hash(&self.host.name) as u32);
+        let secs = process.since.secs() as u32;
+        let machine = hash(&self.host.name) as u32;
         let token = mix64(u64::from(process.pid) ^ process.since.micros() as u64) as u32;
-        let (low, high) = (secs & 0xffff, secs >> 16);
+        let low = secs & 0xffff;
+        let high = secs >> 16;
         format!("{{{machine:08x}-{low:04x}-{high:04x}-{:04x}-{token:012x}}}", process.pid & 0xffff)
     }
 
-    pub fn log(&mut self, channel: &str, id: u16, data: EventData) {
-        let entry = CHANNELS.iter().find(|(word, ..)| *word == channel).unwrap_or(&CHANNELS[2]);
-        let computer = fqdn(&self.host);
-        let event = WindowsEvent { computer, channel: entry.1, provider: entry.2, id, data };
+    /// Emits an event to the log with this story keyword, or else to the System log.
+    pub fn log(&mut self, keyword: &str, id: u16, data: EventData) {
+        let &(_, channel, provider) =
+            CHANNELS.iter().find(|(word, ..)| *word == keyword).unwrap_or(&CHANNELS[2]);
+        let event = WindowsEvent { computer: fqdn(&self.host), channel, provider, id, data };
         self.emit(self.at, RecordBody::Windows(Box::new(event)));
     }
 
     /// Emits a Sysmon event if the machine runs Sysmon.
     pub fn sysmon(&mut self, id: u16, data: EventData) {
-        if process_logging(self).0 {
+        if process_logging(self).sysmon {
             let first = [("RuleName", "-".to_owned()), ("UtcTime", utc(self.at))];
             self.log("sysmon", id, first.into_iter().chain(data).collect());
         }
@@ -120,6 +140,7 @@ impl StoryRunner<'_> {
 
     /// Returns the `Subject*` fields of a Security event.
     pub fn subject(&self, account: &Account) -> EventData {
+        // SYSTEM (RID 18) is logged as the machine's account.
         let (name, domain) = if account.domain == DOMAIN || account.number != 18 {
             (account.name.to_string(), account.domain.to_string())
         } else {
@@ -141,10 +162,16 @@ pub(super) fn start(
     account: Account,
     command: String,
 ) -> Process {
-    let pid = runner.pid();
-    let (since, image) = (runner.at, image(&command));
-    let process = Process { pid, since, image, command, account, parent: parent.pid };
-    let (sysmon, audit) = process_logging(runner);
+    let process = Process {
+        pid: runner.pid(),
+        since: runner.at,
+        image: image(&command),
+        command,
+        account,
+        parent: parent.pid,
+    };
+
+    let ProcessLogging { sysmon, audit } = process_logging(runner);
     if sysmon {
         let data = sysmon_creation_fields(runner, parent, &process);
         runner.sysmon(1, data);
@@ -154,17 +181,23 @@ pub(super) fn start(
         runner.log("security", 4688, data);
     }
     if sysmon {
-        // Applications keep running, while system tools exit quickly.
-        let tool = process.image.starts_with(r"C:\Windows\System32");
-        let now = runner.at;
-        let lifetime = if tool { 1.5 } else { 900.0 };
-        runner.at = now.plus_secs(lognormal(runner.rng, lifetime, 1.0) + 2.0);
-        let mut data = process_fields(runner, &process);
-        data.push(("User", process.account.qualified_name()));
-        runner.sysmon(5, data);
-        runner.at = now;
+        log_termination(runner, &process);
     }
     process
+}
+
+/// Emits Sysmon's event for the later exit of `process`, without advancing the story's time.
+fn log_termination(runner: &mut StoryRunner<'_>, process: &Process) {
+    // Applications keep running, while system tools exit quickly.
+    let tool = process.image.starts_with(r"C:\Windows\System32");
+    let now = runner.at;
+    let lifetime = if tool { 1.5 } else { 900.0 };
+    runner.at = now.plus_secs(lognormal(runner.rng, lifetime, 1.0) + 2.0);
+
+    let mut data = process_fields(runner, process);
+    data.push(("User", process.account.qualified_name()));
+    runner.sysmon(5, data);
+    runner.at = now;
 }
 
 fn sysmon_creation_fields(
@@ -173,11 +206,11 @@ fn sysmon_creation_fields(
     process: &Process,
 ) -> EventData {
     let account = &process.account;
-    let [version, description, product, company, original] =
+    let programs::VersionResource { version, description, product, company, original } =
         programs::version_resource(&process.image);
-    let digest = |kind: &str, n| {
+    let digest = |kind: &str, digits| {
         let mut rng = Rng::fork(hash(&process.image), kind);
-        names::hex(&mut rng, n).to_ascii_uppercase()
+        names::hex(&mut rng, digits).to_ascii_uppercase()
     };
     let home = match account.level {
         IntegrityLevel::System | IntegrityLevel::High => r"C:\Windows\system32\".to_owned(),
@@ -186,6 +219,7 @@ fn sysmon_creation_fields(
     let session = if account.domain == DOMAIN { "1" } else { "0" };
     let logon_guid =
         format!("{{{:08x}-0000-0000-0000-{:012x}}}", runner.key() as u32, account.logon);
+
     vec![
         ("ProcessGuid", runner.guid(process)),
         ("ProcessId", process.pid.to_string()),
@@ -201,7 +235,7 @@ fn sysmon_creation_fields(
         ("LogonGuid", logon_guid),
         ("LogonId", format!("{:#x}", account.logon)),
         ("TerminalSessionId", session.to_owned()),
-        ("IntegrityLevel", account.integrity().0.to_owned()),
+        ("IntegrityLevel", account.level.name().to_owned()),
         ("Hashes", format!("SHA256={},IMPHASH={}", digest("sha256", 64), digest("imphash", 32))),
         ("ParentProcessGuid", runner.guid(parent)),
         ("ParentProcessId", parent.pid.to_string()),
@@ -216,16 +250,20 @@ fn audit_creation_fields(
     parent: &Process,
     process: &Process,
 ) -> EventData {
-    let (account, creator) = (&process.account, &parent.account);
-    let other = account.name != creator.name;
+    let account = &process.account;
+    let creator = &parent.account;
+    let changes_account = account.name != creator.name;
     let mut data = runner.subject(creator);
+
     // The token elevation type: full, limited or default.
     let token = match account.level {
         IntegrityLevel::High => "%%1937",
         IntegrityLevel::Medium if account.name.starts_with("adm-") => "%%1938",
         _ => "%%1936",
     };
-    let target = |value: &str, none: &str| if other { value.to_owned() } else { none.to_owned() };
+    let target =
+        |value: &str, none: &str| if changes_account { value.to_owned() } else { none.to_owned() };
+
     data.extend([
         ("NewProcessId", format!("{:#x}", process.pid)),
         ("NewProcessName", process.image.clone()),
@@ -237,7 +275,7 @@ fn audit_creation_fields(
         ("TargetDomainName", target(&account.domain, "-")),
         ("TargetLogonId", target(&format!("{:#x}", account.logon), "0x0")),
         ("ParentProcessName", parent.image.clone()),
-        ("MandatoryLabel", account.integrity().1.to_owned()),
+        ("MandatoryLabel", account.level.sid().to_owned()),
     ]);
     data
 }

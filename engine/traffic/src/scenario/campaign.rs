@@ -168,12 +168,12 @@ impl CampaignKind {
             (Self::Scan(shape), "slow", None) => *shape = ScanShape::Slow,
             (Self::BruteForce { sources, .. }, "distributed", None) => *sources = 24,
             (Self::BruteForce { success, .. }, "success", None) => *success = true,
-            (Self::BruteForce { sources, .. }, "sources", Some(v)) => {
-                *sources = parse_value(v, "an integer")?;
+            (Self::BruteForce { sources, .. }, "sources", Some(value)) => {
+                *sources = parse_value(value, "an integer")?;
             }
-            (Self::Beacon { period, .. }, "period", Some(v)) => *period = parse_seconds(v)?,
-            (Self::Beacon { jitter, .. }, "jitter", Some(v)) => {
-                *jitter = parse_value(v, "a number")?;
+            (Self::Beacon { period, .. }, "period", Some(value)) => *period = parse_seconds(value)?,
+            (Self::Beacon { jitter, .. }, "jitter", Some(value)) => {
+                *jitter = parse_value(value, "a number")?;
             }
             (Self::DnsTunnel(record), "txt", None) => *record = TunnelRecord::Txt,
             (Self::DnsTunnel(record), "null", None) => *record = TunnelRecord::Null,
@@ -181,8 +181,11 @@ impl CampaignKind {
             (Self::DnsTunnel(record), "mixed", None) => *record = TunnelRecord::Mixed,
             (Self::Exfiltration { slow }, "slow", None) => *slow = true,
             _ => {
-                let (kind, known) = (self.name(), self.options());
-                return Err(Error::Option { kind, option: key.into(), known });
+                return Err(Error::Option {
+                    kind: self.name(),
+                    option: key.into(),
+                    known: self.options(),
+                });
             }
         }
         Ok(())
@@ -204,6 +207,7 @@ impl Campaign {
         if let Some(duration) = self.duration {
             check_range("campaign duration", duration, 1.0, f64::MAX)?;
         }
+
         match self.kind {
             CampaignKind::BruteForce { sources, .. } => {
                 check_range("sources", f64::from(sources), 1.0, 256.0)
@@ -223,16 +227,18 @@ impl std::str::FromStr for Campaign {
     fn from_str(text: &str) -> Result<Self, Error> {
         let (name, items) = text.split_once(':').unwrap_or((text, ""));
         let kind = CampaignKind::parse(name).ok_or_else(|| Error::Campaign(name.into()))?;
+
         let mut campaign = Self::new(kind);
-        for item in items.split(',').map(str::trim).filter(|i| !i.is_empty()) {
+        for item in items.split(',').map(str::trim).filter(|item| !item.is_empty()) {
             match item.split_once('=') {
-                Some(("start", v)) => campaign.start = Some(parse_seconds(v)?),
-                Some(("duration", v)) => campaign.duration = Some(parse_seconds(v)?),
-                Some(("intensity", v)) => campaign.intensity = parse_value(v, "a number")?,
-                Some((key, v)) => campaign.kind.set(key, Some(v))?,
+                Some(("start", value)) => campaign.start = Some(parse_seconds(value)?),
+                Some(("duration", value)) => campaign.duration = Some(parse_seconds(value)?),
+                Some(("intensity", value)) => campaign.intensity = parse_value(value, "a number")?,
+                Some((key, value)) => campaign.kind.set(key, Some(value))?,
                 None => campaign.kind.set(item, None)?,
             }
         }
+
         campaign.validate()?;
         Ok(campaign)
     }

@@ -16,7 +16,7 @@ use crate::scenario::{Error, Scenario};
 use domain::Timestamp;
 use domain::entropy::Rng;
 use runner::Runner;
-use staff::{Staff, Subject};
+use staff::{Hours, Staff, Subject};
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -103,7 +103,8 @@ impl ServiceTraffic {
 
     /// Adds one day's runs for the account in `seat`, or for the company.
     fn plan(&mut self, seat: Option<usize>, day: i64) {
-        let (seed, subject) = (self.staff.seed, self.staff.subject(seat, day));
+        let seed = self.staff.seed;
+        let subject = self.staff.subject(seat, day);
         for (index, story) in self.stories.iter().enumerate() {
             if story.schedule == StorySchedule::Campaign || !subject.matches(&story.selectors) {
                 continue;
@@ -112,11 +113,13 @@ impl ServiceTraffic {
             if !Rng::fork(seed, &key).chance(story.share) {
                 continue;
             }
+
             let is_scaled = story.selectors.contains(&"per-100");
             let scale = if is_scaled { self.staff.size as f64 / 100.0 } else { 1.0 };
             let mut rng = Rng::fork(seed, &format!("{key} {day}"));
             for hour in start_hours(story.schedule, scale, &subject, day, &mut rng) {
-                let (time, seed) = (at(day, hour), rng.next_u64());
+                let time = at(day, hour);
+                let seed = rng.next_u64();
                 if time >= self.start.plus_secs(-LEAD) {
                     self.agenda.push(Reverse(Run { time, story: index, seat, day, seed }));
                 }
@@ -133,16 +136,19 @@ fn start_hours(
     day: i64,
     rng: &mut Rng,
 ) -> Vec<f64> {
-    let mut poisson = |(from, to): (f64, f64), per_hour: f64| -> Vec<f64> {
+    let mut poisson = |Hours { from, to }, per_hour: f64| -> Vec<f64> {
         let next = |hour: &f64| Some(hour + rng.exponential(1.0 / (per_hour * scale)));
         std::iter::successors(Some(from), next).skip(1).take_while(|hour| *hour < to).collect()
     };
+
     match (schedule, subject.work, subject.awake) {
-        (StorySchedule::Work(n), Some(work), _) => poisson(work, n / 8.5),
-        (StorySchedule::Any(n), _, Some((from, to))) => poisson((from, to), n / (to - from)),
-        (StorySchedule::Day(n), ..) => {
+        (StorySchedule::Work(times), Some(work), _) => poisson(work, times / 8.5),
+        (StorySchedule::Any(times), _, Some(awake)) => {
+            poisson(awake, times / (awake.to - awake.from))
+        }
+        (StorySchedule::Day(times), ..) => {
             // The activity level of a weekday adds up to 9.25 hours.
-            let mut hours = poisson((0.0, 24.0), n / 9.25);
+            let mut hours = poisson(Hours::WHOLE_DAY, times / 9.25);
             hours.retain(|hour| rng.chance(calendar::activity_level(at(day, *hour))));
             hours
         }
@@ -150,7 +156,7 @@ fn start_hours(
             (0..(86_400.0 / secs) as u32).map(|i| f64::from(i) * secs / 3_600.0).collect()
         }
         (StorySchedule::Daily(hour), ..) => vec![hour],
-        (StorySchedule::Logon, Some((from, _)), _) => vec![from],
+        (StorySchedule::Logon, Some(work), _) => vec![work.from],
         _ => Vec::new(),
     }
 }
@@ -160,9 +166,12 @@ impl Iterator for ServiceTraffic {
 
     fn next(&mut self) -> Option<ServiceRecord> {
         loop {
+            // No new record can precede the next run, or the next day that is yet to be planned.
             let unplanned = at(self.day, EARLIEST_HOUR);
-            let due = self.agenda.peek().map_or(unplanned, |run| run.0.time.min(unplanned));
-            if self.pending.peek().is_some_and(|record| record.0.time < due.min(self.end)) {
+            let due = self.agenda.peek().map_or(unplanned, |Reverse(run)| run.time.min(unplanned));
+            let settled_until = due.min(self.end);
+
+            if self.pending.peek().is_some_and(|Reverse(record)| record.time < settled_until) {
                 let Reverse(record) = self.pending.pop()?;
                 if record.time >= self.start {
                     return Some(record);

@@ -67,8 +67,11 @@ impl Scope<'_> {
 
     fn value(&mut self, name: &str) -> Option<String> {
         if let Some((variable, default)) = name.split_once(':').filter(|_| !name.contains('|')) {
-            return Some(self.get(variable).filter(|it| !it.is_empty()).unwrap_or(default).into());
+            return Some(
+                self.get(variable).filter(|value| !value.is_empty()).unwrap_or(default).into(),
+            );
         }
+
         let (name, mut rng) = match name.rsplit_once(" per ") {
             Some((name, keys)) => (name, self.stable_rng(name, keys)),
             None => (name, Rng::new(self.rng.next_u64())),
@@ -92,20 +95,24 @@ impl Scope<'_> {
 
     fn random(&self, name: &str, rng: &mut Rng) -> Option<String> {
         if name.contains('|') {
-            return rng.pick(&name.split('|').collect::<Vec<_>>()).map(|it| (*it).to_owned());
+            return rng
+                .pick(&name.split('|').collect::<Vec<_>>())
+                .map(|choice| (*choice).to_owned());
         }
         if let Some((low, high)) = name.split_once('-') {
             return Some(between(rng, low.parse().ok()?, high.parse().ok()?).to_string());
         }
+
         match name {
             "guid" => {
-                let [a, b, c, d, e] = [8, 4, 3, 3, 12].map(|n| names::hex(rng, n));
-                Some(format!("{a}-{b}-4{c}-a{d}-{e}"))
+                let mut hex = |digits| names::hex(rng, digits);
+                Some(format!("{}-{}-4{}-a{}-{}", hex(8), hex(4), hex(3), hex(3), hex(12)))
             }
             "colleague" => Some(self.staff.name(rng.below(self.staff.size), self.day)),
             "typo" => Some(names::typo(rng, self.get("user")?)),
             _ => ALPHABETS.iter().find_map(|(prefix, alphabet)| {
-                Some(names::letters(rng, alphabet, name.strip_prefix(prefix)?.parse().ok()?))
+                let length = name.strip_prefix(prefix)?.parse().ok()?;
+                Some(names::letters(rng, alphabet, length))
             }),
         }
     }

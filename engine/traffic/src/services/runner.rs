@@ -21,7 +21,7 @@
 
 use super::ServiceRecord;
 use super::placeholders::Scope;
-use super::staff::Staff;
+use super::staff::{Hours, Staff};
 use crate::calendar::at;
 use crate::distributions::between;
 use crate::hosts::story::{StepKind, Story, StoryLine};
@@ -71,13 +71,15 @@ impl<'a> Runner<'a> {
         }
     }
 
+    /// Runs `line` as often as its `*` prefix says, if its `!` condition holds.
     fn repeat(&mut self, line: &StoryLine) {
         let holds = |condition: &str| match condition.strip_prefix('-') {
             Some(name) => self.scope.get(name).is_none_or(str::is_empty),
             None => self.scope.get(condition).is_some_and(|value| !value.is_empty()),
         };
         if line.level.is_none_or(holds) {
-            for _ in 0..between(&mut self.scope.rng, line.times.0, line.times.1) {
+            let (min, max) = line.times;
+            for _ in 0..between(&mut self.scope.rng, min, max) {
                 self.step(line);
             }
         }
@@ -87,6 +89,7 @@ impl<'a> Runner<'a> {
         let StepKind::Action(verb) = line.kind else {
             return self.scope.expand(line.text, &mut self.line);
         };
+
         let outer = self.scope.variables.len();
         match verb {
             "set" => self.bind(&[], line.text),
@@ -100,7 +103,8 @@ impl<'a> Runner<'a> {
                 self.wait(low.parse().unwrap_or(0.0), high.parse().unwrap_or(0.0));
             }
             "write" => {
-                let (time, text) = (self.scope.now, std::mem::take(&mut self.line));
+                let time = self.scope.now;
+                let text = std::mem::take(&mut self.line);
                 self.records.push(ServiceRecord { time, log: line.text, line: text });
                 self.wait(0.005, 0.2);
             }
@@ -144,14 +148,17 @@ impl<'a> Runner<'a> {
                 self.scope.variables.push((name, value));
             }
         }
+
         self.scope.variables.extend(parameters.map(|name| (name, String::new())));
     }
 
+    /// Runs one child of `line`, with their chances as weights.
     fn choose(&mut self, line: &StoryLine) {
         let unit = match (line.text.strip_prefix("per "), line.children.first()) {
             (Some(keys), Some(first)) => self.scope.stable_rng(first.text, keys).unit(),
             _ => self.scope.rng.unit(),
         };
+
         let mut rest = unit * line.children.iter().map(|child| child.chance).sum::<f64>();
         let chosen = line.children.iter().find(|child| {
             rest -= child.chance;
@@ -166,11 +173,12 @@ impl<'a> Runner<'a> {
     fn switch_account(&mut self, flag: &str) -> bool {
         let Scope { staff, day, now, .. } = self.scope;
         let first = self.scope.rng.below(staff.size);
-        let is_now = |(from, to): (f64, f64)| (at(day, from)..at(day, to)).contains(&now);
+        let is_now = |work: Hours| (at(day, work.from)..at(day, work.to)).contains(&now);
         let found = (first..first + staff.size.min(MAX_CANDIDATES))
             .map(|seat| staff.subject(Some(seat % staff.size), day))
             .find(|subject| subject.matches(&[flag]) && subject.work.is_some_and(is_now));
         let Some(colleague) = found else { return false };
+
         let subject = self.scope.get("user").unwrap_or_default().to_owned();
         self.scope.variables.push(("subject", subject));
         self.scope.variables.extend(colleague.variables);

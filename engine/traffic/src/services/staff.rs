@@ -16,20 +16,33 @@ pub(super) struct Staff {
     first_week: i64,
 }
 
+/// A span of time, in hours since midnight.
+#[derive(Clone, Copy)]
+pub(super) struct Hours {
+    pub from: f64,
+    pub to: f64,
+}
+
+impl Hours {
+    pub(super) const WHOLE_DAY: Self = Self { from: 0.0, to: 24.0 };
+}
+
 /// An account, or the company itself, on one day.
 pub(super) struct Subject {
     /// Variables for the stories. A flag is empty if it does not apply.
     pub variables: Vec<(&'static str, String)>,
     /// The first and last hour of work, in UTC.
-    pub work: Option<(f64, f64)>,
+    pub work: Option<Hours>,
     /// The first and last hour of any activity, in UTC.
-    pub awake: Option<(f64, f64)>,
+    pub awake: Option<Hours>,
 }
 
 impl Subject {
     /// Returns whether all of `flags` apply.
     pub(super) fn matches(&self, flags: &[&str]) -> bool {
-        flags.iter().all(|flag| self.variables.iter().any(|(k, v)| k == flag && !v.is_empty()))
+        flags.iter().all(|flag| {
+            self.variables.iter().any(|(name, value)| name == flag && !value.is_empty())
+        })
     }
 }
 
@@ -47,7 +60,8 @@ impl Staff {
     /// Returns the account name in `seat` on `day`.
     pub(super) fn name(&self, seat: usize, day: i64) -> String {
         let offset = 1 + Rng::fork(self.seed, &format!("tenure {seat}")).below(TENURE as usize);
-        let weeks = week_and_weekday(day).0 - self.first_week + offset as i64;
+        let (week, _) = week_and_weekday(day);
+        let weeks = week - self.first_week + offset as i64;
         names::user(seat + self.size * (weeks / TENURE) as usize).to_string()
     }
 
@@ -55,12 +69,15 @@ impl Staff {
     pub(super) fn subject(&self, seat: Option<usize>, day: i64) -> Subject {
         let Some(seat) = seat else {
             let variables = ["company", "per-100"].map(|flag| (flag, "yes".to_owned())).into();
-            return Subject { variables, work: None, awake: Some((0.0, 24.0)) };
+            return Subject { variables, work: None, awake: Some(Hours::WHOLE_DAY) };
         };
-        let (user, successor) = (self.name(seat, day), self.name(seat, day + 3));
+
+        let user = self.name(seat, day);
+        let successor = self.name(seat, day + 3);
         let (week, weekday) = week_and_weekday(day);
         let is_sales = matches!(seat % 10, 4 | 5);
         let place = self.place(&user, is_sales, day);
+
         let flags = [
             ("person", true),
             ("it", seat.is_multiple_of(40)),
@@ -71,23 +88,26 @@ impl Staff {
             ("joiner", weekday == 0 && self.name(seat, day - 1) != user),
             ("leaver", weekday == 4 && successor != user),
         ];
-        let places = ["office", "home", "near", "west", "east"].map(|it| (it, it == place));
+        let places = ["office", "home", "near", "west", "east"].map(|name| (name, name == place));
         let flag = |(name, on)| (name, if on { "yes" } else { "" }.to_owned());
         let mut variables: Vec<_> = flags.into_iter().chain(places).map(flag).collect();
+
         // A leaver's account is disabled on Friday afternoon.
         let last_hour = if successor == user { f64::MAX } else { 16.0 };
         let is_absent = place == "flight" || (successor != user && weekday > 4);
         let hours = WorkSchedule::random(&mut Rng::fork(self.seed, &user)).hours(day);
         variables.extend([("user", user), ("successor", successor), ("week", week.to_string())]);
+
         let shift = match place {
             "west" => 5.0,
             "east" => -8.0,
             _ => 0.0,
         };
-        let in_utc = |(from, to): (f64, f64)| {
-            (!is_absent).then_some((from + shift, last_hour.min(to + shift)))
+        let in_utc = |from: f64, to: f64| {
+            (!is_absent).then_some(Hours { from: from + shift, to: last_hour.min(to + shift) })
         };
-        Subject { variables, work: hours.and_then(in_utc), awake: in_utc((6.5, 23.0)) }
+        let work = hours.and_then(|(from, to)| in_utc(from, to));
+        Subject { variables, work, awake: in_utc(6.5, 23.0) }
     }
 
     /// Returns the whereabouts of `user` on `day`. A trip overseas has a day of flight at each end.
@@ -104,6 +124,7 @@ impl Staff {
                 _ => {}
             }
         }
+
         let office_share = Rng::fork(self.seed, &format!("office {user}")).range(-0.1, 1.1);
         let commutes = Rng::fork(self.seed, &format!("office {user} {day}")).chance(office_share);
         if commutes && !calendar::is_weekend(day) { "office" } else { "home" }

@@ -26,6 +26,7 @@ impl Writer for Audit {
         let RecordBody::Audit(event) = &record.body else { return Ok(0) };
         let number = self.serials.entry(event.host.clone()).or_insert(200);
         *number += 1;
+
         for (kind, text) in &event.lines {
             let line = &mut self.line;
             line.clear();

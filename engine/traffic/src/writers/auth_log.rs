@@ -58,7 +58,7 @@ fn program(event: &AuthEvent) -> &'static str {
     }
 }
 
-fn header(line: &mut Vec<u8>, rfc: SyslogFormat, t: Timestamp, auth: &Auth) {
+fn header(line: &mut Vec<u8>, rfc: SyslogFormat, time: Timestamp, auth: &Auth) {
     const MONTHS: [&[u8]; 12] = [
         b"Jan ", b"Feb ", b"Mar ", b"Apr ", b"May ", b"Jun ", b"Jul ", b"Aug ", b"Sep ", b"Oct ",
         b"Nov ", b"Dec ",
@@ -66,24 +66,26 @@ fn header(line: &mut Vec<u8>, rfc: SyslogFormat, t: Timestamp, auth: &Auth) {
     let program = program(&auth.event).as_bytes();
     if rfc == SyslogFormat::Rfc5424 {
         // Facility 10 (authpriv) with severity 6 (info), or 5 (notice) for PAM failures and sudo.
-        let failed = matches!(auth.event, AuthEvent::PamFailure { .. } | AuthEvent::Sudo { .. });
-        line.extend_from_slice(if failed { b"<85>1 " } else { b"<86>1 " });
-        iso(line, t);
+        let is_notice = matches!(auth.event, AuthEvent::PamFailure { .. } | AuthEvent::Sudo { .. });
+        line.extend_from_slice(if is_notice { b"<85>1 " } else { b"<86>1 " });
+        iso(line, time);
         put(line, &[b"Z ", auth.host.as_bytes(), b" ", program, b" "]);
         int(line, auth.pid.into());
         line.extend_from_slice(b" - - ");
         return;
     }
-    let c = CivilTime::from_timestamp(t);
-    line.extend_from_slice(MONTHS[(c.month as usize + 11) % 12]);
-    if c.day < 10 {
+
+    let civil = CivilTime::from_timestamp(time);
+    line.extend_from_slice(MONTHS[(civil.month as usize + 11) % 12]);
+    if civil.day < 10 {
         line.push(b' ');
     }
-    int(line, c.day.into());
-    for (before, n) in [(b' ', c.hour), (b':', c.minute), (b':', c.second)] {
+    int(line, civil.day.into());
+    for (before, n) in [(b' ', civil.hour), (b':', civil.minute), (b':', civil.second)] {
         line.push(before);
         padded(line, n.into(), 2);
     }
+
     put(line, &[b" ", auth.host.as_bytes(), b" ", program]);
     // sudo's own line has no PID.
     if !matches!(auth.event, AuthEvent::Sudo { .. }) {
@@ -94,7 +96,8 @@ fn header(line: &mut Vec<u8>, rfc: SyslogFormat, t: Timestamp, auth: &Auth) {
     line.extend_from_slice(b": ");
 }
 
-fn from(line: &mut Vec<u8>, (addr, port): (IpAddr, u16)) {
+fn endpoint(line: &mut Vec<u8>, peer: (IpAddr, u16)) {
+    let (addr, port) = peer;
     ip(line, addr);
     line.extend_from_slice(b" port ");
     int(line, port.into());
@@ -106,7 +109,7 @@ fn message(line: &mut Vec<u8>, auth: &Auth) {
         AuthEvent::Failed { from: peer, invalid } => {
             let unknown: &[u8] = if *invalid { b"invalid user " } else { b"" };
             put(line, &[b"Failed password for ", unknown, user, b" from "]);
-            from(line, *peer);
+            endpoint(line, *peer);
             line.extend_from_slice(b" ssh2");
         }
         AuthEvent::PamFailure { from: peer, invalid } => {
@@ -125,12 +128,12 @@ fn message(line: &mut Vec<u8>, auth: &Auth) {
         }
         AuthEvent::InvalidUser { from: peer } => {
             put(line, &[b"Invalid user ", user, b" from "]);
-            from(line, *peer);
+            endpoint(line, *peer);
         }
         AuthEvent::Accepted { from: peer, key } => {
             let method: &[u8] = if key.is_some() { b"publickey" } else { b"password" };
             put(line, &[b"Accepted ", method, b" for ", user, b" from "]);
-            from(line, *peer);
+            endpoint(line, *peer);
             line.extend_from_slice(b" ssh2");
             if let Some(key) = key {
                 line.extend_from_slice(b": ED25519 SHA256:");
@@ -144,7 +147,7 @@ fn message(line: &mut Vec<u8>, auth: &Auth) {
         AuthEvent::Closed { from: peer, invalid } => {
             let kind: &[u8] = if *invalid { b"invalid" } else { b"authenticating" };
             put(line, &[b"Connection closed by ", kind, b" user ", user, b" "]);
-            from(line, *peer);
+            endpoint(line, *peer);
             line.extend_from_slice(b" [preauth]");
         }
         AuthEvent::Opened { program, uid } => {

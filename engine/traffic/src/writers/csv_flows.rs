@@ -29,46 +29,53 @@ impl Writer for CsvFlows {
         record: &TrafficRecord,
         labels: &[Label],
     ) -> io::Result<u64> {
-        let RecordBody::Conn(c) = &record.body else { return Ok(0) };
+        let RecordBody::Conn(conn) = &record.body else { return Ok(0) };
         let line = &mut self.line;
         line.clear();
+
         micros(line, record.time.micros());
         line.push(b',');
-        base62(line, b'C', c.id.uid);
-        for (addr, port) in [(c.id.orig, c.id.orig_port), (c.id.resp, c.id.resp_port)] {
+        base62(line, b'C', conn.id.uid);
+        for (addr, port) in [(conn.id.orig, conn.id.orig_port), (conn.id.resp, conn.id.resp_port)] {
             line.push(b',');
             ip(line, addr);
             line.push(b',');
             int(line, port.into());
         }
-        put(line, &[b",", c.id.protocol.name().as_bytes(), b","]);
+        put(line, &[b",", conn.id.protocol.name().as_bytes(), b","]);
+
         // A set of services is comma-separated, so it must be quoted.
-        match c.service {
-            Some(s) if s.contains(',') => super::line::json(line, s),
-            Some(s) => line.extend_from_slice(s.as_bytes()),
+        match conn.service {
+            Some(service) if service.contains(',') => super::line::json(line, service),
+            Some(service) => line.extend_from_slice(service.as_bytes()),
             None => {}
         }
+
         line.push(b',');
-        if let Some(duration) = c.duration {
+        if let Some(duration) = conn.duration {
             seconds(line, duration);
         }
-        for bytes in [c.orig_bytes, c.resp_bytes] {
+        for bytes in [conn.orig_bytes, conn.resp_bytes] {
             line.push(b',');
-            if let Some(n) = bytes {
-                int(line, n);
+            if let Some(count) = bytes {
+                int(line, count);
             }
         }
-        put(line, &[b",", c.state.name().as_bytes()]);
-        for addr in [c.id.orig, c.id.resp] {
+
+        put(line, &[b",", conn.state.name().as_bytes()]);
+        for addr in [conn.id.orig, conn.id.resp] {
             line.extend_from_slice(if is_local(addr) { b",T" } else { b",F" });
         }
-        put(line, &[b",0,", c.history.as_bytes()]);
-        for n in [c.orig_packets, c.orig_ip_bytes, c.resp_packets, c.resp_ip_bytes] {
+        put(line, &[b",0,", conn.history.as_bytes()]);
+        for count in [conn.orig_packets, conn.orig_ip_bytes, conn.resp_packets, conn.resp_ip_bytes]
+        {
             line.push(b',');
-            int(line, n);
+            int(line, count);
         }
-        let (class, name) = ground_truth(record, labels);
-        put(line, &[b",", class.as_bytes(), b",", name.unwrap_or("-").as_bytes(), b"\n"]);
+
+        let truth = ground_truth(record, labels);
+        let campaign = truth.campaign.unwrap_or("-");
+        put(line, &[b",", truth.class.as_bytes(), b",", campaign.as_bytes(), b"\n"]);
         out.write_all(line).map(|()| 1)
     }
 }

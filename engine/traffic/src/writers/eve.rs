@@ -23,34 +23,39 @@ impl Eve {
         Self { labelled, line: Vec::with_capacity(1_024) }
     }
 
+    /// Writes one event of type `kind`. `fill` adds its details after the common fields.
     fn put(
         &mut self,
         out: &mut dyn Write,
-        (record, labels): (&TrafficRecord, &[Label]),
+        record: &TrafficRecord,
+        labels: &[Label],
         kind: &str,
         fill: impl FnOnce(&mut JsonObject),
     ) -> io::Result<u64> {
         let Some(id) = record.body.conn_id() else { return Ok(0) };
-        let mut o = JsonObject::new(std::mem::take(&mut self.line));
-        stamp(o.key("timestamp"), record.time);
+        let mut object = JsonObject::new(std::mem::take(&mut self.line));
+        stamp(object.key("timestamp"), record.time);
         // Suricata's flow IDs have 53 bits, so that JavaScript can represent them.
-        o.int("flow_id", id.uid.high >> 11);
-        o.str("in_iface", "eth0");
-        o.str("event_type", kind);
-        o.ip("src_ip", id.orig);
+        object.int("flow_id", id.uid.high >> 11);
+        object.str("in_iface", "eth0");
+        object.str("event_type", kind);
+
+        object.ip("src_ip", id.orig);
         if id.protocol != Protocol::Icmp {
-            o.int("src_port", id.orig_port.into());
+            object.int("src_port", id.orig_port.into());
         }
-        o.ip("dest_ip", id.resp);
+        object.ip("dest_ip", id.resp);
         if id.protocol != Protocol::Icmp {
-            o.int("dest_port", id.resp_port.into());
+            object.int("dest_port", id.resp_port.into());
         }
-        o.str("proto", proto(id));
-        fill(&mut o);
+        object.str("proto", proto(id));
+
+        fill(&mut object);
         if self.labelled {
-            o.label(ground_truth(record, labels));
+            object.label(ground_truth(record, labels));
         }
-        self.line = o.finish();
+
+        self.line = object.finish();
         out.write_all(&self.line).map(|()| 1)
     }
 }
@@ -64,9 +69,9 @@ const fn proto(id: &ConnId) -> &'static str {
     }
 }
 
-fn stamp(line: &mut Vec<u8>, t: Timestamp) {
+fn stamp(line: &mut Vec<u8>, time: Timestamp) {
     line.push(b'"');
-    iso(line, t);
+    iso(line, time);
     line.extend_from_slice(b"+0000\"");
 }
 
@@ -77,139 +82,145 @@ impl Writer for Eve {
         record: &TrafficRecord,
         labels: &[Label],
     ) -> io::Result<u64> {
-        let context = (record, labels);
+        let mut put =
+            |kind, fill: &dyn Fn(&mut JsonObject)| self.put(out, record, labels, kind, fill);
         match &record.body {
-            RecordBody::Conn(c) => self.put(out, context, "flow", |o| flow(o, record.time, c)),
-            RecordBody::Dns(d) => {
-                let mut lines = self.put(out, context, "dns", |o| query(o, d))?;
-                if d.rcode.is_some() {
-                    lines += self.put(out, context, "dns", |o| answer(o, d))?;
+            RecordBody::Conn(conn) => put("flow", &|object| flow(object, record.time, conn)),
+            RecordBody::Dns(dns) => {
+                let mut lines = put("dns", &|object| query(object, dns))?;
+                if dns.rcode.is_some() {
+                    lines += put("dns", &|object| answer(object, dns))?;
                 }
                 Ok(lines)
             }
-            RecordBody::Http(h) => self.put(out, context, "http", |o| http(o, h)),
-            RecordBody::Ssl(s) => self.put(out, context, "tls", |o| tls(o, s)),
-            RecordBody::Ssh(s) => self.put(out, context, "ssh", |o| ssh(o, s)),
+            RecordBody::Http(request) => put("http", &|object| http(object, request)),
+            RecordBody::Ssl(session) => put("tls", &|object| tls(object, session)),
+            RecordBody::Ssh(session) => put("ssh", &|object| ssh(object, session)),
             RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => Ok(0),
         }
     }
 }
 
-fn flow(o: &mut JsonObject, t: Timestamp, c: &Conn) {
-    let app = match c.service {
+fn flow(object: &mut JsonObject, time: Timestamp, conn: &Conn) {
+    let app = match conn.service {
         Some("ssl") => Some("tls"),
-        Some(s) if s.contains("smb") => Some("smb"),
-        Some(s) if s.starts_with("krb") => Some("krb5"),
+        Some(service) if service.contains("smb") => Some("smb"),
+        Some(service) if service.starts_with("krb") => Some("krb5"),
         Some("rdp,ssl") => Some("rdp"),
         Some("ldap_tcp") => Some("ldap"),
-        Some(s) if s.contains(',') => Some("failed"),
-        Some(s) => Some(s),
-        None => (c.resp_packets > 0 && c.id.protocol != Protocol::Icmp).then_some("failed"),
+        Some(service) if service.contains(',') => Some("failed"),
+        Some(service) => Some(service),
+        None => (conn.resp_packets > 0 && conn.id.protocol != Protocol::Icmp).then_some("failed"),
     };
-    o.opt("app_proto", app);
-    o.nest("flow");
-    o.int("pkts_toserver", c.orig_packets);
-    o.int("pkts_toclient", c.resp_packets);
+    object.opt("app_proto", app);
+
+    object.nest("flow");
+    object.int("pkts_toserver", conn.orig_packets);
+    object.int("pkts_toclient", conn.resp_packets);
     // Suricata counts whole frames.
-    o.int("bytes_toserver", c.orig_ip_bytes + 14 * c.orig_packets);
-    o.int("bytes_toclient", c.resp_ip_bytes + 14 * c.resp_packets);
-    let duration = c.duration.unwrap_or(0.0);
-    stamp(o.key("start"), t);
-    stamp(o.key("end"), t.plus_secs(duration));
-    o.int("age", duration as u64);
+    object.int("bytes_toserver", conn.orig_ip_bytes + 14 * conn.orig_packets);
+    object.int("bytes_toclient", conn.resp_ip_bytes + 14 * conn.resp_packets);
+
+    let duration = conn.duration.unwrap_or(0.0);
+    stamp(object.key("start"), time);
+    stamp(object.key("end"), time.plus_secs(duration));
+    object.int("age", duration as u64);
+
     use ConnState::{REJ, RSTO, RSTOS0, RSTR, SF};
-    let state = match c.state {
-        SF | RSTO | RSTR | REJ | RSTOS0 if c.id.protocol == Protocol::Tcp => "closed",
-        _ if c.resp_packets > 0 => "established",
+    let state = match conn.state {
+        SF | RSTO | RSTR | REJ | RSTOS0 if conn.id.protocol == Protocol::Tcp => "closed",
+        _ if conn.resp_packets > 0 => "established",
         _ => "new",
     };
-    o.str("state", state);
-    o.str("reason", "timeout");
-    o.bool("alerted", false);
-    o.close();
+    object.str("state", state);
+    object.str("reason", "timeout");
+    object.bool("alerted", false);
+    object.close();
 }
 
-fn query(o: &mut JsonObject, d: &Dns) {
-    o.nest("dns");
-    o.str("type", "query");
-    o.int("id", d.trans_id.into());
-    o.str("rrname", &d.query);
-    o.str("rrtype", d.qtype.name());
-    o.int("tx_id", 0);
-    o.close();
+fn query(object: &mut JsonObject, dns: &Dns) {
+    object.nest("dns");
+    object.str("type", "query");
+    object.int("id", dns.trans_id.into());
+    object.str("rrname", &dns.query);
+    object.str("rrtype", dns.qtype.name());
+    object.int("tx_id", 0);
+    object.close();
 }
 
-fn answer(o: &mut JsonObject, d: &Dns) {
-    o.nest("dns");
-    o.int("version", 2);
-    o.str("type", "answer");
-    o.int("id", d.trans_id.into());
-    o.str("flags", "8180");
-    o.bool("qr", true);
-    o.bool("rd", true);
-    o.bool("ra", true);
-    o.str("rrname", &d.query);
-    o.str("rrtype", d.qtype.name());
-    o.opt("rcode", d.rcode.map(|r| r.name()));
-    if !d.answers.is_empty() {
-        list(o.key("answers"), &d.answers, |line, a| {
-            let mut one = JsonObject::new(Vec::with_capacity(128));
-            one.str("rrname", &d.query);
-            let is_alias = d.qtype == QType::A && a.parse::<std::net::IpAddr>().is_err();
-            one.str("rrtype", if is_alias { "CNAME" } else { d.qtype.name() });
-            one.int("ttl", d.ttl as u64);
-            one.str("rdata", a);
-            one.close();
-            line.extend_from_slice(&one.line);
+fn answer(object: &mut JsonObject, dns: &Dns) {
+    object.nest("dns");
+    object.int("version", 2);
+    object.str("type", "answer");
+    object.int("id", dns.trans_id.into());
+    object.str("flags", "8180");
+    object.bool("qr", true);
+    object.bool("rd", true);
+    object.bool("ra", true);
+    object.str("rrname", &dns.query);
+    object.str("rrtype", dns.qtype.name());
+    object.opt("rcode", dns.rcode.map(|rcode| rcode.name()));
+
+    if !dns.answers.is_empty() {
+        list(object.key("answers"), &dns.answers, |line, rdata| {
+            let mut entry = JsonObject::new(Vec::with_capacity(128));
+            entry.str("rrname", &dns.query);
+            let is_alias = dns.qtype == QType::A && rdata.parse::<std::net::IpAddr>().is_err();
+            entry.str("rrtype", if is_alias { "CNAME" } else { dns.qtype.name() });
+            entry.int("ttl", dns.ttl as u64);
+            entry.str("rdata", rdata);
+            entry.close();
+            line.extend_from_slice(&entry.line);
         });
     }
-    o.close();
+    object.close();
 }
 
-fn http(o: &mut JsonObject, h: &Http) {
-    o.int("tx_id", u64::from(h.depth) - 1);
-    o.nest("http");
-    o.str("hostname", &h.host);
-    o.str("url", &h.uri);
-    o.str("http_user_agent", h.user_agent);
-    o.opt("http_content_type", h.mime);
-    o.opt("http_refer", h.referrer.as_deref());
-    o.str("http_method", h.method);
-    o.str("protocol", "HTTP/1.1");
-    o.int("status", h.status.into());
-    o.int("length", h.response_bytes);
-    o.close();
+fn http(object: &mut JsonObject, http: &Http) {
+    object.int("tx_id", u64::from(http.depth) - 1);
+    object.nest("http");
+    object.str("hostname", &http.host);
+    object.str("url", &http.uri);
+    object.str("http_user_agent", http.user_agent);
+    object.opt("http_content_type", http.mime);
+    object.opt("http_refer", http.referrer.as_deref());
+    object.str("http_method", http.method);
+    object.str("protocol", "HTTP/1.1");
+    object.int("status", http.status.into());
+    object.int("length", http.response_bytes);
+    object.close();
 }
 
-fn tls(o: &mut JsonObject, s: &Ssl) {
-    o.nest("tls");
-    if s.resumed {
-        o.bool("session_resumed", true);
+fn tls(object: &mut JsonObject, session: &Ssl) {
+    object.nest("tls");
+    if session.resumed {
+        object.bool("session_resumed", true);
     }
-    if let Some(validation) = s.validation {
-        let subject = format!("CN={}", s.server_name.as_deref().unwrap_or("localhost"));
-        o.str("subject", &subject);
+    if let Some(validation) = session.validation {
+        let subject = format!("CN={}", session.server_name.as_deref().unwrap_or("localhost"));
+        object.str("subject", &subject);
         let authority = "C=ZZ, O=Example Trust, CN=Example CA 3";
-        o.str("issuerdn", if validation == "ok" { authority } else { &subject });
+        object.str("issuerdn", if validation == "ok" { authority } else { &subject });
     }
-    o.opt("sni", s.server_name.as_deref());
-    o.str("version", if s.version == "TLSv13" { "TLS 1.3" } else { "TLS 1.2" });
-    o.nest("ja3");
-    o.hex("hash", s.ja3, None);
-    o.close();
-    o.nest("ja3s");
-    o.hex("hash", s.ja3s, None);
-    o.close();
-    o.close();
+    object.opt("sni", session.server_name.as_deref());
+    object.str("version", if session.version == "TLSv13" { "TLS 1.3" } else { "TLS 1.2" });
+
+    object.nest("ja3");
+    object.hex("hash", session.ja3, None);
+    object.close();
+    object.nest("ja3s");
+    object.hex("hash", session.ja3s, None);
+    object.close();
+    object.close();
 }
 
-fn ssh(o: &mut JsonObject, s: &Ssh) {
-    o.nest("ssh");
-    for (side, software) in [("client", s.client), ("server", s.server)] {
-        o.nest(side);
-        o.str("proto_version", "2.0");
-        o.str("software_version", software.trim_start_matches("SSH-2.0-"));
-        o.close();
+fn ssh(object: &mut JsonObject, session: &Ssh) {
+    object.nest("ssh");
+    for (side, software) in [("client", session.client), ("server", session.server)] {
+        object.nest(side);
+        object.str("proto_version", "2.0");
+        object.str("software_version", software.trim_start_matches("SSH-2.0-"));
+        object.close();
     }
-    o.close();
+    object.close();
 }

@@ -11,7 +11,7 @@ pub fn write(out: &mut dyn Write, labels: &[Label]) -> io::Result<()> {
     writeln!(out, "campaign,kind,technique,actors,targets,first,last,records")?;
     for label in labels {
         let actors: Vec<String> = label.actors.iter().map(ToString::to_string).collect();
-        let targets: Vec<&str> = label.targets.iter().map(|t| t.as_str()).collect();
+        let targets: Vec<&str> = label.targets.iter().map(|target| target.as_str()).collect();
         writeln!(
             out,
             "{},{},{},{},{},{},{},{}",
@@ -28,10 +28,10 @@ pub fn write(out: &mut dyn Write, labels: &[Label]) -> io::Result<()> {
     Ok(())
 }
 
-fn time(t: Option<Timestamp>) -> String {
-    let Some(t) = t else { return String::new() };
+fn time(time: Option<Timestamp>) -> String {
+    let Some(time) = time else { return String::new() };
     let mut line = Vec::with_capacity(32);
-    iso(&mut line, t);
+    iso(&mut line, time);
     line.push(b'Z');
     String::from_utf8_lossy(&line).into_owned()
 }

@@ -9,7 +9,9 @@ use std::net::IpAddr;
 /// Appends `parts` in order.
 #[inline]
 pub(super) fn put(line: &mut Vec<u8>, parts: &[&[u8]]) {
-    parts.iter().for_each(|part| line.extend_from_slice(part));
+    for part in parts {
+        line.extend_from_slice(part);
+    }
 }
 
 pub(super) fn int(line: &mut Vec<u8>, n: u64) {
@@ -57,8 +59,8 @@ pub(super) fn micros(line: &mut Vec<u8>, micros: i64) {
 
 pub(super) fn ip(line: &mut Vec<u8>, addr: IpAddr) {
     match addr {
-        IpAddr::V4(a) => join(line, b'.', a.octets(), |line, octet| int(line, octet.into())),
-        IpAddr::V6(a) => text(line, format_args!("{a}")),
+        IpAddr::V4(addr) => join(line, b'.', addr.octets(), |line, octet| int(line, octet.into())),
+        IpAddr::V6(addr) => text(line, format_args!("{addr}")),
     }
 }
 
@@ -90,16 +92,18 @@ pub(super) fn hex(line: &mut Vec<u8>, n: u128, bytes: usize, separator: Option<u
         let byte = (n >> (8 * i)) as u8;
         line.push(DIGITS[usize::from(byte >> 4)]);
         line.push(DIGITS[usize::from(byte & 15)]);
-        if let (Some(b), true) = (separator, i > 0) {
-            line.push(b);
+        if let Some(separator) = separator
+            && i > 0
+        {
+            line.push(separator);
         }
     }
 }
 
 /// Appends a quoted JSON string.
-pub(super) fn json(line: &mut Vec<u8>, s: &str) {
+pub(super) fn json(line: &mut Vec<u8>, value: &str) {
     line.push(b'"');
-    for &b in s.as_bytes() {
+    for &b in value.as_bytes() {
         match b {
             b'"' | b'\\' => line.extend_from_slice(&[b'\\', b]),
             0..=0x1f => text(line, format_args!("\\u{b:04x}")),
@@ -110,21 +114,21 @@ pub(super) fn json(line: &mut Vec<u8>, s: &str) {
 }
 
 /// Appends a time as `2026-03-02T09:00:00.000000`, without a zone.
-pub(crate) fn iso(line: &mut Vec<u8>, t: Timestamp) {
-    let c = CivilTime::from_timestamp(t);
+pub(crate) fn iso(line: &mut Vec<u8>, time: Timestamp) {
+    let civil = CivilTime::from_timestamp(time);
     let parts = [
-        (c.year as u64, 4, b'-'),
-        (c.month.into(), 2, b'-'),
-        (c.day.into(), 2, b'T'),
-        (c.hour.into(), 2, b':'),
-        (c.minute.into(), 2, b':'),
-        (c.second.into(), 2, b'.'),
+        (civil.year as u64, 4, b'-'),
+        (civil.month.into(), 2, b'-'),
+        (civil.day.into(), 2, b'T'),
+        (civil.hour.into(), 2, b':'),
+        (civil.minute.into(), 2, b':'),
+        (civil.second.into(), 2, b'.'),
     ];
     for (n, width, after) in parts {
         padded(line, n, width);
         line.push(after);
     }
-    padded(line, c.micros.into(), 6);
+    padded(line, civil.micros.into(), 6);
 }
 
 #[cfg(test)]

@@ -117,7 +117,7 @@ impl Format {
     }
 
     pub fn parse(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|(n, _)| *n == name).map(|(_, f)| f)
+        Self::ALL.into_iter().find(|(known, _)| *known == name).map(|(_, format)| format)
     }
 
     /// Returns the default file names and their writers. `labelled` adds a label to each record if
@@ -129,9 +129,14 @@ impl Format {
             Vec::from(ZeekLog::ALL.map(stream))
         };
         let auth_log = |format| Box::new(auth_log::AuthLog::new(format));
+
         match self {
-            Self::ZeekTsv => zeek(|l, on| Box::new(zeek_tsv::ZeekTsv::new(l, on)), "log"),
-            Self::ZeekJson => zeek(|l, on| Box::new(zeek_json::ZeekJson::new(l, on)), "json"),
+            Self::ZeekTsv => {
+                zeek(|log, labelled| Box::new(zeek_tsv::ZeekTsv::new(log, labelled)), "log")
+            }
+            Self::ZeekJson => {
+                zeek(|log, labelled| Box::new(zeek_json::ZeekJson::new(log, labelled)), "json")
+            }
             Self::Eve => vec![("eve.json".into(), Box::new(eve::Eve::new(labelled)))],
             Self::AuthLog => vec![("auth.log".into(), auth_log(SyslogFormat::Rfc3164))],
             Self::AuthLog5424 => vec![("auth-5424.log".into(), auth_log(SyslogFormat::Rfc5424))],
@@ -142,13 +147,19 @@ impl Format {
     }
 }
 
-/// Returns the record's class, `Malicious` or `Benign`, and the ID of its campaign, if any.
-fn ground_truth<'a>(
-    record: &TrafficRecord,
-    labels: &'a [Label],
-) -> (&'static str, Option<&'a str>) {
-    let label = record.campaign.and_then(|id| labels.get(usize::from(id.0)));
-    label.map_or(("Benign", None), |label| ("Malicious", Some(label.id.as_str())))
+/// The label columns of a record.
+struct GroundTruth<'a> {
+    /// `Malicious` or `Benign`.
+    class: &'static str,
+    /// The ID of the record's campaign, if any.
+    campaign: Option<&'a str>,
+}
+
+fn ground_truth<'a>(record: &TrafficRecord, labels: &'a [Label]) -> GroundTruth<'a> {
+    match record.campaign.and_then(|id| labels.get(usize::from(id.0))) {
+        Some(label) => GroundTruth { class: "Malicious", campaign: Some(&label.id) },
+        None => GroundTruth { class: "Benign", campaign: None },
+    }
 }
 
 /// Returns the reason phrase of an HTTP status.

@@ -26,6 +26,7 @@ impl Writer for Windows {
         let RecordBody::Windows(event) = &record.body else { return Ok(0) };
         let line = &mut self.line;
         line.clear();
+
         line.extend_from_slice(b"{\"EventTime\":\"");
         iso(line, record.time);
         line.extend_from_slice(b"Z\",\"Hostname\":");
@@ -36,10 +37,12 @@ impl Writer for Windows {
         json(line, event.provider);
         line.extend_from_slice(b",\"Channel\":");
         json(line, event.channel);
+
         let number = self.numbers.entry((event.computer.clone(), event.channel)).or_insert(40_000);
         *number += 1;
         line.extend_from_slice(b",\"RecordNumber\":");
         int(line, *number);
+
         for (name, value) in &event.data {
             line.push(b',');
             json(line, name);

@@ -2,7 +2,7 @@
 //! unset fields omitted.
 
 use super::line::{hex, int, ip, join, json, micros, seconds};
-use super::{Label, Writer, ZeekLog, ground_truth, reason_phrase};
+use super::{GroundTruth, Label, Writer, ZeekLog, ground_truth, reason_phrase};
 use crate::record::{Conn, ConnId, Dns, Http, RecordBody, Ssh, Ssl, TrafficRecord, base62};
 use crate::world::is_local;
 use domain::Timestamp;
@@ -18,9 +18,9 @@ pub(super) const SSH_ALGORITHMS: [(&str, &str); 5] = [
 ];
 
 /// Returns Zeek's `ssl_history` for a TLS session.
-pub(super) const fn ssl_history(s: &Ssl) -> &'static str {
+pub(super) const fn ssl_history(session: &Ssl) -> &'static str {
     // TLS 1.3 and resumed sessions expose no certificate.
-    if s.validation.is_some() { "CsxknGIi" } else { "CsiI" }
+    if session.validation.is_some() { "CsxknGIi" } else { "CsiI" }
 }
 
 /// Returns Zeek's `direction` for an SSH session, or `None` unless it crosses the network boundary.
@@ -56,19 +56,21 @@ impl Writer for ZeekJson {
     ) -> io::Result<u64> {
         let id = record.body.conn_id().filter(|_| self.log.accepts(&record.body));
         let Some(id) = id else { return Ok(0) };
+
         let mut object = JsonObject::new(std::mem::take(&mut self.line));
         head(&mut object, record.time, id);
         match &record.body {
-            RecordBody::Conn(c) => conn(&mut object, c),
-            RecordBody::Dns(d) => dns(&mut object, d),
-            RecordBody::Http(h) => http(&mut object, h),
-            RecordBody::Ssl(s) => ssl(&mut object, s),
-            RecordBody::Ssh(s) => ssh(&mut object, s),
+            RecordBody::Conn(flow) => conn(&mut object, flow),
+            RecordBody::Dns(lookup) => dns(&mut object, lookup),
+            RecordBody::Http(request) => http(&mut object, request),
+            RecordBody::Ssl(session) => ssl(&mut object, session),
+            RecordBody::Ssh(session) => ssh(&mut object, session),
             RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => return Ok(0),
         }
         if self.labelled {
             object.label(ground_truth(record, labels));
         }
+
         self.line = object.finish();
         out.write_all(&self.line).map(|()| 1)
     }
@@ -77,6 +79,7 @@ impl Writer for ZeekJson {
 /// A JSON object under construction.
 pub(super) struct JsonObject {
     pub line: Vec<u8>,
+    /// Whether the innermost object has no key yet, so that the next one needs no comma.
     open: bool,
 }
 
@@ -104,8 +107,8 @@ impl JsonObject {
     }
 
     pub(super) fn opt(&mut self, key: &str, value: Option<&str>) {
-        if let Some(v) = value {
-            self.str(key, v);
+        if let Some(value) = value {
+            self.str(key, value);
         }
     }
 
@@ -120,8 +123,8 @@ impl JsonObject {
     }
 
     fn interval(&mut self, key: &str, secs: Option<f64>) {
-        if let Some(s) = secs {
-            seconds(self.key(key), s);
+        if let Some(secs) = secs {
+            seconds(self.key(key), secs);
         }
     }
 
@@ -143,9 +146,9 @@ impl JsonObject {
         line.push(b'"');
     }
 
-    pub(super) fn label(&mut self, (class, campaign): (&str, Option<&str>)) {
-        self.str("label", class);
-        self.opt("detailedlabel", campaign);
+    pub(super) fn label(&mut self, truth: GroundTruth<'_>) {
+        self.str("label", truth.class);
+        self.opt("detailedlabel", truth.campaign);
     }
 
     pub(super) fn nest(&mut self, key: &str) {
@@ -164,63 +167,65 @@ impl JsonObject {
     }
 }
 
-fn head(o: &mut JsonObject, t: Timestamp, id: &ConnId) {
-    micros(o.key("ts"), t.micros());
-    let line = o.key("uid");
+fn head(object: &mut JsonObject, time: Timestamp, id: &ConnId) {
+    micros(object.key("ts"), time.micros());
+    let line = object.key("uid");
     line.push(b'"');
     base62(line, b'C', id.uid);
     line.push(b'"');
-    o.ip("id.orig_h", id.orig);
-    o.int("id.orig_p", id.orig_port.into());
-    o.ip("id.resp_h", id.resp);
-    o.int("id.resp_p", id.resp_port.into());
+    object.ip("id.orig_h", id.orig);
+    object.int("id.orig_p", id.orig_port.into());
+    object.ip("id.resp_h", id.resp);
+    object.int("id.resp_p", id.resp_port.into());
 }
 
-fn conn(o: &mut JsonObject, c: &Conn) {
-    o.str("proto", c.id.protocol.name());
-    o.opt("service", c.service);
-    o.interval("duration", c.duration);
-    o.count("orig_bytes", c.orig_bytes);
-    o.count("resp_bytes", c.resp_bytes);
-    o.str("conn_state", c.state.name());
-    o.bool("local_orig", is_local(c.id.orig));
-    o.bool("local_resp", is_local(c.id.resp));
-    o.int("missed_bytes", 0);
-    if !c.history.is_empty() {
-        o.str("history", &c.history);
+fn conn(object: &mut JsonObject, conn: &Conn) {
+    object.str("proto", conn.id.protocol.name());
+    object.opt("service", conn.service);
+    object.interval("duration", conn.duration);
+    object.count("orig_bytes", conn.orig_bytes);
+    object.count("resp_bytes", conn.resp_bytes);
+    object.str("conn_state", conn.state.name());
+    object.bool("local_orig", is_local(conn.id.orig));
+    object.bool("local_resp", is_local(conn.id.resp));
+    object.int("missed_bytes", 0);
+    if !conn.history.is_empty() {
+        object.str("history", &conn.history);
     }
-    o.int("orig_pkts", c.orig_packets);
-    o.int("orig_ip_bytes", c.orig_ip_bytes);
-    o.int("resp_pkts", c.resp_packets);
-    o.int("resp_ip_bytes", c.resp_ip_bytes);
+    object.int("orig_pkts", conn.orig_packets);
+    object.int("orig_ip_bytes", conn.orig_ip_bytes);
+    object.int("resp_pkts", conn.resp_packets);
+    object.int("resp_ip_bytes", conn.resp_ip_bytes);
 }
 
-fn dns(o: &mut JsonObject, d: &Dns) {
-    o.str("proto", d.id.protocol.name());
-    o.int("trans_id", d.trans_id.into());
-    o.interval("rtt", d.rtt);
-    o.str("query", &d.query);
-    o.int("qclass", 1);
-    o.str("qclass_name", "C_INTERNET");
-    o.int("qtype", d.qtype.number().into());
-    o.str("qtype_name", d.qtype.name());
-    if let Some(rcode) = d.rcode {
-        o.int("rcode", rcode.number().into());
-        o.str("rcode_name", rcode.name());
+fn dns(object: &mut JsonObject, dns: &Dns) {
+    object.str("proto", dns.id.protocol.name());
+    object.int("trans_id", dns.trans_id.into());
+    object.interval("rtt", dns.rtt);
+    object.str("query", &dns.query);
+    object.int("qclass", 1);
+    object.str("qclass_name", "C_INTERNET");
+    object.int("qtype", dns.qtype.number().into());
+    object.str("qtype_name", dns.qtype.name());
+    if let Some(rcode) = dns.rcode {
+        object.int("rcode", rcode.number().into());
+        object.str("rcode_name", rcode.name());
     }
-    o.bool("AA", false);
-    o.bool("TC", false);
-    o.bool("RD", true);
-    o.bool("RA", d.rcode.is_some());
-    o.int("Z", 0);
-    if !d.answers.is_empty() {
-        list(o.key("answers"), &d.answers, |line, a| json(line, a));
-        list(o.key("TTLs"), &d.answers, |line, _| {
-            int(line, d.ttl as u64);
+
+    object.bool("AA", false);
+    object.bool("TC", false);
+    object.bool("RD", true);
+    object.bool("RA", dns.rcode.is_some());
+    object.int("Z", 0);
+
+    if !dns.answers.is_empty() {
+        list(object.key("answers"), &dns.answers, |line, answer| json(line, answer));
+        list(object.key("TTLs"), &dns.answers, |line, _| {
+            int(line, dns.ttl as u64);
             line.extend_from_slice(b".0");
         });
     }
-    o.bool("rejected", false);
+    object.bool("rejected", false);
 }
 
 pub(super) fn list<T>(line: &mut Vec<u8>, items: &[T], write: impl FnMut(&mut Vec<u8>, &T)) {
@@ -229,49 +234,49 @@ pub(super) fn list<T>(line: &mut Vec<u8>, items: &[T], write: impl FnMut(&mut Ve
     line.push(b']');
 }
 
-fn http(o: &mut JsonObject, h: &Http) {
-    o.int("trans_depth", h.depth.into());
-    o.str("method", h.method);
-    o.str("host", &h.host);
-    o.str("uri", &h.uri);
-    o.opt("referrer", h.referrer.as_deref());
-    o.str("version", "1.1");
-    o.str("user_agent", h.user_agent);
-    o.int("request_body_len", h.request_bytes);
-    o.int("response_body_len", h.response_bytes);
-    o.int("status_code", h.status.into());
-    o.str("status_msg", reason_phrase(h.status));
-    o.key("tags").extend_from_slice(b"[]");
-    if let Some(mime) = h.mime {
-        list(o.key("resp_mime_types"), &[mime], |line, m| json(line, m));
+fn http(object: &mut JsonObject, http: &Http) {
+    object.int("trans_depth", http.depth.into());
+    object.str("method", http.method);
+    object.str("host", &http.host);
+    object.str("uri", &http.uri);
+    object.opt("referrer", http.referrer.as_deref());
+    object.str("version", "1.1");
+    object.str("user_agent", http.user_agent);
+    object.int("request_body_len", http.request_bytes);
+    object.int("response_body_len", http.response_bytes);
+    object.int("status_code", http.status.into());
+    object.str("status_msg", reason_phrase(http.status));
+    object.key("tags").extend_from_slice(b"[]");
+    if let Some(mime) = http.mime {
+        list(object.key("resp_mime_types"), &[mime], |line, mime| json(line, mime));
     }
 }
 
-fn ssl(o: &mut JsonObject, s: &Ssl) {
-    o.str("version", s.version);
-    o.str("cipher", s.cipher);
-    o.str("curve", s.curve);
-    o.opt("server_name", s.server_name.as_deref());
-    o.bool("resumed", s.resumed);
-    o.opt("next_protocol", s.next_protocol);
-    o.bool("established", s.established);
-    o.str("ssl_history", ssl_history(s));
-    o.opt("validation_status", s.validation);
-    o.hex("ja3", s.ja3, None);
-    o.hex("ja3s", s.ja3s, None);
+fn ssl(object: &mut JsonObject, session: &Ssl) {
+    object.str("version", session.version);
+    object.str("cipher", session.cipher);
+    object.str("curve", session.curve);
+    object.opt("server_name", session.server_name.as_deref());
+    object.bool("resumed", session.resumed);
+    object.opt("next_protocol", session.next_protocol);
+    object.bool("established", session.established);
+    object.str("ssl_history", ssl_history(session));
+    object.opt("validation_status", session.validation);
+    object.hex("ja3", session.ja3, None);
+    object.hex("ja3s", session.ja3s, None);
 }
 
-fn ssh(o: &mut JsonObject, s: &Ssh) {
-    o.int("version", 2);
-    if let Some(ok) = s.success {
-        o.bool("auth_success", ok);
+fn ssh(object: &mut JsonObject, session: &Ssh) {
+    object.int("version", 2);
+    if let Some(ok) = session.success {
+        object.bool("auth_success", ok);
     }
-    o.int("auth_attempts", s.attempts.into());
-    o.opt("direction", direction(&s.id));
-    o.str("client", s.client);
-    o.str("server", s.server);
+    object.int("auth_attempts", session.attempts.into());
+    object.opt("direction", direction(&session.id));
+    object.str("client", session.client);
+    object.str("server", session.server);
     for (key, value) in SSH_ALGORITHMS {
-        o.str(key, value);
+        object.str(key, value);
     }
-    o.hex("host_key", s.host_key, Some(b':'));
+    object.hex("host_key", session.host_key, Some(b':'));
 }

@@ -66,10 +66,9 @@ impl ZeekTsv {
     }
 }
 
-fn stamp(t: Timestamp) -> String {
-    let c = CivilTime::from_timestamp(t);
-    let (y, mo, d, h, mi, s) = (c.year, c.month, c.day, c.hour, c.minute, c.second);
-    format!("{y:04}-{mo:02}-{d:02}-{h:02}-{mi:02}-{s:02}")
+fn stamp(time: Timestamp) -> String {
+    let CivilTime { year, month, day, hour, minute, second, .. } = CivilTime::from_timestamp(time);
+    format!("{year:04}-{month:02}-{day:02}-{hour:02}-{minute:02}-{second:02}")
 }
 
 impl Writer for ZeekTsv {
@@ -79,6 +78,7 @@ impl Writer for ZeekTsv {
         let row = |parts: [&str; 4]| {
             parts.iter().flat_map(|part| part.split_whitespace()).collect::<Vec<_>>().join("\t")
         };
+
         writeln!(out, "#separator \\x09\n#set_separator\t,\n#empty_field\t(empty)")?;
         writeln!(out, "#unset_field\t-\n#path\t{}\n#open\t{}", self.log.name(), stamp(start))?;
         writeln!(out, "{}", row(["#fields", ID, fields, extra[0]]))?;
@@ -93,22 +93,24 @@ impl Writer for ZeekTsv {
     ) -> io::Result<u64> {
         let id = record.body.conn_id().filter(|_| self.log.accepts(&record.body));
         let Some(id) = id else { return Ok(0) };
+
         let mut row = Row { line: std::mem::take(&mut self.line) };
         row.line.clear();
         row.head(record.time, id);
         match &record.body {
-            RecordBody::Conn(c) => row.conn(c),
-            RecordBody::Dns(d) => row.dns(d),
-            RecordBody::Http(h) => row.http(h),
-            RecordBody::Ssl(s) => row.ssl(s),
-            RecordBody::Ssh(s) => row.ssh(s),
+            RecordBody::Conn(conn) => row.conn(conn),
+            RecordBody::Dns(dns) => row.dns(dns),
+            RecordBody::Http(http) => row.http(http),
+            RecordBody::Ssl(ssl) => row.ssl(ssl),
+            RecordBody::Ssh(ssh) => row.ssh(ssh),
             RecordBody::Auth(_) | RecordBody::Windows(_) | RecordBody::Audit(_) => return Ok(0),
         }
         if self.labelled {
-            let (class, campaign) = ground_truth(record, labels);
-            row.str(class);
-            row.opt(campaign);
+            let truth = ground_truth(record, labels);
+            row.str(truth.class);
+            row.opt(truth.campaign);
         }
+
         row.line.push(b'\n');
         self.line = row.line;
         out.write_all(&self.line).map(|()| 1)
@@ -125,8 +127,8 @@ struct Row {
 }
 
 impl Row {
-    fn head(&mut self, t: Timestamp, id: &ConnId) {
-        micros(&mut self.line, t.micros());
+    fn head(&mut self, time: Timestamp, id: &ConnId) {
+        micros(&mut self.line, time.micros());
         base62(self.tab(), b'C', id.uid);
         ip(self.tab(), id.orig);
         self.int(id.orig_port.into());
@@ -153,33 +155,33 @@ impl Row {
 
     fn interval(&mut self, secs: Option<f64>) {
         match secs {
-            Some(s) => seconds(self.tab(), s),
+            Some(secs) => seconds(self.tab(), secs),
             None => self.str("-"),
         }
     }
 
-    fn bool(&mut self, b: bool) {
-        self.str(if b { "T" } else { "F" });
+    fn bool(&mut self, value: bool) {
+        self.str(if value { "T" } else { "F" });
     }
 
     /// Appends text without escaping.
-    fn str(&mut self, s: &str) {
-        self.tab().extend_from_slice(s.as_bytes());
+    fn str(&mut self, text: &str) {
+        self.tab().extend_from_slice(text.as_bytes());
     }
 
-    fn opt(&mut self, s: Option<&str>) {
-        self.str(s.unwrap_or("-"));
+    fn opt(&mut self, text: Option<&str>) {
+        self.str(text.unwrap_or("-"));
     }
 
     /// Appends untrusted text, escaping separators, control characters and the unset marker as Zeek
     /// does.
-    fn escaped(&mut self, s: &str) {
+    fn escaped(&mut self, text: &str) {
         self.tab();
-        match s {
+        match text {
             "" => self.line.extend_from_slice(b"(empty)"),
             "-" => self.line.extend_from_slice(b"\\x2d"),
             _ => {
-                for &b in s.as_bytes() {
+                for &b in text.as_bytes() {
                     if b < 0x20 || b == b'\\' {
                         super::line::text(&mut self.line, format_args!("\\x{b:02x}"));
                     } else {
@@ -190,73 +192,77 @@ impl Row {
         }
     }
 
-    fn conn(&mut self, c: &Conn) {
-        self.str(c.id.protocol.name());
-        self.opt(c.service);
-        self.interval(c.duration);
-        self.count(c.orig_bytes);
-        self.count(c.resp_bytes);
-        self.str(c.state.name());
-        self.bool(is_local(c.id.orig));
-        self.bool(is_local(c.id.resp));
+    fn conn(&mut self, conn: &Conn) {
+        self.str(conn.id.protocol.name());
+        self.opt(conn.service);
+        self.interval(conn.duration);
+        self.count(conn.orig_bytes);
+        self.count(conn.resp_bytes);
+        self.str(conn.state.name());
+        self.bool(is_local(conn.id.orig));
+        self.bool(is_local(conn.id.resp));
         self.int(0);
-        self.str(if c.history.is_empty() { "-" } else { &c.history });
-        self.int(c.orig_packets);
-        self.int(c.orig_ip_bytes);
-        self.int(c.resp_packets);
-        self.int(c.resp_ip_bytes);
+        self.str(if conn.history.is_empty() { "-" } else { &conn.history });
+        self.int(conn.orig_packets);
+        self.int(conn.orig_ip_bytes);
+        self.int(conn.resp_packets);
+        self.int(conn.resp_ip_bytes);
         self.str("-");
     }
 
-    fn dns(&mut self, d: &Dns) {
-        self.str(d.id.protocol.name());
-        self.int(d.trans_id.into());
-        self.interval(d.rtt);
-        self.escaped(&d.query);
+    fn dns(&mut self, dns: &Dns) {
+        self.str(dns.id.protocol.name());
+        self.int(dns.trans_id.into());
+        self.interval(dns.rtt);
+        self.escaped(&dns.query);
         self.int(1);
         self.str("C_INTERNET");
-        self.int(d.qtype.number().into());
-        self.str(d.qtype.name());
-        self.count(d.rcode.map(|r| r.number().into()));
-        self.opt(d.rcode.map(|r| r.name()));
+        self.int(dns.qtype.number().into());
+        self.str(dns.qtype.name());
+        self.count(dns.rcode.map(|rcode| rcode.number().into()));
+        self.opt(dns.rcode.map(|rcode| rcode.name()));
+
+        // The header flags AA, TC, RD, RA and Z.
         self.bool(false);
         self.bool(false);
         self.bool(true);
-        self.bool(d.rcode.is_some());
+        self.bool(dns.rcode.is_some());
         self.int(0);
-        if d.answers.is_empty() {
+
+        if dns.answers.is_empty() {
             self.str("-\t-");
         } else {
-            join(self.tab(), b',', &d.answers, |line, answer| {
+            join(self.tab(), b',', &dns.answers, |line, answer| {
                 // Escape the set separator inside an element.
                 for &b in answer.as_bytes() {
                     if b == b',' { line.extend_from_slice(b"\\x2c") } else { line.push(b) }
                 }
             });
-            join(self.tab(), b',', &d.answers, |line, _| seconds(line, d.ttl));
+            join(self.tab(), b',', &dns.answers, |line, _| seconds(line, dns.ttl));
         }
         self.bool(false);
     }
 
-    fn http(&mut self, h: &Http) {
-        self.int(h.depth.into());
-        self.str(h.method);
-        self.escaped(&h.host);
-        self.escaped(&h.uri);
-        match &h.referrer {
-            Some(r) => self.escaped(r),
+    fn http(&mut self, http: &Http) {
+        self.int(http.depth.into());
+        self.str(http.method);
+        self.escaped(&http.host);
+        self.escaped(&http.uri);
+        match &http.referrer {
+            Some(referrer) => self.escaped(referrer),
             None => self.str("-"),
         }
         self.str("1.1");
-        self.escaped(h.user_agent);
+        self.escaped(http.user_agent);
         self.str("-");
-        self.int(h.request_bytes);
-        self.int(h.response_bytes);
-        self.int(h.status.into());
-        self.str(reason_phrase(h.status));
+        self.int(http.request_bytes);
+        self.int(http.response_bytes);
+        self.int(http.status.into());
+        self.str(reason_phrase(http.status));
         self.str("-\t-\t(empty)\t-\t-\t-");
-        self.file(h.request_bytes, h.id.uid, 0x51, None);
-        self.file(h.response_bytes, h.id.uid, 0xa3, h.mime);
+
+        self.file(http.request_bytes, http.id.uid, 0x51, None);
+        self.file(http.response_bytes, http.id.uid, 0xa3, http.mime);
     }
 
     /// Appends the file ID, name and media type of a body, or unset values if there is none.
@@ -270,22 +276,23 @@ impl Row {
         self.opt(mime);
     }
 
-    fn ssl(&mut self, s: &Ssl) {
-        self.str(s.version);
-        self.str(s.cipher);
-        self.str(s.curve);
-        match &s.server_name {
+    fn ssl(&mut self, ssl: &Ssl) {
+        self.str(ssl.version);
+        self.str(ssl.cipher);
+        self.str(ssl.curve);
+        match &ssl.server_name {
             Some(name) => self.escaped(name),
             None => self.str("-"),
         }
-        self.bool(s.resumed);
+        self.bool(ssl.resumed);
         self.str("-");
-        self.opt(s.next_protocol);
-        self.bool(s.established);
-        self.str(super::zeek_json::ssl_history(s));
-        if s.validation.is_some() {
+        self.opt(ssl.next_protocol);
+        self.bool(ssl.established);
+        self.str(super::zeek_json::ssl_history(ssl));
+
+        if ssl.validation.is_some() {
             self.tab();
-            let server = domain::Host::Ip(s.id.resp).hash64();
+            let server = domain::Host::Ip(ssl.id.resp).hash64();
             for half in [1, 0x1_0001] {
                 let fingerprint = u128::from(server).wrapping_mul(0x9e37_79b9_7f4a_7c15 * half);
                 hex(&mut self.line, fingerprint, 16, None);
@@ -294,21 +301,22 @@ impl Row {
         } else {
             self.str("-\t-\t-");
         }
-        self.opt(s.validation);
-        hex(self.tab(), s.ja3, 16, None);
-        hex(self.tab(), s.ja3s, 16, None);
+
+        self.opt(ssl.validation);
+        hex(self.tab(), ssl.ja3, 16, None);
+        hex(self.tab(), ssl.ja3s, 16, None);
     }
 
-    fn ssh(&mut self, s: &Ssh) {
+    fn ssh(&mut self, ssh: &Ssh) {
         self.int(2);
-        self.opt(s.success.map(|ok| if ok { "T" } else { "F" }));
-        self.int(s.attempts.into());
-        self.opt(super::zeek_json::direction(&s.id));
-        self.escaped(s.client);
-        self.escaped(s.server);
+        self.opt(ssh.success.map(|ok| if ok { "T" } else { "F" }));
+        self.int(ssh.attempts.into());
+        self.opt(super::zeek_json::direction(&ssh.id));
+        self.escaped(ssh.client);
+        self.escaped(ssh.server);
         for (_, value) in super::zeek_json::SSH_ALGORITHMS {
             self.str(value);
         }
-        hex(self.tab(), s.host_key, 16, Some(b':'));
+        hex(self.tab(), ssh.host_key, 16, Some(b':'));
     }
 }
