@@ -23,12 +23,20 @@ use tokio::time::{Instant, sleep_until};
 /// the current one, and on a slow disk persisting a vote can take longer than the minimum timeout.
 const MAX_DOUBLINGS: u32 = 2;
 
+/// A voter's position in the order of candidacies.
+#[derive(Clone, Copy, Debug)]
+struct Turn {
+    /// The number of candidates that go first.
+    rank: u32,
+    voters: u32,
+}
+
 /// The inputs that determine when a voter starts an election.
 #[derive(Clone, Copy, Debug)]
 struct ElectionState {
     is_leader: bool,
-    /// The node's rank among the candidates, and the number of voters. `None` for a learner.
-    turn: Option<(u32, u32)>,
+    /// `None` for a learner.
+    turn: Option<Turn>,
     /// Whether the current vote is committed to a leader.
     had_leader: bool,
     /// The time of the last leader contact or vote, or `None` if there was none since startup.
@@ -37,32 +45,38 @@ struct ElectionState {
 
 impl ElectionState {
     fn from_raft(state: &RaftState<NodeId, BasicNode, Instant>, id: NodeId) -> Self {
-        let (membership, vote) = (state.membership_state.effective(), state.vote_ref());
+        let membership = state.membership_state.effective();
+        let vote = state.vote_ref();
         let had_leader = vote.is_committed();
+
         // The unresponsive leader does not get a turn.
         let lost_leader = vote.leader_id().voted_for().filter(|leader| had_leader && *leader != id);
         let candidates = || membership.voter_ids().filter(|voter| Some(*voter) != lost_leader);
-        let before = candidates().filter(|voter| *voter < id).count();
         let is_voter = candidates().any(|voter| voter == id);
         // The counts are small enough for `u32`.
-        let turn = is_voter.then(|| (before as u32, membership.voter_ids().count() as u32));
+        let turn = is_voter.then(|| Turn {
+            rank: candidates().filter(|voter| *voter < id).count() as u32,
+            voters: membership.voter_ids().count() as u32,
+        });
+
         let is_leader = state.server_state == ServerState::Leader;
         Self { is_leader, turn, had_leader, last_contact: state.vote_last_modified() }
     }
 
     /// Returns when the next election is due, after `tries` failed ones since leader contact.
     fn due_at(&self, started: Instant, profile: &TimingProfile, tries: u32) -> Option<Instant> {
-        let (turn, voters) = self.turn.filter(|_| !self.is_leader)?;
-        let since = self.last_contact.unwrap_or(started);
-        let backoff = 1 << tries.saturating_sub(1).min(MAX_DOUBLINGS);
+        let Turn { rank, voters } = self.turn.filter(|_| !self.is_leader)?;
         if voters == 1 && tries == 0 {
             // A sole voter need not wait.
             return Some(started);
         }
+
+        let since = self.last_contact.unwrap_or(started);
         let had_leader = self.had_leader && self.last_contact.is_some();
         let lease = if had_leader { profile.election_max } else { Duration::ZERO };
         let spacing = (profile.election_max - profile.election_min) / voters;
-        Some(since + lease + (profile.election_min + spacing * turn) * backoff)
+        let backoff = 1 << tries.saturating_sub(1).min(MAX_DOUBLINGS);
+        Some(since + lease + (profile.election_min + spacing * rank) * backoff)
     }
 }
 
@@ -81,21 +95,22 @@ pub(super) async fn run(
         if election.had_leader && election.last_contact.is_some() {
             tries = 0;
         }
+
         let now = Instant::now();
-        let next = match election.due_at(started, &profile, tries) {
+        let next_check = match election.due_at(started, &profile, tries) {
             _ if participation.get() < Participation::Full => now + profile.heartbeat,
             // If a leader or learner changes its role now, no election is due before this.
             None => now + profile.election_min,
             Some(at) if at > now => at,
-            Some(_) => match raft.trigger().elect().await {
-                Ok(()) => {
-                    tries += 1;
-                    continue;
+            Some(_) => {
+                if raft.trigger().elect().await.is_err() {
+                    return;
                 }
-                Err(_) => return,
-            },
+                tries += 1;
+                continue;
+            }
         };
-        sleep_until(next).await;
+        sleep_until(next_check).await;
     }
 }
 
@@ -112,7 +127,7 @@ mod tests {
             let at = |turn, had_leader, last_contact| {
                 let election = ElectionState {
                     is_leader: false,
-                    turn: Some((turn, 3)),
+                    turn: Some(Turn { rank: turn, voters: 3 }),
                     had_leader,
                     last_contact,
                 };
@@ -129,8 +144,12 @@ mod tests {
             assert_eq!(at(0, false, last_contact) - last, profile.election_min);
             assert_eq!(at(0, true, None) - started, profile.election_min);
         }
-        let election =
-            ElectionState { is_leader: true, turn: Some((0, 3)), had_leader: true, last_contact };
+        let election = ElectionState {
+            is_leader: true,
+            turn: Some(Turn { rank: 0, voters: 3 }),
+            had_leader: true,
+            last_contact,
+        };
         assert_eq!(election.due_at(started, &TimingProfile::LAN, 0), None);
         assert_eq!(
             ElectionState { is_leader: false, turn: None, ..election }.due_at(
@@ -142,7 +161,7 @@ mod tests {
         );
         let alone = ElectionState {
             is_leader: false,
-            turn: Some((0, 1)),
+            turn: Some(Turn { rank: 0, voters: 1 }),
             had_leader: true,
             last_contact: None,
         };

@@ -34,5 +34,5 @@ pub enum Error {
 }
 
 fn leader_text(leader: Option<NodeId>) -> String {
-    leader.map_or_else(|| "no leader is known".into(), |l| format!("the leader is node {l}"))
+    leader.map_or_else(|| "no leader is known".into(), |id| format!("the leader is node {id}"))
 }

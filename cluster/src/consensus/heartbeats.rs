@@ -46,20 +46,26 @@ struct LastAck {
 
 impl HeartbeatPipeline {
     pub(super) fn new(heartbeat: Duration) -> Self {
-        let (vote, matching, last_ack) = (None, None, Arc::default());
-        Self { vote, matching, last_ack, trust: heartbeat * TRUST_BEATS, in_flight: JoinSet::new() }
+        Self {
+            vote: None,
+            matching: None,
+            last_ack: Arc::default(),
+            trust: heartbeat * TRUST_BEATS,
+            in_flight: JoinSet::new(),
+        }
     }
 
     /// Returns whether the response to `rpc` is known in advance.
     pub(super) fn can_predict(&mut self, rpc: &AppendEntriesRequest<Types>, now: Instant) -> bool {
+        // Reap finished heartbeats, so that only running ones count toward the limit.
         while self.in_flight.try_join_next().is_some() {}
+
         let LastAck { sent_at, failed } = *lock(&self.last_ack);
-        rpc.entries.is_empty()
-            && self.vote == Some(rpc.vote)
-            && rpc.prev_log_id <= self.matching
-            && !failed
-            && sent_at.is_some_and(|sent_at| now.duration_since(sent_at) <= self.trust)
-            && self.in_flight.len() < MAX_HEARTBEATS_IN_FLIGHT
+        let is_responsive =
+            !failed && sent_at.is_some_and(|sent_at| now.duration_since(sent_at) <= self.trust);
+        let is_acknowledged = self.vote == Some(rpc.vote) && rpc.prev_log_id <= self.matching;
+        let has_room = self.in_flight.len() < MAX_HEARTBEATS_IN_FLIGHT;
+        rpc.entries.is_empty() && is_acknowledged && is_responsive && has_room
     }
 
     /// Sends a heartbeat in the background. `sent` resolves to whether it succeeded.
@@ -89,8 +95,10 @@ impl HeartbeatPipeline {
         response: Option<&AppendEntriesResponse<NodeId>>,
     ) {
         if self.vote != Some(vote) {
-            (self.vote, self.matching) = (Some(vote), None);
+            self.vote = Some(vote);
+            self.matching = None;
         }
+
         let matching = match response {
             Some(AppendEntriesResponse::Success) => last,
             Some(AppendEntriesResponse::PartialSuccess(matching)) => *matching,
@@ -99,6 +107,7 @@ impl HeartbeatPipeline {
                 return;
             }
         };
+
         self.matching = self.matching.max(matching);
         *lock(&self.last_ack) = LastAck { sent_at: Some(sent_at), failed: false };
     }

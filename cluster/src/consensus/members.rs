@@ -43,8 +43,8 @@ impl Consensus {
 fn members_error(error: RaftError<NodeId, ClientWriteError<NodeId, BasicNode>>) -> Error {
     match error {
         RaftError::APIError(ClientWriteError::ForwardToLeader(to)) => not_leader(&to),
-        RaftError::APIError(ClientWriteError::ChangeMembershipError(e)) => {
-            Error::Members(match e {
+        RaftError::APIError(ClientWriteError::ChangeMembershipError(error)) => {
+            Error::Members(match error {
                 ChangeMembershipError::InProgress(_) => "another change is in progress".into(),
                 other => other.to_string(),
             })

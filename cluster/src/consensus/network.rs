@@ -3,7 +3,7 @@
 use super::heartbeats::HeartbeatPipeline;
 use super::participation::{Participation, SharedParticipation};
 use super::storage::{DurableLogId, Promise, RaftObserver};
-use super::types::{Entry, NodeId, Raft, Types};
+use super::types::{Entry, LogId, NodeId, Raft, Types};
 use super::wire::{RaftPeer, RaftTransport, RaftTransportError};
 use crate::BoxFuture;
 use coordination::features::FeatureLevel;
@@ -31,6 +31,27 @@ enum RaftRequest {
     Append(AppendEntriesRequest<Types>),
     Vote(VoteRequest<NodeId>),
     Snapshot(InstallSnapshotRequest<Types>),
+}
+
+impl RaftRequest {
+    /// Returns whether a node with this feature level can apply all entries of the request.
+    fn is_supported_at(&self, level: FeatureLevel) -> bool {
+        let is_supported = |entry: &Entry| match &entry.payload {
+            EntryPayload::Normal(batch) => {
+                batch.0.iter().all(|request| request.command.feature().level() <= level)
+            }
+            EntryPayload::Blank | EntryPayload::Membership(_) => true,
+        };
+        match self {
+            Self::Append(rpc) => rpc.entries.iter().all(is_supported),
+            Self::Vote(_) | Self::Snapshot(_) => true,
+        }
+    }
+}
+
+/// Returns the entry up to which the follower's log matches if the append succeeds.
+fn last_log_id(rpc: &AppendEntriesRequest<Types>) -> Option<LogId> {
+    rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id)
 }
 
 #[derive(Serialize, Deserialize)]
@@ -73,16 +94,9 @@ impl RaftHandler {
 
     /// Decodes a request, unless it is malformed or has entries above this node's feature level.
     fn decode(&self, from: NodeId, request: &[u8]) -> Option<RaftRequest> {
-        let is_supported = |entry: &Entry| match &entry.payload {
-            EntryPayload::Normal(batch) => {
-                batch.0.iter().all(|request| request.command.feature().level() <= self.level)
-            }
-            EntryPayload::Blank | EntryPayload::Membership(_) => true,
-        };
-        let call = codec::decode(VERSION, request).ok().filter(|call| match call {
-            RaftRequest::Append(rpc) => rpc.entries.iter().all(is_supported),
-            RaftRequest::Vote(_) | RaftRequest::Snapshot(_) => true,
-        });
+        let decoded = codec::decode::<RaftRequest>(VERSION, request).ok();
+        let call = decoded.filter(|call| call.is_supported_at(self.level));
+
         match &call {
             None if self.raft.metrics().borrow().current_leader == Some(from) => {
                 self.is_rejecting.store(true, Ordering::Relaxed);
@@ -103,7 +117,7 @@ impl RaftHandler {
 
     async fn append(&self, rpc: AppendEntriesRequest<Types>) -> RaftResponse {
         let term = rpc.vote.leader_id.term;
-        let last = rpc.entries.last().map(|e| e.log_id).or(rpc.prev_log_id);
+        let last = last_log_id(&rpc);
         let Ok(reply) = self.raft.append_entries(rpc).await else { return RaftResponse::Stopped };
         if let (AppendEntriesResponse::Success, Some(last)) = (&reply, last) {
             self.report_promise(Promise::Log { term, index: last.index });
@@ -115,10 +129,19 @@ impl RaftHandler {
         let leader = rpc.vote.leader_id;
         let Ok(reply) = self.raft.vote(rpc).await else { return RaftResponse::Stopped };
         if reply.vote_granted {
-            let (term, candidate) = (leader.term, leader.node_id);
-            self.report_promise(Promise::Vote { term, candidate });
+            self.report_promise(Promise::Vote { term: leader.term, candidate: leader.node_id });
         }
         RaftResponse::Vote(reply)
+    }
+
+    async fn install_snapshot(&self, rpc: InstallSnapshotRequest<Types>) -> RaftResponse {
+        match self.raft.install_snapshot(rpc).await {
+            Ok(response) => RaftResponse::Snapshot(response),
+            Err(RaftError::APIError(InstallSnapshotError::SnapshotMismatch(mismatch))) => {
+                RaftResponse::Mismatch(mismatch)
+            }
+            Err(RaftError::Fatal(_)) => RaftResponse::Stopped,
+        }
     }
 
     /// Serves a request from node `from`. Returns an empty response for malformed input, or if the
@@ -134,17 +157,12 @@ impl RaftHandler {
             if vote.leader_id.node_id != from {
                 return Vec::new();
             }
+
             let reply = match call {
                 _ if self.participation.get() < needed => RaftResponse::Stopped,
                 RaftRequest::Append(rpc) => self.append(rpc).await,
                 RaftRequest::Vote(rpc) => self.vote(rpc).await,
-                RaftRequest::Snapshot(rpc) => match self.raft.install_snapshot(rpc).await {
-                    Ok(response) => RaftResponse::Snapshot(response),
-                    Err(RaftError::APIError(InstallSnapshotError::SnapshotMismatch(m))) => {
-                        RaftResponse::Mismatch(m)
-                    }
-                    Err(RaftError::Fatal(_)) => RaftResponse::Stopped,
-                },
+                RaftRequest::Snapshot(rpc) => self.install_snapshot(rpc).await,
             };
             codec::encode(VERSION, &reply).unwrap_or_default()
         })
@@ -170,9 +188,12 @@ impl RaftNetworkFactory<Types> for Network {
 
     async fn new_client(&mut self, target: NodeId, node: &BasicNode) -> PeerClient {
         let peer = RaftPeer { id: target, address: node.addr.clone() };
-        let channel = RpcChannel { transport: Arc::clone(&self.transport), peer };
-        let (heartbeat, durable) = (self.heartbeat, self.durable.clone());
-        PeerClient { channel, heartbeat, durable, heartbeats: HeartbeatPipeline::new(heartbeat) }
+        PeerClient {
+            channel: RpcChannel { transport: Arc::clone(&self.transport), peer },
+            heartbeat: self.heartbeat,
+            durable: self.durable.clone(),
+            heartbeats: HeartbeatPipeline::new(self.heartbeat),
+        }
     }
 }
 
@@ -202,13 +223,16 @@ impl RpcChannel {
         call: RaftRequest,
         option: &RPCOption,
     ) -> Result<RaftResponse, RpcError<E>> {
-        let request = codec::encode(VERSION, &call).map_err(|e| network_error(&Error::from(e)))?;
+        let codec_error = |error| network_error(&Error::Codec(error));
+        let request = codec::encode(VERSION, &call).map_err(codec_error)?;
+
         let sent = self.transport.send(&self.peer, request, option.hard_ttl()).await;
-        let reply = sent.map_err(|e| match e {
-            RaftTransportError::Timeout => network_error(&e),
-            RaftTransportError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&e)),
+        let reply = sent.map_err(|error| match error {
+            RaftTransportError::Timeout => network_error(&error),
+            RaftTransportError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&error)),
         })?;
-        match codec::decode(VERSION, &reply).map_err(|e| network_error(&Error::from(e)))? {
+
+        match codec::decode(VERSION, &reply).map_err(codec_error)? {
             RaftResponse::Stopped => Err(RPCError::Unreachable(Unreachable::new(&Error::Stopped))),
             reply => Ok(reply),
         }
@@ -235,9 +259,11 @@ impl RaftNetwork<Types> for PeerClient {
         let now = Instant::now();
         let committed = rpc.leader_commit;
         rpc.leader_commit = self.durable.cap(committed);
+
         if self.heartbeats.can_predict(&rpc, now) {
-            let (channel, durable, max_wait) =
-                (self.channel.clone(), self.durable.clone(), self.heartbeat);
+            let channel = self.channel.clone();
+            let durable = self.durable.clone();
+            let max_wait = self.heartbeat;
             self.heartbeats.spawn(now, async move {
                 rpc.leader_commit = durable.cap_within(committed, max_wait).await;
                 let sent = channel.append(rpc, &option).await;
@@ -245,7 +271,9 @@ impl RaftNetwork<Types> for PeerClient {
             });
             return Ok(AppendEntriesResponse::Success);
         }
-        let (vote, last) = (rpc.vote, rpc.entries.last().map(|e| e.log_id).or(rpc.prev_log_id));
+
+        let vote = rpc.vote;
+        let last = last_log_id(&rpc);
         let sent = self.channel.append(rpc, &option).await;
         self.heartbeats.on_response(vote, last, now, sent.as_ref().ok());
         sent
@@ -259,8 +287,8 @@ impl RaftNetwork<Types> for PeerClient {
     {
         match self.channel.call(RaftRequest::Snapshot(rpc), &option).await? {
             RaftResponse::Snapshot(response) => Ok(response),
-            RaftResponse::Mismatch(m) => {
-                let error = RaftError::APIError(InstallSnapshotError::SnapshotMismatch(m));
+            RaftResponse::Mismatch(mismatch) => {
+                let error = RaftError::APIError(InstallSnapshotError::SnapshotMismatch(mismatch));
                 Err(RPCError::RemoteError(RemoteError::new(self.channel.peer.id, error)))
             }
             _ => Err(network_error(&Error::UnexpectedResponse)),

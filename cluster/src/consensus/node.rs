@@ -42,12 +42,16 @@ pub struct ConsensusConfig {
 
 impl ConsensusConfig {
     pub const fn new(id: NodeId, profile: TimingProfile) -> Self {
-        let (snapshot_every, retained_entries) = (ENTRIES_PER_SNAPSHOT, RETAINED_ENTRIES);
-        Self { id, profile, snapshot_every, retained_entries }
+        Self {
+            id,
+            profile,
+            snapshot_every: ENTRIES_PER_SNAPSHOT,
+            retained_entries: RETAINED_ENTRIES,
+        }
     }
 
     pub(super) fn to_openraft(self) -> Result<Config, Error> {
-        let millis = |d: Duration| u64::try_from(d.as_millis()).unwrap_or(u64::MAX);
+        let millis = |duration: Duration| u64::try_from(duration.as_millis()).unwrap_or(u64::MAX);
         let config = Config {
             cluster_name: "watchfire".into(),
             heartbeat_interval: millis(self.profile.heartbeat),
@@ -123,25 +127,30 @@ impl Consensus {
         transport: Arc<dyn RaftTransport>,
     ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
-            let (config, ConsensusConfig { id, profile, .. }) = (options.to_openraft()?, options);
+            let config = options.to_openraft()?;
+            let ConsensusConfig { id, profile, .. } = options;
             let ConsensusStorage { log, state, closed, restored, level } = storage;
             let network =
                 Network { transport, heartbeat: profile.heartbeat, durable: log.durable() };
+
             let owner = log.claim(id)?;
             if owner != id {
                 return Err(Error::OtherNode { owner, id });
             }
             let raft = Raft::new(id, Arc::new(config), network, log, state.clone()).await;
             let raft = raft.map_err(|_| Error::Stopped)?;
-            let (proposals, queue) = mpsc::channel(MAX_QUEUED_PROPOSALS);
-            let proposer = tokio::spawn(proposer::run(raft.clone(), profile, queue));
+
             let initial =
                 if restored.is_some() { Participation::Silent } else { Participation::Full };
             let participation = SharedParticipation::new(initial);
             let missing_voters = restored.unwrap_or(MissingVoters::Awaited);
+
+            let (proposals, queue) = mpsc::channel(MAX_QUEUED_PROPOSALS);
+            let proposer = tokio::spawn(proposer::run(raft.clone(), profile, queue));
             let elections =
                 tokio::spawn(election::run(raft.clone(), id, profile, participation.clone()));
             let checkpoints = tokio::spawn(run_checkpoints(state.clone()));
+
             Ok(Self {
                 raft,
                 state,
@@ -200,7 +209,7 @@ impl Consensus {
     }
 
     pub fn applied_term(&self) -> u64 {
-        self.state.read().last.map_or(0, |l| l.leader_id.term)
+        self.state.read().last.map_or(0, |id| id.leader_id.term)
     }
 
     /// Creates a cluster from these voter ids and addresses. Call it once, on one of the voters. It
@@ -237,6 +246,7 @@ impl Consensus {
             if bytes > MAX_REQUEST_BYTES {
                 return Err(Error::TooLarge { found: bytes, limit: MAX_REQUEST_BYTES });
             }
+
             let (reply_tx, reply_rx) = oneshot::channel();
             let submit = async {
                 let proposal = Proposal { request, bytes, reply_tx };
@@ -251,7 +261,12 @@ impl Consensus {
     /// blocks the state machine, so it must be quick.
     pub fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> (u64, R) {
         let applied = self.state.read();
-        (applied.last.map_or(0, |l| l.index), f(&applied.log))
+        (applied.last.map_or(0, |id| id.index), f(&applied.log))
+    }
+
+    /// Like [`Self::read`], without the applied index.
+    pub(crate) fn with_log<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> R {
+        f(&self.state.read().log)
     }
 
     /// Like [`Self::read`], but first confirms leadership with a quorum. Leader only.
@@ -287,7 +302,7 @@ impl Consensus {
     }
 
     pub fn applied(&self) -> u64 {
-        self.state.read().last.map_or(0, |l| l.index)
+        self.state.read().last.map_or(0, |id| id.index)
     }
 
     /// Subscribes to the applied index. Rapid changes may be coalesced.
@@ -302,46 +317,50 @@ impl Consensus {
     }
 
     pub fn handler(&self) -> RaftHandler {
-        let (raft, observer) = (self.raft.clone(), self.state.observer());
-        let (participation, level) = (self.participation.clone(), self.level);
-        RaftHandler { raft, observer, participation, level, is_rejecting: Arc::default() }
+        RaftHandler {
+            raft: self.raft.clone(),
+            observer: self.state.observer(),
+            participation: self.participation.clone(),
+            level: self.level,
+            is_rejecting: Arc::default(),
+        }
     }
 
     /// Returns the term in which this node leads, from the same metrics as [`Self::status`].
     pub fn leader_term(&self) -> Option<u64> {
         let metrics = self.raft.metrics();
-        let m = metrics.borrow();
-        let is_leader = m.state == openraft::ServerState::Leader && m.running_state.is_ok();
-        is_leader.then_some(m.current_term)
+        let metrics = metrics.borrow();
+        let is_leader =
+            metrics.state == openraft::ServerState::Leader && metrics.running_state.is_ok();
+        is_leader.then_some(metrics.current_term)
     }
 
     pub fn status(&self) -> RaftStatus {
         let metrics = self.raft.metrics();
-        let m = metrics.borrow();
-        let role = match m.state {
+        let metrics = metrics.borrow();
+        let role = match metrics.state {
+            _ if metrics.running_state.is_err() => RaftRole::Stopped,
+            _ if self.participation() != Participation::Full => RaftRole::Restored,
             openraft::ServerState::Learner => RaftRole::Learner,
             openraft::ServerState::Follower => RaftRole::Follower,
             openraft::ServerState::Candidate => RaftRole::Candidate,
             openraft::ServerState::Leader => RaftRole::Leader,
             openraft::ServerState::Shutdown => RaftRole::Stopped,
         };
-        let members = m.membership_config.nodes().map(|(id, n)| (*id, n.addr.clone()));
+        let members = metrics.membership_config.nodes().map(|(id, node)| (*id, node.addr.clone()));
+
         RaftStatus {
-            role: match self.participation.get() {
-                _ if m.running_state.is_err() => RaftRole::Stopped,
-                Participation::Full => role,
-                _ => RaftRole::Restored,
-            },
-            term: m.current_term,
+            role,
+            term: metrics.current_term,
             // The leader recorded in a backup may be long gone.
-            leader: m.current_leader.filter(|_| self.participation() > Participation::Silent),
-            last_log: m.last_log_index.unwrap_or_default(),
-            applied: m.last_applied.map_or(0, |l| l.index),
-            snapshot: m.snapshot.map(|l| l.index),
-            purged: m.purged.map(|l| l.index),
-            voters: m.membership_config.voter_ids().collect(),
+            leader: metrics.current_leader.filter(|_| self.participation() > Participation::Silent),
+            last_log: metrics.last_log_index.unwrap_or_default(),
+            applied: metrics.last_applied.map_or(0, |id| id.index),
+            snapshot: metrics.snapshot.map(|id| id.index),
+            purged: metrics.purged.map(|id| id.index),
+            voters: metrics.membership_config.voter_ids().collect(),
             members: members.collect(),
-            quorum_ack_age_ms: m.millis_since_quorum_ack,
+            quorum_ack_age_ms: metrics.millis_since_quorum_ack,
         }
     }
 
@@ -397,12 +416,17 @@ impl Consensus {
                 self;
             drop(proposals);
             let _ = raft.shutdown().await;
+
             // Any panic in these tasks has already been reported, so their results are ignored.
             checkpoints.abort();
             elections.abort();
-            let _ = (proposer.await, checkpoints.await, elections.await);
+            let _ = proposer.await;
+            let _ = checkpoints.await;
+            let _ = elections.await;
+
             let stored = state.checkpoint().await;
-            drop((raft, state));
+            drop(raft);
+            drop(state);
             closing.wait().await;
             stored.map_err(|_| Error::Stopped)
         })
@@ -415,15 +439,16 @@ impl std::fmt::Debug for Consensus {
     }
 }
 
+/// Checkpoints the applied state periodically, until a checkpoint fails.
 async fn run_checkpoints(state: StateMachine) {
     let mut pause = MIN_CHECKPOINT_INTERVAL;
     loop {
         sleep(pause).await;
-        let since = Instant::now();
+        let started = Instant::now();
         if state.checkpoint().await.is_err() {
             return;
         }
-        pause = (since.elapsed() * CHECKPOINT_PAUSE_FACTOR)
+        pause = (started.elapsed() * CHECKPOINT_PAUSE_FACTOR)
             .clamp(MIN_CHECKPOINT_INTERVAL, MAX_CHECKPOINT_INTERVAL);
     }
 }

@@ -29,11 +29,12 @@ pub(super) async fn run(
     mut proposals: mpsc::Receiver<Proposal>,
 ) {
     let mut waiting = VecDeque::new();
-    let mut pending = JoinSet::new();
+    let mut in_flight = JoinSet::new();
     loop {
-        while pending.len() >= max_in_flight(&raft, profile) {
-            pending.join_next().await;
+        while in_flight.len() >= max_in_flight(&raft, profile) {
+            in_flight.join_next().await;
         }
+
         if waiting.is_empty() {
             let Some(first) = proposals.recv().await else { break };
             waiting.push_back(first);
@@ -43,17 +44,21 @@ pub(super) async fn run(
         {
             waiting.push_back(next);
         }
+
         let (batch, senders) = next_batch(&mut waiting);
         if senders.is_empty() {
             continue;
         }
         match raft.client_write_ff(batch).await {
-            Ok(receiver) => drop(pending.spawn(forward_replies(receiver, senders))),
+            Ok(receiver) => {
+                in_flight.spawn(forward_replies(receiver, senders));
+            }
             Err(_) => fail_all(senders, || Error::Stopped),
         }
     }
+
     // Deliver the replies that are still in flight.
-    while pending.join_next().await.is_some() {}
+    while in_flight.join_next().await.is_some() {}
 }
 
 /// Returns the maximum number of entries in flight. With several voters, a second entry overlaps
@@ -67,7 +72,9 @@ fn max_in_flight(raft: &Raft, profile: TimingProfile) -> usize {
 
 /// Takes the next batch. Proposals whose callers gave up are skipped, since they can be retried.
 fn next_batch(waiting: &mut VecDeque<Proposal>) -> (Batch, ReplySenders) {
-    let (mut batch, mut senders, mut bytes) = (Vec::new(), Vec::new(), 0);
+    let mut batch = Vec::new();
+    let mut senders = Vec::new();
+    let mut bytes = 0;
     while batch.len() < MAX_ENTRY_REQUESTS
         && let Some(next) = waiting.pop_front()
     {
@@ -78,6 +85,7 @@ fn next_batch(waiting: &mut VecDeque<Proposal>) -> (Batch, ReplySenders) {
             waiting.push_front(next);
             break;
         }
+
         bytes += next.bytes;
         batch.push(next.request);
         senders.push(next.reply_tx);
@@ -91,8 +99,10 @@ type Receiver =
 async fn forward_replies(receiver: Receiver, senders: ReplySenders) {
     match receiver.await {
         Ok(Ok(ClientWriteResponse { data: replies, .. })) => {
-            // The callers may have given up.
-            senders.into_iter().zip(replies).for_each(|(tx, reply)| _ = tx.send(Ok(reply)));
+            for (sender, reply) in senders.into_iter().zip(replies) {
+                // The caller may have given up.
+                let _ = sender.send(Ok(reply));
+            }
         }
         Ok(Err(ClientWriteError::ForwardToLeader(to))) => fail_all(senders, || not_leader(&to)),
         _ => fail_all(senders, || Error::Stopped),
@@ -100,12 +110,14 @@ async fn forward_replies(receiver: Receiver, senders: ReplySenders) {
 }
 
 fn fail_all(senders: ReplySenders, error: impl Fn() -> Error) {
-    senders.into_iter().for_each(|tx| _ = tx.send(Err(error())));
+    for sender in senders {
+        let _ = sender.send(Err(error()));
+    }
 }
 
 /// Converts openraft's redirect into an error that identifies the leader.
 pub(super) fn not_leader(to: &ForwardToLeader<u64, BasicNode>) -> Error {
-    let address = to.leader_node.as_ref().map(|n| n.addr.clone());
+    let address = to.leader_node.as_ref().map(|node| node.addr.clone());
     Error::NotLeader { leader: to.leader_id, address }
 }
 

@@ -8,14 +8,17 @@ use rand::rngs::SmallRng;
 use std::cell::Cell;
 use std::time::Duration;
 
+/// The increment of the SplitMix64 generator.
+const GOLDEN_GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
+
 thread_local! {
-    static THREAD: Cell<Option<u64>> = const { Cell::new(None) };
+    static THREAD_SEED: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
 /// Makes this thread's randomness depend only on `seed`, for tests without a simulator.
 #[cfg(test)]
 pub fn seed_thread(seed: u64) {
-    THREAD.set(Some(seed));
+    THREAD_SEED.set(Some(seed));
 }
 
 /// The tokio runtime with a seedable RNG.
@@ -73,9 +76,9 @@ impl AsyncRuntime for Runtime {
     }
 
     fn thread_rng() -> SmallRng {
-        let seed = THREAD.get().map(|s| {
-            let next = s.wrapping_add(0x9e37_79b9_7f4a_7c15);
-            THREAD.set(Some(next));
+        let seed = THREAD_SEED.get().map(|seed| {
+            let next = seed.wrapping_add(GOLDEN_GAMMA);
+            THREAD_SEED.set(Some(next));
             mix64(next)
         });
         // Real nodes need different timeouts, or they start elections together and split the vote.

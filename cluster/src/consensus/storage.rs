@@ -140,19 +140,25 @@ impl ConsensusStorage {
     pub fn open(dir: &Path, fatal: FatalHandler) -> store::Result<Self> {
         let (alive, closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&dir.join("raft.redb"), alive.clone())?;
-        let path = dir.join("raft.journal");
-        if log.journal_generation()?.is_some() && !path.exists() {
-            return Err(store::Error::Corrupt { detail: format!("{} is missing", path.display()) });
+
+        let journal_path = dir.join("raft.journal");
+        if log.journal_generation()?.is_some() && !journal_path.exists() {
+            return Err(store::Error::Corrupt {
+                detail: format!("{} is missing", journal_path.display()),
+            });
         }
-        let journal = Journal::open(&path, journal_area_bytes())?;
+        let journal = Journal::open(&journal_path, journal_area_bytes())?;
         let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
+
         // All state passes through the journal and stays until it is overwritten, so a used node's
         // journal is never blank.
-        let loaded = log.read_metadata()?;
+        let metadata = log.read_metadata()?;
         let applied = state.checkpoint()?.and_then(|state| state.last);
-        let is_used = loaded.vote.is_some() || loaded.last.or(applied).is_some();
+        let is_used = metadata.vote.is_some() || metadata.last.or(applied).is_some();
         if is_used && log.journal_generation()?.is_some() && journal.is_blank()? {
-            return Err(store::Error::Corrupt { detail: format!("{} is empty", path.display()) });
+            return Err(store::Error::Corrupt {
+                detail: format!("{} is empty", journal_path.display()),
+            });
         }
 
         if platform::is_simulated() {
@@ -176,6 +182,7 @@ impl ConsensusStorage {
         let log = log_disk::LogDisk::with_backend(log, alive.clone())?;
         let state = state_disk::StateDisk::with_backend(state, alive)?;
         let journal = Journal::with_backend(journal, SIM_JOURNAL_AREA_BYTES)?;
+
         let log = LogStore::load(log, journal, WriterMode::Task { latency }, fatal.clone())?;
         Self::new(log, worker::Worker::inline(state), fatal, closed)
     }
@@ -212,8 +219,13 @@ impl ConsensusStorage {
     ) -> store::Result<Self> {
         let state = StateMachine::load(state, Some(log.durable()), fatal)?;
         let log = log.with_purge_limit(state.durable());
-        let (closed, level) = (CloseSignal(closed), FeatureLevel::CURRENT);
-        Ok(Self { log, state, closed, restored: None, level })
+        Ok(Self {
+            log,
+            state,
+            closed: CloseSignal(closed),
+            restored: None,
+            level: FeatureLevel::CURRENT,
+        })
     }
 }
 

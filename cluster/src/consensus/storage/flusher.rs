@@ -22,6 +22,7 @@ pub(super) struct FlushTarget {
 impl FlushTarget {
     fn flush(&self, area: &Area) -> Result<()> {
         self.disk.apply(&area.writes, area.next)?;
+
         let appended = area.writes.iter().filter_map(|write| match write {
             LogWrite::Append(entries) => Some(entries),
             _ => None,
@@ -46,6 +47,7 @@ impl Flusher {
         if !on_thread {
             return Self::Inline(target);
         }
+
         let (areas, waiting) = mpsc::channel::<Area>();
         let (done_tx, done) = mpsc::channel();
         thread::spawn(move || {

@@ -20,26 +20,60 @@ enum WriteHeader {
     Purge(LogId),
 }
 
+impl From<&LogWrite> for WriteHeader {
+    fn from(write: &LogWrite) -> Self {
+        match write {
+            LogWrite::Append(entries) => {
+                // The codec limits records to far less than `u32::MAX`.
+                let lengths = entries.iter().map(|(id, sealed)| (*id, sealed.len() as u32));
+                Self::Append(lengths.collect())
+            }
+            LogWrite::Vote(vote) => Self::Vote(*vote),
+            LogWrite::Committed(upto) => Self::Committed(*upto),
+            LogWrite::Truncate(from) => Self::Truncate(*from),
+            LogWrite::Purge(upto) => Self::Purge(*upto),
+        }
+    }
+}
+
+impl WriteHeader {
+    /// Restores the write, taking its entry records from the front of `records`.
+    fn into_write(self, records: &mut &[u8]) -> Result<LogWrite> {
+        Ok(match self {
+            Self::Append(lengths) => {
+                let mut entries = Vec::new();
+                for (id, length) in lengths {
+                    let sealed = records.split_off(..length as usize).ok_or_else(truncated)?;
+                    entries.push((id, sealed.to_vec()));
+                }
+                LogWrite::Append(entries)
+            }
+            Self::Vote(vote) => LogWrite::Vote(vote),
+            Self::Committed(upto) => LogWrite::Committed(upto),
+            Self::Truncate(from) => LogWrite::Truncate(from),
+            Self::Purge(upto) => LogWrite::Purge(upto),
+        })
+    }
+}
+
+fn truncated() -> Error {
+    Error::Corrupt { detail: "a Raft journal frame is truncated".into() }
+}
+
 /// Encodes writes as one frame.
 pub(super) fn pack(writes: &[LogWrite]) -> Result<Vec<u8>> {
-    let head = |write: &LogWrite| match write {
-        // The codec limits records to far less than `u32::MAX`.
-        LogWrite::Append(new) => {
-            WriteHeader::Append(new.iter().map(|(id, sealed)| (*id, sealed.len() as u32)).collect())
-        }
-        LogWrite::Vote(vote) => WriteHeader::Vote(*vote),
-        LogWrite::Committed(upto) => WriteHeader::Committed(*upto),
-        LogWrite::Truncate(from) => WriteHeader::Truncate(*from),
-        LogWrite::Purge(upto) => WriteHeader::Purge(*upto),
-    };
-    let heads: Vec<WriteHeader> = writes.iter().map(head).collect();
+    let headers: Vec<WriteHeader> = writes.iter().map(WriteHeader::from).collect();
+
     let mut frame = vec![0; PREFIX_BYTES];
-    codec::encode_into(VERSION, &heads, &mut frame)?;
+    codec::encode_into(VERSION, &headers, &mut frame)?;
     let length = (frame.len() - PREFIX_BYTES) as u32;
     frame[..PREFIX_BYTES].copy_from_slice(&length.to_le_bytes());
+
     for write in writes {
-        if let LogWrite::Append(new) = write {
-            new.iter().for_each(|(_, sealed)| frame.extend(sealed));
+        if let LogWrite::Append(entries) = write {
+            for (_, sealed) in entries {
+                frame.extend(sealed);
+            }
         }
     }
     Ok(frame)
@@ -47,29 +81,13 @@ pub(super) fn pack(writes: &[LogWrite]) -> Result<Vec<u8>> {
 
 /// Decodes the writes of a frame.
 pub(super) fn unpack(frame: &[u8]) -> Result<Vec<LogWrite>> {
-    let corrupt = || Error::Corrupt { detail: "a Raft journal frame is truncated".into() };
-    let (length, rest) = frame.split_first_chunk::<PREFIX_BYTES>().ok_or_else(corrupt)?;
+    let (length, rest) = frame.split_first_chunk::<PREFIX_BYTES>().ok_or_else(truncated)?;
     let length = u32::from_le_bytes(*length) as usize;
-    let (heads, mut records) = rest.split_at_checked(length).ok_or_else(corrupt)?;
-    let heads: Vec<WriteHeader> = codec::decode(VERSION, heads)
+    let (headers, mut records) = rest.split_at_checked(length).ok_or_else(truncated)?;
+    let headers: Vec<WriteHeader> = codec::decode(VERSION, headers)
         .map_err(|error| Error::undecodable("a Raft journal frame", &error))?;
-    let mut record = |(id, length): (LogId, u32)| {
-        let (own, others) = records.split_at_checked(length as usize).ok_or_else(corrupt)?;
-        records = others;
-        Ok((id, own.to_vec()))
-    };
-    let write = |head: WriteHeader| {
-        Ok(match head {
-            WriteHeader::Append(new) => {
-                LogWrite::Append(new.into_iter().map(&mut record).collect::<Result<_>>()?)
-            }
-            WriteHeader::Vote(vote) => LogWrite::Vote(vote),
-            WriteHeader::Committed(upto) => LogWrite::Committed(upto),
-            WriteHeader::Truncate(from) => LogWrite::Truncate(from),
-            WriteHeader::Purge(upto) => LogWrite::Purge(upto),
-        })
-    };
-    heads.into_iter().map(write).collect()
+
+    headers.into_iter().map(|header| header.into_write(&mut records)).collect()
 }
 
 #[cfg(test)]

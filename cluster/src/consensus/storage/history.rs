@@ -46,6 +46,7 @@ impl LogHistory {
         let journal = Journal::open(&dir.join("raft.journal"), super::journal_area_bytes())?;
         let state = state_disk::StateDisk::open(&dir.join("state.redb"), alive)?;
         let last = state.checkpoint()?.unwrap_or_default().last;
+
         let mut log = LogStore::load(log, journal, WriterMode::Thread, FatalHandler::new(|_| ()))?;
         let corrupt = |e| store::Error::Corrupt { detail: format!("{e}") };
         let entries = log.try_get_log_entries(0..).await.map_err(corrupt)?;

@@ -94,6 +94,7 @@ impl LogDisk {
             let mut entries = txn.open_table(ENTRIES)?;
             let mut metadata = txn.open_table(METADATA)?;
             put(&mut metadata, JOURNAL, &next)?;
+
             for write in writes {
                 match write {
                     LogWrite::Append(new) => {
@@ -118,7 +119,9 @@ impl LogDisk {
     pub fn entries(&self, from: u64, to: u64, bytes: usize) -> Result<Vec<Entry>> {
         let txn = self.db.read()?;
         let table = txn.open_table(ENTRIES)?;
-        let (mut found, mut size) = (Vec::new(), 0usize);
+
+        let mut found = Vec::new();
+        let mut size = 0usize;
         for entry in table.range(from..to)? {
             let (index, stored) = entry?;
             size = size.saturating_add(stored.value().len());
@@ -134,13 +137,18 @@ impl LogDisk {
         let txn = self.db.read()?;
         let metadata = txn.open_table(METADATA)?;
         let entries = txn.open_table(ENTRIES)?;
+
         let purged = get::<Option<LogId>>(&metadata, PURGED)?.flatten();
         let last = entries.last()?.map(|(index, stored)| open(index.value(), stored.value()));
         let last = last.transpose()?.map(|entry| entry.log_id).or(purged);
+
         // openraft would look for missing entries up to a commit beyond the log. Dropping is safe.
         let committed = get::<Option<LogId>>(&metadata, COMMITTED)?.flatten();
-        let committed = committed.filter(|c| last.is_some_and(|l| c.index <= l.index));
-        let (owner, vote) = (get(&metadata, OWNER)?, get(&metadata, VOTE)?);
+        let committed =
+            committed.filter(|committed| last.is_some_and(|last| committed.index <= last.index));
+
+        let owner = get(&metadata, OWNER)?;
+        let vote = get(&metadata, VOTE)?;
         Ok(LogMetadata { owner, vote, committed, purged, last })
     }
 }

@@ -15,7 +15,7 @@ use openraft::storage::{LogFlushed, LogState, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend, RaftLogReader};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
-use std::ops::{Bound, RangeBounds};
+use std::ops::{Bound, Range, RangeBounds};
 use std::sync::{Arc, Mutex, MutexGuard};
 use store::journal::Journal;
 use tokio::sync::watch;
@@ -45,14 +45,13 @@ impl LogCache {
     /// without being applied, and a follower's acknowledgments must be durable, so neither
     /// qualifies.
     fn are_own_commands(&self, entries: &[Entry]) -> bool {
-        self.vote.is_some_and(|vote| {
-            let own = |e: &Entry| {
-                matches!(e.payload, EntryPayload::Normal(_)) && e.log_id.leader_id == vote.leader_id
-            };
-            vote.is_committed()
-                && self.owner == Some(vote.leader_id.node_id)
-                && entries.iter().all(own)
-        })
+        let Some(vote) = self.vote else { return false };
+        let is_leader = vote.is_committed() && self.owner == Some(vote.leader_id.node_id);
+        let is_own_command = |entry: &Entry| {
+            matches!(entry.payload, EntryPayload::Normal(_))
+                && entry.log_id.leader_id == vote.leader_id
+        };
+        is_leader && entries.iter().all(is_own_command)
     }
 
     pub fn fail(&self) {
@@ -79,7 +78,7 @@ impl LogCache {
     /// Advances the durable position to `last`, unless that entry has since been replaced.
     pub fn mark_durable(&mut self, last: Option<LogId>) {
         let is_current =
-            |id: &LogId| self.cache.get(&id.index).is_some_and(|c| c.entry.log_id == *id);
+            |id: &LogId| self.cache.get(&id.index).is_some_and(|cached| cached.entry.log_id == *id);
         self.durable.advance(last.filter(is_current));
     }
 
@@ -90,8 +89,10 @@ impl LogCache {
                 cached.flushed |= cached.entry.log_id == *id;
             }
         }
+
         while self.cached_bytes > ENTRY_CACHE_BYTES
-            && let Some((&index, _)) = self.cache.first_key_value().filter(|(_, c)| c.flushed)
+            && let Some((&index, oldest)) = self.cache.first_key_value()
+            && oldest.flushed
         {
             self.evict_range(index..=index);
         }
@@ -107,15 +108,19 @@ impl LogCache {
         self.evict_range(..=upto.index);
         self.purged = Some(upto);
         self.durable.advance(Some(upto));
-        self.last = self.last.filter(|l| l.index > upto.index).or(Some(upto));
+        self.last = self.last.filter(|last| last.index > upto.index).or(Some(upto));
     }
 
     /// Returns up to `bytes` of cached entries, and at least one if `is_first`. Returns `None` if
-    /// `from` has been evicted.
-    fn cached(&self, (from, to): (u64, u64), bytes: usize, is_first: bool) -> Option<Vec<Entry>> {
-        let (mut found, mut size) = (Vec::new(), 0usize);
-        self.cache.get(&from)?;
-        for (_, cached) in self.cache.range(from..to) {
+    /// the start of the range has been evicted.
+    fn cached(&self, range: Range<u64>, bytes: usize, is_first: bool) -> Option<Vec<Entry>> {
+        if !self.cache.contains_key(&range.start) {
+            return None;
+        }
+
+        let mut found = Vec::new();
+        let mut size = 0usize;
+        for (_, cached) in self.cache.range(range) {
             size = size.saturating_add(cached.bytes);
             if size > bytes && !(is_first && found.is_empty()) {
                 break;
@@ -125,20 +130,42 @@ impl LogCache {
         Some(found)
     }
 
-    /// Clamps `from..to` to the existing entries, and also returns the first cached index.
-    fn bounds(&self, from: u64, to: u64) -> (u64, u64, u64) {
-        let from = from.max(self.purged.map_or(0, |p| p.index + 1));
-        let end = self.last.map_or(0, |l| l.index + 1);
-        let cache = self.cache.first_key_value().map_or(end, |(i, _)| *i);
-        (from, to.min(end), cache)
+    /// Clamps `from..to` to the existing entries.
+    fn bounds(&self, from: u64, to: u64) -> ReadBounds {
+        let start = self.purged.map_or(0, |purged| purged.index + 1);
+        let end = self.last.map_or(0, |last| last.index + 1);
+        let first_cached = self.cache.first_key_value().map_or(end, |(index, _)| *index);
+        ReadBounds { from: from.max(start), to: to.min(end), first_cached }
     }
+}
+
+/// The indices `from..to` of a read. Those below `first_cached` are only on disk.
+struct ReadBounds {
+    from: u64,
+    to: u64,
+    first_cached: u64,
+}
+
+/// Moves the journal's remaining contents to the database, so that both its areas are free.
+fn flush_journal(journal: &mut Journal, disk: &LogDisk) -> store::Result<()> {
+    let first_unflushed = disk.journal_generation()?.unwrap_or_default();
+    let mut writes = Vec::new();
+    for bytes in journal.replay(first_unflushed)? {
+        writes.append(&mut frame::unpack(&bytes)?);
+    }
+
+    // The replay covers two generations, one per area.
+    let next_generation = first_unflushed + 2;
+    disk.apply(&writes, next_generation)?;
+    journal.start_generation(next_generation);
+    Ok(())
 }
 
 /// Demotes a restarted leader until it is re-elected. It may have sent entries that never became
 /// durable, and must not replace them under the same vote.
 fn demote_own_vote(vote: Vote, owner: Option<NodeId>) -> Vote {
-    let own = owner == Some(vote.leader_id.node_id);
-    if own { Vote::new(vote.leader_id.term, vote.leader_id.node_id) } else { vote }
+    let is_own = owner == Some(vote.leader_id.node_id);
+    if is_own { Vote::new(vote.leader_id.term, vote.leader_id.node_id) } else { vote }
 }
 
 /// A shared handle to the Raft log.
@@ -160,14 +187,8 @@ impl LogStore {
         mode: WriterMode,
         fatal: FatalHandler,
     ) -> store::Result<Self> {
-        // Flush the journal's remaining contents to the database before using it.
-        let from = disk.journal_generation()?.unwrap_or_default();
-        let mut writes = Vec::new();
-        for bytes in journal.replay(from)? {
-            writes.append(&mut frame::unpack(&bytes)?);
-        }
-        disk.apply(&writes, from + 2)?;
-        journal.start_generation(from + 2);
+        flush_journal(&mut journal, &disk)?;
+
         let metadata = disk.read_metadata()?;
         let memory = LogCache {
             owner: metadata.owner,
@@ -179,9 +200,11 @@ impl LogStore {
             cached_bytes: 0,
             durable: DurableLogId::new(metadata.last),
         };
-        let (memory, disk) = (Arc::new(Mutex::new(memory)), Arc::new(disk));
-        let (writer_disk, writer_memory) = (Arc::clone(&disk), Arc::clone(&memory));
-        let writer = LogWriter::new(writer_disk, journal, writer_memory, mode, fatal.clone());
+
+        let memory = Arc::new(Mutex::new(memory));
+        let disk = Arc::new(disk);
+        let writer =
+            LogWriter::new(Arc::clone(&disk), journal, Arc::clone(&memory), mode, fatal.clone());
         Ok(Self { memory, disk, writer: Arc::new(writer), applied: None, fatal })
     }
 
@@ -214,21 +237,23 @@ impl LogStore {
     /// Reads the entries in `from..to`, up to `bytes` but at least one.
     fn read(&self, from: u64, to: u64, bytes: usize) -> Result<Vec<Entry>, StorageError> {
         loop {
-            let (from, to, cache) = self.lock().bounds(from, to);
+            let ReadBounds { from, to, first_cached } = self.lock().bounds(from, to);
             if from >= to {
                 return Ok(Vec::new());
             }
+
             let mut found = Vec::new();
-            if from < cache {
-                let disk = self.disk.entries(from, to.min(cache), bytes);
+            if from < first_cached {
+                let disk = self.disk.entries(from, to.min(first_cached), bytes);
                 found = disk.map_err(|e| self.fatal.abort(&e))?;
                 // The range or byte limit was reached, or the log was purged concurrently.
-                let last = found.last().map(|e| e.log_id.index + 1);
-                if to <= cache || last.is_some_and(|last| last < cache) {
+                let end = found.last().map(|entry| entry.log_id.index + 1);
+                if to <= first_cached || end.is_some_and(|end| end < first_cached) {
                     return Ok(found);
                 }
             }
-            let rest = (from.max(cache), to);
+
+            let rest = from.max(first_cached)..to;
             // If the cache evicted entries concurrently, retry from disk to avoid a gap.
             if let Some(cached) = self.lock().cached(rest, bytes, found.is_empty()) {
                 found.extend(cached);
@@ -244,13 +269,13 @@ impl RaftLogReader<Types> for LogStore {
         range: RB,
     ) -> Result<Vec<Entry>, StorageError> {
         let from = match range.start_bound() {
-            Bound::Included(i) => *i,
-            Bound::Excluded(i) => i.saturating_add(1),
+            Bound::Included(index) => *index,
+            Bound::Excluded(index) => index.saturating_add(1),
             Bound::Unbounded => 0,
         };
         let to = match range.end_bound() {
-            Bound::Included(i) => i.saturating_add(1),
-            Bound::Excluded(i) => *i,
+            Bound::Included(index) => index.saturating_add(1),
+            Bound::Excluded(index) => *index,
             Bound::Unbounded => u64::MAX,
         };
         self.read(from, to, usize::MAX)
@@ -310,7 +335,8 @@ impl RaftLogStorage<Types> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
-        let own = self.lock().are_own_commands(&entries);
+        let is_own = self.lock().are_own_commands(&entries);
+
         let mut sealed = Vec::new();
         for entry in entries {
             let bytes = seal(&entry).map_err(|e| self.fatal.abort(&e))?;
@@ -318,9 +344,11 @@ impl RaftLogStorage<Types> for LogStore {
             self.lock().add(entry, bytes.len());
             sealed.push((id, bytes));
         }
-        if !own {
+
+        if !is_own {
             return self.writer.send(LogWrite::Append(sealed), FlushListener::Raft(callback)).await;
         }
+
         if self.durable().has_failed() {
             return Err(storage_error(&Closed));
         }
@@ -332,7 +360,9 @@ impl RaftLogStorage<Types> for LogStore {
     async fn truncate(&mut self, since: LogId) -> Result<(), StorageError> {
         let before = match since.index.checked_sub(1) {
             None => None,
-            Some(i) => self.read(i, since.index, usize::MAX)?.pop().map(|e| e.log_id),
+            Some(index) => {
+                self.read(index, since.index, usize::MAX)?.pop().map(|entry| entry.log_id)
+            }
         };
         {
             let mut memory = self.lock();
@@ -344,11 +374,16 @@ impl RaftLogStorage<Types> for LogStore {
 
     async fn purge(&mut self, upto: LogId) -> Result<(), StorageError> {
         if let Some(applied) = &mut self.applied {
-            let reached = applied.wait_for(|d| d.is_none_or(|count| count > upto.index)).await;
-            if reached.map_or(true, |d| d.is_none()) {
+            // `None` means that the disk has failed, so no checkpoint will follow.
+            let is_settled =
+                |count: &CheckpointedCount| count.is_none_or(|count| count > upto.index);
+            let is_checkpointed =
+                applied.wait_for(is_settled).await.is_ok_and(|count| count.is_some());
+            if !is_checkpointed {
                 return Err(storage_error(&Closed));
             }
         }
+
         if self.lock().purged >= Some(upto) {
             return Ok(());
         }
@@ -380,7 +415,7 @@ mod tests {
             memory.add(entry, ENTRY_CACHE_BYTES / 3);
         }
         let read = |memory: &LogCache, from, bytes, is_first| {
-            let found = memory.cached((from, 9), bytes, is_first);
+            let found = memory.cached(from..9, bytes, is_first);
             found.map(|all| all.iter().map(|e| e.log_id.index).collect::<Vec<_>>())
         };
         assert_eq!(read(&memory, 5, usize::MAX, true), Some(vec![5, 6, 7, 8]));

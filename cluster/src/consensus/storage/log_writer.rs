@@ -33,6 +33,29 @@ pub(super) enum FlushListener {
     Caller(oneshot::Sender<Result<(), StorageError>>),
 }
 
+impl FlushListener {
+    fn notify(self, result: Result<(), &WriteFailure>) {
+        match self {
+            Self::Deferred | Self::Watchers => {}
+            Self::Raft(flushed) => {
+                let result =
+                    result.map_err(|failure| std::io::Error::other(failure.message.clone()));
+                flushed.log_io_completed(result);
+            }
+            Self::Caller(caller) => {
+                // The caller may have given up.
+                let _ = caller.send(result.map_err(|failure| failure.error.clone()));
+            }
+        }
+    }
+}
+
+/// A failed write, in the forms that its listeners need.
+struct WriteFailure {
+    error: StorageError,
+    message: String,
+}
+
 pub(super) struct Job {
     write: LogWrite,
     listener: FlushListener,
@@ -103,6 +126,7 @@ impl LogWriter {
         let flusher = Flusher::new(disk, Arc::clone(&memory), on_thread);
         let mut committer =
             Committer { journal, area: Vec::new(), flusher, memory, fatal, deferred: None };
+
         let (jobs, mut queue) = mpsc::channel::<Job>(MAX_QUEUED_WRITES);
         match mode {
             WriterMode::Thread => {
@@ -115,9 +139,9 @@ impl LogWriter {
             WriterMode::Task { latency } => {
                 tokio::spawn(async move {
                     while let Some(first) = queue.recv().await {
-                        let all = drain_queue(first, &mut queue);
+                        let batch = drain_queue(first, &mut queue);
                         latency.wait().await;
-                        committer.commit(all);
+                        committer.commit(batch);
                     }
                 });
             }
@@ -143,9 +167,10 @@ fn drain_queue(first: Job, queue: &mut mpsc::Receiver<Job>) -> Vec<Job> {
 }
 
 impl Committer {
+    /// Makes the jobs' writes durable together, and notifies their listeners.
     fn commit(&mut self, jobs: Vec<Job>) {
         let (mut writes, listeners): (Vec<LogWrite>, Vec<FlushListener>) =
-            jobs.into_iter().map(|j| (j.write, j.listener)).unzip();
+            jobs.into_iter().map(|job| (job.write, job.listener)).unzip();
         if listeners.iter().all(|listener| matches!(listener, FlushListener::Deferred)) {
             self.deferred = writes.pop().or(self.deferred.take());
             return;
@@ -153,41 +178,39 @@ impl Committer {
         if let Some(deferred) = self.deferred.take() {
             writes.insert(0, deferred);
         }
-        let appended = writes.iter().rev().find_map(|write| match write {
+
+        let last_appended = writes.iter().rev().find_map(|write| match write {
             LogWrite::Append(entries) => entries.last().map(|(id, _)| *id),
             _ => None,
         });
-        let result = self.store(writes).map_err(|e| {
-            lock(&self.memory).fail();
-            (self.fatal.abort(&e), e.to_string())
-        });
-        if result.is_ok() {
-            lock(&self.memory).mark_durable(appended);
-        }
-        for listener in listeners {
-            match listener {
-                FlushListener::Deferred | FlushListener::Watchers => {}
-                FlushListener::Raft(flushed) => {
-                    let io = result.as_ref().map_err(|(_, e)| std::io::Error::other(e.clone()));
-                    flushed.log_io_completed(io.copied());
-                }
-                FlushListener::Caller(listener) => {
-                    // The caller may have given up.
-                    let _ = listener.send(result.as_ref().copied().map_err(|(e, _)| e.clone()));
-                }
+        let result = match self.store(writes) {
+            Ok(()) => {
+                lock(&self.memory).mark_durable(last_appended);
+                Ok(())
             }
+            Err(error) => {
+                lock(&self.memory).fail();
+                Err(WriteFailure { error: self.fatal.abort(&error), message: error.to_string() })
+            }
+        };
+
+        for listener in listeners {
+            listener.notify(result.as_ref().copied());
         }
     }
 
+    /// Appends the writes to the journal as one frame, switching areas if the current one is full.
     fn store(&mut self, mut writes: Vec<LogWrite>) -> store::Result<()> {
         if lock(&self.memory).has_failed() {
             return Err(store::Error::Fatal(Box::new(redb::Error::PreviousIo)));
         }
+
         let frame = frame::pack(&writes)?;
         if self.journal.append(&frame)? {
             self.area.append(&mut writes);
             return Ok(());
         }
+
         self.switch_area()?;
         let fits = self.journal.append(&frame)?;
         self.area.append(&mut writes);

@@ -26,8 +26,9 @@ impl RecoveredState {
         let journal = Journal::open(&dir.join("raft.journal"), SIM_JOURNAL_AREA_BYTES)?;
         let latency = SimulatedLatency::default();
         let fatal = FatalHandler::new(|_| ());
-        let (vote, last) = LogStore::load(log, journal, WriterMode::Task { latency }, fatal)?
-            .vote_and_last_index();
+        let store = LogStore::load(log, journal, WriterMode::Task { latency }, fatal)?;
+
+        let (vote, last) = store.vote_and_last_index();
         Ok(Self { vote, last })
     }
 
@@ -38,8 +39,8 @@ impl RecoveredState {
             // A later leader may have truncated the log since.
             Promise::Log { term: promised, index } => term > promised || self.last >= Some(index),
             Promise::Vote { term: promised, candidate } => {
-                let votes = |v: Vote| (term, v.leader_id.node_id) == (promised, candidate);
-                term > promised || self.vote.is_some_and(votes)
+                let voted_for = self.vote.map(|vote| vote.leader_id.node_id);
+                term > promised || (term == promised && voted_for == Some(candidate))
             }
         }
     }

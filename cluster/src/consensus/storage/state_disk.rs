@@ -72,14 +72,16 @@ impl StateDisk {
         self.db.write(true, |txn| {
             raise_schema(txn, schema_for(level))?;
             let mut table = txn.open_table(TABLE)?;
+
             let stored: Option<Checkpoint> = get(&table, CHECKPOINT)?;
-            if stored.is_none_or(|s| s.last <= state.last) {
+            if stored.is_none_or(|stored| stored.last <= state.last) {
                 let first = put_parts(&mut table, CHECKPOINT, &state.log)?;
                 put(&mut table, CHECKPOINT, &(state.last, &state.membership, first))?;
             }
+
             if let Some(meta) = snapshot {
                 let stored: Option<(SnapshotMeta, Vec<u8>)> = get(&table, SNAPSHOT)?;
-                if stored.is_none_or(|(s, _)| s.last_log_id <= meta.last_log_id) {
+                if stored.is_none_or(|(stored, _)| stored.last_log_id <= meta.last_log_id) {
                     let first = put_parts(&mut table, SNAPSHOT, &state.log)?;
                     put(&mut table, SNAPSHOT, &(meta, first))?;
                 }
@@ -111,16 +113,21 @@ fn put_parts<'a>(
 ) -> Result<&'a [u8]> {
     let mut parts = log.chunks(PART_BYTES);
     let first = parts.next().unwrap_or_default();
-    for key in (1..).map(|number| format!("{name}.{number}")) {
-        match parts.next() {
-            Some(part) => put(table, &key, &part)?,
-            None if table.remove(&*key)?.is_none() => break,
-            None => {}
-        }
+
+    let mut number = 1;
+    for part in parts {
+        put(table, &format!("{name}.{number}"), &part)?;
+        number += 1;
+    }
+
+    // Delete the further parts of an earlier, longer log.
+    while table.remove(format!("{name}.{number}").as_str())?.is_some() {
+        number += 1;
     }
     Ok(first)
 }
 
+/// Appends the parts that [`put_parts`] stored to the first one, which `log` holds.
 fn append_parts(
     table: &impl redb::ReadableTable<&'static str, &'static [u8]>,
     name: &str,

@@ -45,16 +45,16 @@ struct Shared {
 pub(in crate::consensus) struct StateMachine(Arc<Shared>);
 
 fn entry_count(last: Option<LogId>) -> u64 {
-    last.map_or(0, |l| l.index + 1)
+    last.map_or(0, |id| id.index + 1)
 }
 
 fn decode(bytes: &[u8]) -> store::Result<ControlLog> {
-    let undecodable =
-        |control_log::Error::Codec(e)| store::Error::undecodable("the control log", &e);
     if bytes.is_empty() {
         return Ok(ControlLog::default());
     }
-    ControlLog::decode(bytes).map_err(undecodable)
+    ControlLog::decode(bytes).map_err(|control_log::Error::Codec(error)| {
+        store::Error::undecodable("the control log", &error)
+    })
 }
 
 impl StateMachine {
@@ -66,7 +66,7 @@ impl StateMachine {
         let Checkpoint { last, membership, log } = disk.disk().checkpoint()?.unwrap_or_default();
         let applied = AppliedState { log: decode(&log)?, last, membership };
         Ok(Self(Arc::new(Shared {
-            index: watch::Sender::new(last.map_or(0, |l| l.index)),
+            index: watch::Sender::new(last.map_or(0, |id| id.index)),
             watched: watch::Sender::new(0),
             durable: watch::Sender::new(Some(entry_count(last))),
             applied: RwLock::new(applied),
@@ -125,12 +125,15 @@ impl StateMachine {
         Ok(Checkpoint { last: applied.last, membership: applied.membership.clone(), log })
     }
 
+    /// Writes a checkpoint, optionally also as the snapshot, and publishes its position.
     async fn store(
         &self,
         state: Checkpoint,
         snapshot: Option<SnapshotMeta>,
     ) -> Result<(), StorageError> {
-        let (reached, level) = (entry_count(state.last), self.read().log.level());
+        let reached = entry_count(state.last);
+        let level = self.read().log.level();
+
         let job = move |disk: &StateDisk| disk.store(&state, level, snapshot.as_ref());
         let stored = self.0.disk.run(job).await.map_err(|e| storage_error(&e))?;
         if let Err(error) = stored {
@@ -138,8 +141,9 @@ impl StateMachine {
             self.0.durable.send_replace(None);
             return Err(self.0.fatal.abort(&error));
         }
+
         self.0.durable.send_if_modified(|known| {
-            let advanced = known.is_some_and(|k| reached > k);
+            let advanced = known.is_some_and(|count| reached > count);
             if advanced {
                 *known = Some(reached);
             }
@@ -151,7 +155,7 @@ impl StateMachine {
 
 fn is_watched(entry: &Entry) -> bool {
     match &entry.payload {
-        EntryPayload::Normal(batch) => batch.0.iter().any(|r| r.command.is_watched()),
+        EntryPayload::Normal(batch) => batch.0.iter().any(|request| request.command.is_watched()),
         EntryPayload::Blank | EntryPayload::Membership(_) => true,
     }
 }
@@ -160,10 +164,12 @@ impl AppliedState {
     fn apply(&mut self, entry: Entry, observer: Option<&Arc<dyn RaftObserver>>) -> Replies {
         let index = entry.log_id.index;
         self.last = Some(entry.log_id);
+
         let (requests, replies): (Batch, Replies) = match entry.payload {
             EntryPayload::Blank => Default::default(),
             EntryPayload::Normal(batch) => {
-                let replies = batch.0.iter().map(|r| self.log.apply(index, r)).collect();
+                let replies =
+                    batch.0.iter().map(|request| self.log.apply(index, request)).collect();
                 (batch, replies)
             }
             EntryPayload::Membership(members) => {
@@ -171,6 +177,7 @@ impl AppliedState {
                 Default::default()
             }
         };
+
         if let Some(observer) = observer {
             observer.on_applied(index, &requests.0, &replies, &self.log);
         }
@@ -185,8 +192,9 @@ impl RaftSnapshotBuilder<Types> for StateMachine {
             last_log_id: state.last,
             last_membership: state.membership.clone(),
             // The state at a log id is unique, so the id identifies the snapshot.
-            snapshot_id: state.last.map_or_else(String::new, |l| l.to_string()),
+            snapshot_id: state.last.map_or_else(String::new, |id| id.to_string()),
         };
+
         let snapshot = Box::new(Cursor::new(state.log.clone()));
         self.store(state, Some(meta.clone())).await?;
         Ok(Snapshot { meta, snapshot })
@@ -207,20 +215,23 @@ impl RaftStateMachine<Types> for StateMachine {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
-        if let Some(stored) =
-            self.0.durable_log.as_ref().filter(|_| !is_live(Mutant::AppliedBeforeStored))
-            && !stored.wait(entries.last().map(|e| e.log_id)).await
+        if let Some(durable_log) = &self.0.durable_log
+            && !is_live(Mutant::AppliedBeforeStored)
+            && !durable_log.wait(entries.last().map(|entry| entry.log_id)).await
         {
             return Err(storage_error(&Closed));
         }
-        let watched = entries.iter().rev().find(|e| is_watched(e)).map(|e| e.log_id.index);
+
+        let watched =
+            entries.iter().rev().find(|entry| is_watched(entry)).map(|entry| entry.log_id.index);
         let (replies, last) = {
             let mut applied = self.write();
             let observer = self.0.observer.get();
-            let replies = entries.into_iter().map(|e| applied.apply(e, observer)).collect();
+            let replies = entries.into_iter().map(|entry| applied.apply(entry, observer)).collect();
             (replies, applied.last)
         };
-        self.0.index.send_replace(last.map_or(0, |l| l.index));
+
+        self.0.index.send_replace(last.map_or(0, |id| id.index));
         if let Some(index) = watched {
             self.0.watched.send_replace(index);
         }
@@ -242,12 +253,15 @@ impl RaftStateMachine<Types> for StateMachine {
     ) -> Result<(), StorageError> {
         let bytes = snapshot.into_inner();
         let log = decode(&bytes).map_err(|e| storage_error(&e))?;
-        let (last, membership) = (meta.last_log_id, meta.last_membership.clone());
+        let last = meta.last_log_id;
+        let membership = meta.last_membership.clone();
         let state = Checkpoint { last, membership: membership.clone(), log: bytes };
-        let index = last.map_or(0, |l| l.index);
+
+        let index = last.map_or(0, |id| id.index);
         if let Some(observer) = self.0.observer.get() {
             observer.on_snapshot_installed(index, &log);
         }
+
         // Update memory first, so that a concurrent checkpoint captures the new state.
         *self.write() = AppliedState { log, last, membership };
         self.store(state, Some(meta.clone())).await?;
