@@ -285,6 +285,7 @@ pub fn capabilities<'a>(
             ControlResponse::Refused(reason) => return Err(Error::Refused(reason)),
             other => return Err(Error::Refused(format!("unexpected response: {other:?}"))),
         }
+
         // The last request that level 2 added. Even a refusal shows that the node decoded it.
         let left = deadline.saturating_duration_since(Instant::now());
         let response = call_node(transport, address, node, &ControlRequest::Reach, left).await?;
@@ -297,6 +298,26 @@ pub fn capabilities<'a>(
 /// Minimum timeout per node, even if others remain: one handshake over the slowest link.
 const MIN_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(1);
 
+/// What went wrong during a search for the leader.
+struct FailedAttempts {
+    was_redirected: bool,
+    refusal: Option<String>,
+    last_error: String,
+}
+
+impl FailedAttempts {
+    /// Returns the most telling error: that of the attempt that got furthest.
+    fn into_error(self, within: Duration) -> Error {
+        if self.was_redirected {
+            return Error::NoLeader(within);
+        }
+        match self.refusal {
+            Some(reason) => Error::Refused(reason),
+            None => Error::Unreachable(self.last_error),
+        }
+    }
+}
+
 /// Sends a request to the leader, following redirects from any of `addresses`.
 pub fn call_leader<'a>(
     transport: &'a Transport,
@@ -306,40 +327,41 @@ pub fn call_leader<'a>(
 ) -> BoxFuture<'a, Result<ControlResponse, Error>> {
     Box::pin(async move {
         let deadline = Instant::now() + within;
-        let (mut redirected, mut refused) = (false, None);
-        let mut last_error = String::from("no address specified");
-        let final_error = |redirected, refused: Option<String>, last_error| match refused {
-            _ if redirected => Error::NoLeader(within),
-            Some(reason) => Error::Refused(reason),
-            None => Error::Unreachable(last_error),
+        let mut failed = FailedAttempts {
+            was_redirected: false,
+            refusal: None,
+            last_error: String::from("no address specified"),
         };
+        if addresses.is_empty() {
+            return Err(failed.into_error(within));
+        }
+
         loop {
-            let mut to: Vec<String> = addresses.to_vec();
-            if to.is_empty() {
-                return Err(final_error(redirected, refused, last_error));
-            }
-            while let Some(address) = to.pop() {
+            for (untried, address) in addresses.iter().enumerate().rev() {
                 let left = deadline.saturating_duration_since(Instant::now());
                 if left.is_zero() {
-                    return Err(final_error(redirected, refused, last_error));
+                    return Err(failed.into_error(within));
                 }
+
                 // Split the time, so that an unreachable node cannot use all of it.
-                let share = left.min(MIN_ATTEMPT_TIMEOUT.max(left / (to.len() as u32 + 1)));
-                match call(transport, &address, request, share).await {
+                let share = left.min(MIN_ATTEMPT_TIMEOUT.max(left / (untried as u32 + 1)));
+                let mut redirect = None;
+                match call(transport, address, request, share).await {
                     Ok(ControlResponse::Elsewhere { leader }) => {
-                        redirected = true;
-                        // Follow only one redirect, then try all addresses again.
-                        if let Some(leader) = leader.filter(|l| *l != address) {
-                            match call(transport, &leader, request, left).await {
-                                Ok(ControlResponse::Elsewhere { .. }) => {}
-                                Ok(response) => return Ok(response),
-                                Err(error) => last_error = format!("{leader}: {error}"),
-                            }
-                        }
+                        failed.was_redirected = true;
+                        redirect = leader.filter(|leader| leader != address);
                     }
                     Ok(response) => return Ok(response),
-                    Err(Error::Link(LinkError::Refused(reason))) => refused = Some(reason),
-                    Err(error) => last_error = format!("{address}: {error}"),
+                    Err(Error::Link(LinkError::Refused(reason))) => failed.refusal = Some(reason),
+                    Err(error) => failed.last_error = format!("{address}: {error}"),
+                }
+
+                // Follow only one redirect, then go on with the other addresses.
+                let Some(leader) = redirect else { continue };
+                match call(transport, &leader, request, left).await {
+                    Ok(ControlResponse::Elsewhere { .. }) => {}
+                    Ok(response) => return Ok(response),
+                    Err(error) => failed.last_error = format!("{leader}: {error}"),
                 }
             }
             sleep(NO_LEADER_RETRY_DELAY).await;

@@ -56,8 +56,9 @@ pub struct Coordinator {
     load: NodeLoad,
     /// Each workload's epoch, and the time at which it was first seen.
     epochs_seen: BTreeMap<u32, (u64, Duration)>,
-    /// The admitted nodes, and the time at which that set last changed.
-    admitted: (BTreeSet<u64>, Duration),
+    admitted: BTreeSet<u64>,
+    /// The time at which the set of admitted nodes last changed.
+    admitted_changed_at: Duration,
     /// The term that this node leads, with its lease grantor.
     grantor: Option<(u64, Grantor)>,
     /// Nodes that this leader is draining for removal.
@@ -91,12 +92,19 @@ impl Coordinator {
 
     /// Updates the coordinator from the applied state. The Raft `voters` also vote on failures.
     pub fn observe(&mut self, now: Duration, log: &ControlLog, voters: &BTreeSet<u64>) {
+        self.observe_members(now, log);
+        self.observe_voters(voters);
+        self.observe_epochs(now, log);
+    }
+
+    fn observe_members(&mut self, now: Duration, log: &ControlLog) {
         let members = log.nodes().members();
         for id in members.keys().filter(|id| **id != self.me) {
             // Cannot overflow: the log holds no more nodes than the detector can watch, and
             // departed ones are dropped below.
             let _ = self.detector.watch(now, *id);
         }
+
         let departed: Vec<u64> =
             self.detector.peers().filter(|id| !members.contains_key(id)).collect();
         for id in departed {
@@ -105,26 +113,36 @@ impl Coordinator {
             self.recovered_at.remove(&id);
             self.reports.remove(id);
         }
+
+        let admitted = members.iter().filter(|(_, node)| node.admitted).map(|(id, _)| id);
+        if !admitted.clone().eq(&self.admitted) {
+            self.admitted = admitted.copied().collect();
+            self.admitted_changed_at = now;
+        }
+    }
+
+    fn observe_voters(&mut self, voters: &BTreeSet<u64>) {
         let subjects = voters.iter().map(|id| Subject::Node(*id));
         if !subjects.clone().eq(self.agreement.voters().iter().cloned()) {
             // Cannot fail: Raft has far fewer voters than the limit.
             let _ = self.agreement.set_voters(subjects.collect());
         }
-        let epochs = log.workloads().all().iter().map(|(number, w)| (*number, w.epoch));
+    }
+
+    fn observe_epochs(&mut self, now: Duration, log: &ControlLog) {
+        let epochs =
+            log.workloads().all().iter().map(|(number, workload)| (*number, workload.epoch));
+        let seen = self.epochs_seen.iter().map(|(number, (epoch, _))| (*number, *epoch));
         // Fast path: usually nothing has moved, and a lookup per workload is expensive.
-        if !epochs.clone().eq(self.epochs_seen.iter().map(|(number, (epoch, _))| (*number, *epoch)))
-        {
-            let before = std::mem::take(&mut self.epochs_seen);
-            let since = |(number, epoch): (u32, u64)| {
-                let known = before.get(&number).filter(|(known, _)| *known == epoch);
-                (number, known.copied().unwrap_or((epoch, now)))
-            };
-            self.epochs_seen = epochs.map(since).collect();
+        if epochs.clone().eq(seen) {
+            return;
         }
-        let admitted = members.iter().filter(|(_, n)| n.admitted).map(|(id, _)| id);
-        if !admitted.clone().eq(&self.admitted.0) {
-            self.admitted = (admitted.copied().collect(), now);
-        }
+
+        let with_first_seen = |(number, epoch): (u32, u64)| {
+            let known = self.epochs_seen.get(&number).filter(|(known, _)| *known == epoch);
+            (number, known.copied().unwrap_or((epoch, now)))
+        };
+        self.epochs_seen = epochs.map(with_first_seen).collect();
     }
 
     /// Advances time. Returns whether any peer's liveness changed.
@@ -132,6 +150,7 @@ impl Coordinator {
         let mut changes = Vec::new();
         self.detector.tick(now, &mut changes);
         self.log_changes(&changes);
+
         let healthy = self.agreement.has_healthy_quorum(now);
         self.healthy_since = healthy.then(|| self.healthy_since.unwrap_or(now));
         !changes.is_empty()
@@ -166,12 +185,13 @@ impl Coordinator {
         if self.detector.state(from).is_none() {
             return false;
         }
+
         self.report(now, from, &beat);
-        let known = self.heartbeats.get(&from).map(|h| &h.beat);
-        let before = known.map(|b| (b.incarnation, b.number));
-        if before.is_some_and(|before| before >= (beat.incarnation, beat.number)) {
+        let known = self.heartbeats.get(&from).map(|received| &received.beat);
+        if known.is_some_and(|known| known.sequence() >= beat.sequence()) {
             return false;
         }
+
         let changed =
             known.is_none_or(|known| known.dead != beat.dead || known.ready != beat.ready);
         let beat = Heartbeat { load: beat.load.bounded(), ..beat };
@@ -201,9 +221,12 @@ impl Coordinator {
 
     /// Passes a node's failure report to the agreement, which ignores non-voters.
     fn report(&mut self, now: Duration, from: u64, beat: &Heartbeat) {
-        let (voter, number) = (Subject::Node(from), (beat.incarnation, beat.number));
-        let _ =
-            self.agreement.record(now, FailureReport { voter, number, dead: beat.dead.clone() });
+        let report = FailureReport {
+            voter: Subject::Node(from),
+            number: beat.sequence(),
+            dead: beat.dead.clone(),
+        };
+        let _ = self.agreement.record(now, report);
     }
 
     /// Decides a node's renewals. Leadership in `term` must be confirmed; see [`Grantor`].
@@ -215,26 +238,31 @@ impl Coordinator {
         renewals: &[LeaseRenewal],
         log: &ControlLog,
     ) -> Vec<(LeaseRenewal, RenewalDecision)> {
-        let region = log.nodes().members().get(&node).map(|n| &n.region);
+        let region = log.nodes().members().get(&node).map(|member| &member.region);
         let directives = directives::all(log.settings());
-        let isolated =
+        let is_isolated =
             region.is_none_or(|region| directives.get(region) == Some(&RegionDirective::Isolate));
+
         let grantor = self.grantor(now, term);
         grantor.prune_removed(log.workloads());
-        let decision = |renewal: &LeaseRenewal| {
-            let decision = match isolated {
-                true => RenewalDecision::NotTheOwner,
-                false => grantor.decide(now, node, *renewal, log.workloads()),
-            };
-            (*renewal, decision)
-        };
-        renewals.iter().map(decision).collect()
+        if is_isolated {
+            return renewals
+                .iter()
+                .map(|&renewal| (renewal, RenewalDecision::NotTheOwner))
+                .collect();
+        }
+        renewals
+            .iter()
+            .map(|&renewal| (renewal, grantor.decide(now, node, renewal, log.workloads())))
+            .collect()
     }
 
     /// Records released leases. It has an effect only on the leader.
     pub fn release(&mut self, released: &[(u32, u64)], log: &ControlLog) {
         if let Some((_, grantor)) = &mut self.grantor {
-            released.iter().for_each(|lease| grantor.release(*lease, log.workloads()));
+            for lease in released {
+                grantor.release(*lease, log.workloads());
+            }
         }
     }
 
@@ -251,7 +279,8 @@ impl Coordinator {
     fn grantor(&mut self, now: Duration, term: u64) -> &mut Grantor {
         self.grantor.take_if(|(known, _)| *known != term);
         let new = || (term, Grantor::new(now, LeaseTerms::default(), &self.epochs_seen));
-        &mut self.grantor.get_or_insert_with(new).1
+        let (_, grantor) = self.grantor.get_or_insert_with(new);
+        grantor
     }
 
     /// Returns the failed subjects. After a full partition some nodes reconnect before others, so

@@ -9,25 +9,31 @@ use tokio::time::Instant;
 #[derive(Debug)]
 pub(crate) struct LogThrottle {
     interval: Duration,
-    /// The time of the last message, and the number of events suppressed since.
-    state: Mutex<(Option<Instant>, u64)>,
+    state: Mutex<State>,
+}
+
+#[derive(Debug)]
+struct State {
+    last_message: Option<Instant>,
+    /// The number of events since the last message.
+    suppressed: u64,
 }
 
 impl LogThrottle {
     pub(crate) const fn new(interval: Duration) -> Self {
-        Self { interval, state: Mutex::new((None, 0)) }
+        Self { interval, state: Mutex::new(State { last_message: None, suppressed: 0 }) }
     }
 
     /// Records an event. If a message is due, returns the number suppressed since the last one.
     pub(crate) fn due(&self) -> Option<u64> {
         let mut state = lock(&self.state);
-        let (last, suppressed) = *state;
-        if last.is_some_and(|at| at.elapsed() < self.interval) {
-            state.1 += 1;
+        if state.last_message.is_some_and(|at| at.elapsed() < self.interval) {
+            state.suppressed += 1;
             return None;
         }
-        *state = (Some(Instant::now()), 0);
-        Some(suppressed)
+
+        state.last_message = Some(Instant::now());
+        Some(std::mem::take(&mut state.suppressed))
     }
 }
 

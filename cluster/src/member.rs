@@ -61,6 +61,9 @@ const LOG_INTERVAL: Duration = Duration::from_secs(30);
 /// replays more of the log at startup.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
+/// The interval at which shutdown checks whether running operations have finished.
+const SHUTDOWN_POLL_INTERVAL: Duration = Duration::from_millis(5);
+
 /// The identity of a node.
 #[derive(Clone, Debug)]
 pub struct LocalNode {
@@ -162,6 +165,24 @@ pub(crate) struct Core {
     tenants: std::sync::Mutex<BTreeMap<Text, Weak<Inner>>>,
 }
 
+impl Core {
+    /// Stops consensus once the server's aborted tasks have dropped their references.
+    async fn shutdown(mut self: Arc<Self>) -> Result<(), consensus::Error> {
+        let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
+        loop {
+            match Arc::try_unwrap(self) {
+                Ok(Self { consensus, raft_handler, .. }) => {
+                    drop(raft_handler);
+                    return consensus.shutdown().await;
+                }
+                Err(_) if Instant::now() > deadline => return Err(consensus::Error::FilesInUse),
+                Err(shared) => self = shared,
+            }
+            sleep(SHUTDOWN_POLL_INTERVAL).await;
+        }
+    }
+}
+
 impl std::ops::Deref for Inner {
     type Target = Core;
 
@@ -203,6 +224,7 @@ impl Member {
             let config = ConsensusConfig::new(me.id, profile);
             let consensus = Consensus::start(config, deps.storage, links.clone()).await?;
             let replication = new_replication(&me, deps.findings, deps.wall, &transport);
+
             let core = Arc::new(Core {
                 cluster_transport: Arc::clone(&transport),
                 raft_handler: consensus.handler(),
@@ -232,16 +254,19 @@ impl Member {
                 bulk: deps.bulk,
                 services: deps.services,
             });
+
             inner.replication.set_cluster_view(cluster_view(Arc::downgrade(&inner)));
             inner.transport.set_authorizer(authorization::ControlLogAuthorizer::new(&inner));
             let reader = ControlLogReader(Arc::downgrade(&inner));
             inner.transport.propagate_traces_if(move || reader.supports(Feature::TraceContext));
+
             if bootstrap {
                 let first = BTreeMap::from([(inner.me.id, inner.me.address.clone())]);
                 inner.consensus.bootstrap(first).await?;
                 // Register before serving, or another node could reserve this id.
                 join::join_cluster(&inner).await;
             }
+
             let server = TransportServer::start(&inner.transport, deps.listener, inner.clone());
             let server = Arc::new(server);
             // Cannot fail: this is the only call.
@@ -306,29 +331,17 @@ impl Member {
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), consensus::Error>> {
         Box::pin(async move {
             let Self { inner, server, open } = self;
-            drop((open, server));
+            drop(open);
+            drop(server);
             // On failure, the fatal handler has already been called.
             let _ = inner.replication.close().await;
             if inner.tenant.is_some() {
                 return Ok(());
             }
-            let mut core = Arc::clone(&inner.core);
+
+            let core = Arc::clone(&inner.core);
             drop(inner);
-            // Wait for the server's aborted tasks to drop their references.
-            let deadline = Instant::now() + SHUTDOWN_TIMEOUT;
-            loop {
-                match Arc::try_unwrap(core) {
-                    Ok(Core { consensus, raft_handler, .. }) => {
-                        drop(raft_handler);
-                        return consensus.shutdown().await;
-                    }
-                    Err(_) if Instant::now() > deadline => {
-                        return Err(consensus::Error::FilesInUse);
-                    }
-                    Err(shared) => core = shared,
-                }
-                sleep(Duration::from_millis(5)).await;
-            }
+            core.shutdown().await
         })
     }
 }
@@ -342,47 +355,44 @@ impl std::fmt::Debug for Member {
 impl Inner {
     /// Returns whether the control log has admitted this incarnation.
     fn is_admitted(&self) -> bool {
-        let is_me = |n: &Node| n.admitted && n.incarnation == self.me.incarnation;
-        self.consensus.read(|log| log.nodes().members().get(&self.me.id).is_some_and(is_me)).1
+        let is_me = |node: &Node| node.admitted && node.incarnation == self.me.incarnation;
+        self.consensus.with_log(|log| log.nodes().members().get(&self.me.id).is_some_and(is_me))
     }
 
     /// Returns a member's address according to the control log.
     fn address_of(&self, id: u64) -> Option<String> {
-        self.consensus.read(|log| Some(log.nodes().members().get(&id)?.address.to_string())).1
+        self.consensus.with_log(|log| Some(log.nodes().members().get(&id)?.address.to_string()))
     }
 
     /// Returns whether a quorum is available to commit writes, as far as this node knows.
     fn has_quorum(&self, status: &consensus::RaftStatus) -> bool {
         match status.role {
             consensus::RaftRole::Leader => {
-                status.quorum_ack_age_ms.is_none_or(|ms| ms < COMMIT_TIMEOUT.as_millis() as u64 / 2)
+                let max_age_ms = COMMIT_TIMEOUT.as_millis() as u64 / 2;
+                status.quorum_ack_age_ms.is_none_or(|age_ms| age_ms < max_age_ms)
             }
             _ => status.leader.is_some(),
         }
     }
 
-    fn status(&self, digest: bool) -> NodeStatus {
-        let status = self.consensus.status();
-        let durable = self.has_quorum(&status);
-        let (applied, (members, digest)) = self.read(|log| {
-            let view = |(id, n): (&u64, &Node)| {
-                let view = MemberView {
-                    name: n.name.to_string(),
-                    region: n.region.to_string(),
-                    address: n.address.to_string(),
-                    admitted: n.admitted,
-                };
-                (*id, view)
-            };
-            let members: BTreeMap<_, _> = log.nodes().members().iter().map(view).collect();
-            // Cannot fail for a log within its limits.
-            let digest = digest.then(|| log.digest().unwrap_or_default());
-            (members, digest.map(|d| text::hex(&d)))
-        });
+    fn connection_counts(&self) -> ConnectionCounts {
         let server = self.server.get().and_then(Weak::upgrade);
         let stats = server.map(|server| server.stats()).unwrap_or_default();
         let refused =
             stats.handshake_failed + stats.unauthorized + stats.evicted + stats.over_limit;
+        ConnectionCounts { greeted: stats.established, refused }
+    }
+
+    fn status(&self, with_digest: bool) -> NodeStatus {
+        let status = self.consensus.status();
+        let durable = self.has_quorum(&status);
+        let (applied, (members, digest)) = self.read(|log| {
+            let members = log.nodes().members().iter().map(|(id, node)| (*id, member_view(node)));
+            // Cannot fail for a log within its limits.
+            let digest = with_digest.then(|| text::hex(&log.digest().unwrap_or_default()));
+            (members.collect(), digest)
+        });
+
         NodeStatus {
             id: self.me.id,
             name: self.me.name.clone(),
@@ -401,9 +411,18 @@ impl Inner {
             voters: status.voters,
             digest,
             members,
-            connections: ConnectionCounts { greeted: stats.established, refused },
+            connections: self.connection_counts(),
             threats: self.replication.status(),
         }
+    }
+}
+
+fn member_view(node: &Node) -> MemberView {
+    MemberView {
+        name: node.name.to_string(),
+        region: node.region.to_string(),
+        address: node.address.to_string(),
+        admitted: node.admitted,
     }
 }
 

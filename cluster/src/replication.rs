@@ -95,13 +95,14 @@ pub enum Error {
 }
 
 fn format_cause(first: &Option<findings::Error>) -> String {
-    first.as_ref().map_or_else(String::new, |e| format!(": {e}"))
+    first.as_ref().map_or_else(String::new, |error| format!(": {error}"))
 }
 
 /// An open findings database and its loaded contents.
 pub struct ReplicaStorage {
     disk: FindingDisk,
     state: FindingReplica,
+    /// The latest stored stamp.
     last: Stamp,
     /// The write latency of a simulated disk, or `None` for a real disk with a writer thread.
     simulated: Option<SimulatedLatency>,
@@ -127,7 +128,7 @@ impl ReplicaStorage {
     ) -> Result<Self, Error> {
         let path = dir.join(FILE_NAME);
         let latency = platform::is_simulated().then_some(SimulatedLatency::OfPlatform);
-        let read = || Self::load(FindingDisk::open(&path)?, (cluster, limits), latency, fatal);
+        let read = || Self::load(FindingDisk::open(&path)?, cluster, limits, latency, fatal);
         read().map_err(|error| match error {
             Error::Store(store::Error::Corrupt { detail }) => {
                 Error::Corrupt { path, reason: detail }
@@ -143,24 +144,30 @@ impl ReplicaStorage {
         cluster: &str,
         fatal: FatalHandler,
     ) -> Result<Self, Error> {
-        Self::load(
-            FindingDisk::with_backend(backend)?,
-            (cluster, ReplicaLimits::default()),
-            Some(latency.into()),
-            fatal,
-        )
+        let disk = FindingDisk::with_backend(backend)?;
+        Self::load(disk, cluster, ReplicaLimits::default(), Some(latency.into()), fatal)
     }
 
     fn load(
         disk: FindingDisk,
-        (cluster, limits): (&str, ReplicaLimits),
+        cluster: &str,
+        limits: ReplicaLimits,
         simulated: Option<SimulatedLatency>,
         fatal: FatalHandler,
     ) -> Result<Self, Error> {
         let mut state = FindingReplica::with_limits(digest::derive_key(cluster), limits);
         let last = disk.load(&mut state)?;
-        let (retention, sync_interval) = (limits::RETENTION, limits::SYNC_INTERVAL);
-        Ok(Self { disk, state, last, simulated, fatal, retention, sync_interval, observer: None })
+
+        Ok(Self {
+            disk,
+            state,
+            last,
+            simulated,
+            fatal,
+            retention: limits::RETENTION,
+            sync_interval: limits::SYNC_INTERVAL,
+            observer: None,
+        })
     }
 
     /// Sets the retention of closed findings. The leader's value applies to the cluster.
@@ -236,13 +243,23 @@ impl Replication {
         wall: WallClock,
         transport: Arc<Transport>,
     ) -> Arc<Self> {
-        let ReplicaStorage { disk, state, last, simulated, fatal, .. } = storage;
-        let ReplicaStorage { retention, sync_interval, observer, .. } = storage;
+        let ReplicaStorage {
+            disk,
+            state,
+            last,
+            simulated,
+            fatal,
+            retention,
+            sync_interval,
+            observer,
+        } = storage;
+
         let mut clock = HybridClock::new(replica, last);
         if let Some(floor) = state.floor() {
             clock.advance_past(floor);
         }
         let shared = Arc::new(Mutex::new(ReplicaState { state, clock }));
+
         let listener = Arc::<OnceLock<ChangeListener>>::default();
         let committer =
             Committer { disk, shared: Arc::clone(&shared), fatal, listener: Arc::clone(&listener) };
@@ -250,6 +267,7 @@ impl Replication {
             None => ReplicaWriter::thread(committer),
             Some(latency) => ReplicaWriter::inline(committer, latency),
         };
+
         Arc::new(Self {
             name,
             replica,
@@ -351,9 +369,11 @@ impl Replication {
         let now = self.uptime();
         let peer_status = |(id, link): (&u64, &GossipLink)| (*id, peers::status(link, now));
         let peers = lock(&self.links).all().iter().map(peer_status).collect();
+
         let read = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
         let shared = lock(&self.shared);
-        let (state, gc) = (&shared.state, shared.state.gc_stats());
+        let state = &shared.state;
+        let gc = state.gc_stats();
         ReplicationStatus {
             records: state.len() as u64,
             bytes: state.bytes() as u64,

@@ -137,6 +137,7 @@ pub fn call<'a, S: Service>(
     })
 }
 
+/// Sends an encoded request, and again in the legacy format if the node cannot decode it.
 fn call_raw<'a>(
     transport: &'a Transport,
     address: &'a str,
@@ -154,6 +155,7 @@ fn call_raw<'a>(
             let remaining = deadline.saturating_duration_since(Instant::now());
             response = control::call(transport, address, &request, remaining).await?;
         }
+
         match response {
             ControlResponse::Return(body) => Ok(body),
             older if older.is_undecodable() => Err(Error::Unsupported(address.to_owned())),

@@ -52,7 +52,7 @@ impl PeerListener {
 
 impl Listener for PeerListener {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<BoxStream>> {
-        Box::pin(async move { Ok(self.0.accept().await?.0) })
+        Box::pin(async move { self.0.accept().await.map(|(stream, _)| stream) })
     }
 }
 

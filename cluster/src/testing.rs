@@ -53,10 +53,13 @@ impl Default for TestNetwork {
 impl TestNetwork {
     /// Returns a client with a certificate for `identity`.
     pub fn connect(&self, identity: &Identity) -> Arc<Transport> {
-        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFETIME);
-        let made = authority::issue(&self.authority.key, identity, now, life).unwrap();
+        let lifetime = authority::CERTIFICATE_LIFETIME;
+        let issued =
+            authority::issue(&self.authority.key, identity, SystemTime::now(), lifetime).unwrap();
+
         let authorities = &self.authority.certificate;
-        let credentials = Credentials::from_pem(authorities, &made.certificate, &made.key).unwrap();
+        let credentials =
+            Credentials::from_pem(authorities, &issued.certificate, &issued.key).unwrap();
         Arc::new(Transport::new(credentials, Arc::new(self.transport.clone()), None, 1))
     }
 
@@ -72,6 +75,7 @@ impl TestNetwork {
         let transport = self.connect(&Identity::node(CLUSTER, &region, name).unwrap());
         let is_voter = seed.is_empty();
         let seeds = if is_voter { Vec::new() } else { vec![seed.to_owned()] };
+
         let id = match id {
             Some(id) => id,
             None => reserve_node_id(&transport, &seeds, name, TIMEOUT).await.unwrap(),
@@ -84,8 +88,10 @@ impl TestNetwork {
             incarnation,
             is_voter,
         };
-        let (fatal, services) = (FatalHandler::new(|error| panic!("{error}")), Arc::default());
-        let parts = MemberDeps {
+
+        let fatal = FatalHandler::new(|error| panic!("{error}"));
+        let services = Arc::default();
+        let deps = MemberDeps {
             transport: Arc::clone(&transport),
             listener: Box::new(self.transport.listen(name)),
             storage: ConsensusStorage::open(dir, fatal.clone()).unwrap(),
@@ -99,7 +105,8 @@ impl TestNetwork {
             nonce: id * 1_000 + incarnation,
             clock: Arc::new(TokioClock::start()),
         };
-        let member = Member::start(me, parts, is_voter && incarnation == 1).await.unwrap();
+
+        let member = Member::start(me, deps, is_voter && incarnation == 1).await.unwrap();
         let _tasks = member.spawn_services();
         tokio::time::timeout(TIMEOUT, member.wait_admitted()).await.unwrap();
         TestMember { member, transport, services, _tasks }

@@ -59,8 +59,9 @@ pub trait ClusterView: Send + Sync {
     /// moves during the call, because a ledger entry covers the whole workload.
     fn owners(&self) -> Vec<Option<Owner>> {
         let mut workloads: BTreeMap<u32, Owner> = BTreeMap::new();
-        let mut same = |owner: Owner| workloads.entry(owner.workload).or_insert(owner).clone();
-        (0..self.shards()).map(|shard| self.owner(shard).map(&mut same)).collect()
+        let mut first_seen =
+            |owner: Owner| workloads.entry(owner.workload).or_insert(owner).clone();
+        (0..self.shards()).map(|shard| self.owner(shard).map(&mut first_seen)).collect()
     }
 
     /// Returns whether this node currently holds the lease for a workload.
@@ -73,7 +74,8 @@ pub trait ClusterView: Send + Sync {
     /// after any other node has held that lease.
     fn lease_for(&self, name: &str) -> Option<u64> {
         let shard = domain::entity::hash_bytes(name.as_bytes()) % self.shards().max(1) as u64;
-        self.leased_workloads().get(&self.owner(shard as usize)?.workload).copied()
+        let owner = self.owner(shard as usize)?;
+        self.leased_workloads().get(&owner.workload).copied()
     }
 
     /// Returns whether events are routed by site. During an upgrade they are routed by entity.
@@ -147,8 +149,11 @@ pub trait ClusterView: Send + Sync {
 
 /// Returns the member's view of the cluster, for the data path.
 pub fn cluster_view(member: &Member) -> impl ClusterView + use<> {
-    let (view, ownership) = (member.reader(), member.ownership());
-    MemberClusterView { me: member.me().clone(), view, ownership }
+    MemberClusterView {
+        me: member.me().clone(),
+        view: member.reader(),
+        ownership: member.ownership(),
+    }
 }
 
 /// A cluster view backed by the member's applied control log and leases.
@@ -165,13 +170,15 @@ impl MemberClusterView {
         let owner = owner.filter(|(_, node)| {
             node.region == *home || site.settings.failover.allows(&node.region)
         });
+
         let is_returning = *home == self.me.region
             && owner.is_some_and(|(_, node)| node.region != *home)
             && !directives::all(log.settings()).contains_key(home);
-        let owner = owner.map(|(node, it)| Owner {
+
+        let owner = owner.map(|(node, member)| Owner {
             workload: number,
             node,
-            address: it.address.to_string(),
+            address: member.address.to_string(),
         });
         let networks = site.settings.networks.iter().copied().collect();
         Some(SiteRoute { name: site.name.clone(), workload: number, owner, is_returning, networks })
@@ -192,9 +199,8 @@ impl ClusterView for MemberClusterView {
     }
 
     fn owner(&self, shard: usize) -> Option<Owner> {
-        let owned = self.ownership.owner_of(shard as u32)?;
-        let (workload, node, address) = (owned.workload, owned.node, owned.address.clone());
-        Some(Owner { workload, node, address })
+        let owner = self.ownership.owner_of(shard as u32)?;
+        Some(Owner { workload: owner.workload, node: owner.node, address: owner.address.clone() })
     }
 
     fn has_lease(&self, workload: u32) -> bool {
@@ -218,18 +224,18 @@ impl ClusterView for MemberClusterView {
     }
 
     fn default_site(&self) -> Text {
-        let assigned = self.view.tenant_settings(|it| it.site.clone()).flatten();
+        let assigned = self.view.tenant_settings(|settings| settings.site.clone()).flatten();
         assigned.unwrap_or_else(|| default_site(&self.me.region).into())
     }
 
     fn quotas(&self) -> Option<Quotas> {
-        self.view.tenant_settings(|it| it.quotas)
+        self.view.tenant_settings(|settings| settings.quotas)
     }
 
     fn site_routes(&self, name: &str) -> Vec<SiteRoute> {
         let routes = self.view.read(|log| {
-            let site = log.sites().find(name)?;
-            let all = std::iter::once(site).chain(log.sites().divisions(site.0));
+            let (workload, site) = log.sites().find(name)?;
+            let all = std::iter::once((workload, site)).chain(log.sites().divisions(workload));
             all.map(|(number, site)| self.site_route(log, number, site)).collect()
         });
         routes.flatten().unwrap_or_default()
@@ -293,14 +299,14 @@ impl ClusterView for MemberClusterView {
     }
 
     fn peers(&self) -> Vec<Peer> {
-        let peer = |(id, n): (&u64, &Node)| Peer {
+        let peer = |(id, member): (&u64, &Node)| Peer {
             node: *id,
-            region: n.region.to_string(),
-            address: n.address.to_string(),
+            region: member.region.to_string(),
+            address: member.address.to_string(),
         };
         let peers = self.view.read(|log| {
             let present = log.nodes().members().iter();
-            present.filter(|(id, n)| n.admitted && **id != self.me.id).map(peer).collect()
+            present.filter(|(id, member)| member.admitted && **id != self.me.id).map(peer).collect()
         });
         peers.unwrap_or_default()
     }

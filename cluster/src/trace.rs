@@ -21,6 +21,20 @@ pub const HEADER: &str = "traceparent";
 /// The length of a `traceparent` of version 0.
 pub(crate) const TRACEPARENT_BYTES: usize = 55;
 
+/// The version that the W3C specification forbids.
+const INVALID_VERSION: u128 = 0xff;
+
+const SAMPLED_FLAG: u128 = 1;
+
+/// Parses exactly this many lowercase hex digits.
+fn parse_hex(field: &str, digits: usize) -> Option<u128> {
+    let is_hex = |digit| matches!(digit, '0'..='9' | 'a'..='f');
+    if field.len() != digits || !field.chars().all(is_hex) {
+        return None;
+    }
+    u128::from_str_radix(field, 16).ok()
+}
+
 /// The identity of a span, which lets work elsewhere join its trace. Displays as a `traceparent`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TraceContext {
@@ -52,17 +66,20 @@ impl TraceContext {
     /// Parses a `traceparent`. Later versions may append fields, which are ignored.
     pub fn parse(text: &[u8]) -> Option<Self> {
         let mut fields = std::str::from_utf8(text).ok()?.split('-');
-        let mut hex = |digits: usize| {
-            let is_hex = |c| matches!(c, '0'..='9' | 'a'..='f');
-            let field = fields.next().filter(|it| it.len() == digits && it.chars().all(is_hex))?;
-            u128::from_str_radix(field, 16).ok()
-        };
-        let (version, trace, span, flags) = (hex(2)?, hex(32)?, hex(16)? as u64, hex(2)?);
-        let is_known = version != 0xff && (version != 0 || fields.next().is_none());
-        (is_known && trace != 0 && span != 0).then(|| Self {
+        let version = parse_hex(fields.next()?, 2)?;
+        let trace = parse_hex(fields.next()?, 32)?;
+        let span = parse_hex(fields.next()?, 16)? as u64;
+        let flags = parse_hex(fields.next()?, 2)?;
+
+        let has_excess_fields = version == 0 && fields.next().is_some();
+        if version == INVALID_VERSION || has_excess_fields || trace == 0 || span == 0 {
+            return None;
+        }
+
+        Some(Self {
             trace: trace.to_be_bytes(),
             span: span.to_be_bytes(),
-            is_sampled: flags & 1 == 1,
+            is_sampled: flags & SAMPLED_FLAG != 0,
         })
     }
 
@@ -83,7 +100,8 @@ impl TraceContext {
     }
 
     fn to_span_context(self) -> SpanContext {
-        let (trace, span) = (TraceId::from_bytes(self.trace), SpanId::from_bytes(self.span));
+        let trace = TraceId::from_bytes(self.trace);
+        let span = SpanId::from_bytes(self.span);
         let flags = TraceFlags::default().with_sampled(self.is_sampled);
         SpanContext::new(trace, span, flags, true, TraceState::default())
     }
@@ -91,14 +109,15 @@ impl TraceContext {
 
 impl fmt::Display for TraceContext {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (span, flags) = (text::hex(&self.span), u8::from(self.is_sampled));
+        let span = text::hex(&self.span);
+        let flags = u8::from(self.is_sampled);
         write!(f, "00-{}-{span}-{flags:02x}", self.trace_id())
     }
 }
 
 /// Creates a span only within a trace, so that routine background work starts none.
 pub fn child_span(make: impl FnOnce() -> Span) -> Span {
-    TraceContext::current().map_or_else(Span::none, |_| make())
+    if TraceContext::current().is_some() { make() } else { Span::none() }
 }
 
 /// Marks `span` as failed.

@@ -47,3 +47,10 @@ pub struct Heartbeat {
     /// Every subject that the sender considers dead, repeated in each heartbeat.
     pub dead: BTreeSet<Subject>,
 }
+
+impl Heartbeat {
+    /// Returns a value that increases with each heartbeat of a node, even across restarts.
+    pub(super) const fn sequence(&self) -> (u64, u64) {
+        (self.incarnation, self.number)
+    }
+}

@@ -45,6 +45,7 @@ impl LoadReports {
         let samples = self.samples.entry(peer).or_default();
         samples.truncate(ROUND_TRIP_SAMPLES - 1);
         samples.push_front(time);
+
         // The minimum excludes handshakes and the scheduling delays of a busy node.
         let fastest = samples.iter().fold(time, |fastest, sample| fastest.min(*sample));
         self.by_node.entry(me).or_default().round_trips.insert(peer, fastest);
@@ -53,21 +54,28 @@ impl LoadReports {
     pub fn remove(&mut self, node: u64) {
         self.samples.remove(&node);
         self.by_node.remove(&node);
-        self.by_node.values_mut().for_each(|report| _ = report.round_trips.remove(&node));
+        for report in self.by_node.values_mut() {
+            report.round_trips.remove(&node);
+        }
     }
 
     /// Returns a node's capacity in events per second. The cores of a node that has not measured
     /// it are assumed to be as fast as those of the others.
     pub fn capacity(&self, node: u64) -> u64 {
         let load = self.by_node.get(&node).map(|report| &report.load);
-        let estimate = || {
-            let per_core =
-                |it: &LoadReport| Some(it.load.capacity? / u64::from(it.load.cores.max(1)));
-            let known: Vec<u64> = self.by_node.values().filter_map(per_core).collect();
-            let mean = known.iter().sum::<u64>().checked_div(known.len() as u64);
-            mean.unwrap_or(DEFAULT_CORE_CAPACITY) * load.map_or(1, |it| u64::from(it.cores.max(1)))
-        };
-        load.and_then(|load| load.capacity).unwrap_or_else(estimate).max(1)
+        let cores = load.map_or(1, |load| u64::from(load.cores.max(1)));
+        let measured = load.and_then(|load| load.capacity);
+        measured.unwrap_or_else(|| self.mean_core_capacity() * cores).max(1)
+    }
+
+    fn mean_core_capacity(&self) -> u64 {
+        let per_core: Vec<u64> = self
+            .by_node
+            .values()
+            .filter_map(|report| Some(report.load.capacity? / u64::from(report.load.cores.max(1))))
+            .collect();
+        let total: u64 = per_core.iter().sum();
+        total.checked_div(per_core.len() as u64).unwrap_or(DEFAULT_CORE_CAPACITY)
     }
 
     /// Returns a site's events per second. After a move, both owners saw part of the last minute.
@@ -82,8 +90,8 @@ impl LoadReports {
         let mut latency = RegionLatency::default();
         for (node, report) in &self.by_node {
             for (peer, time) in &report.round_trips {
-                let Some((a, b)) = region(node).zip(region(peer)) else { continue };
-                for pair in [(a.clone(), b.clone()), (b, a)] {
+                let Some((from, to)) = region(node).zip(region(peer)) else { continue };
+                for pair in [(from.clone(), to.clone()), (to, from)] {
                     let known = latency.between.entry(pair).or_insert(*time);
                     *known = (*known).min(*time);
                 }

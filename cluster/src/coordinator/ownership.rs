@@ -45,6 +45,19 @@ struct LeaseEntry {
     was_valid: bool,
 }
 
+impl LeaseEntry {
+    const fn new(lease: Lease) -> Self {
+        Self { lease, last_request: None, pending_acks: VecDeque::new(), was_valid: false }
+    }
+
+    /// Returns whether the regular renewal is due, or the retry for a lease that is not valid.
+    fn needs_renewal(&self, now: Duration) -> bool {
+        let can_retry =
+            self.last_request.is_none_or(|at| now.saturating_sub(at) >= LEASE_RETRY_INTERVAL);
+        self.lease.is_renewal_due(now) || (can_retry && !self.lease.can_act(now))
+    }
+}
+
 impl Ownership {
     pub fn new(me: u64, incarnation: u64, clock: Arc<dyn Clock>) -> Self {
         Self(Arc::new(Shared {
@@ -133,56 +146,63 @@ impl Ownership {
 
     pub(super) fn lease_statuses(&self) -> BTreeMap<u32, LeaseStatus> {
         let now = self.0.clock.now();
-        let held = |(workload, entry): (&u32, &LeaseEntry)| {
+        let mut statuses = BTreeMap::new();
+        for (workload, entry) in self.leases().iter() {
             let left = entry.lease.remaining(now);
-            let left_ms = left.as_millis() as u64;
-            (!left.is_zero())
-                .then(|| (*workload, LeaseStatus { epoch: entry.lease.epoch(), left_ms }))
-        };
-        self.leases().iter().filter_map(held).collect()
+            if !left.is_zero() {
+                let left_ms = left.as_millis() as u64;
+                statuses.insert(*workload, LeaseStatus { epoch: entry.lease.epoch(), left_ms });
+            }
+        }
+        statuses
     }
 
     /// Updates the view. Returns the released leases, which the caller must report to the leader.
     pub fn observe(&self, log: &ControlLog) -> Vec<(u32, u64)> {
+        let is_table_stale = !self.table().is_current(log);
+        let released = self.update_leases(log);
+        self.on_applied(log.applied());
+
+        if is_table_stale {
+            self.0.table.write().unwrap_or_else(PoisonError::into_inner).update(log);
+        }
+        if is_table_stale || !released.is_empty() {
+            self.notify();
+        }
+        released
+    }
+
+    /// Creates leases for new assignments to this node, and releases and returns the lost ones.
+    fn update_leases(&self, log: &ControlLog) -> Vec<(u32, u64)> {
         let me = self.0.me;
-        let changed = !self.table().is_current(log);
+        let workloads = log.workloads().all();
+        let is_assigned = |number: &u32, lease: &Lease| {
+            workloads.get(number).is_some_and(|workload| {
+                workload.owner == Some(me) && workload.epoch == lease.epoch()
+            })
+        };
+
         let mut released = Vec::new();
         let mut leases = self.leases();
-        let mine = |n: &u32, epoch: u64| {
-            log.workloads().all().get(n).is_some_and(|w| w.owner == Some(me) && w.epoch == epoch)
-        };
         // Fast path: usually all leases remain.
-        if !leases.iter().all(|(number, entry)| mine(number, entry.lease.epoch())) {
+        if !leases.iter().all(|(number, entry)| is_assigned(number, &entry.lease)) {
             leases.retain(|number, entry| {
-                let stays = mine(number, entry.lease.epoch());
+                let stays = is_assigned(number, &entry.lease);
                 if !stays {
                     released.push(entry.lease.release());
                 }
                 stays
             });
         }
+
         let is_member = log.nodes().members().contains_key(&me);
-        let owned = log.workloads().all().iter().filter(|(_, w)| is_member && w.owner == Some(me));
-        for (number, workload) in owned {
-            leases.entry(*number).or_insert_with(|| LeaseEntry {
-                lease: Lease::new(
-                    *number,
-                    workload.epoch,
-                    self.0.incarnation,
-                    LeaseTerms::default(),
-                ),
-                last_request: None,
-                pending_acks: VecDeque::new(),
-                was_valid: false,
+        let owned =
+            workloads.iter().filter(|(_, workload)| is_member && workload.owner == Some(me));
+        for (&number, workload) in owned {
+            leases.entry(number).or_insert_with(|| {
+                let terms = LeaseTerms::default();
+                LeaseEntry::new(Lease::new(number, workload.epoch, self.0.incarnation, terms))
             });
-        }
-        drop(leases);
-        self.on_applied(log.applied());
-        if changed {
-            self.0.table.write().unwrap_or_else(PoisonError::into_inner).update(log);
-        }
-        if changed || !released.is_empty() {
-            self.notify();
         }
         released
     }
@@ -203,20 +223,24 @@ impl Ownership {
     pub fn due_renewals(&self) -> Vec<LeaseRenewal> {
         let now = self.0.clock.now();
         let mut leases = self.leases();
-        // Usually either all or none are due.
-        let (mut renewals, all) = (Vec::new(), leases.len().min(MAX_WORKLOADS));
+        let max_renewals = leases.len().min(MAX_WORKLOADS);
+
+        let mut renewals = Vec::new();
         for entry in leases.values_mut() {
-            let can_retry =
-                entry.last_request.is_none_or(|at| now.saturating_sub(at) >= LEASE_RETRY_INTERVAL);
-            let due = entry.lease.is_renewal_due(now) || (can_retry && !entry.lease.can_act(now));
-            if due && renewals.len() < MAX_WORKLOADS {
-                renewals.reserve_exact(all - renewals.len());
+            if entry.needs_renewal(now) && renewals.len() < MAX_WORKLOADS {
+                // Usually either all or none are due.
+                renewals.reserve_exact(max_renewals - renewals.len());
                 entry.last_request = Some(now);
                 renewals.extend(entry.lease.renew(now));
             }
         }
-        let mut since = lock(&self.0.unanswered_since);
-        *since = since.filter(|_| !leases.is_empty()).or((!renewals.is_empty()).then_some(now));
+
+        let mut unanswered_since = lock(&self.0.unanswered_since);
+        if leases.is_empty() {
+            *unanswered_since = None;
+        } else if !renewals.is_empty() {
+            unanswered_since.get_or_insert(now);
+        }
         renewals
     }
 
@@ -230,12 +254,16 @@ impl Ownership {
         decisions: Vec<(LeaseRenewal, RenewalDecision)>,
     ) {
         *lock(&self.0.unanswered_since) = None;
-        let current = applied >= at || is_live(Mutant::StaleRenewalsCount);
+        let is_caught_up = applied >= at || is_live(Mutant::StaleRenewalsCount);
+
         let mut leases = self.leases();
         for (renewal, decision) in decisions {
-            let entry = leases.get_mut(&renewal.workload);
-            let (RenewalDecision::Acknowledged, Some(entry)) = (decision, entry) else { continue };
-            if current {
+            if decision != RenewalDecision::Acknowledged {
+                continue;
+            }
+            let Some(entry) = leases.get_mut(&renewal.workload) else { continue };
+
+            if is_caught_up {
                 entry.lease.on_ack(renewal);
                 continue;
             }
@@ -245,6 +273,7 @@ impl Ownership {
             entry.pending_acks.push_back((at, renewal));
         }
         drop(leases);
+
         self.poll_validity();
     }
 

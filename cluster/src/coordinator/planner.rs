@@ -2,15 +2,15 @@
 //! They are recomputed from the control log and the heartbeats, so no state has to survive a leader
 //! change.
 
-use super::Coordinator;
 use super::limits::{BALANCE_INTERVAL, FAILBACK_DELAY, QUIET_PERIOD};
 use super::status::MovePreview;
+use super::{Coordinator, NodeLoad, PeerLiveness};
 use coordination::agreement::Subject;
 use coordination::balancer::{self, RegionLatency};
 use coordination::control_log::{Command, ControlLog};
 use coordination::directives::{self, RegionDirective};
 use coordination::failover::{self, FailoverPlan, FailoverPolicy};
-use coordination::failure_detector::Liveness;
+use coordination::failure_detector::{Liveness, PeerStats};
 use coordination::placement::ClusterConditions;
 use coordination::{site_placement, spread};
 use domain::Text;
@@ -27,20 +27,24 @@ impl Coordinator {
         confirmed: bool,
     ) -> Vec<Command> {
         let plan = self.plan(now, log, &directives::all(log.settings()));
-        self.unplaced = plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect();
+        self.unplaced = describe_unplaced(&plan);
         let urgent: Vec<Command> =
             plan.commands().chain(site_placement::evictions(log, &plan)).collect();
         if !urgent.is_empty() {
             if confirmed {
-                plan.steps.iter().for_each(|step| self.log_move(step));
+                for step in &plan.steps {
+                    self.log_move(step);
+                }
             }
             return urgent;
         }
-        if now.saturating_sub(self.admitted.1) < QUIET_PERIOD {
+
+        if now.saturating_sub(self.admitted_changed_at) < QUIET_PERIOD {
             return Vec::new();
         }
         let conditions = self.conditions(now, log, &directives::all(log.settings()));
         let sites = self.site_conditions(log, &conditions);
+
         // Sites come first, so that a cluster whose workloads are served also accepts logs.
         let mut layout = site_placement::missing_sites(log);
         layout.extend(spread::commands(log));
@@ -48,13 +52,16 @@ impl Coordinator {
         if !layout.is_empty() || now.saturating_sub(self.last_balanced) < BALANCE_INTERVAL {
             return layout;
         }
+
         let moved = self.epochs_seen.iter().map(|(number, (_, at))| (*number, *at)).collect();
         let mut moves =
             balancer::plan_round(log, &conditions, &RegionLatency::default(), &moved, now).moves;
         moves.extend(site_placement::balance(log, &sites, &moved, now));
         if confirmed || moves.is_empty() {
             self.last_balanced = now;
-            moves.iter().for_each(|step| self.log_move(step));
+            for step in &moves {
+                self.log_move(step);
+            }
         }
         moves.iter().map(balancer::Move::command).collect()
     }
@@ -72,10 +79,11 @@ impl Coordinator {
             Some(directive) => directives.insert(region.into(), directive),
             None => directives.remove(region),
         };
+
         let plan = self.plan(now, log, &directives);
         MovePreview {
             steps: plan.steps.iter().map(Into::into).collect(),
-            unplaced: plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect(),
+            unplaced: describe_unplaced(&plan),
         }
     }
 
@@ -135,14 +143,18 @@ impl Coordinator {
             ClusterConditions { failed: self.failed(now), ..ClusterConditions::default() };
         directives::apply(directives, &mut conditions);
         conditions.draining.extend(self.leaving.iter().map(|id| Subject::Node(*id)));
+
         let members = log.nodes().members();
         let recovered =
             self.recovered_at.iter().filter(|(_, at)| now.saturating_sub(**at) < FAILBACK_DELAY);
         let recovered = recovered.filter_map(|(id, _)| members.get(id));
         conditions.recovering.extend(recovered.map(|node| node.region.clone()));
-        let others = self.heartbeats.iter().map(|(id, h)| (*id, h.beat.ready, &h.beat.load));
-        let all = others.chain([(self.me, self.ready, &self.load)]);
-        for (id, ready, load) in all {
+
+        let peers = self
+            .heartbeats
+            .iter()
+            .map(|(id, received)| (*id, received.beat.ready, &received.beat.load));
+        for (id, ready, load) in peers.chain([(self.me, self.ready, &self.load)]) {
             let Some(node) = members.get(&id) else { continue };
             if ready {
                 conditions.capacity.insert(id, load.capacity);
@@ -153,24 +165,11 @@ impl Coordinator {
                 // Assign no work to a node that this one cannot hear, even without a quorum.
                 conditions.suspect.insert(id);
             }
-            let owns = |n: &u32| log.workloads().all().get(n).is_some_and(|w| w.owner == Some(id));
-            let demand = load.demand.iter().filter(|(n, _)| owns(n));
-            conditions.demand.extend(demand.map(|(number, amount)| (*number, *amount)));
-            for (number, position) in &load.checkpoints {
-                let known =
-                    conditions.checkpoints.entry((*number, node.region.clone())).or_default();
-                *known = (*known).max(*position);
-            }
+
+            add_reported_load(&mut conditions, log, id, &node.region, load);
         }
-        // Give each workload a minimum demand, such that together they fill the smallest node. Idle
-        // workloads then spread evenly, and the last surviving node can still take them all.
-        let workloads = log.shared_workloads();
-        let min_capacity = conditions.capacity.values().copied().filter(|c| *c > 0).min();
-        let share = min_capacity.unwrap_or_default() / workloads.clone().count().max(1) as u64;
-        for (number, _) in workloads {
-            let amount = conditions.demand.entry(*number).or_default();
-            *amount = (*amount).max(share);
-        }
+
+        apply_minimum_demand(&mut conditions, log);
         conditions
     }
 
@@ -180,13 +179,51 @@ impl Coordinator {
     }
 
     /// Returns each peer's liveness and heartbeat age.
-    pub(super) fn peer_liveness(&self, now: Duration) -> BTreeMap<u64, super::PeerLiveness> {
-        let link = |(id, stats): (u64, coordination::failure_detector::PeerStats)| {
-            let heartbeat = self.heartbeats.get(&id);
-            let age = heartbeat.map(|h| now.saturating_sub(h.at).as_millis() as u64);
-            let ready = heartbeat.is_some_and(|h| h.beat.ready) && stats.state == Liveness::Alive;
-            (id, super::PeerLiveness { state: stats.state, heard_ms: age, phi: stats.phi, ready })
+    pub(super) fn peer_liveness(&self, now: Duration) -> BTreeMap<u64, PeerLiveness> {
+        let link = |(id, stats): (u64, PeerStats)| {
+            let last = self.heartbeats.get(&id);
+            let heard_ms = last.map(|last| now.saturating_sub(last.at).as_millis() as u64);
+            let ready = last.is_some_and(|last| last.beat.ready) && stats.state == Liveness::Alive;
+            (id, PeerLiveness { state: stats.state, heard_ms, phi: stats.phi, ready })
         };
         self.detector.stats(now).into_iter().map(link).collect()
+    }
+}
+
+fn describe_unplaced(plan: &FailoverPlan) -> BTreeMap<u32, String> {
+    plan.unplaced.iter().map(|(workload, reason)| (*workload, reason.to_string())).collect()
+}
+
+/// Adds the demand of the workloads that a node owns, and the checkpoints that it holds.
+fn add_reported_load(
+    conditions: &mut ClusterConditions,
+    log: &ControlLog,
+    node: u64,
+    region: &Text,
+    load: &NodeLoad,
+) {
+    for (number, demand) in &load.demand {
+        let owner = log.workloads().all().get(number).and_then(|workload| workload.owner);
+        if owner == Some(node) {
+            conditions.demand.insert(*number, *demand);
+        }
+    }
+
+    for (number, position) in &load.checkpoints {
+        let newest = conditions.checkpoints.entry((*number, region.clone())).or_default();
+        *newest = (*newest).max(*position);
+    }
+}
+
+/// Gives each shared workload a minimum demand, such that together they fill the smallest node.
+/// Idle workloads then spread evenly, and the last surviving node can still take them all.
+fn apply_minimum_demand(conditions: &mut ClusterConditions, log: &ControlLog) {
+    let min_capacity = conditions.capacity.values().copied().filter(|capacity| *capacity > 0).min();
+    let workload_count = log.shared_workloads().count().max(1) as u64;
+    let min_demand = min_capacity.unwrap_or_default() / workload_count;
+
+    for (number, _) in log.shared_workloads() {
+        let demand = conditions.demand.entry(*number).or_default();
+        *demand = (*demand).max(min_demand);
     }
 }

@@ -8,11 +8,17 @@ use super::limits::STALL_TIMEOUT;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+/// The last index that a lagging member acknowledged, and since when it is unchanged.
+#[derive(Clone, Copy, Debug)]
+struct Lag {
+    index: u64,
+    since: Duration,
+}
+
 /// The members that are behind the leader.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// The last index that each lagging member acknowledged, and since when it is unchanged.
-    behind: BTreeMap<u64, (u64, Duration)>,
+    behind: BTreeMap<u64, Lag>,
     pub stalled: BTreeSet<u64>,
 }
 
@@ -20,11 +26,12 @@ impl Progress {
     /// Replaces the members that are behind, each with its last acknowledged index.
     fn update(&mut self, now: Duration, behind: impl Iterator<Item = (u64, u64)>) {
         let with_start = |(id, index): (u64, u64)| {
-            let unmoved = self.behind.get(&id).filter(|(known, _)| *known == index);
-            (id, unmoved.copied().unwrap_or((index, now)))
+            let unmoved = self.behind.get(&id).filter(|lag| lag.index == index);
+            (id, unmoved.copied().unwrap_or(Lag { index, since: now }))
         };
         self.behind = behind.map(with_start).collect();
-        let overdue = self.behind.iter().filter(|(_, (_, since))| now >= *since + STALL_TIMEOUT);
+
+        let overdue = self.behind.iter().filter(|(_, lag)| now >= lag.since + STALL_TIMEOUT);
         let stalled: BTreeSet<u64> = overdue.map(|(id, _)| *id).collect();
         for node in stalled.difference(&self.stalled) {
             tracing::warn!(
@@ -39,7 +46,12 @@ impl Progress {
 impl Coordinator {
     /// Records how far each member has acknowledged the log, which this node has applied up to
     /// `applied`. Silent members are left to the failure detector.
-    pub fn track_replication(&mut self, now: Duration, applied: u64, all: &BTreeMap<u64, u64>) {
+    pub fn track_replication(
+        &mut self,
+        now: Duration,
+        applied: u64,
+        acknowledged: &BTreeMap<u64, u64>,
+    ) {
         let is_behind = |(id, index): &(u64, u64)| {
             *id != self.me
                 && *index < applied
@@ -47,7 +59,7 @@ impl Coordinator {
                 && self.is_alive(*id)
         };
         let behind: Vec<_> =
-            all.iter().map(|(id, index)| (*id, *index)).filter(is_behind).collect();
+            acknowledged.iter().map(|(id, index)| (*id, *index)).filter(is_behind).collect();
         self.progress.update(now, behind.into_iter());
     }
 }

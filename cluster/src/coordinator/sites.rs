@@ -81,25 +81,31 @@ impl Coordinator {
         log: &ControlLog,
         unanswered: Duration,
     ) -> bool {
-        let is_dead = |it: &&Subject| match it {
-            Subject::Node(id) => self.detector.state(*id) == Some(Liveness::Dead),
-            Subject::Region(_) => false,
-        };
-        let voters = self.agreement.voters();
-        let lacks_quorum = 2 * voters.iter().filter(is_dead).count() >= voters.len().max(1);
-        if !(lacks_quorum || unanswered >= LeaseTerms::default().length) {
+        if !self.lacks_quorum() && unanswered < LeaseTerms::default().length {
             return false;
         }
+
         let members = log.nodes().members();
         let Some(region) = members.get(&self.me).map(|me| &me.region) else { return false };
         let local = members.iter().filter(|(_, node)| node.admitted && node.region == *region);
         let alive = local.clone().filter(|(id, _)| self.is_alive(**id)).count();
         // The findings of a node that was removed or barred would never reach the cluster.
         let is_rejected = self.rejected_at.is_some_and(|at| now < at + REJECTION_MEMORY);
+
         log.supports(Feature::Sites)
             && 2 * alive > local.count()
             && !is_rejected
             && !directives::all(log.settings()).contains_key(region)
+    }
+
+    /// Returns whether this node considers at least half of the voters dead.
+    fn lacks_quorum(&self) -> bool {
+        let is_dead = |voter: &&Subject| match voter {
+            Subject::Node(id) => self.detector.state(*id) == Some(Liveness::Dead),
+            Subject::Region(_) => false,
+        };
+        let voters = self.agreement.voters();
+        2 * voters.iter().filter(is_dead).count() >= voters.len().max(1)
     }
 
     /// Returns the peers that the failure detector considers dead.
@@ -108,32 +114,37 @@ impl Coordinator {
     }
 
     pub(crate) fn sites_view(&self, log: &ControlLog, ownership: &Ownership) -> SitesView {
-        let site = |(number, site): (&u32, &Site)| {
-            let workload = log.workloads().all().get(number)?;
-            let keys =
-                log.sites().bound_keys(*number).filter_map(|id| log.access().tokens().get(id));
-            let view = SiteView {
-                site: site.clone(),
-                home: workload.home.clone(),
-                standby: workload.failover.clone(),
-                owner: workload.owner,
-                epoch: workload.epoch,
-                rate: self.reports.rate(*number, |node| self.is_alive(node)),
-                keys: keys.map(|key| key.name.clone()).collect(),
-            };
-            Some((*number, view))
-        };
-        let node = |id: &u64| {
-            let report = self.reports.by_node.get(id).cloned().unwrap_or_default();
-            (*id, NodeLoadView { capacity: self.reports.capacity(*id), report })
-        };
+        let sites = log.sites().all();
         let analyzing = ownership.analysis_epochs().into_keys();
+
         SitesView {
             is_enabled: log.supports(Feature::Sites),
             is_detached: ownership.is_detached(),
-            sites: log.sites().all().iter().filter_map(site).collect(),
-            analyzing: analyzing.filter(|it| log.sites().all().contains_key(it)).collect(),
-            nodes: log.nodes().members().keys().map(node).collect(),
+            sites: sites
+                .iter()
+                .filter_map(|(&number, site)| Some((number, self.site_view(log, number, site)?)))
+                .collect(),
+            analyzing: analyzing.filter(|workload| sites.contains_key(workload)).collect(),
+            nodes: log.nodes().members().keys().map(|&id| (id, self.node_load_view(id))).collect(),
         }
+    }
+
+    fn site_view(&self, log: &ControlLog, number: u32, site: &Site) -> Option<SiteView> {
+        let workload = log.workloads().all().get(&number)?;
+        let keys = log.sites().bound_keys(number).filter_map(|id| log.access().tokens().get(id));
+        Some(SiteView {
+            site: site.clone(),
+            home: workload.home.clone(),
+            standby: workload.failover.clone(),
+            owner: workload.owner,
+            epoch: workload.epoch,
+            rate: self.reports.rate(number, |node| self.is_alive(node)),
+            keys: keys.map(|key| key.name.clone()).collect(),
+        })
+    }
+
+    fn node_load_view(&self, node: u64) -> NodeLoadView {
+        let report = self.reports.by_node.get(&node).cloned().unwrap_or_default();
+        NodeLoadView { capacity: self.reports.capacity(node), report }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{CheckpointAges, Coordinator, Ownership};
 use coordination::balancer::BalanceScore;
-use coordination::control_log::ControlLog;
+use coordination::control_log::{ControlLog, Workload};
 use coordination::directives::{self, RegionDirective};
 use coordination::failover::FailoverStep;
 use coordination::failure_detector::Liveness;
@@ -38,6 +38,18 @@ pub struct WorkloadView {
     pub failover: String,
     pub owner: Option<u64>,
     pub epoch: u64,
+}
+
+impl From<&Workload> for WorkloadView {
+    fn from(workload: &Workload) -> Self {
+        Self {
+            shards: workload.shards.len() as u32,
+            home: workload.home.to_string(),
+            failover: workload.failover.to_string(),
+            owner: workload.owner,
+            epoch: workload.epoch,
+        }
+    }
 }
 
 /// A planned move of one workload.
@@ -109,17 +121,9 @@ impl Coordinator {
         log: &ControlLog,
         ownership: &Ownership,
     ) -> PlacementStatus {
-        let workload = |(number, w): (&u32, &coordination::control_log::Workload)| {
-            let view = WorkloadView {
-                shards: w.shards.len() as u32,
-                home: w.home.to_string(),
-                failover: w.failover.to_string(),
-                owner: w.owner,
-                epoch: w.epoch,
-            };
-            (*number, view)
-        };
+        let workloads = log.workloads().all().iter();
         let orders = directives::all(log.settings()).into_iter();
+
         PlacementStatus {
             node: self.me,
             applied: log.applied(),
@@ -128,7 +132,7 @@ impl Coordinator {
             links: self.peer_liveness(now),
             failed: self.failed(now).iter().map(ToString::to_string).collect(),
             orders: orders.map(|(region, directive)| (region.to_string(), directive)).collect(),
-            workloads: log.workloads().all().iter().map(workload).collect(),
+            workloads: workloads.map(|(number, workload)| (*number, workload.into())).collect(),
             balance: self.balance(now, log),
             checkpoints: ownership.checkpoint_ages(),
             unplaced: if leads { self.unplaced.clone() } else { BTreeMap::new() },

@@ -33,34 +33,40 @@ pub(super) struct RoutingTable {
 impl RoutingTable {
     /// Updates the table, reusing unchanged entries because usually only one owner changes.
     pub fn update(&mut self, log: &ControlLog) {
-        let (nodes, all) = (log.nodes().members(), log.workloads().all());
+        let nodes = log.nodes().members();
+        let workloads = log.workloads().all();
+
         // A workload's shards never change.
-        if !self.workloads.iter().eq(all.keys()) {
-            self.workloads = all.keys().copied().collect();
+        if !self.workloads.iter().eq(workloads.keys()) {
+            self.workloads = workloads.keys().copied().collect();
             self.shards.clear();
-            for (number, workload) in all {
+            for (number, workload) in workloads {
                 self.shards.extend(workload.shards.iter().map(|shard| (*shard, *number)));
             }
-            self.owned.retain(|number, _| all.contains_key(number));
+            self.owned.retain(|number, _| workloads.contains_key(number));
         }
+
         // Compare the strings only once per owner, since all its workloads share them.
         let mut verified: Vec<u64> = Vec::with_capacity(nodes.len());
-        for (number, workload) in all {
+        for (number, workload) in workloads {
             let owner = workload.owner.and_then(|id| Some((id, nodes.get(&id)?)));
             let Some((id, node)) = owner else {
                 self.owned.remove(number);
                 continue;
             };
-            let same = |known: &Arc<WorkloadOwner>| {
-                (known.node, known.epoch) == (id, workload.epoch)
+
+            let is_unchanged = |known: &Arc<WorkloadOwner>| {
+                known.node == id
+                    && known.epoch == workload.epoch
                     && (verified.contains(&id) || known.matches(node))
             };
-            if self.owned.get(number).is_some_and(same) {
+            if self.owned.get(number).is_some_and(is_unchanged) {
                 if !verified.contains(&id) {
                     verified.push(id);
                 }
                 continue;
             }
+
             let owned = WorkloadOwner {
                 workload: *number,
                 node: id,
@@ -75,27 +81,35 @@ impl RoutingTable {
 
     /// Returns whether the table matches the control log. Called ten times per second.
     pub fn is_current(&self, log: &ControlLog) -> bool {
-        let (nodes, all) = (log.nodes().members(), log.workloads().all());
+        let nodes = log.nodes().members();
+        let workloads = log.workloads().all();
+
         // Compare the strings only once per owner, since all its workloads share them.
         let mut verified: Vec<u64> = Vec::with_capacity(nodes.len());
-        let mut owned = self.owned.iter();
-        for (number, workload) in all {
+        // Both maps are sorted by workload, so they are compared in step.
+        let mut entries = self.owned.iter();
+        for (number, workload) in workloads {
             let Some(id) = workload.owner else { continue };
-            let known = verified.contains(&id);
-            let node = if known { None } else { nodes.get(&id) };
-            if !known && node.is_none() {
-                continue;
-            }
-            let same = owned.next().is_some_and(|(known, owned)| {
-                (*known, owned.node, owned.epoch) == (*number, id, workload.epoch)
-                    && node.is_none_or(|node| owned.matches(node))
-            });
-            if !same {
+            let unverified_node = if verified.contains(&id) {
+                None
+            } else {
+                // The table has no entry for an owner that is not a member.
+                let Some(node) = nodes.get(&id) else { continue };
+                Some(node)
+            };
+
+            let Some((entry_number, entry)) = entries.next() else { return false };
+            if entry_number != number || entry.node != id || entry.epoch != workload.epoch {
                 return false;
             }
-            verified.extend(node.map(|_| id));
+            if let Some(node) = unverified_node {
+                if !entry.matches(node) {
+                    return false;
+                }
+                verified.push(id);
+            }
         }
-        let numbers = self.workloads.iter().eq(all.keys());
-        owned.next().is_none() && numbers
+
+        entries.next().is_none() && self.workloads.iter().eq(workloads.keys())
     }
 }

@@ -20,16 +20,23 @@ impl Inner {
         let phrase = text::visible(detail);
         let tenant = self.tenant.as_deref();
         tracing::info!(target: "audit", action, tenant, "audit: {who}: {phrase}: {outcome}");
+
         // Releases without an audit log cannot decode these entries. Once users or tokens exist, or
         // a level is negotiated, no such node is a member.
-        let has_users = self.consensus.read(|log| *log.access() != AccessControl::default()).1;
+        let has_users = self.consensus.with_log(|log| *log.access() != AccessControl::default());
         if !has_users && !self.supports(Feature::Negotiation) {
             return true;
         }
+
         let detail = format!("{outcome}: {detail}");
         let end = detail.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - action.len());
-        let (action, detail) = (Text::from(action), Text::from(&detail[..end]));
-        let entry = AuditEntry { at: self.replication.time(), actor: who.into(), action, detail };
+        let entry = AuditEntry {
+            at: self.replication.time(),
+            actor: who.into(),
+            action: Text::from(action),
+            detail: Text::from(&detail[..end]),
+        };
+
         if let Err(error) = self.command(Command::Note(Box::new(entry))).await {
             self.failed_audit_entries.fetch_add(1, Ordering::Relaxed);
             tracing::warn!(who, change, outcome, %error, "failed to commit audit entry");

@@ -27,57 +27,64 @@ pub(super) enum PeerKind {
 
 /// Classifies a peer, or returns the reason for rejecting it.
 pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, String> {
-    let (id, identity) = (caller.node, &caller.identity);
-    let barred = |flag: &str, name: &str| {
-        let command = format!("watchfire cluster unbar {name}{flag}");
-        Err(format!(
-            "{identity} is on the deny list; to restore access, run `{command}` and issue a new \
-             certificate"
-        ))
-    };
+    let Caller { node: id, identity, .. } = caller;
     let tenant = caller.tenant.as_deref();
     let unknown = || format!("tenant {} not found", text::visible(tenant.unwrap_or_default()));
-    let own = log.of_tenant(tenant).ok_or_else(unknown)?;
-    // Operators of different tenants may have the same name.
-    let qualify = |name: &str| {
-        identity.tenant.as_ref().map_or_else(|| name.to_owned(), |it| format!("{it}/{name}"))
-    };
-    let is_revoked = match &identity.principal {
-        Principal::Operator { name, .. } => {
-            log.revocations().covers(&qualify(name), true, caller.issued)
-        }
-        Principal::Node { name, .. } => log.revocations().covers(name, false, caller.issued),
-    };
+    let tenant_log = log.of_tenant(tenant).ok_or_else(unknown)?;
+    check_certificate(log, caller)?;
 
     match &identity.principal {
-        Principal::Operator { name, .. } if log.barred().operators().contains(&*qualify(name)) => {
-            barred(" --operator", &qualify(name))
-        }
-        Principal::Node { name, .. } if log.barred().nodes().contains(&**name) => barred("", name),
-        _ if is_revoked => Err(format!(
-            "this certificate of {identity} is revoked; issue a new one with `{}`",
-            identity.issue_command()
-        )),
-        Principal::Operator { role, .. } if own.privacy().pseudonymous_roles().contains(role) => {
+        Principal::Operator { role, .. }
+            if tenant_log.privacy().pseudonymous_roles().contains(role) =>
+        {
             Err(format!(
                 "role {role} is limited to pseudonyms, which only the console and the API show"
             ))
         }
         Principal::Operator { .. } => Ok(PeerKind::Operator),
-        Principal::Node { name, region } => match log.nodes().members().get(&id) {
+        Principal::Node { name, region } => match log.nodes().members().get(id) {
             Some(node) if *node.name == **name && *node.region == **region => Ok(PeerKind::Member),
             Some(node) => Err(format!(
                 "{identity} claims node id {id}, which belongs to {} in {}",
                 node.name, node.region
             )),
             // Id 0 means that the node has none yet.
-            None if id != 0 && log.nodes().has_left(id) => Err(format!(
+            None if *id != 0 && log.nodes().has_left(*id) => Err(format!(
                 "{identity} (node {id}) was permanently removed; delete its data directory and \
                  restart it to join as a new node"
             )),
             None => Ok(PeerKind::UnknownNode),
         },
     }
+}
+
+/// Rejects a peer whose name is barred or whose certificate is revoked.
+fn check_certificate(log: &ControlLog, caller: &Caller) -> Result<(), String> {
+    let identity = &caller.identity;
+    let is_operator = matches!(identity.principal, Principal::Operator { .. });
+    let name = match (&identity.principal, &identity.tenant) {
+        // Operators of different tenants may have the same name.
+        (Principal::Operator { name, .. }, Some(tenant)) => &format!("{tenant}/{name}"),
+        (Principal::Operator { name, .. } | Principal::Node { name, .. }, _) => name,
+    };
+
+    let barred = if is_operator { log.barred().operators() } else { log.barred().nodes() };
+    if barred.contains(name.as_str()) {
+        let flag = if is_operator { " --operator" } else { "" };
+        let command = format!("watchfire cluster unbar {name}{flag}");
+        return Err(format!(
+            "{identity} is on the deny list; to restore access, run `{command}` and issue a new \
+             certificate"
+        ));
+    }
+
+    if log.revocations().covers(name, is_operator, caller.issued) {
+        return Err(format!(
+            "this certificate of {identity} is revoked; issue a new one with `{}`",
+            identity.issue_command()
+        ));
+    }
+    Ok(())
 }
 
 /// Returns whether an unknown node may make this request, which holds for those needed to join.
@@ -107,15 +114,17 @@ impl PeerAuthorizer for ControlLogAuthorizer {
     fn rejection_reason(&self, peer: &Caller) -> Option<String> {
         // A stopped node neither serves nor sends requests.
         let inner = self.inner.upgrade()?;
-        let (_, (reason, is_member)) = inner.consensus.read(|log| {
+        let (reason, is_member) = inner.consensus.with_log(|log| {
             let is_member = log.nodes().members().contains_key(&inner.me.id);
             (check_peer(log, &inner.me.name, peer), is_member)
         });
+
         if let Some(tenant) = &peer.tenant {
             // Nodes start a new tenant at slightly different times, so this is not logged.
             let starting = || format!("tenant {tenant} is still starting on this node; retry");
             return reason.or_else(|| inner.tenant_member(tenant).is_none().then(starting));
         }
+
         let rejection = reason?;
         // A new node does not know its peers yet, so its rejections are not worth logging.
         if is_member && let Some(suppressed) = self.throttle.due() {
@@ -134,6 +143,7 @@ fn check_peer(log: &ControlLog, me: &str, peer: &Caller) -> Option<String> {
     if peer.tenant.is_some() && matches!(peer.lane, Lane::Raft | Lane::Actors) {
         return Some("tenants do not use this lane".into());
     }
+
     match classify(log, peer) {
         Ok(PeerKind::UnknownNode) if !matches!(peer.lane, Lane::Control | Lane::Raft) => {
             Some(format!("{} is not registered as node {}", peer.identity, peer.node))

@@ -16,7 +16,7 @@ use crate::coordinator::{
     SharedFence, SitesView,
 };
 use crate::transport::{Caller, Principal};
-use coordination::control_log::ControlLog;
+use coordination::control_log::{ControlLog, Node};
 use coordination::directives::RegionDirective;
 use coordination::lease::{LeaseRenewal, LeaseTerms, RenewalDecision};
 use domain::{Text, lock};
@@ -28,8 +28,17 @@ use tokio::time::timeout;
 /// The requests that may wait for the coordinator: several rounds of the largest cluster.
 const MAX_QUEUED_REQUESTS: usize = 1_024;
 
-/// The leader's applied index, and its decision on each renewal.
-type Grants = (u64, Vec<(LeaseRenewal, RenewalDecision)>);
+/// The leader's decision on each of a node's renewals.
+#[derive(Debug)]
+pub struct Grants {
+    /// The leader's applied index when it decided.
+    applied: u64,
+    decisions: Vec<(LeaseRenewal, RenewalDecision)>,
+}
+
+fn count_owned(log: &ControlLog, node: u64) -> usize {
+    log.workloads().all().values().filter(|workload| workload.owner == Some(node)).count()
+}
 
 pub(super) struct CoordinationState {
     clock: Arc<dyn Clock>,
@@ -78,9 +87,11 @@ impl CoordinationState {
             self.requests.send(make(reply)).await.ok()?;
             response.await.ok()
         };
-        let response = timeout(LeaseTerms::default().length, request).await.ok().flatten();
-        response
-            .ok_or_else(|| HandlerError::Refused("the coordinator did not respond; retry".into()))
+
+        match timeout(LeaseTerms::default().length, request).await {
+            Ok(Some(response)) => Ok(response),
+            _ => Err(HandlerError::Refused("the coordinator did not respond; retry".into())),
+        }
     }
 }
 
@@ -105,19 +116,19 @@ impl Member {
     /// that remain, such as sites that no other node may take.
     pub async fn hand_over(&self, within: std::time::Duration) -> usize {
         let Core { coordination, consensus, me, .. } = &*self.inner.core;
-        let read = |log: &ControlLog| {
-            let owned = log.workloads().all().values().filter(|it| it.owner == Some(me.id));
-            (owned.count(), log.nodes().members().len())
-        };
-        if consensus.read(read).1.1 > 1 {
-            lock(&coordination.coordinator).stop_accepting();
-            coordination.replan.notify_one();
-            let mut changes = consensus.watched_changes();
-            let moved =
-                async { while consensus.read(read).1.0 > 0 && changes.changed().await.is_ok() {} };
-            let _late = timeout(within, moved).await;
+        let remaining = || consensus.with_log(|log| count_owned(log, me.id));
+        let has_peers = consensus.with_log(|log| log.nodes().members().len() > 1);
+        if !has_peers {
+            return remaining();
         }
-        consensus.read(read).1.0
+
+        lock(&coordination.coordinator).stop_accepting();
+        coordination.replan.notify_one();
+
+        let mut changes = consensus.watched_changes();
+        let all_moved = async { while remaining() > 0 && changes.changed().await.is_ok() {} };
+        let _late = timeout(within, all_moved).await;
+        remaining()
     }
 
     pub fn fence(&self) -> SharedFence {
@@ -132,28 +143,31 @@ impl Member {
 
 impl Inner {
     pub(super) fn placement_status(&self) -> PlacementStatus {
-        let (state, is_leader) = (&self.coordination, self.consensus.leader_term().is_some());
-        let view = |log: &ControlLog| {
+        let state = &self.coordination;
+        let is_leader = self.consensus.leader_term().is_some();
+        self.with_tenant_log(|log| {
             lock(&state.coordinator).status(state.clock.now(), is_leader, log, &state.ownership)
-        };
-        self.read(view).1
+        })
     }
 
     pub(super) fn pending_moves(&self) -> usize {
         let state = &self.coordination;
-        let count =
-            |log: &ControlLog| lock(&state.coordinator).pending_moves(state.clock.now(), log);
-        self.consensus.read(count).1
+        self.consensus
+            .with_log(|log| lock(&state.coordinator).pending_moves(state.clock.now(), log))
     }
 
     pub(super) fn sites_view(&self) -> SitesView {
         let state = &self.coordination;
         let mut view =
-            self.read(|log| lock(&state.coordinator).sites_view(log, &state.ownership)).1;
+            self.with_tenant_log(|log| lock(&state.coordinator).sites_view(log, &state.ownership));
         if self.tenant.is_some() {
             // The load is that of all tenants.
-            view.sites.values_mut().for_each(|site| site.rate = 0);
-            view.nodes.values_mut().for_each(|node| node.report.load.rates.clear());
+            for site in view.sites.values_mut() {
+                site.rate = 0;
+            }
+            for node in view.nodes.values_mut() {
+                node.report.load.rates.clear();
+            }
         }
         view
     }
@@ -173,15 +187,16 @@ impl Inner {
             others.insert(tenant.clone(), load);
             return;
         }
+
         others.retain(|name, _| self.tenant_member(name).is_some());
         for other in others.values() {
-            other
-                .rates
-                .iter()
-                .for_each(|(site, rate)| *load.rates.entry(*site).or_default() += rate);
+            for (site, rate) in &other.rates {
+                *load.rates.entry(*site).or_default() += rate;
+            }
             // Each tenant ascribes all CPU time to its own events, and so underestimates.
             load.capacity = load.capacity.max(other.capacity);
         }
+
         self.coordination.notify(CoordinatorMessage::OwnLoad(load));
     }
 
@@ -202,20 +217,20 @@ impl Inner {
         region: String,
         directive: Option<RegionDirective>,
     ) -> Result<ControlResponse, HandlerError> {
-        if !self.consensus.read(|log| log.nodes().regions().contains(&*region)).1 {
+        if !self.consensus.with_log(|log| log.nodes().regions().contains(&*region)) {
             return Err(HandlerError::Refused(format!("region {region} not found")));
         }
         let preview = |reply| CoordinatorMessage::Preview { region, directive, reply };
         Ok(ControlResponse::Moves(Box::new(self.coordination.call(preview).await?)))
     }
 
+    /// Returns the id of the member whose name and region are in the caller's certificate.
     fn member_id(&self, caller: &Caller) -> Option<u64> {
         let Principal::Node { name, region } = &caller.identity.principal else { return None };
-        let same = |n: &coordination::control_log::Node| *n.name == **name && *n.region == **region;
-        let find = |log: &ControlLog| {
-            log.nodes().members().iter().find(|(_, n)| same(n)).map(|(id, _)| *id)
-        };
-        self.consensus.read(find).1
+        let is_caller = |node: &Node| *node.name == **name && *node.region == **region;
+        self.consensus.with_log(|log| {
+            log.nodes().members().iter().find(|(_, node)| is_caller(node)).map(|(id, _)| *id)
+        })
     }
 
     /// Passes a heartbeat to the coordinator, ignoring non-members.
@@ -244,22 +259,22 @@ impl Inner {
             let reason = format!("only members can renew leases, at most {MAX_WORKLOADS} at once");
             return Err(HandlerError::Refused(reason));
         };
-        let (index, decisions) = self.grant(node, renewals).await?;
-        Ok(ControlResponse::Renewed(index, decisions))
+
+        let Grants { applied, decisions } = self.grant(node, renewals).await?;
+        Ok(ControlResponse::Renewed(applied, decisions))
     }
 
     /// Drains a node before its removal, and keeps it drained until the guard is dropped.
     pub(super) async fn drain(&self, node: u64) -> DrainGuard<'_> {
         lock(&self.coordination.leaving).insert(node);
-        let leaving = DrainGuard { state: &self.coordination, node };
+        let guard = DrainGuard { state: &self.coordination, node };
+
         let mut changes = self.consensus.watched_changes();
         loop {
             self.coordination.replan.notify_one();
-            let owns = |log: &ControlLog| {
-                log.workloads().all().values().any(|workload| workload.owner == Some(node))
-            };
-            if !self.consensus.read(owns).1 || changes.changed().await.is_err() {
-                return leaving;
+            let is_drained = self.consensus.with_log(|log| count_owned(log, node) == 0);
+            if is_drained || changes.changed().await.is_err() {
+                return guard;
             }
         }
     }
@@ -271,6 +286,7 @@ impl Inner {
         let Some(term) = self.consensus.exact_leader_term().await else {
             return Err(consensus::Error::NotLeader { leader: None, address: None }.into());
         };
+
         self.coordination
             .call(|reply| CoordinatorMessage::Grant { term, node, renewals, reply })
             .await

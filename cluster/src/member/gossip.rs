@@ -7,6 +7,7 @@ use crate::replication::{
 };
 use crate::transport::Transport;
 use coordination::clock::Replica;
+use coordination::control_log::Node;
 use coordination::findings::gc::GcFloor;
 use std::sync::{Arc, Weak};
 use tokio::time::sleep;
@@ -28,18 +29,17 @@ pub(super) fn new_replication(
 pub(super) fn cluster_view(inner: Weak<Inner>) -> ClusterViewFn {
     Box::new(move || {
         let Some(inner) = inner.upgrade() else { return Default::default() };
-        let (_, view) = inner.read(|log| {
+        inner.with_tenant_log(|log| {
             // Skip ids that are only reserved.
-            let joined = log.nodes().members().iter().filter(|(_, n)| n.incarnation > 0);
-            let peer = |n: &coordination::control_log::Node| GossipPeer {
-                name: n.name.to_string(),
-                address: n.address.to_string(),
-            };
-            let peers = joined.map(|(id, n)| (*id, peer(n))).collect();
+            let joined = log.nodes().members().iter().filter(|(_, node)| node.incarnation > 0);
+            let peers = joined.map(|(id, node)| (*id, gossip_peer(node))).collect();
             ClusterView { peers, floor: GcFloor::from_settings(log.settings()) }
-        });
-        view
+        })
     })
+}
+
+fn gossip_peer(node: &Node) -> GossipPeer {
+    GossipPeer { name: node.name.to_string(), address: node.address.to_string() }
 }
 
 /// Replicates findings until their storage is closed.
@@ -53,23 +53,27 @@ pub(super) async fn run(inner: Arc<Inner>) {
 
 /// Periodically raises the garbage collection floor while this node leads.
 async fn run_gc(inner: &Inner) {
-    let interval = inner.replication.gc_interval();
+    let consensus = &inner.consensus;
+    let replication = &inner.replication;
+    let interval = replication.gc_interval();
     loop {
         sleep(interval).await;
-        let (consensus, replication) = (&inner.consensus, &inner.replication);
+
         // A legal hold suspends retention.
-        let is_held = inner.read(|log| log.privacy().holds().len() > 0).1;
+        let is_held = inner.with_tenant_log(|log| log.privacy().holds().len() > 0);
         if is_held
             || consensus.leader_term().is_none()
             || replication.next_floor_command().is_none()
         {
             continue;
         }
+
         // The leader must apply the latest floor before it lists the away members for the next.
         if consensus.read_linearizable(ROUND_TIMEOUT, |_| ()).await.is_err() {
             continue;
         }
         let Some(command) = replication.next_floor_command() else { continue };
+
         // The result takes effect through the control log.
         if let Ok(reply) = consensus.propose(inner.new_request(command), ROUND_TIMEOUT).await
             && !inner.renew_if_evicted(&reply)

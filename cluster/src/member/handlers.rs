@@ -9,7 +9,9 @@ use crate::replication::{self, FindingPage, TriageUpdate};
 use crate::rpc::legacy;
 use crate::trace;
 use crate::transport::{BoxStream, Caller, Lane, Permission, Principal, RequestHandler, Resource};
-use coordination::control_log::{Command, CommandReply, CommandRequest, ControlLog, Rejection};
+use coordination::control_log::{
+    Command, CommandReply, CommandRequest, ControlLog, Nodes, Rejection,
+};
 use coordination::features::{Feature, FeatureLevel};
 use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Text};
@@ -30,6 +32,7 @@ impl RequestHandler for Inner {
                 let Some(member) = member else { return Vec::new() };
                 return member.handle_request(caller, request).await;
             }
+
             match caller.lane {
                 // The peer cannot decode an empty response, and treats this node as unreachable.
                 Lane::Raft if self.links.is_paused() => Vec::new(),
@@ -83,6 +86,56 @@ fn flags(log: &ControlLog) -> BTreeMap<String, String> {
     flags.map(|(name, value)| (name.to_string(), value.to_string())).collect()
 }
 
+/// Returns the lowest id above those of all members that no node has ever had.
+fn next_node_id(nodes: &Nodes) -> u64 {
+    let mut id = nodes.members().keys().next_back().map_or(1, |last| last + 1);
+    while nodes.has_left(id) {
+        id += 1;
+    }
+    id
+}
+
+/// The id for a node that asks for one.
+enum Reservation {
+    /// The node has reserved it before, but never joined.
+    Existing(u64),
+    New(u64),
+}
+
+fn find_reservation(nodes: &Nodes, name: &str) -> Result<Reservation, HandlerError> {
+    match nodes.members().iter().find(|(_, node)| node.name == name) {
+        None => Ok(Reservation::New(next_node_id(nodes))),
+        Some((id, node)) if node.incarnation == RESERVED_INCARNATION => {
+            Ok(Reservation::Existing(*id))
+        }
+        Some((id, _)) => Err(HandlerError::Refused(format!(
+            "{name} is already a member with id {id}; if its data is lost, run `watchfire cluster \
+             remove {name}` so that it can join as a new node"
+        ))),
+    }
+}
+
+/// Refuses to bar the voter `name` if the unbarred voters would no longer be a majority.
+fn check_quorum_without(
+    log: &ControlLog,
+    voters: &BTreeSet<u64>,
+    name: &Text,
+) -> Result<(), HandlerError> {
+    let name_of = |id: &u64| log.nodes().members().get(id).map(|node| &node.name);
+    let is_voter = voters.iter().any(|id| name_of(id) == Some(name));
+    let stays = |other: &Text| other != name && !log.barred().nodes().contains(other);
+    let left = voters.iter().filter(|id| name_of(id).is_none_or(stays)).count();
+
+    if is_voter && left <= voters.len() / 2 {
+        return Err(HandlerError::Refused(format!(
+            "adding {name} to the deny list would leave {left} of {} voters, which is not a \
+             quorum; run `watchfire cluster demote {name}` first",
+            voters.len()
+        )));
+    }
+    Ok(())
+}
+
 const fn done((): ()) -> ControlResponse {
     ControlResponse::Done
 }
@@ -105,7 +158,10 @@ fn findings_response(page: FindingPage) -> ControlResponse {
 /// Builds a joining node's identity from its certificate. A node may join only under its own id.
 fn joining_node(
     caller: &Caller,
-    (id, address, incarnation, is_voter): (u64, String, u64, bool),
+    id: u64,
+    address: String,
+    incarnation: u64,
+    is_voter: bool,
 ) -> Result<LocalNode, HandlerError> {
     if id != caller.node {
         return Err(HandlerError::Refused(format!(
@@ -113,6 +169,7 @@ fn joining_node(
             caller.node
         )));
     }
+
     match caller.identity.principal.clone() {
         Principal::Operator { .. } => {
             Err(HandlerError::Refused("joining requires a node certificate".into()))
@@ -133,28 +190,24 @@ impl Inner {
             }
             _ => None,
         };
+
         let response =
             timeout(limit.unwrap_or(COMMIT_TIMEOUT), self.control(caller, request)).await;
         response.unwrap_or_else(|_| ControlResponse::Unknown("request timed out".into()))
     }
 
+    /// Authorizes and serves a request, and audits it if it is an operator's change.
     async fn control(&self, caller: &Caller, request: ControlRequest) -> ControlResponse {
         let needed = permissions::required(&request);
-        let changes = caller.operator().filter(|_| needed != Permission::Read);
-        let change = changes.map(|name| (name, super::audit::describe(&request)));
+        let changing_operator = caller.operator().filter(|_| needed != Permission::Read);
+        let change = changing_operator.map(|name| (name, super::audit::describe(&request)));
+
         let result = match self.authorize(caller, &request, needed) {
             Ok(()) => self.dispatch(caller, request).await,
             Err(reason) => Err(HandlerError::Refused(reason)),
         };
-        let response = result.unwrap_or_else(|failure| match failure {
-            HandlerError::Refused(reason)
-            | HandlerError::Consensus(consensus::Error::Members(reason)) => {
-                ControlResponse::Refused(reason)
-            }
-            HandlerError::Consensus(consensus::Error::NotLeader { .. }) => self.redirect(),
-            HandlerError::HandingOver => self.redirect(),
-            HandlerError::Consensus(error) => ControlResponse::Unknown(error.to_string()),
-        });
+        let response = result.unwrap_or_else(|error| self.error_response(error));
+
         // A redirected request is audited when it reaches the leader.
         if let Some((name, description)) = change
             && !matches!(response, ControlResponse::Elsewhere { .. })
@@ -162,6 +215,18 @@ impl Inner {
             self.audit(name, &description, &outcome(&response)).await;
         }
         response
+    }
+
+    fn error_response(&self, error: HandlerError) -> ControlResponse {
+        match error {
+            HandlerError::Refused(reason)
+            | HandlerError::Consensus(consensus::Error::Members(reason)) => {
+                ControlResponse::Refused(reason)
+            }
+            HandlerError::Consensus(consensus::Error::NotLeader { .. })
+            | HandlerError::HandingOver => self.redirect(),
+            HandlerError::Consensus(error) => ControlResponse::Unknown(error.to_string()),
+        }
     }
 
     /// Calls a service of this node, and audits an operator's change.
@@ -175,15 +240,17 @@ impl Inner {
         let make = || info_span!(target: trace::TARGET, "call", service, caller = %caller.identity);
         let span = if caller.operator().is_some() { make() } else { trace::child_span(make) };
         let handled = self.services.dispatch(service, caller, body).instrument(span.clone()).await;
-        handled.result.as_ref().err().inspect(|error| trace::record_error(&span, error));
+        if let Err(error) = &handled.result {
+            trace::record_error(&span, error);
+        }
+
         // An unknown outcome keeps its prefix, by which the client recognizes it.
         let result = handled.result.map_err(|error| error.to_string());
         if let Some((operator, change)) = caller.operator().zip(handled.change) {
-            let outcome = result.as_ref().err().map_or("done", |it| it);
+            let outcome = result.as_ref().err().map_or("done", String::as_str);
+            let is_audited = self.audit(operator, &change, outcome).await;
             // Unlike a change, an export can still be withheld.
-            if !self.audit(operator, &change, outcome).await
-                && change.starts_with(crate::rpc::EXPORT)
-            {
+            if !is_audited && change.starts_with(crate::rpc::EXPORT) {
                 return Err(HandlerError::Refused("exports need a quorum, to be audited".into()));
             }
         }
@@ -197,19 +264,20 @@ impl Inner {
         request: &ControlRequest,
         needed: Permission,
     ) -> Result<(), String> {
-        let status = self.consensus.read(|log| classify(log, caller)).1?;
+        let peer_kind = self.consensus.with_log(|log| classify(log, caller))?;
         if self.tenant.is_some() && !tenant::is_open_to_tenants(request) {
             return Err(
                 "this request affects the whole cluster; only the provider can make it".into()
             );
         }
-        if status == PeerKind::UnknownNode && !is_join_request(request) {
+        if peer_kind == PeerKind::UnknownNode && !is_join_request(request) {
             return Err(format!("{} is not a cluster member", caller.identity));
         }
         // It carries a whole finding, which is merged into the replicated state.
-        if status == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
+        if peer_kind == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
             return Err("only nodes may send this triage request; use the HTTP API".into());
         }
+
         // Log shippers lack read access but must be able to discover the nodes and sites. A call
         // to a service is authorized by the registry.
         let is_open = matches!(
@@ -266,9 +334,11 @@ impl Inner {
             ControlRequest::Regions => self.regions(),
             ControlRequest::Sites => ControlResponse::Sites(Box::new(self.sites_view())),
             ControlRequest::Arrive { id, address, incarnation, votes: is_voter } => {
-                self.on_join_request(joining_node(caller, (id, address, incarnation, is_voter))?)
-                    .await?
+                let node = joining_node(caller, id, address, incarnation, is_voter)?;
+                self.on_join_request(node).await?
             }
+
+            // Only the leader serves the remaining requests.
             _ if self.consensus.leader_term().is_none() => self.redirect(),
             ControlRequest::Flags { .. } => self.committed_flags().await?,
             ControlRequest::Exceptions
@@ -293,7 +363,7 @@ impl Inner {
     }
 
     async fn committed_flags(&self) -> Result<ControlResponse, HandlerError> {
-        let read = |log: &ControlLog| flags(self.own(log));
+        let read = |log: &ControlLog| flags(self.tenant_log(log));
         let (applied, flags) = self.consensus.read_linearizable(COMMIT_TIMEOUT, read).await?;
         Ok(ControlResponse::Flags(applied, flags))
     }
@@ -334,12 +404,15 @@ impl Inner {
             ControlRequest::Reach => ControlResponse::Reach(Box::new(log.region_scopes().clone())),
             ControlRequest::Audit { after } => {
                 let (before, entries) = log.audit().after(*after);
-                let entries = entries.map(|(n, entry, hash)| (n, entry.clone(), *hash));
+                let entries = entries.map(|(number, entry, hash)| (number, entry.clone(), *hash));
                 ControlResponse::Audit(before, entries.collect())
             }
             _ => ControlResponse::Exceptions(log.exceptions().all().values().cloned().collect()),
         };
-        Ok(self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| read(self.own(log))).await?.1)
+
+        let read_tenant = |log: &ControlLog| read(self.tenant_log(log));
+        let (_, response) = self.consensus.read_linearizable(COMMIT_TIMEOUT, read_tenant).await?;
+        Ok(response)
     }
 
     pub(super) async fn apply_triage(
@@ -366,6 +439,7 @@ impl Inner {
             permissions::attribute(&mut request.command, name);
         }
         request.command = self.confine(request.command);
+
         if let Command::RaiseLevel(_) = request.command {
             return Err(HandlerError::Refused("only the leader can set the feature level".into()));
         }
@@ -373,21 +447,9 @@ impl Inner {
         | Command::Revoke { name, operator: false, is_barred: true, .. } = &request.command
         {
             let voters = self.consensus.status().voters;
-            let (_, (is_voter, left)) = self.consensus.read(|log| {
-                let (members, barred) = (log.nodes().members(), log.barred().nodes());
-                let name_of = |id: &u64| members.get(id).map(|n| &n.name);
-                let is_voter = voters.iter().any(|id| name_of(id) == Some(name));
-                let is_left = |n: &Text| n != name && !barred.contains(n);
-                (is_voter, voters.iter().filter(|id| name_of(id).is_none_or(is_left)).count())
-            });
-            if is_voter && left <= voters.len() / 2 {
-                return Err(HandlerError::Refused(format!(
-                    "adding {name} to the deny list would leave {left} of {} voters, which is not \
-                     a quorum; run `watchfire cluster demote {name}` first",
-                    voters.len()
-                )));
-            }
+            self.consensus.with_log(|log| check_quorum_without(log, &voters, name))?;
         }
+
         request.command = self.with_revocation(request.command);
         match self.propose(request).await? {
             // As text, which older nodes and command lines can decode.
@@ -410,20 +472,19 @@ impl Inner {
     }
 
     fn revocations(&self) -> ControlResponse {
-        ControlResponse::Revocations(self.read(|log| log.revocations().clone()).1)
+        ControlResponse::Revocations(self.with_tenant_log(|log| log.revocations().clone()))
     }
 
     fn barred(&self) -> ControlResponse {
-        let (_, (nodes, operators)) = self.read(|log| {
-            let names = |set: &BTreeSet<Text>| set.iter().map(Text::to_string).collect();
-            (names(log.barred().nodes()), names(log.barred().operators()))
-        });
-        ControlResponse::Barred(nodes, operators)
+        let names = |set: &BTreeSet<Text>| set.iter().map(Text::to_string).collect();
+        self.with_tenant_log(|log| {
+            ControlResponse::Barred(names(log.barred().nodes()), names(log.barred().operators()))
+        })
     }
 
     fn redirect(&self) -> ControlResponse {
         let status = self.consensus.status();
-        let id = status.leader.filter(|l| *l != self.me.id);
+        let id = status.leader.filter(|leader| *leader != self.me.id);
         let address = |id| self.address_of(id).or_else(|| status.members.get(&id).cloned());
         ControlResponse::Elsewhere { leader: id.and_then(address) }
     }
@@ -434,29 +495,24 @@ impl Inner {
         let Principal::Node { name, region } = &caller.identity.principal else {
             return Err(HandlerError::Refused("joining requires a node certificate".into()));
         };
+
         let _guard = self.membership_lock.lock().await;
-        let (name, region) = (Text::from(&**name), Text::from(&**region));
-        let free = self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| {
-            let nodes = log.nodes();
-            match nodes.members().iter().find(|(_, n)| n.name == name) {
-                Some((id, n)) if n.incarnation == RESERVED_INCARNATION => Ok((*id, false)),
-                Some((id, _)) => Err(HandlerError::Refused(format!(
-                    "{name} is already a member with id {id}; if its data is lost, run `watchfire \
-                     cluster remove {name}` so that it can join as a new node"
-                ))),
-                None => {
-                    let last = nodes.members().keys().next_back().copied().unwrap_or_default();
-                    let free = (last + 1..).find(|id| !nodes.has_left(*id));
-                    Ok((free.unwrap_or(last + 1), true))
-                }
-            }
-        });
-        let (id, new) = free.await?.1?;
-        if new {
-            self.commit(Command::AddRegion { region: region.clone() }).await?;
-            let (address, incarnation) = (Text::from(address), RESERVED_INCARNATION);
-            self.commit(Command::JoinNode { node: id, name, region, address, incarnation }).await?;
-        }
+        let find = |log: &ControlLog| find_reservation(log.nodes(), name);
+        let (_, reservation) = self.consensus.read_linearizable(COMMIT_TIMEOUT, find).await?;
+        let id = match reservation? {
+            Reservation::Existing(id) => return Ok(id),
+            Reservation::New(id) => id,
+        };
+
+        self.commit(Command::AddRegion { region: region.into() }).await?;
+        let join = Command::JoinNode {
+            node: id,
+            name: name.into(),
+            region: region.into(),
+            address: address.into(),
+            incarnation: RESERVED_INCARNATION,
+        };
+        self.commit(join).await?;
         Ok(id)
     }
 
@@ -477,6 +533,7 @@ impl Inner {
             }
             sleep(RETRY_DELAY).await;
         };
+
         let reason = format!(
             "{} is unreachable at its advertised address {}: {error}; check `advertise` in its \
              configuration and that the port is open",
@@ -506,23 +563,33 @@ impl Inner {
         level: FeatureLevel,
     ) -> Result<(), HandlerError> {
         let _guard = self.membership_lock.lock().await;
-        let (id, region) = (node.id, Text::from(&*node.region));
+        let id = node.id;
+        let region = Text::from(&node.region);
+
         // Also before the first command, so that an old node's retries do not fill the log.
         self.check_level(&node, level)?;
         self.commit(Command::AddRegion { region: region.clone() }).await?;
         // A raise of the level that was still in flight is applied by now.
         self.check_level(&node, level)?;
-        let (name, address) = (Text::from(&*node.name), Text::from(&*node.address));
-        let incarnation = node.incarnation;
-        self.commit(Command::JoinNode { node: id, name, region, address, incarnation }).await?;
+        let join = Command::JoinNode {
+            node: id,
+            name: Text::from(&node.name),
+            region,
+            address: Text::from(&node.address),
+            incarnation: node.incarnation,
+        };
+        self.commit(join).await?;
+
         if !self.consensus.status().members.contains_key(&id) {
             self.consensus.add_learner(id, node.address).await?;
         }
+
         let mut voters = self.consensus.status().voters;
         let changed = voters.insert(id) || self.consensus.is_in_joint_consensus();
         if node.is_voter && changed {
             self.consensus.change_voters(voters).await?;
         }
+
         self.commit(Command::AdmitNode { node: id }).await
     }
 
@@ -534,13 +601,16 @@ impl Inner {
     }
 
     fn find_member(&self, name: &str) -> Result<u64, HandlerError> {
-        let (_, (id, names)) = self.consensus.read(|log| {
+        self.consensus.with_log(|log| {
             let members = log.nodes().members();
-            let id = members.iter().find(|(_, n)| *n.name == *name).map(|(id, _)| *id);
-            let names: Vec<String> = members.values().map(|n| n.name.to_string()).collect();
-            (id, names.join(", "))
-        });
-        id.ok_or_else(|| HandlerError::Refused(format!("no member named {name}; members: {names}")))
+            if let Some((id, _)) = members.iter().find(|(_, node)| node.name == name) {
+                return Ok(*id);
+            }
+
+            let names: Vec<&str> = members.values().map(|node| node.name.as_str()).collect();
+            let names = names.join(", ");
+            Err(HandlerError::Refused(format!("no member named {name}; members: {names}")))
+        })
     }
 
     async fn set_voter(&self, name: &str, is_voter: bool) -> Result<(), HandlerError> {
@@ -551,12 +621,14 @@ impl Inner {
         if voters.is_empty() {
             return Err(HandlerError::Refused(format!("cannot demote {name}, the only voter")));
         }
+
         if changed || self.consensus.is_in_joint_consensus() {
             self.consensus.change_voters(voters).await?;
         }
         Ok(())
     }
 
+    /// Demotes and drains a member, then removes it from the control log and from Raft.
     async fn remove(&self, name: &str) -> Result<(), HandlerError> {
         let id = self.find_member(name)?;
         if self.consensus.status().voters.contains(&id) {
@@ -566,7 +638,8 @@ impl Inner {
             // The demotion makes this node hand over, and the client asks its successor.
             return Err(HandlerError::HandingOver);
         }
-        let _empty = self.drain(id).await;
+
+        let _drained = self.drain(id).await;
         let _guard = self.membership_lock.lock().await;
         self.commit(Command::LeaveNode { node: id }).await?;
         if self.consensus.status().members.contains_key(&id) {

@@ -23,6 +23,7 @@ pub(super) async fn run(inner: Arc<Inner>) {
         inner.links.hand_over_when_demoted(&inner).await;
         std::future::pending().await
     };
+
     tokio::select! {
         biased;
         () = inner.links.track_addresses(&inner) => {}
@@ -38,7 +39,9 @@ pub(super) async fn join_cluster(inner: &Inner) {
     let me = &inner.me;
     let LocalNode { id, address, incarnation, is_voter: votes, .. } = me.clone();
     let request = ControlRequest::Arrive { id, address, incarnation, votes };
-    let (mut tries, throttle) = (0, LogThrottle::new(LOG_INTERVAL));
+    let throttle = LogThrottle::new(LOG_INTERVAL);
+
+    let mut tries = 0;
     while !inner.is_admitted() {
         if inner.bootstrap || inner.consensus.status().role == consensus::RaftRole::Leader {
             // The loop condition detects a failure.
@@ -46,17 +49,20 @@ pub(super) async fn join_cluster(inner: &Inner) {
             sleep(RETRY_DELAY).await;
             continue;
         }
+
         let mut addresses = inner.seeds.clone();
         addresses.extend(inner.consensus.status().members.into_values());
-        addresses.retain(|a| *a != me.address);
+        addresses.retain(|address| *address != me.address);
         if addresses.is_empty() {
             sleep(RETRY_DELAY).await; // With no known peers, this node will become the leader.
             continue;
         }
+
         // Rotate the addresses, because an unreachable first one may use up the whole timeout.
         let turn = tries % addresses.len();
         addresses.rotate_left(turn);
         tries += 1;
+
         let call = control::call_leader(&inner.transport, &addresses, &request, COMMIT_TIMEOUT);
         let failure = match call.await {
             Ok(ControlResponse::Refused(reason) | ControlResponse::Unknown(reason)) => reason,
@@ -74,12 +80,13 @@ pub(super) async fn join_cluster(inner: &Inner) {
 /// Warns if a peer uses another Raft timing profile, which would make elections start too early or
 /// too late. Older releases reject this request.
 async fn compare_profiles(inner: &Inner) {
-    let (ours, me) = (inner.profile.name(), &inner.me);
+    let ours = inner.profile.name();
     let request = ControlRequest::Profile(ours.to_owned());
     for (id, address) in inner.consensus.status().members {
-        if id == me.id {
+        if id == inner.me.id {
             continue;
         }
+
         let response =
             control::call(&inner.transport, &address, &request, COMMIT_TIMEOUT / 2).await;
         if let Ok(ControlResponse::Profile(theirs)) = response {

@@ -129,6 +129,7 @@ impl RaftTransport for RaftLinks {
             if self.is_paused() || self.is_handing_over.load(Ordering::Relaxed) {
                 return Err(RaftTransportError::Unreachable("consensus is suspended".into()));
             }
+
             let known = self.address_of(to.id);
             let address = known.as_ref().unwrap_or(&to.address);
             let response = self.transport.call(address, to.id, Lane::Raft, request, timeout).await;

@@ -24,37 +24,49 @@ const SURVEY_INTERVAL: Duration = Duration::from_secs(1);
 /// can decode.
 pub(super) const UNSUPPORTED: &str = "not every member supports";
 
-/// Each member by id, with its level or `None` if it did not respond.
-struct Survey(BTreeMap<u64, (Node, Option<FeatureLevel>)>);
+/// The feature level of each member, by id.
+struct Survey {
+    members: BTreeMap<u64, SurveyedMember>,
+}
+
+struct SurveyedMember {
+    node: Node,
+    /// `None` if the member did not respond.
+    level: Option<FeatureLevel>,
+}
 
 impl Survey {
     /// Returns the lowest level, if all members answered.
     fn lowest(&self) -> Option<FeatureLevel> {
-        self.0.values().map(|(_, level)| *level).min().flatten()
+        self.members.values().map(|member| member.level).min().flatten()
     }
 
     /// Returns whether no member has joined or restarted since the survey.
     fn is_current(&self, log: &ControlLog) -> bool {
         members(log).iter().all(|(id, node)| {
-            self.0.get(id).is_some_and(|(seen, _)| seen.incarnation == node.incarnation)
+            self.members.get(id).is_some_and(|seen| seen.node.incarnation == node.incarnation)
         })
     }
 
     /// Returns a rejection that lists the members not known to support `feature`, if there are any.
     fn rejection(&self, feature: Feature) -> Option<Rejection> {
         let needed = feature.level();
-        let describe = |(node, level): &(Node, Option<FeatureLevel>)| match level {
+        let describe = |SurveyedMember { node, level }: &SurveyedMember| match level {
             Some(level) if *level >= needed => None,
             Some(level) => Some(format!("{} has level {level}", node.name)),
             None => Some(format!("{} is unreachable and its level is unknown", node.name)),
         };
-        let lagging: Vec<String> = self.0.values().filter_map(describe).collect();
+        let lagging: Vec<String> = self.members.values().filter_map(describe).collect();
+        if lagging.is_empty() {
+            return None;
+        }
+
         let reason = format!(
             "{UNSUPPORTED} {feature} (feature level {needed}): {}. Upgrade, start or remove these \
              members, then retry",
             lagging.join(", ")
         );
-        (!lagging.is_empty()).then(|| Rejection::Unsupported(reason.into()))
+        Some(Rejection::Unsupported(reason.into()))
     }
 }
 
@@ -74,6 +86,7 @@ pub(super) async fn run(inner: &Inner) {
             // A failed attempt is repeated below.
             let _ = inner.raise_level(&inner.survey().await).await;
         }
+
         // An upgraded node changes the log when it arrives, which ends this wait at once.
         if let Ok(Err(_closed)) = timeout(SURVEY_INTERVAL, changes.changed()).await {
             return;
@@ -88,28 +101,31 @@ impl Inner {
     }
 
     fn cluster_level(&self) -> FeatureLevel {
-        self.consensus.read(ControlLog::level).1
+        self.consensus.with_log(ControlLog::level)
     }
 
     pub(super) fn supports(&self, feature: Feature) -> bool {
-        self.consensus.read(|log| log.supports(feature)).1
+        self.consensus.with_log(|log| log.supports(feature))
     }
 
+    /// Asks all members for their feature level, concurrently.
     async fn survey(&self) -> Survey {
         let mut probes = JoinSet::new();
-        for (id, node) in self.consensus.read(members).1 {
+        for (id, node) in self.consensus.with_log(members) {
             let transport = Arc::clone(&self.cluster_transport);
-            let own = (id == self.me.id).then(|| self.consensus.level());
+            let own_level = (id == self.me.id).then(|| self.consensus.level());
             probes.spawn(async move {
-                if own.is_some() {
-                    return (id, (node, own));
+                if own_level.is_some() {
+                    return (id, SurveyedMember { node, level: own_level });
                 }
                 let response =
                     control::capabilities(&transport, &node.address, id, PROBE_TIMEOUT).await;
-                (id, (node, response.ok().map(|capabilities| capabilities.level)))
+                let level = response.ok().map(|capabilities| capabilities.level);
+                (id, SurveyedMember { node, level })
             });
         }
-        Survey(probes.join_all().await.into_iter().collect())
+
+        Survey { members: probes.join_all().await.into_iter().collect() }
     }
 
     /// Records the lowest level of a survey if it is higher than the cluster's. On the leader only.
@@ -118,20 +134,20 @@ impl Inner {
     async fn raise_level(&self, survey: &Survey) -> Result<(), Error> {
         let recorded = self.cluster_level().max(FeatureLevel::LEGACY);
         let Some(level) = survey.lowest().filter(|level| *level > recorded) else { return Ok(()) };
+
         // No node is admitted between the check and the entry.
         let _guard = self.membership_lock.lock().await;
-        let is_due = |log: &ControlLog| survey.is_current(log) && log.level() < level;
-        if self.consensus.read_linearizable(COMMIT_TIMEOUT, is_due).await?.1 {
-            // Never forwarded: another leader may have admitted an older node.
-            let request = self.new_request(Command::RaiseLevel(level));
-            let reply = self.consensus.propose(request, COMMIT_TIMEOUT).await?;
-            if !self.renew_if_evicted(&reply) {
-                tracing::info!(
-                    target: "audit",
-                    feature_level = %level,
-                    "cluster feature level raised"
-                );
-            }
+        let check = |log: &ControlLog| survey.is_current(log) && log.level() < level;
+        let (_, is_due) = self.consensus.read_linearizable(COMMIT_TIMEOUT, check).await?;
+        if !is_due {
+            return Ok(());
+        }
+
+        // Never forwarded: another leader may have admitted an older node.
+        let request = self.new_request(Command::RaiseLevel(level));
+        let reply = self.consensus.propose(request, COMMIT_TIMEOUT).await?;
+        if !self.renew_if_evicted(&reply) {
+            tracing::info!(target: "audit", feature_level = %level, "cluster feature level raised");
         }
         Ok(())
     }
@@ -142,20 +158,25 @@ impl Inner {
         if self.supports(feature) {
             return Ok(None);
         }
+
         // A new leader may not have applied the recorded level yet.
         match self.consensus.read_linearizable(COMMIT_TIMEOUT, |log| log.supports(feature)).await {
             Ok((_, true)) => return Ok(None),
             Ok((_, false)) => {}
             Err(redirect @ Error::NotLeader { leader: Some(leader), .. }) => {
-                let rejection = self.check_feature_for_leader(leader, feature).await;
-                return rejection.map(Some).ok_or(redirect);
+                return match self.check_feature_for_leader(leader, feature).await {
+                    Some(rejection) => Ok(Some(rejection)),
+                    None => Err(redirect),
+                };
             }
             Err(error) => return Err(error),
         }
+
         let survey = self.survey().await;
         if let Some(rejection) = survey.rejection(feature) {
             return Ok(Some(rejection));
         }
+
         self.raise_level(&survey).await?;
         if feature.level() <= FeatureLevel::LEGACY || self.supports(feature) {
             return Ok(None);
@@ -167,8 +188,8 @@ impl Inner {
     /// Checks the members in place of a leader whose release does not.
     async fn check_feature_for_leader(&self, leader: u64, feature: Feature) -> Option<Rejection> {
         let survey = self.survey().await;
-        let level = survey.0.get(&leader)?.1?;
-        survey.rejection(feature).filter(|_| level <= FeatureLevel::LEGACY)
+        let leader_level = survey.members.get(&leader)?.level?;
+        if leader_level <= FeatureLevel::LEGACY { survey.rejection(feature) } else { None }
     }
 
     /// Refuses a node whose level is below the cluster's.

@@ -95,7 +95,7 @@ pub(super) fn attribute(command: &mut Command, name: &str) {
             *evidence = attributed[..attributed.floor_char_boundary(MAX_EVIDENCE_BYTES)].into();
         }
         Command::InTenant { tenant, command: nested } => {
-            if let Some(mut inner) = nested.decode().filter(|it| !it.is_cluster_wide()) {
+            if let Some(mut inner) = nested.decode().filter(|inner| !inner.is_cluster_wide()) {
                 attribute(&mut inner, name);
                 *command = inner.in_tenant(tenant);
             }

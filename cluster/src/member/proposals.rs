@@ -38,6 +38,7 @@ impl Inner {
         let CommandReply::Refused(Rejection::ForgottenClient(evicted)) = reply else {
             return false;
         };
+
         let mut client = lock(&self.proposer.client);
         if *client == *evicted {
             *client = self.consensus.client(mix64(evicted.nonce));
@@ -45,6 +46,7 @@ impl Inner {
         true
     }
 
+    /// Proposes a command as this node, and again as a new client if its client was evicted.
     pub(super) async fn command(&self, command: Command) -> Result<CommandReply, consensus::Error> {
         let deadline = Instant::now() + COMMIT_TIMEOUT;
         loop {
@@ -75,12 +77,14 @@ impl Inner {
         if self.links.is_paused() && self.consensus.status().voters.len() > 1 {
             return Err(consensus::Error::NotLeader { leader: None, address: None });
         }
+
         let deadline = Instant::now() + COMMIT_TIMEOUT;
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 return Err(consensus::Error::Timeout);
             }
+
             let attempt = async {
                 match self.check_feature(request.command.feature()).await? {
                     Some(rejection) => Ok(CommandReply::Refused(rejection)),
@@ -89,15 +93,8 @@ impl Inner {
             };
             match timeout(left, attempt).await.unwrap_or(Err(consensus::Error::Timeout)) {
                 Err(consensus::Error::NotLeader { address: Some(leader), .. }) => {
-                    let forwarded = ControlRequest::Propose(Box::new(request.clone()));
-                    let left = deadline.saturating_duration_since(Instant::now());
-                    let call = control::call(&self.cluster_transport, &leader, &forwarded, left);
-                    match timeout(left, call).await {
-                        Ok(Ok(ControlResponse::Reply(reply))) => return Ok(reply),
-                        Ok(Ok(ControlResponse::Refused(why))) if why.starts_with(UNSUPPORTED) => {
-                            return Ok(CommandReply::Refused(Rejection::Unsupported(why.into())));
-                        }
-                        _ => {}
+                    if let Some(reply) = self.forward(&request, &leader, deadline).await {
+                        return Ok(reply);
                     }
                 }
                 Err(consensus::Error::NotLeader { .. }) => {}
@@ -111,6 +108,27 @@ impl Inner {
                 other => return other,
             }
             sleep(RETRY_DELAY).await;
+        }
+    }
+
+    /// Sends a request to the leader's address. Returns `None` if it has to be retried.
+    async fn forward(
+        &self,
+        request: &CommandRequest,
+        leader: &str,
+        deadline: Instant,
+    ) -> Option<CommandReply> {
+        let forwarded = ControlRequest::Propose(Box::new(request.clone()));
+        let left = deadline.saturating_duration_since(Instant::now());
+        let call = control::call(&self.cluster_transport, leader, &forwarded, left);
+        let Ok(Ok(response)) = timeout(left, call).await else { return None };
+
+        match response {
+            ControlResponse::Reply(reply) => Some(reply),
+            ControlResponse::Refused(reason) if reason.starts_with(UNSUPPORTED) => {
+                Some(CommandReply::Refused(Rejection::Unsupported(reason.into())))
+            }
+            _ => None,
         }
     }
 }

@@ -22,7 +22,7 @@ impl ControlLogReader {
     /// Reads the locally applied state. Returns `None` after shutdown or the tenant's removal.
     pub fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> Option<R> {
         let inner = self.0.upgrade()?;
-        inner.consensus.read(|whole| whole.of_tenant(inner.tenant.as_deref()).map(f)).1
+        inner.consensus.with_log(|whole| whole.of_tenant(inner.tenant.as_deref()).map(f))
     }
 
     /// Authenticates a session or API key for this tenant; see [`ControlLog::authenticate_in`].
@@ -32,7 +32,7 @@ impl ControlLogReader {
         now: Timestamp,
     ) -> Option<Option<AuthenticatedCaller>> {
         let inner = self.0.upgrade()?;
-        Some(inner.consensus.read(|log| log.authenticate_in(inner.tenant.as_deref(), id, now)).1)
+        Some(inner.consensus.with_log(|log| log.authenticate_in(inner.tenant.as_deref(), id, now)))
     }
 
     /// Returns whether every member is known to support `feature`. Other nodes may learn this

@@ -40,16 +40,18 @@ enum Quorum {
 
 /// Classifies the reachable nodes, using the voter set of the node with the highest applied index.
 fn quorum(me: &NodeStatus, others: &BTreeMap<u64, NodeStatus>) -> Quorum {
-    let newest = others.values().chain([me]).max_by_key(|s| s.applied).unwrap_or(me);
+    let newest = others.values().chain([me]).max_by_key(|status| status.applied).unwrap_or(me);
     let voters: BTreeSet<u64> = newest.voters.iter().copied().filter(|id| *id != me.id).collect();
     let reachable: Vec<&NodeStatus> = voters.iter().filter_map(|id| others.get(id)).collect();
-    let intact: Vec<&&NodeStatus> = reachable.iter().filter(|s| s.role != RESTORED).collect();
-    let term = reachable.iter().map(|s| s.term).max().unwrap_or_default().max(me.term);
+    let intact: Vec<&&NodeStatus> =
+        reachable.iter().filter(|status| status.role != RESTORED).collect();
+    let term = reachable.iter().map(|status| status.term).max().unwrap_or_default().max(me.term);
+
     if intact.len() > newest.voters.len() / 2 {
-        let last_log = intact.iter().map(|s| s.last_log).max().unwrap_or_default();
+        let last_log = intact.iter().map(|status| status.last_log).max().unwrap_or_default();
         Quorum::Without { term, last_log }
     } else if reachable.len() == voters.len() {
-        Quorum::All { term, first: reachable.iter().all(|s| s.last_log <= me.last_log) }
+        Quorum::All { term, first: reachable.iter().all(|status| status.last_log <= me.last_log) }
     } else {
         Quorum::Missing { term }
     }
@@ -58,7 +60,10 @@ fn quorum(me: &NodeStatus, others: &BTreeMap<u64, NodeStatus>) -> Quorum {
 /// Returns once the node participates fully, which is immediate unless it was restored.
 pub(super) async fn catch_up(inner: &Inner) {
     let consensus = &inner.consensus;
-    let (mut fenced_term, mut all_since, throttle) = (None, None, LogThrottle::new(LOG_INTERVAL));
+    let throttle = LogThrottle::new(LOG_INTERVAL);
+    let mut fenced_term = None;
+    let mut all_reachable_since = None;
+
     while consensus.participation() < Participation::Full {
         let has_new_leader = fenced_term.is_some_and(|term| consensus.applied_term() > term);
         let (others, errors) = survey(inner).await;
@@ -68,16 +73,16 @@ pub(super) async fn catch_up(inner: &Inner) {
             }
             seen => seen,
         };
-        let (Quorum::Missing { term } | Quorum::Without { term, .. } | Quorum::All { term, .. }) =
-            seen;
+
         // Fence only once. Recovery then waits for a leader of a later term.
         if fenced_term.is_none()
-            && !matches!(seen, Quorum::Missing { .. })
+            && let Quorum::Without { term, .. } | Quorum::All { term, .. } = seen
             && consensus.fence_term(term).await
         {
             fenced_term = Some(term);
         }
-        let to = match seen {
+
+        let participation = match seen {
             Quorum::Missing { .. } => {
                 if throttle.due().is_some() {
                     warn_waiting(&inner.me.name, &errors);
@@ -92,14 +97,15 @@ pub(super) async fn catch_up(inner: &Inner) {
             }
             Quorum::Without { .. } => Participation::Follows,
             Quorum::All { first, .. } => {
-                let since: Instant = *all_since.get_or_insert_with(Instant::now);
+                let since: Instant = *all_reachable_since.get_or_insert_with(Instant::now);
                 let can_run = first || since.elapsed() > SHORTER_LOG_DELAY;
                 if can_run { Participation::Full } else { Participation::Votes }
             }
         };
-        consensus.raise_participation(to);
+        consensus.raise_participation(participation);
         sleep(RETRY_DELAY).await;
     }
+
     if fenced_term.is_some() {
         tracing::warn!(node = inner.me.name, "restored node has caught up and votes again");
     }
@@ -127,8 +133,10 @@ fn warn_waiting(me: &str, unreachable: &BTreeMap<String, String>) {
 async fn survey(inner: &Inner) -> (BTreeMap<u64, NodeStatus>, BTreeMap<String, String>) {
     let mut next: BTreeSet<String> = inner.seeds.iter().cloned().collect();
     next.extend(inner.consensus.status().members.into_values());
-    let (mut visited, mut statuses) = (BTreeSet::from([inner.me.address.clone()]), BTreeMap::new());
+    let mut visited = BTreeSet::from([inner.me.address.clone()]);
+    let mut statuses = BTreeMap::new();
     let mut errors = BTreeMap::new();
+
     loop {
         let mut probes = JoinSet::new();
         for address in std::mem::take(&mut next) {
@@ -139,13 +147,16 @@ async fn survey(inner: &Inner) -> (BTreeMap<u64, NodeStatus>, BTreeMap<String, S
         if probes.is_empty() {
             return (statuses, errors);
         }
+
         for (address, result) in probes.join_all().await {
             match result {
                 Ok(status) => {
                     next.extend(status.members.values().map(|member| member.address.clone()));
                     statuses.insert(status.id, status);
                 }
-                Err(error) => drop(errors.insert(address, error)),
+                Err(error) => {
+                    errors.insert(address, error);
+                }
             }
         }
     }

@@ -37,8 +37,10 @@ impl Member {
         [
             self.service("consensus", |inner| inner.consensus.stopped()),
             self.service("listener", |inner| {
-                let server = inner.server.get().and_then(std::sync::Weak::upgrade);
-                server.map_or_else(|| Box::pin(pending()) as _, |server| server.take_accept_loop())
+                match inner.server.get().and_then(std::sync::Weak::upgrade) {
+                    Some(server) => server.take_accept_loop(),
+                    None => Box::pin(pending()),
+                }
             }),
             self.service("membership", |inner| Box::pin(join::run(inner))),
             self.service("replication", |inner| Box::pin(gossip::run(inner))),
@@ -46,14 +48,18 @@ impl Member {
         ]
     }
 
+    /// Wraps a loop so that it releases the member at shutdown.
     fn service(
         &self,
         name: &'static str,
         run: impl Fn(Arc<Inner>) -> BoxFuture<'static, ()> + Send + Sync + 'static,
     ) -> MemberService {
-        let (inner, open) = (Arc::downgrade(&self.inner), self.open.subscribe());
+        let inner = Arc::downgrade(&self.inner);
+        let open = self.open.subscribe();
+
         let start: StartFn = Arc::new(move || {
-            let (running, mut open) = (inner.upgrade().map(&run), open.clone());
+            let running = inner.upgrade().map(&run);
+            let mut open = open.clone();
             Box::pin(async move {
                 if let Some(running) = running {
                     tokio::select! {

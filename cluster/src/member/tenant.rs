@@ -40,6 +40,7 @@ impl ControlLogReader {
             services: deps.services,
             core,
         });
+
         inner.replication.set_cluster_view(cluster_view(Arc::downgrade(&inner)));
         lock(&inner.tenants).insert(name.into(), Arc::downgrade(&inner));
         Some(Member { inner, server: None, open: watch::Sender::new(()) })
@@ -54,13 +55,13 @@ impl ControlLogReader {
     pub fn tenant_settings<R>(&self, f: impl FnOnce(&TenantSettings) -> R) -> Option<R> {
         let inner = self.0.upgrade()?;
         let name = inner.tenant.as_ref()?;
-        inner.consensus.read(|log| Some(f(&log.tenants().all().get(name)?.settings))).1
+        inner.consensus.with_log(|log| Some(f(&log.tenants().all().get(name)?.settings)))
     }
 
     /// See [`ControlLog::is_disabled_in`]. It is `false` in the default tenant.
     pub fn is_disabled_for_tenant(&self, user: &str) -> bool {
         let Some(inner) = self.0.upgrade() else { return true };
-        let is_disabled = |tenant| inner.consensus.read(|log| log.is_disabled_in(tenant, user)).1;
+        let is_disabled = |tenant| inner.consensus.with_log(|log| log.is_disabled_in(tenant, user));
         inner.tenant.as_deref().is_some_and(is_disabled)
     }
 
@@ -68,7 +69,7 @@ impl ControlLogReader {
     /// networks.
     pub fn has_host_access(&self) -> bool {
         self.0.upgrade().is_some_and(|inner| inner.tenant.is_none())
-            || self.tenant_settings(|it| it.has_host_access).unwrap_or(false)
+            || self.tenant_settings(|settings| settings.has_host_access).unwrap_or(false)
     }
 }
 
@@ -86,19 +87,27 @@ impl Member {
 
 impl Inner {
     /// Selects the tenant's part of the whole log. That of a removed tenant is empty.
-    pub(super) fn own<'a>(&self, whole: &'a ControlLog) -> &'a ControlLog {
+    pub(super) fn tenant_log<'a>(&self, whole: &'a ControlLog) -> &'a ControlLog {
         static EMPTY: LazyLock<ControlLog> = LazyLock::new(ControlLog::default);
         whole.of_tenant(self.tenant.as_deref()).unwrap_or(&EMPTY)
     }
 
     /// Reads the tenant's part of the applied state, and returns the applied index.
     pub(super) fn read<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> (u64, R) {
-        self.consensus.read(|whole| f(self.own(whole)))
+        self.consensus.read(|whole| f(self.tenant_log(whole)))
+    }
+
+    /// Like [`Self::read`], without the applied index.
+    pub(super) fn with_tenant_log<R>(&self, f: impl FnOnce(&ControlLog) -> R) -> R {
+        self.consensus.with_log(|whole| f(self.tenant_log(whole)))
     }
 
     /// Confines a command to the tenant.
     pub(super) fn confine(&self, command: Command) -> Command {
-        self.tenant.as_ref().map(|tenant| command.in_tenant(tenant)).unwrap_or(command)
+        match &self.tenant {
+            Some(tenant) => command.in_tenant(tenant),
+            None => command,
+        }
     }
 
     pub(super) fn tenant_member(&self, name: &str) -> Option<Arc<Self>> {

@@ -19,6 +19,7 @@ impl Inner {
             Err(Error::NotLeader { address: Some(leader), .. }) => leader,
             Err(error) => return Ok(ControlResponse::Unknown(error.to_string())),
         };
+
         let request = ControlRequest::HandleIf { seen: seen.clone(), update: update.clone() };
         Ok(match control::call(&self.transport, &leader, &request, COMMIT_TIMEOUT).await {
             Ok(ControlResponse::Threat(record)) => {
@@ -35,16 +36,20 @@ impl Inner {
         })
     }
 
+    /// Checks the condition against the local replica, and applies `update` if it holds.
     async fn compare_and_triage(
         &self,
         seen: ReplicatedFinding,
         update: &TriageUpdate,
     ) -> Result<ControlResponse, HandlerError> {
         let _guard = self.triage_lock.lock().await;
-        let (id, expected) = (seen.id, seen.triage().cloned());
+        let id = seen.id;
+        let expected = seen.triage().cloned();
+
         // The caller's node may know changes that have not arrived here yet.
         let merged = self.replication.merge(vec![seen]).await;
         merged.map_err(|error| HandlerError::Refused(error.to_string()))?;
+
         if self.replication.get(id).is_some_and(|record| record.triage() != expected.as_ref()) {
             return Ok(ControlResponse::Conflict);
         }

@@ -6,7 +6,8 @@ use coordination::clock::Stamp;
 use coordination::findings::gc::{GcMetadata, TombstoneChanges};
 use coordination::findings::{FindingReplica, ReplicatedFinding};
 use domain::FindingId;
-use redb::{ReadableTable, StorageBackend, TableDefinition, WriteTransaction};
+use redb::{ReadTransaction, ReadableTable, StorageBackend, TableDefinition, WriteTransaction};
+use std::collections::BTreeMap;
 use std::path::Path;
 use store::database::{Database, Schema};
 use store::{Result, record};
@@ -35,16 +36,19 @@ fn add_sequence_numbers(txn: &WriteTransaction) -> Result<()> {
     let mut table = txn.open_table(FINDINGS)?;
     let mut keys = Vec::new();
     for entry in table.iter()? {
-        keys.push(entry?.0.value());
+        let (key, _) = entry?;
+        keys.push(key.value());
     }
+
     for key in keys {
-        let Some(finding) = table.get(key)?.map(|stored| {
-            let finding = record::open("threats", UNNUMBERED, &key.to_be_bytes(), stored.value());
-            finding.and_then(|finding: ReplicatedFinding| seal(&finding, 0))
-        }) else {
-            continue;
+        let finding: ReplicatedFinding = match table.get(key)? {
+            Some(stored) => {
+                record::open("threats", UNNUMBERED, &key.to_be_bytes(), stored.value())?
+            }
+            None => continue,
         };
-        table.insert(key, finding?.1.as_slice())?;
+        let (_, sealed) = seal(&finding, 0)?;
+        table.insert(key, sealed.as_slice())?;
     }
     Ok(())
 }
@@ -105,9 +109,11 @@ impl FindingDisk {
                     tombstones.insert(id.0, sealed.as_slice())?;
                 }
             }
+
             for (key, sealed) in &changes.records {
                 table.insert(key, sealed.as_slice())?;
             }
+
             if let Some(gc_metadata) = &changes.gc_metadata {
                 let sealed = record::seal(GC_METADATA_VERSION, &[GC_METADATA_KEY], gc_metadata)?;
                 txn.open_table(GC_METADATA)?.insert(GC_METADATA_KEY, sealed.as_slice())?;
@@ -119,32 +125,42 @@ impl FindingDisk {
     /// Loads everything into `state` and returns the latest stamp.
     pub fn load(&self, state: &mut FindingReplica) -> Result<Stamp> {
         let txn = self.0.read()?;
-        let gc_metadata = match txn.open_table(GC_METADATA)?.get(GC_METADATA_KEY)? {
-            Some(stored) => {
-                record::open("marks", GC_METADATA_VERSION, &[GC_METADATA_KEY], stored.value())?
-            }
-            None => GcMetadata::default(),
-        };
-        // Collect first and build in bulk: inserting in order leaves B-tree nodes half empty.
-        let mut tombstones = Vec::new();
-        for entry in txn.open_table(TOMBSTONES)?.iter()? {
-            let (key, stored) = entry?;
-            let (id, stored) = (key.value(), stored.value());
-            let closed = record::open("tombstones", TOMBSTONE_VERSION, &id.to_be_bytes(), stored)?;
-            tombstones.push((FindingId(id), closed));
-        }
-        state.resume(gc_metadata, tombstones.into_iter().collect());
+        state.resume(load_gc_metadata(&txn)?, load_tombstones(&txn)?);
+
         let mut last = Stamp::default();
         for entry in txn.open_table(FINDINGS)?.iter()? {
             let (key, stored) = entry?;
             let (sequence, record): (u64, ReplicatedFinding) =
                 record::open("threats", VERSION, &key.value().to_be_bytes(), stored.value())?;
+
             last = last.max(record.last_triaged().unwrap_or_default());
             let restored = state.restore(record, sequence);
             restored.map_err(|error| store::Error::Corrupt { detail: error.to_string() })?;
         }
         Ok(last)
     }
+}
+
+fn load_gc_metadata(txn: &ReadTransaction) -> Result<GcMetadata> {
+    match txn.open_table(GC_METADATA)?.get(GC_METADATA_KEY)? {
+        Some(stored) => {
+            record::open("marks", GC_METADATA_VERSION, &[GC_METADATA_KEY], stored.value())
+        }
+        None => Ok(GcMetadata::default()),
+    }
+}
+
+fn load_tombstones(txn: &ReadTransaction) -> Result<BTreeMap<FindingId, Stamp>> {
+    // Collect first and build in bulk: inserting in order leaves B-tree nodes half empty.
+    let mut tombstones = Vec::new();
+    for entry in txn.open_table(TOMBSTONES)?.iter()? {
+        let (key, stored) = entry?;
+        let id = key.value();
+        let closed =
+            record::open("tombstones", TOMBSTONE_VERSION, &id.to_be_bytes(), stored.value())?;
+        tombstones.push((FindingId(id), closed));
+    }
+    Ok(tombstones.into_iter().collect())
 }
 
 #[cfg(test)]

@@ -29,13 +29,14 @@ impl Replication {
         // In parts, because ingestion needs the same locks.
         for part in 0..=u8::MAX {
             let from = u128::from(part) << (u128::BITS - u8::BITS);
-            changed += lock(&self.shared)
-                .state
-                .erase(FindingId(from), FindingId(from | u128::MAX >> u8::BITS));
+            let to = from | (u128::MAX >> u8::BITS);
+            changed += lock(&self.shared).state.erase(FindingId(from), FindingId(to));
             self.filings().erase(part);
             tokio::task::yield_now().await;
         }
+
         self.counters.erased.fetch_add(changed as u64, Ordering::Relaxed);
-        self.writer.flush().await.map(|()| changed)
+        self.writer.flush().await?;
+        Ok(changed)
     }
 }

@@ -6,7 +6,7 @@ use super::limits::{MAX_GC_INTERVAL, MIN_GC_INTERVAL};
 use super::peers::ClusterView;
 use coordination::clock::Stamp;
 use coordination::control_log::Command;
-use coordination::findings::gc::{GcFloor, GcStats};
+use coordination::findings::gc::GcFloor;
 use coordination::findings::{FindingReplica, TriageStatus};
 use domain::FindingId;
 use domain::lock;
@@ -17,6 +17,7 @@ impl Replication {
     /// records leave the disk with the next commit.
     pub(super) fn apply_floor(&self, view: &ClusterView) -> bool {
         let Some(floor) = &view.floor else { return false };
+
         let mut shared = lock(&self.shared);
         let before = shared.state.gc_stats();
         let mut removed = self.gc_candidates(&shared.state, floor);
@@ -26,12 +27,17 @@ impl Replication {
         removed.retain(|(id, _)| shared.state.get(*id).is_none());
         // Later stamps must lie above the floor, regardless of the local clock.
         shared.clock.advance_past(floor.at);
-        let GcStats { collected, lifted, .. } = shared.state.gc_stats();
-        let (collected, lifted) = (collected - before.collected, lifted - before.lifted);
+
+        let after = shared.state.gc_stats();
+        let collected = after.collected - before.collected;
+        let lifted = after.lifted - before.lifted;
         tracing::info!(removed = collected, postponed = lifted, "removed expired closed findings");
         drop(shared);
+
         if let Some(observer) = &self.observer {
-            removed.into_iter().for_each(|(id, last)| observer(id, last));
+            for (id, last_triaged) in removed {
+                observer(id, last_triaged);
+            }
         }
         true
     }
@@ -50,8 +56,10 @@ impl Replication {
     pub fn next_floor_command(&self) -> Option<Command> {
         let view = self.cluster_view();
         self.apply_floor(&view);
+
         let reachable = lock(&self.links).reachable();
-        let (now, shared) = (self.time(), lock(&self.shared));
+        let now = self.time();
+        let shared = lock(&self.shared);
         let floor = shared.state.next_floor(now, self.retention, &view.members(), &reachable)?;
         Some(Command::RaiseFloor { expected: shared.state.floor(), floor })
     }

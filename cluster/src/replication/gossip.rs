@@ -28,9 +28,11 @@ pub(super) async fn run(replication: Arc<Replication>, seed: u64) {
     let mut tasks = JoinSet::new();
     let mut tick = interval(PUSH_INTERVAL);
     tick.set_missed_tick_behavior(MissedTickBehavior::Delay);
+
     loop {
         tick.tick().await;
         while tasks.try_join_next().is_some() {}
+
         let view = replication.cluster_view();
         // A disk failure stops the node through the fatal handler.
         if replication.apply_floor(&view) && replication.writer.flush().await.is_err() {
@@ -39,9 +41,11 @@ pub(super) async fn run(replication: Arc<Replication>, seed: u64) {
         lock(&replication.links).set_members(&view.members());
         let peers = view.peers;
         lock(&replication.peer_time).retain(|id| peers.contains_key(&id));
+
         replication.push_changes(&peers, &mut tasks);
-        let (now, interval) = (replication.uptime(), replication.sync_interval);
-        let due = lock(&replication.links).start_syncs(now, interval, &mut rng);
+
+        let now = replication.uptime();
+        let due = lock(&replication.links).start_syncs(now, replication.sync_interval, &mut rng);
         for (id, peer) in peers.into_iter().filter(|(id, _)| due.contains(id)) {
             tasks.spawn(Arc::clone(&replication).sync_with(id, peer.address));
         }
@@ -59,22 +63,27 @@ impl Replication {
             if records.is_empty() {
                 return;
             }
+
             // Cannot fail for records within their limits.
             let Ok(body) = wire::encode(&GossipRequest::Records { floor, records }) else { return };
             for (&id, peer) in peers {
                 if lock(&self.links).try_reserve(id) {
-                    let (replication, body) = (Arc::clone(self), body.clone());
-                    let address = peer.address.clone();
-                    tasks.spawn(async move {
-                        match replication.push(id, &address, body, RPC_TIMEOUT).await {
-                            Ok(()) | Err(Error::UnexpectedResponse) => {
-                                lock(&replication.links).on_delivered(id)
-                            }
-                            Err(error) => lock(&replication.links).on_lost(id, error.to_string()),
-                        }
-                    });
+                    tasks.spawn(Arc::clone(self).push_batch(
+                        id,
+                        peer.address.clone(),
+                        body.clone(),
+                    ));
                 }
             }
+        }
+    }
+
+    /// Pushes one batch to a peer, and then frees the slot that was reserved for it.
+    async fn push_batch(self: Arc<Self>, id: u64, address: String, body: Vec<u8>) {
+        match self.push(id, &address, body, RPC_TIMEOUT).await {
+            // A peer that did not accept all records has still received them.
+            Ok(()) | Err(Error::UnexpectedResponse) => lock(&self.links).on_delivered(id),
+            Err(error) => lock(&self.links).on_lost(id, error.to_string()),
         }
     }
 
@@ -91,6 +100,7 @@ impl Replication {
                 }
             }
         }
+
         lock(&self.links).finish_sync(id, self.uptime());
     }
 
@@ -100,13 +110,17 @@ impl Replication {
         session: &mut SyncSession,
         address: &str,
     ) -> Result<Option<Duration>, Error> {
-        let (now, id) = (self.time(), session.peer());
+        let now = self.time();
+        let id = session.peer();
         let floor = {
             let state = &lock(&self.shared).state;
             session.start_round(state, now);
             state.floor()
         };
-        let (mut bytes, mut repairs) = (0, None);
+
+        let mut bytes = 0;
+        // Taken once the replicas turn out to differ, and held until the round ends.
+        let mut repair_permit = None;
         while let Some(message) = session.next_message() {
             let body = wire::encode(&GossipRequest::Compare { floor, message })?;
             bytes += body.len();
@@ -115,18 +129,21 @@ impl Replication {
             let GossipResponse::Compared(reply) = decode_response(&response)? else {
                 return Err(Error::UnexpectedResponse);
             };
+
             let uptime = self.uptime();
             lock(&self.peer_time).record(id, reply.now, uptime);
             let replied = session.on_peer_reply(&mut lock(&self.links), reply, uptime);
             let Some(messages) = replied else { return Ok(None) };
-            if repairs.is_none() && !messages.is_empty() {
+
+            if repair_permit.is_none() && !messages.is_empty() {
                 // The semaphore is never closed.
-                repairs = self.repairs.acquire().await.ok();
+                repair_permit = self.repairs.acquire().await.ok();
             }
             for message in messages {
                 session.on_local_reply(self.process_sync_message(floor, message).await?);
             }
         }
+
         let mut shared = lock(&self.shared);
         let again = session.finish_round(&mut shared.state, &mut lock(&self.links), self.uptime());
         let pause = Duration::from_secs_f64(bytes as f64 / REPAIR_BYTES_PER_SEC as f64);
@@ -140,7 +157,8 @@ impl Replication {
         floor: Option<Timestamp>,
         message: SyncMessage,
     ) -> Result<SyncReply, Error> {
-        let (wall, now) = ((self.wall)(), self.time());
+        let wall = (self.wall)();
+        let now = self.time();
         let outcome = {
             let mut shared = lock(&self.shared);
             if floor != shared.state.floor() {
@@ -149,11 +167,13 @@ impl Replication {
             let super::ReplicaState { state, clock, .. } = &mut *shared;
             anti_entropy::respond(state, clock, now, message)
         };
+
         self.count_invalid(outcome.rejected.len() as u64);
         self.counters.merged.fetch_add(outcome.repaired as u64, Ordering::Relaxed);
         if let Some(error) = outcome.rejected.first() {
             tracing::warn!(count = outcome.rejected.len(), %error, "rejected findings from peer");
         }
+
         self.writer.flush().await?;
         Ok(SyncReply::new(outcome, wall))
     }

@@ -27,6 +27,7 @@ impl Replication {
             self.counters.refused.fetch_add(1, Ordering::Relaxed);
             GossipResponse::Refused(format!("{} is not a cluster member", caller.identity))
         };
+
         let bytes = wire::encode(&response).unwrap_or_default();
         self.counters.sent.fetch_add(bytes.len() as u64, Ordering::Relaxed);
         bytes
@@ -62,13 +63,17 @@ impl Replication {
         self.peers().get(&caller.node).is_some_and(|peer| peer.name == *name)
     }
 
+    /// Merges a peer's records, and responds once they are durable.
     async fn merge_pushed(
         &self,
         floor: Option<Timestamp>,
         records: Vec<ReplicatedFinding>,
     ) -> GossipResponse {
         let now = self.time();
-        let (mut no_room, mut refused, mut merged, mut first) = (0, 0, 0, None);
+        let mut no_room = 0;
+        let mut refused = 0;
+        let mut merged = 0;
+        let mut first_error = None;
         {
             let mut shared = lock(&self.shared);
             if floor != shared.state.floor() {
@@ -82,16 +87,18 @@ impl Replication {
                     Ok(MergeOutcome::New | MergeOutcome::Updated) => merged += 1,
                     Err(error) => {
                         refused += 1;
-                        first.get_or_insert(error);
+                        first_error.get_or_insert(error);
                     }
                 }
             }
         }
-        if let Some(error) = first {
+
+        if let Some(error) = first_error {
             tracing::warn!(count = refused, %error, "rejected findings from peer");
         }
         self.counters.merged.fetch_add(merged, Ordering::Relaxed);
         self.count_invalid(refused);
+
         match self.writer.flush().await {
             Ok(()) => GossipResponse::Stored { no_room, refused },
             Err(error) => GossipResponse::Refused(error.to_string()),

@@ -47,7 +47,8 @@ pub struct FindingQuery {
 
 impl Default for FindingQuery {
     fn default() -> Self {
-        let (ids, limit) = ((FindingId(0), FindingId(u128::MAX)), MAX_PAGE_RECORDS as u32);
+        let ids = (FindingId(0), FindingId(u128::MAX));
+        let limit = MAX_PAGE_RECORDS as u32;
         Self { ids, severity: None, open: false, entity: None, after: None, limit }
     }
 }
@@ -55,10 +56,11 @@ impl Default for FindingQuery {
 impl FindingQuery {
     /// Returns whether a record matches the filter, ignoring the page position.
     pub fn matches(&self, record: &ReplicatedFinding) -> bool {
-        (self.ids.0..=self.ids.1).contains(&record.id)
+        let (first_id, last_id) = self.ids;
+        (first_id..=last_id).contains(&record.id)
             && self.severity.is_none_or(|min| record.effective_severity() >= min)
             && (!self.open || record.status() != TriageStatus::Closed)
-            && self.entity.as_ref().is_none_or(|e| record.entity.to_string().contains(&**e))
+            && self.entity.as_ref().is_none_or(|text| record.entity.to_string().contains(&**text))
     }
 }
 
@@ -75,6 +77,52 @@ pub struct FindingPage {
     pub known: u64,
 }
 
+/// Collects the best-ranked matches of a query, and counts all of them.
+struct PageBuilder {
+    after: Option<FindingRank>,
+    limit: usize,
+    best: BTreeMap<FindingRank, ReplicatedFinding>,
+    matching: u64,
+}
+
+impl PageBuilder {
+    fn new(query: &FindingQuery) -> Self {
+        let limit = MAX_PAGE_RECORDS.min(query.limit as usize);
+        Self { after: query.after, limit, best: BTreeMap::new(), matching: 0 }
+    }
+
+    fn add(&mut self, record: &ReplicatedFinding) {
+        let rank = FindingRank::from_record(record);
+        if self.after.is_some_and(|after| rank <= after) {
+            return;
+        }
+        self.matching += 1;
+
+        // Clone only the records that may end up on the page.
+        let has_room = self.best.len() < self.limit;
+        if has_room || self.best.last_key_value().is_some_and(|(worst, _)| rank < *worst) {
+            self.best.insert(rank, record.clone());
+            if self.best.len() > self.limit {
+                self.best.pop_last();
+            }
+        }
+    }
+
+    /// Returns the records that fit into [`MAX_PAGE_BYTES`], and always the first.
+    fn into_records(self) -> Vec<ReplicatedFinding> {
+        let mut records = Vec::new();
+        let mut bytes = 0;
+        for record in self.best.into_values() {
+            bytes += record.encode().map_or(MAX_PAGE_BYTES, |encoded| encoded.len());
+            if bytes > MAX_PAGE_BYTES && !records.is_empty() {
+                break;
+            }
+            records.push(record);
+        }
+        records
+    }
+}
+
 impl Replication {
     /// Returns each finding whose classification was set or cleared, with the time of that change.
     /// It scans incrementally, like [`Self::list`].
@@ -82,10 +130,12 @@ impl Replication {
         Box::pin(async move {
             let mut all = Vec::new();
             self.for_each(|record| {
-                all.extend(record.triage().and_then(|triage| {
-                    let register = &triage.classification;
-                    Some((record.id, *register.get()?, register.stamp()?.wall))
-                }));
+                if let Some(triage) = record.triage()
+                    && let Some(label) = triage.classification.get()
+                    && let Some(stamp) = triage.classification.stamp()
+                {
+                    all.push((record.id, *label, stamp.wall));
+                }
             })
             .await;
             all
@@ -101,7 +151,9 @@ impl Replication {
             for partition in 0..=u8::MAX {
                 let first = BucketId { partition, bucket: 0 }.first();
                 let last = BucketId { partition, bucket: u8::MAX }.last();
-                lock(&self.shared).state.range(first, last).for_each(&mut f);
+                for record in lock(&self.shared).state.range(first, last) {
+                    f(record);
+                }
                 tokio::task::yield_now().await;
             }
         })
@@ -140,42 +192,24 @@ impl Replication {
         filter: impl Fn(&ReplicatedFinding) -> bool + Send + 'a,
     ) -> BoxFuture<'a, FindingPage> {
         Box::pin(async move {
-            let limit = MAX_PAGE_RECORDS.min(query.limit as usize);
-            let (mut best, mut matching) = (BTreeMap::new(), 0u64);
-            let (first, last) = (BucketId::from_id(query.ids.0), BucketId::from_id(query.ids.1));
-            for partition in first.partition..=last.partition {
-                let min = BucketId { partition, bucket: 0 }.first().max(query.ids.0);
-                let max = BucketId { partition, bucket: u8::MAX }.last().min(query.ids.1);
-                {
-                    let shared = lock(&self.shared);
-                    let wanted = |r: &&ReplicatedFinding| query.matches(r) && filter(r);
-                    for record in shared.state.range(min, max).filter(wanted) {
-                        let rank = FindingRank::from_record(record);
-                        if query.after.is_some_and(|after| rank <= after) {
-                            continue;
-                        }
-                        matching += 1;
-                        // Clone only the records that may end up on the page.
-                        if best.len() < limit
-                            || best.last_key_value().is_some_and(|(l, _)| rank < *l)
-                        {
-                            best.insert(rank, record.clone());
-                            if best.len() > limit {
-                                best.pop_last();
-                            }
-                        }
+            let (first_id, last_id) = query.ids;
+            let partitions =
+                BucketId::from_id(first_id).partition..=BucketId::from_id(last_id).partition;
+
+            let mut page = PageBuilder::new(query);
+            for partition in partitions {
+                let min = BucketId { partition, bucket: 0 }.first().max(first_id);
+                let max = BucketId { partition, bucket: u8::MAX }.last().min(last_id);
+                for record in lock(&self.shared).state.range(min, max) {
+                    if query.matches(record) && filter(record) {
+                        page.add(record);
                     }
                 }
                 tokio::task::yield_now().await;
             }
-            let mut bytes = 0;
-            let fits = |record: &ReplicatedFinding| {
-                bytes += record.encode().map_or(MAX_PAGE_BYTES, |e| e.len());
-                bytes <= MAX_PAGE_BYTES
-            };
-            let all: Vec<ReplicatedFinding> = best.into_values().collect();
-            let count = all.iter().map(fits).take_while(|fits| *fits).count().max(1);
-            let records = all.into_iter().take(count).collect();
+
+            let matching = page.matching;
+            let records = page.into_records();
             let known = lock(&self.shared).state.len() as u64;
             FindingPage { node: self.name.clone(), records, matching, known }
         })

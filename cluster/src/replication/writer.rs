@@ -36,31 +36,8 @@ pub(super) struct Committer {
 
 impl ReplicaWriter {
     pub fn thread(committer: Committer) -> Self {
-        let (jobs, mut queue) = mpsc::channel::<Job>(MAX_QUEUED_JOBS);
-        thread::spawn(move || {
-            let mut waiting = Vec::new();
-            while let Some(first) = queue.blocking_recv() {
-                let mut close = None;
-                for job in
-                    std::iter::once(first).chain(std::iter::from_fn(|| queue.try_recv().ok()))
-                {
-                    match job {
-                        Job::Store(done_tx) => waiting.push(done_tx),
-                        Job::Close(done_tx) => close = Some(done_tx),
-                    }
-                }
-                // On failure, the waiting callers see their channels close.
-                if committer.commit().is_err() {
-                    return;
-                }
-                waiting.drain(..).for_each(|done_tx| _ = done_tx.send(()));
-                if let Some(done_tx) = close {
-                    drop(committer);
-                    let _ = done_tx.send(());
-                    return;
-                }
-            }
-        });
+        let (jobs, queue) = mpsc::channel::<Job>(MAX_QUEUED_JOBS);
+        thread::spawn(move || committer.serve(queue));
         Self::Thread(jobs)
     }
 
@@ -81,6 +58,7 @@ impl ReplicaWriter {
     async fn run(&self, job: fn(oneshot::Sender<()>) -> Job) -> Result<(), Error> {
         let (done_tx, done_rx) = oneshot::channel();
         let job = job(done_tx);
+
         match self {
             Self::Thread(jobs) => {
                 jobs.send(job).await.map_err(|_| Error::Stopped)?;
@@ -100,27 +78,60 @@ impl ReplicaWriter {
 }
 
 impl Committer {
+    /// Serves all queued jobs with one commit, until the database is closed or a commit fails.
+    fn serve(self, mut queue: mpsc::Receiver<Job>) {
+        let mut waiting = Vec::new();
+        while let Some(first) = queue.blocking_recv() {
+            let mut close = None;
+            let queued = std::iter::from_fn(|| queue.try_recv().ok());
+            for job in std::iter::once(first).chain(queued) {
+                match job {
+                    Job::Store(done_tx) => waiting.push(done_tx),
+                    Job::Close(done_tx) => close = Some(done_tx),
+                }
+            }
+
+            // On failure, the waiting callers see their channels close.
+            if self.commit().is_err() {
+                return;
+            }
+            for done_tx in waiting.drain(..) {
+                let _ = done_tx.send(());
+            }
+
+            if let Some(done_tx) = close {
+                // The file must be closed by the time that the caller continues.
+                drop(self);
+                let _ = done_tx.send(());
+                return;
+            }
+        }
+    }
+
     /// Persists the pending changes. After an error nothing more may be committed, because the lost
     /// changes are not retried.
     fn commit(&self) -> Result<(), Error> {
-        let (mut changes, mut failed) = (Changes::default(), None);
-        let (listener, mut changed) = (self.listener.get(), Vec::new());
+        let listener = self.listener.get();
+        let mut changes = Changes::default();
+        let mut changed_records = Vec::new();
+        let mut seal_error = None;
         {
             // One lock, so that acknowledgments are never persisted before their records.
             let state = &mut lock(&self.shared).state;
             changes.tombstones = state.take_tombstone_changes();
             state.take_dirty(|record, sequence| {
                 if listener.is_some() {
-                    changed.push(record.clone());
+                    changed_records.push(record.clone());
                 }
                 match disk::seal(record, sequence) {
                     Ok(sealed) => changes.records.push(sealed),
-                    Err(error) => failed = Some(error),
+                    Err(error) => seal_error = Some(error),
                 }
             });
             changes.gc_metadata = state.take_gc_metadata();
         }
-        let stored = match failed {
+
+        let stored = match seal_error {
             Some(error) => Err(error),
             None if changes.is_empty() => Ok(()),
             None => self.disk.store(&changes),
@@ -129,8 +140,11 @@ impl Committer {
             self.fatal.invoke(&error);
             return Err(Error::Stopped);
         }
-        if let Some(listener) = listener.filter(|_| !changed.is_empty()) {
-            listener(changed);
+
+        if let Some(listener) = listener
+            && !changed_records.is_empty()
+        {
+            listener(changed_records);
         }
         Ok(())
     }

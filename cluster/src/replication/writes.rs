@@ -23,26 +23,34 @@ impl Replication {
     /// receive them asynchronously.
     pub fn merge(&self, records: Vec<ReplicatedFinding>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
-            let (mut no_room, mut refused, mut first) = (0, 0, None);
-            {
-                let mut shared = lock(&self.shared);
-                for record in records {
-                    match shared.state.merge_local(record) {
-                        Ok(MergeOutcome::Full) => no_room += 1,
-                        Ok(_) => {}
-                        Err(error) => {
-                            refused += 1;
-                            first.get_or_insert(error);
-                        }
-                    }
+            let merged = self.merge_in_memory(records);
+            self.writer.flush().await?;
+            merged
+        })
+    }
+
+    /// Merges all records that the replica accepts, and fails if there are others.
+    fn merge_in_memory(&self, records: Vec<ReplicatedFinding>) -> Result<(), Error> {
+        let mut no_room = 0;
+        let mut refused = 0;
+        let mut first_error = None;
+
+        let mut shared = lock(&self.shared);
+        for record in records {
+            match shared.state.merge_local(record) {
+                Ok(MergeOutcome::Full) => no_room += 1,
+                Ok(_) => {}
+                Err(error) => {
+                    refused += 1;
+                    first_error.get_or_insert(error);
                 }
             }
-            self.writer.flush().await?;
-            if no_room + refused > 0 {
-                return Err(Error::NotAccepted { no_room, refused, first });
-            }
-            Ok(())
-        })
+        }
+
+        if no_room + refused > 0 {
+            return Err(Error::NotAccepted { no_room, refused, first: first_error });
+        }
+        Ok(())
     }
 
     /// Like [`Self::merge`], but also waits up to `within` until `need` of `peers` have stored the
@@ -56,29 +64,35 @@ impl Replication {
     ) -> BoxFuture<'a, Result<Vec<u64>, Error>> {
         Box::pin(async move {
             let deadline = Instant::now() + within;
-            let (mut frames, floor) = (Vec::new(), lock(&self.shared).state.floor());
-            for batch in split_batches(&records) {
-                let records = batch.to_vec();
-                frames.push(wire::encode(&GossipRequest::Records { floor, records })?);
-            }
-            let (known, frames) = (self.peers(), Arc::new(frames));
+            let frames = Arc::new(self.encode_pushes(&records)?);
+
+            let known = self.peers();
             let mut tasks = JoinSet::new();
             for id in peers.iter().collect::<BTreeSet<_>>() {
                 if let Some(peer) = known.get(id) {
-                    let (this, frames) = (Arc::clone(self), Arc::clone(&frames));
-                    tasks.spawn(this.push_all(*id, peer.address.clone(), frames, within));
+                    let frames = Arc::clone(&frames);
+                    tasks.spawn(Arc::clone(self).push_all(
+                        *id,
+                        peer.address.clone(),
+                        frames,
+                        within,
+                    ));
                 }
             }
+
             let mut durable = Vec::new();
             let enough = async {
                 while durable.len() < need
                     && let Some(done) = tasks.join_next().await
                 {
-                    durable.extend(done.ok().and_then(Result::ok));
+                    if let Ok(Ok(id)) = done {
+                        durable.push(id);
+                    }
                 }
             };
             let (local, _) = tokio::join!(self.merge(records), timeout_at(deadline, enough));
             local?;
+
             // Let the remaining pushes finish, since they are still useful.
             tasks.detach_all();
             if durable.len() < need {
@@ -86,6 +100,16 @@ impl Replication {
             }
             Ok(durable)
         })
+    }
+
+    /// Encodes records as push requests within the message limits.
+    fn encode_pushes(&self, records: &[ReplicatedFinding]) -> Result<Vec<Vec<u8>>, Error> {
+        let floor = lock(&self.shared).state.floor();
+        let mut frames = Vec::new();
+        for batch in split_batches(records) {
+            frames.push(wire::encode(&GossipRequest::Records { floor, records: batch.to_vec() })?);
+        }
+        Ok(frames)
     }
 
     /// Pushes the frames to a peer, and returns its id once they are durable there.
@@ -109,6 +133,7 @@ impl Replication {
         if record.verdicts() <= before.verdicts() || !record.needs_reopening() {
             return;
         }
+
         let update = TriageUpdate { status: Some(TriageStatus::Open), ..TriageUpdate::default() };
         if let Err(error) = self.apply_triage(record.id, &update).await {
             tracing::warn!(finding = %record.id, %error, "cannot reopen an active finding");
@@ -132,6 +157,7 @@ impl Replication {
                 }
                 shared.state.get(id).cloned().ok_or(findings::Error::Unknown { id })?
             };
+
             self.writer.flush().await?;
             Ok(record)
         })
@@ -140,17 +166,22 @@ impl Replication {
 
 /// Splits records into batches within the message limits.
 pub fn split_batches(records: &[ReplicatedFinding]) -> Vec<&[ReplicatedFinding]> {
-    let (mut all, mut from, mut bytes) = (Vec::new(), 0, 0);
-    for (at, record) in records.iter().enumerate() {
+    let mut batches = Vec::new();
+    let mut start = 0;
+    let mut bytes = 0;
+    for (index, record) in records.iter().enumerate() {
         let size = record.encode().map_or(MAX_PUSH_BYTES, |encoded| encoded.len());
-        if at > from && (bytes + size > MAX_PUSH_BYTES || at - from == MAX_PUSH_RECORDS) {
-            all.push(&records[from..at]);
-            (from, bytes) = (at, 0);
+        let is_full = bytes + size > MAX_PUSH_BYTES || index - start == MAX_PUSH_RECORDS;
+        if index > start && is_full {
+            batches.push(&records[start..index]);
+            start = index;
+            bytes = 0;
         }
         bytes += size;
     }
-    if from < records.len() {
-        all.push(&records[from..]);
+
+    if start < records.len() {
+        batches.push(&records[start..]);
     }
-    all
+    batches
 }

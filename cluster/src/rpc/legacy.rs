@@ -36,7 +36,10 @@ pub(super) fn unwrap_response(response: ControlResponse) -> Result<Vec<u8>, Erro
         },
         ControlResponse::Models(body) => match framing::decode(VERSION, &body) {
             Ok(((MODELS_REFUSED, reason), _)) => Err(Error::from_reason(reason)),
-            _ => Ok(unnest(&body).1.to_vec()),
+            _ => {
+                let (_, inner) = unnest(&body);
+                Ok(inner.to_vec())
+            }
         },
         other => Err(Error::unexpected(&other)),
     }
@@ -44,10 +47,12 @@ pub(super) fn unwrap_response(response: ControlResponse) -> Result<Vec<u8>, Erro
 
 /// Returns the service and the body of a [`ControlRequest::Models`] or its response.
 pub(crate) fn unnest(body: &[u8]) -> (&'static str, &[u8]) {
-    let nested = framing::decode::<u32>(VERSION, body).ok().and_then(|(tag, inner)| {
-        NESTED.iter().find(|(_, known)| *known == tag).map(|(service, _)| (*service, inner))
-    });
-    nested.unwrap_or(("models", body))
+    if let Ok((tag, inner)) = framing::decode::<u32>(VERSION, body)
+        && let Some((service, _)) = NESTED.iter().find(|(_, known)| *known == tag)
+    {
+        return (service, inner);
+    }
+    ("models", body)
 }
 
 /// Puts `body` behind the tag of `service`, if that is a nested one.

@@ -70,6 +70,7 @@ impl<S: Service> Handler for S {
         Box::pin(async move {
             let request = S::Request::decode(body);
             let change = request.as_ref().ok().and_then(S::audit);
+
             let result = async {
                 let request = request?;
                 caller.authorize(S::permission(&request)).map_err(Error::Rejected)?;

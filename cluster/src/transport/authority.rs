@@ -52,7 +52,9 @@ fn authority_params(cluster: &str, now: SystemTime) -> CertificateParams {
 
 /// Creates a self-signed authority for a cluster.
 pub fn create(cluster: &str, now: SystemTime) -> Result<CertifiedKeyPem, Error> {
+    // Only to validate the cluster's name.
     Identity::operator(cluster, "any")?;
+
     let key = KeyPair::generate().map_err(Error::certificate)?;
     let certificate =
         authority_params(cluster, now).self_signed(&key).map_err(Error::certificate)?;
@@ -67,7 +69,7 @@ pub fn issue(
     lifetime: Duration,
 ) -> Result<CertifiedKeyPem, Error> {
     let key = KeyPair::generate().map_err(Error::certificate)?;
-    let certificate = certify(authority_key, identity, &key, (now, lifetime))?;
+    let certificate = certify(authority_key, identity, &key, now, lifetime)?;
     Ok(CertifiedKeyPem { certificate, key: key.serialize_pem() })
 }
 
@@ -91,12 +93,13 @@ pub fn generate_key() -> Result<GeneratedKey, Error> {
     Ok(GeneratedKey { key: key.serialize_pem(), public_key: key.public_key_raw().to_vec() })
 }
 
-/// The length and first byte of an uncompressed P-256 point (SEC 1, section 2.3.3).
-const POINT: (usize, u8) = (65, 4);
+// The length and first byte of an uncompressed P-256 point (SEC 1, section 2.3.3).
+const POINT_BYTES: usize = 65;
+const UNCOMPRESSED_POINT_TAG: u8 = 4;
 
 /// Checks only the encoding. A point off the curve passes, but yields a useless certificate.
 pub(super) fn check_public_key(bytes: &[u8]) -> Result<(), Error> {
-    if bytes.len() == POINT.0 && bytes.first() == Some(&POINT.1) {
+    if bytes.len() == POINT_BYTES && bytes.first() == Some(&UNCOMPRESSED_POINT_TAG) {
         Ok(())
     } else {
         Err(Error::Key("not an uncompressed P-256 point".into()))
@@ -124,7 +127,8 @@ pub fn sign(
     valid: (SystemTime, Duration),
 ) -> Result<String, Error> {
     check_public_key(public_key)?;
-    certify(authority_key, identity, &RawPublicKey(public_key), valid)
+    let (now, lifetime) = valid;
+    certify(authority_key, identity, &RawPublicKey(public_key), now, lifetime)
 }
 
 /// Issues the server certificate of an inviter, valid only for this DNS name.
@@ -132,12 +136,14 @@ pub(super) fn issue_inviter(
     authority_key: &str,
     cluster: &str,
     name: &str,
-    valid: (SystemTime, Duration),
+    now: SystemTime,
+    lifetime: Duration,
 ) -> Result<CertifiedKeyPem, Error> {
     let key = KeyPair::generate().map_err(Error::certificate)?;
-    let mut params = leaf_params(cluster, name, valid)?;
+    let mut params = leaf_params(cluster, name, now, lifetime)?;
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
-    let issuer = issuer(authority_key, cluster, valid.0)?;
+
+    let issuer = issuer(authority_key, cluster, now)?;
     let certificate = params.signed_by(&key, &issuer).map_err(Error::certificate)?;
     Ok(CertifiedKeyPem { certificate: certificate.pem(), key: key.serialize_pem() })
 }
@@ -146,15 +152,17 @@ fn certify(
     authority_key: &str,
     identity: &Identity,
     public_key: &impl PublicKeyData,
-    valid: (SystemTime, Duration),
+    now: SystemTime,
+    lifetime: Duration,
 ) -> Result<String, Error> {
     let cluster = &identity.cluster;
-    let mut params = leaf_params(cluster, &Identity::server_name(cluster), valid)?;
+    let mut params = leaf_params(cluster, &Identity::server_name(cluster), now, lifetime)?;
     let name = identity.to_string().try_into().map_err(Error::certificate)?;
     params.subject_alt_names.push(SanType::URI(name));
     params.extended_key_usages =
         vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-    let issuer = issuer(authority_key, cluster, valid.0)?;
+
+    let issuer = issuer(authority_key, cluster, now)?;
     Ok(params.signed_by(public_key, &issuer).map_err(Error::certificate)?.pem())
 }
 
@@ -171,7 +179,8 @@ fn issuer(
 fn leaf_params(
     cluster: &str,
     dns_name: &str,
-    (now, lifetime): (SystemTime, Duration),
+    now: SystemTime,
+    lifetime: Duration,
 ) -> Result<CertificateParams, Error> {
     let mut params = CertificateParams::new([dns_name.to_owned()]).map_err(Error::certificate)?;
     params.distinguished_name = subject(cluster);

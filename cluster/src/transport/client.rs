@@ -56,6 +56,10 @@ impl TransportState {
         Arc::clone(&self.credentials.read().unwrap_or_else(PoisonError::into_inner))
     }
 
+    fn can_propagate_traces(&self) -> bool {
+        self.can_propagate.get().is_some_and(|is_supported| is_supported())
+    }
+
     pub(super) fn node(&self) -> u64 {
         self.node.load(Ordering::Relaxed)
     }
@@ -74,10 +78,15 @@ pub struct Transport {
 }
 
 struct Links {
-    /// The request queue of each link, with the time of its last use.
-    queues: BTreeMap<(String, Lane), (mpsc::Sender<QueuedRequest>, Instant)>,
+    /// By address and lane.
+    queues: BTreeMap<(String, Lane), LinkQueue>,
     tasks: JoinSet<()>,
     rng: Rng,
+}
+
+struct LinkQueue {
+    requests: mpsc::Sender<QueuedRequest>,
+    last_used: Instant,
 }
 
 struct QueuedRequest {
@@ -97,16 +106,23 @@ impl Transport {
         seed: u64,
     ) -> Self {
         let tenant = credentials.identity().tenant.as_deref().map(Text::from);
-        let credentials = RwLock::new(Arc::new(credentials));
-        let (node, authorizer, can_propagate) = Default::default();
-        let shared =
-            TransportState { node, credentials, connector, delay, authorizer, can_propagate };
+        let shared = TransportState {
+            node: AtomicU64::new(0),
+            credentials: RwLock::new(Arc::new(credentials)),
+            connector,
+            delay,
+            authorizer: OnceLock::new(),
+            can_propagate: OnceLock::new(),
+        };
         Self::without_links(Arc::new(shared), tenant, seed)
     }
 
     fn without_links(shared: Arc<TransportState>, tenant: Option<Text>, seed: u64) -> Self {
-        let (queues, tasks) = (BTreeMap::new(), JoinSet::new());
-        let links = Links { queues, tasks, rng: Rng::fork(seed, "fabric") };
+        let links = Links {
+            queues: BTreeMap::new(),
+            tasks: JoinSet::new(),
+            rng: Rng::fork(seed, "fabric"),
+        };
         Self { shared, tenant, links: Mutex::new(links) }
     }
 
@@ -123,8 +139,12 @@ impl Transport {
     }
 
     fn link(&self, address: &str, lane: Lane) -> Link {
-        let (shared, tenant) = (Arc::clone(&self.shared), self.tenant.clone());
-        Link { shared, tenant, address: address.to_owned(), lane }
+        Link {
+            shared: Arc::clone(&self.shared),
+            tenant: self.tenant.clone(),
+            address: address.to_owned(),
+            lane,
+        }
     }
 
     /// Sets this node's id. Connections that announced another id are reopened.
@@ -173,11 +193,13 @@ impl Transport {
         Box::pin(async move {
             frame::check_body(&body, MAX_FRAME_BYTES)?;
             let queue = self.queue(address, lane)?;
+
             let span = trace::child_span(
                 || info_span!(target: trace::TARGET, "rpc", otel.kind = "client", ?lane, address),
             );
-            let can_propagate = || self.shared.can_propagate.get().is_some_and(|it| it());
-            let trace = TraceContext::from_span(&span).filter(|_| can_propagate());
+            let trace =
+                TraceContext::from_span(&span).filter(|_| self.shared.can_propagate_traces());
+
             let (reply_tx, reply_rx) = oneshot::channel();
             let exchange = async {
                 let closed = || Error::NotConnected("this node is shutting down".into());
@@ -201,11 +223,14 @@ impl Transport {
             let link = self.link(address, Lane::Actors);
             let (stream, peer) =
                 timeout(CONNECT_TIMEOUT, link.connect()).await.unwrap_or(Err(Error::Timeout))?;
+
             if peer.node != expected {
                 return Err(Error::OtherNode { found: peer.node, expected });
             }
-            self.rejection_reason(&peer)
-                .map_or(Ok((stream, peer)), |it| Err(Error::PeerRejected(it)))
+            if let Some(reason) = self.rejection_reason(&peer) {
+                return Err(Error::PeerRejected(reason));
+            }
+            Ok((stream, peer))
         })
     }
 
@@ -218,25 +243,29 @@ impl Transport {
         &self.shared
     }
 
+    /// Returns the request queue of a link, and starts the link's task on first use.
     fn queue(&self, address: &str, lane: Lane) -> Result<mpsc::Sender<QueuedRequest>, Error> {
         let mut links = lock(&self.links);
-        let (key, now) = ((address.to_owned(), lane), Instant::now());
-        if let Some((queue, used)) = links.queues.get_mut(&key) {
-            *used = now;
-            return Ok(queue.clone());
+        let key = (address.to_owned(), lane);
+        let now = Instant::now();
+        if let Some(queue) = links.queues.get_mut(&key) {
+            queue.last_used = now;
+            return Ok(queue.requests.clone());
         }
+
         if links.queues.len() >= MAX_LINKS {
             // Drop idle links and with them their tasks, so stale addresses do not accumulate.
-            links.queues.retain(|_, (_, used)| now.duration_since(*used) < IDLE_TIMEOUT);
+            links.queues.retain(|_, queue| now.duration_since(queue.last_used) < IDLE_TIMEOUT);
             while links.tasks.try_join_next().is_some() {}
         }
         if links.queues.len() >= MAX_LINKS {
             return Err(Error::Full(MAX_LINKS));
         }
+
         let (queue, requests) = mpsc::channel(MAX_QUEUED);
         let rng = Rng::new(links.rng.next_u64());
         links.tasks.spawn(self.link(address, lane).run(requests, rng));
-        links.queues.insert(key, (queue.clone(), now));
+        links.queues.insert(key, LinkQueue { requests: queue.clone(), last_used: now });
         Ok(queue)
     }
 }
@@ -256,21 +285,25 @@ struct Link {
 }
 
 impl Link {
+    /// Connects whenever a request is waiting, and backs off after failures.
     async fn run(self, mut queue: mpsc::Receiver<QueuedRequest>, mut rng: Rng) {
         let mut backoff = MIN_RECONNECT_DELAY;
         while let Some(first) = queue.recv().await {
             if first.reply_tx.is_closed() {
                 continue;
             }
+
             match timeout(CONNECT_TIMEOUT, self.connect()).await.unwrap_or(Err(Error::Timeout)) {
-                Ok((stream, caller)) => {
+                Ok((stream, peer)) => {
                     backoff = MIN_RECONNECT_DELAY;
-                    self.serve_connection(stream, &caller, first, &mut queue).await;
+                    self.serve_connection(stream, &peer, first, &mut queue).await;
                 }
                 Err(error) => {
                     let reason = error.to_string();
                     let _ = first.reply_tx.send(Err(error));
-                    let until = Instant::now() + backoff.mul_f64(0.5 + rng.unit() / 2.0);
+
+                    let jitter = 0.5 + rng.unit() / 2.0;
+                    let until = Instant::now() + backoff.mul_f64(jitter);
                     fail_until(&mut queue, until, &reason).await;
                     backoff = MAX_RECONNECT_DELAY.min(backoff * 2);
                 }
@@ -282,19 +315,19 @@ impl Link {
         let credentials = self.shared.credentials();
         let stream = self.shared.connector.connect(&self.address).await?;
         let (mut stream, identity, issued) = credentials.client_handshake(stream).await?;
+
         hello::send(&mut stream, self.lane, self.shared.node(), self.tenant.as_ref()).await?;
         let peer_hello = hello::receive(&mut stream).await?;
-        Ok((
-            stream,
-            Caller { identity, issued, node: peer_hello.node, lane: self.lane, tenant: None },
-        ))
+        let peer =
+            Caller { identity, issued, node: peer_hello.node, lane: self.lane, tenant: None };
+        Ok((stream, peer))
     }
 
     /// Sends requests until the connection ends, then fails the pending ones.
     async fn serve_connection(
         &self,
         stream: BoxStream,
-        caller: &Caller,
+        peer: &Caller,
         first: QueuedRequest,
         queue: &mut mpsc::Receiver<QueuedRequest>,
     ) {
@@ -303,28 +336,33 @@ impl Link {
         let mut tasks = JoinSet::new();
         tasks.spawn(route_responses(read_half, Arc::clone(&pending)));
         let (frames, outgoing) = mpsc::channel(MAX_QUEUED);
-        tasks.spawn(writer::run(write_half, outgoing, self.shared.delay(caller)));
-        let (mut next, mut number, mut last) = (Some(first), 0, Instant::now());
-        let mut liveness_check = pin!(sleep_until(last + SILENCE_TIMEOUT));
+        tasks.spawn(writer::run(write_half, outgoing, self.shared.delay(peer)));
+
+        let mut next = Some(first);
+        let mut number = 0;
+        let mut last_sent = Instant::now();
+        let mut liveness_check = pin!(sleep_until(last_sent + SILENCE_TIMEOUT));
         loop {
             if let Some(QueuedRequest { body, expected, trace, reply_tx }) = next.take() {
-                if expected != 0 && expected != caller.node {
-                    let _ = reply_tx.send(Err(Error::OtherNode { found: caller.node, expected }));
+                if expected != 0 && expected != peer.node {
+                    let _ = reply_tx.send(Err(Error::OtherNode { found: peer.node, expected }));
                     // The peer may have been replaced silently, so reconnect if the link is stale.
-                    if last.elapsed() > SILENCE_TIMEOUT {
+                    if last_sent.elapsed() > SILENCE_TIMEOUT {
                         break;
                     }
-                } else if let Some(reason) = self.shared.rejection_reason(caller) {
+                } else if let Some(reason) = self.shared.rejection_reason(peer) {
                     let _ = reply_tx.send(Err(Error::PeerRejected(reason)));
                 } else {
-                    (number, last) = (number + 1, Instant::now());
+                    number += 1;
+                    last_sent = Instant::now();
                     lock(&pending).insert(number, reply_tx);
                     let frame = Frame::request(number, body, trace, MAX_FRAME_BYTES);
-                    if frames.send((last, frame)).await.is_err() {
+                    if frames.send((last_sent, frame)).await.is_err() {
                         break;
                     }
                 }
             }
+
             tokio::select! {
                 // Check for a closed connection first, so that a busy queue cannot hide it.
                 biased;
@@ -332,7 +370,7 @@ impl Link {
                 () = &mut liveness_check => {
                     let now = Instant::now();
                     let deadline = lock(&pending).silence_deadline(now);
-                    if deadline <= now || now.duration_since(last) > IDLE_TIMEOUT {
+                    if deadline <= now || now.duration_since(last_sent) > IDLE_TIMEOUT {
                         break;
                     }
                     liveness_check.as_mut().reset(deadline);
@@ -343,6 +381,7 @@ impl Link {
                 },
             }
         }
+
         lock(&pending).fail_all();
     }
 }
@@ -355,7 +394,7 @@ async fn fail_until(queue: &mut mpsc::Receiver<QueuedRequest>, until: Instant, r
             () = sleep_until(until) => return,
             request = queue.recv() => match request {
                 Some(request) => {
-                    drop(request.reply_tx.send(Err(Error::NotConnected(reason.into()))));
+                    let _ = request.reply_tx.send(Err(Error::NotConnected(reason.into())));
                 }
                 None => return,
             },

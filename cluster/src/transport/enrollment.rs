@@ -159,18 +159,22 @@ impl Inviter {
         if !matches!(invitation.identity.principal, Principal::Node { .. }) {
             return Err(LinkError::NotANode(invitation.identity.to_string()).into());
         }
-        let (key, cluster) = (&invitation.authority_key, &invitation.identity.cluster);
-        let valid = (now, INVITER_LIFETIME);
-        let issued = authority::issue_inviter(key, cluster, tls::INVITER_NAME, valid)?;
+
+        let issued = authority::issue_inviter(
+            &invitation.authority_key,
+            &invitation.identity.cluster,
+            tls::INVITER_NAME,
+            now,
+            INVITER_LIFETIME,
+        )?;
         let (acceptor, pin) = tls::acceptor(&invitation.authorities, &issued, now)?;
         Ok(Self { invitation, secret, pin, acceptor, state: Mutex::default() })
     }
 
     /// Returns the token for a node that reaches this inviter at `address`.
     pub fn token(&self, address: &str, expires: SystemTime) -> JoinToken {
-        let since = expires.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-        let (pin, secret) = (self.pin, self.secret);
-        JoinToken { address: address.to_owned(), expires: since.as_secs(), pin, secret }
+        let expires = expires.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs();
+        JoinToken { address: address.to_owned(), expires, pin: self.pin, secret: self.secret }
     }
 
     /// Serves connections until the node confirms that it has stored its credentials, or too many
@@ -190,11 +194,8 @@ impl Inviter {
                             sleep(ACCEPT_RETRY_DELAY).await;
                             continue;
                         };
-                        running.retain(|task| !task.is_finished());
-                        if running.len() >= MAX_CONNECTIONS
-                            && let Some(oldest) = running.pop_front() {
-                            oldest.abort();
-                        }
+                        make_room(&mut running);
+
                         let inviter = Arc::clone(&self);
                         running.push_back(connections.spawn(async move {
                             timeout(CONNECTION_TIMEOUT, inviter.serve(stream, now())).await
@@ -204,10 +205,13 @@ impl Inviter {
                         if lock(&self.state).wrong_secrets >= MAX_WRONG_SECRETS {
                             return Err(Error::Guessed);
                         }
-                        match ended {
-                            Ok(Ok(Ok(true))) => return Ok(()),
-                            Ok(Ok(Err(error))) => tracing::info!(%error, "enrollment failed"),
-                            _ => {}
+
+                        // The connection may have been evicted, or have timed out.
+                        let Ok(Ok(confirmed)) = ended else { continue };
+                        match confirmed {
+                            Ok(true) => return Ok(()),
+                            Ok(false) => {}
+                            Err(error) => tracing::info!(%error, "enrollment failed"),
                         }
                     }
                 }
@@ -221,23 +225,18 @@ impl Inviter {
         let ended = || LinkError::Io(std::io::ErrorKind::UnexpectedEof.into());
         let bytes = frame::read_bytes(&mut stream, MAX_REQUEST_BYTES).await?.ok_or_else(ended)?;
         let request: EnrollRequest = codec::decode(FORMAT, &bytes)?;
-        let Invitation { authorities, authority_key, identity, lifetime, settings } =
-            &self.invitation;
+
         // Validate the key first, so that a malformed one cannot claim the invitation.
         authority::check_public_key(&request.public_key)?;
         let response = match self.admit(&request) {
-            Ok(()) => {
-                let valid = (now, *lifetime);
-                let certificate =
-                    authority::sign(authority_key, identity, &request.public_key, valid)?;
-                let (authorities, settings) = (authorities.clone(), settings.clone());
-                EnrollResponse::Welcome(Box::new(Enrollment { authorities, certificate, settings }))
-            }
+            Ok(()) => EnrollResponse::Welcome(Box::new(self.enrollment(&request.public_key, now)?)),
             Err(rejection) => EnrollResponse::Refused(rejection),
         };
+
         let bytes = codec::encode(FORMAT, &response)?;
         frame::write_bytes(&mut stream, &bytes, MAX_RESPONSE_BYTES).await?;
         stream.flush().await?;
+
         if matches!(response, EnrollResponse::Refused(_)) {
             stream.shutdown().await?;
             return Ok(false);
@@ -246,6 +245,15 @@ impl Inviter {
         Ok(frame::read_bytes(&mut stream, 0).await?.is_some())
     }
 
+    /// Certifies a public key under the invited name.
+    fn enrollment(&self, public_key: &[u8], now: SystemTime) -> Result<Enrollment, Error> {
+        let Invitation { authorities, authority_key, identity, lifetime, settings } =
+            &self.invitation;
+        let certificate = authority::sign(authority_key, identity, public_key, (now, *lifetime))?;
+        Ok(Enrollment { authorities: authorities.clone(), certificate, settings: settings.clone() })
+    }
+
+    /// Checks the secret, and claims the invitation for the request's key unless another has.
     fn admit(&self, request: &EnrollRequest) -> Result<(), TokenRejection> {
         let mut state = lock(&self.state);
         // Check the secret first, so that a client without it learns nothing else.
@@ -253,8 +261,19 @@ impl Inviter {
             state.wrong_secrets = state.wrong_secrets.saturating_add(1);
             return Err(TokenRejection::Wrong);
         }
+
         let claimed_by = state.claimed_by.get_or_insert_with(|| request.public_key.clone());
         if *claimed_by == request.public_key { Ok(()) } else { Err(TokenRejection::Used) }
+    }
+}
+
+/// Forgets the finished connections, and evicts the oldest one at the limit.
+fn make_room(running: &mut VecDeque<AbortHandle>) {
+    running.retain(|task| !task.is_finished());
+    if running.len() >= MAX_CONNECTIONS
+        && let Some(oldest) = running.pop_front()
+    {
+        oldest.abort();
     }
 }
 
@@ -288,28 +307,39 @@ pub fn enroll<'a>(
     public_key: &'a [u8],
 ) -> BoxFuture<'a, Result<(Enrollment, PendingEnrollment), Error>> {
     Box::pin(async move {
-        let address = &token.address;
-        let unreachable = |reason: String| Error::Unreachable { address: address.clone(), reason };
-        let exchange = async {
-            let stream = network.connect(address).await.map_err(|e| unreachable(e.to_string()))?;
-            let (connector, name) = tls::client(token.pin)?;
-            let mut stream = connector.connect(name, stream).await.map_err(|e| {
-                Error::NotTheAuthority { address: address.clone(), reason: e.to_string() }
-            })?;
-            let request = EnrollRequest { secret: token.secret, public_key: public_key.to_vec() };
-            frame::write_bytes(&mut stream, &codec::encode(FORMAT, &request)?, MAX_REQUEST_BYTES)
-                .await?;
-            stream.flush().await?;
-            let bytes = frame::read_bytes(&mut stream, MAX_RESPONSE_BYTES).await?;
-            let bytes = bytes.ok_or_else(|| unreachable("connection closed".into()))?;
-            match codec::decode(FORMAT, &bytes)? {
-                EnrollResponse::Welcome(enrollment) => Ok((*enrollment, PendingEnrollment(stream))),
-                EnrollResponse::Refused(rejection) => Err(Error::Refused(rejection)),
-            }
-        };
-        let late = || Err(unreachable("request timed out".into()));
-        timeout(CONNECTION_TIMEOUT, exchange).await.unwrap_or_else(|_| late())
+        let request = request_certificate(network, token, public_key);
+        timeout(CONNECTION_TIMEOUT, request)
+            .await
+            .map_err(|_| unreachable(token, "request timed out"))?
     })
+}
+
+fn unreachable(token: &JoinToken, reason: impl ToString) -> Error {
+    Error::Unreachable { address: token.address.clone(), reason: reason.to_string() }
+}
+
+async fn request_certificate(
+    network: &dyn Connector,
+    token: &JoinToken,
+    public_key: &[u8],
+) -> Result<(Enrollment, PendingEnrollment), Error> {
+    let address = &token.address;
+    let stream = network.connect(address).await.map_err(|error| unreachable(token, error))?;
+    let (connector, name) = tls::client(token.pin)?;
+    let mut stream = connector.connect(name, stream).await.map_err(|error| {
+        Error::NotTheAuthority { address: address.clone(), reason: error.to_string() }
+    })?;
+
+    let request = EnrollRequest { secret: token.secret, public_key: public_key.to_vec() };
+    frame::write_bytes(&mut stream, &codec::encode(FORMAT, &request)?, MAX_REQUEST_BYTES).await?;
+    stream.flush().await?;
+
+    let bytes = frame::read_bytes(&mut stream, MAX_RESPONSE_BYTES).await?;
+    let bytes = bytes.ok_or_else(|| unreachable(token, "connection closed"))?;
+    match codec::decode(FORMAT, &bytes)? {
+        EnrollResponse::Welcome(enrollment) => Ok((*enrollment, PendingEnrollment(stream))),
+        EnrollResponse::Refused(rejection) => Err(Error::Refused(rejection)),
+    }
 }
 
 #[cfg(test)]

@@ -25,7 +25,9 @@ impl Frame {
         trace: Option<TraceContext>,
         limit: usize,
     ) -> Self {
-        if let Some(trace) = trace.filter(|_| check_body(&body, limit - TRACEPARENT_BYTES).is_ok())
+        let has_room = || check_body(&body, limit - TRACEPARENT_BYTES).is_ok();
+        if let Some(trace) = trace
+            && has_room()
         {
             body.extend_from_slice(trace.to_string().as_bytes());
             number |= TRACED_BIT;
@@ -45,7 +47,9 @@ impl Frame {
             return None;
         }
         self.number &= !TRACED_BIT;
-        TraceContext::parse(&self.body.split_off(self.body.len().saturating_sub(TRACEPARENT_BYTES)))
+
+        let traceparent = self.body.split_off(self.body.len().saturating_sub(TRACEPARENT_BYTES));
+        TraceContext::parse(&traceparent)
     }
 }
 
@@ -83,8 +87,10 @@ async fn read_length(
         return Ok(None);
     }
     from.read_exact(&mut length[1..]).await?;
+
     let length = u32::from_le_bytes(length) as usize;
-    if length > limit { Err(Error::TooLarge { found: length, limit }) } else { Ok(Some(length)) }
+    check(length, limit)?;
+    Ok(Some(length))
 }
 
 /// Writes a frame without flushing.
@@ -107,6 +113,7 @@ pub(super) async fn read(
         let short = io::Error::new(io::ErrorKind::InvalidData, "frame has no request number");
         return Err(Error::Io(short));
     };
+
     let mut number = [0; NUMBER_BYTES];
     from.read_exact(&mut number).await?;
     let body = read_rest(from, rest).await?;

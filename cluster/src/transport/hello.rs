@@ -122,6 +122,7 @@ pub(super) async fn send(
         None => codec::encode(FORMAT, &hello)?,
         Some(tenant) => codec::encode(TENANT_FORMAT, &(hello, tenant))?,
     };
+
     frame::write_bytes(to, &hello, MAX_HELLO_BYTES).await?;
     Ok(to.flush().await?)
 }
@@ -129,6 +130,7 @@ pub(super) async fn send(
 pub(super) async fn receive(from: &mut impl Stream) -> Result<Hello, Error> {
     let ended = || Error::Io(std::io::ErrorKind::UnexpectedEof.into());
     let bytes = frame::read_bytes(from, MAX_HELLO_BYTES).await?.ok_or_else(ended)?;
+
     let hello: Hello = match codec::decode(FORMAT, &bytes) {
         Err(codec::Error::Version { found: REJECTION_FORMAT, .. }) => {
             return Err(Error::Refused(codec::decode(REJECTION_FORMAT, &bytes)?));
@@ -139,6 +141,7 @@ pub(super) async fn receive(from: &mut impl Stream) -> Result<Hello, Error> {
         }
         decoded => decoded?,
     };
+
     if hello.protocol != PROTOCOL {
         return Err(Error::Protocol { found: hello.protocol, expected: PROTOCOL });
     }

@@ -61,7 +61,7 @@ impl Identity {
                 format!("watchfire ca issue {name} --region {region}")
             }
             Principal::Operator { name, role } => {
-                let tenant = self.tenant.as_ref().map(|it| format!(" --tenant {it}"));
+                let tenant = self.tenant.as_ref().map(|tenant| format!(" --tenant {tenant}"));
                 let tenant = tenant.unwrap_or_default();
                 format!("watchfire ca issue {name} --operator --role {role}{tenant}")
             }
@@ -87,7 +87,9 @@ impl Identity {
 impl fmt::Display for Identity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "spiffe://{}/", self.cluster)?;
-        self.tenant.iter().try_for_each(|tenant| write!(f, "tenant/{tenant}/"))?;
+        if let Some(tenant) = &self.tenant {
+            write!(f, "tenant/{tenant}/")?;
+        }
         match &self.principal {
             Principal::Node { region, name } => write!(f, "node/{region}/{name}"),
             // Omit the role, so that older nodes can parse the name.
@@ -101,12 +103,13 @@ impl FromStr for Identity {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self, Error> {
-        let bad = || Error::Name(text.chars().take(4 * MAX_LABEL_BYTES).collect());
-        let rest = text.strip_prefix("spiffe://").ok_or_else(bad)?;
+        let invalid = || Error::Name(text.chars().take(4 * MAX_LABEL_BYTES).collect());
+        let rest = text.strip_prefix("spiffe://").ok_or_else(invalid)?;
         let parts: Vec<&str> = rest.split('/').collect();
-        if !parts.iter().all(|p| is_label(p)) {
-            return Err(bad());
+        if !parts.iter().all(|part| is_label(part)) {
+            return Err(invalid());
         }
+
         let (tenant, principal) = match &parts[1..] {
             ["tenant", tenant, rest @ ..] => (Some((*tenant).to_owned()), rest),
             rest => (None, rest),
@@ -116,20 +119,22 @@ impl FromStr for Identity {
                 Principal::Node { region: region.into(), name: name.into() }
             }
             ["operator", name] => Principal::Operator { name: name.into(), role: Role::Admin },
-            ["operator", name, role] => {
-                Principal::Operator { name: name.into(), role: role.parse().map_err(|_| bad())? }
-            }
-            _ => return Err(bad()),
+            ["operator", name, role] => Principal::Operator {
+                name: name.into(),
+                role: role.parse().map_err(|_| invalid())?,
+            },
+            _ => return Err(invalid()),
         };
+
         Ok(Self { cluster: parts[0].into(), principal, tenant })
     }
 }
 
 /// Returns whether `part` is a DNS label of lowercase letters, digits and inner hyphens.
 fn is_label(part: &str) -> bool {
-    let is_allowed = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
-    let ends = !part.starts_with('-') && !part.ends_with('-');
-    (1..=MAX_LABEL_BYTES).contains(&part.len()) && part.bytes().all(is_allowed) && ends
+    let is_allowed = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
+    let has_outer_hyphen = part.starts_with('-') || part.ends_with('-');
+    (1..=MAX_LABEL_BYTES).contains(&part.len()) && part.bytes().all(is_allowed) && !has_outer_hyphen
 }
 
 #[cfg(test)]

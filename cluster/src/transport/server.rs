@@ -14,7 +14,7 @@ use super::stream::{BoxStream, Listener};
 use super::writer;
 use crate::BoxFuture;
 use crate::log_throttle::LogThrottle;
-use crate::trace;
+use crate::trace::{self, TraceContext};
 use domain::{Text, lock};
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
@@ -88,9 +88,15 @@ struct Inner {
     /// The free connection slots of each tenant.
     slots: Mutex<BTreeMap<Option<Text>, Arc<Semaphore>>>,
     /// Connections that are still in the handshake, oldest first.
-    half_open: Mutex<VecDeque<(u64, AbortHandle)>>,
+    half_open: Mutex<VecDeque<ConnectionTask>>,
     /// The connection of each node and lane. A new one replaces the abandoned old one.
-    nodes: Mutex<BTreeMap<LinkKey, (u64, AbortHandle)>>,
+    nodes: Mutex<BTreeMap<LinkKey, ConnectionTask>>,
+}
+
+struct ConnectionTask {
+    /// The connection's position in the order of acceptance.
+    number: u64,
+    handle: AbortHandle,
 }
 
 /// A node, a lane and a tenant.
@@ -120,6 +126,7 @@ impl TransportServer {
         });
         let acceptor =
             Arc::new(Acceptor { listener: listener.into(), connections: Mutex::default() });
+
         let task = tokio::spawn(accept(Arc::clone(&inner), Arc::clone(&acceptor))).abort_handle();
         Self { inner, acceptor, task }
     }
@@ -149,42 +156,37 @@ async fn accept(inner: Arc<Inner>, acceptor: Arc<Acceptor>) {
             stats.accepted += 1;
             stats.accepted
         };
+
         let mut connections = lock(&acceptor.connections);
         while connections.try_join_next().is_some() {}
         let mut half_open = lock(&inner.half_open);
         if half_open.len() >= MAX_HALF_OPEN
-            && let Some((_, oldest)) = half_open.pop_front()
+            && let Some(oldest) = half_open.pop_front()
         {
-            oldest.abort();
+            oldest.handle.abort();
             lock(&inner.stats).evicted += 1;
         }
-        let task = connections.spawn(Arc::clone(&inner).connection(number, stream));
-        half_open.push_back((number, task));
+
+        let handle = connections.spawn(Arc::clone(&inner).connection(number, stream));
+        half_open.push_back(ConnectionTask { number, handle });
     }
 }
 
 impl Inner {
+    /// Authenticates a connection, and serves it until it ends.
     async fn connection(self: Arc<Self>, number: u64, stream: BoxStream) {
-        let outcome = timeout(HELLO_TIMEOUT, self.handshake(stream)).await;
-        let task = {
-            let mut half_open = lock(&self.half_open);
-            let at = half_open.iter().position(|(n, _)| *n == number);
-            at.and_then(|at| half_open.remove(at))
+        let handshake = timeout(HELLO_TIMEOUT, self.handshake(stream)).await;
+        let task = self.take_half_open(number);
+        let (stream, caller) = match handshake.unwrap_or(Err(Error::Timeout)) {
+            Ok(authenticated) => authenticated,
+            Err(error) => return self.record_failed_handshake(&error),
         };
-        if matches!(outcome, Ok(Err(Error::Refused(_)))) {
-            lock(&self.stats).unauthorized += 1;
-            return;
-        }
-        if let Ok(Err(error)) = &outcome
-            && error.is_certificate_error()
-            && let Some(suppressed) = self.certificate_log.due()
-        {
-            tracing::warn!(%error, suppressed, "rejected connection");
-        }
-        let (Ok(Ok((stream, caller))), Some((_, task))) = (outcome, task) else {
+        let Some(task) = task else {
+            // The connection was evicted just as its handshake completed.
             lock(&self.stats).handshake_failed += 1;
             return;
         };
+
         let all_free = || Arc::new(Semaphore::new(MAX_CONNECTIONS));
         let slots = lock(&self.slots).entry(caller.tenant.clone()).or_insert_with(all_free).clone();
         let Ok(_slot) = slots.try_acquire_owned() else {
@@ -192,20 +194,44 @@ impl Inner {
             return;
         };
         lock(&self.stats).established += 1;
+
         if caller.lane == Lane::Actors {
             return self.handler.handle_stream(caller, stream);
         }
         let key = (caller.identity.clone(), caller.lane, caller.tenant.clone());
         if matches!(caller.identity.principal, Principal::Node { .. })
-            && let Some((_, previous)) = lock(&self.nodes).insert(key.clone(), (number, task))
+            && let Some(previous) = lock(&self.nodes).insert(key.clone(), task)
         {
-            previous.abort();
+            previous.handle.abort();
         }
+
         self.serve_requests(stream, caller).await;
+
+        // A newer connection may have taken the entry.
         let mut nodes = lock(&self.nodes);
-        if nodes.get(&key).is_some_and(|(n, _)| *n == number) {
+        if nodes.get(&key).is_some_and(|task| task.number == number) {
             nodes.remove(&key);
         }
+    }
+
+    fn take_half_open(&self, number: u64) -> Option<ConnectionTask> {
+        let mut half_open = lock(&self.half_open);
+        let position = half_open.iter().position(|task| task.number == number)?;
+        half_open.remove(position)
+    }
+
+    fn record_failed_handshake(&self, error: &Error) {
+        if let Error::Refused(_) = error {
+            lock(&self.stats).unauthorized += 1;
+            return;
+        }
+
+        if error.is_certificate_error()
+            && let Some(suppressed) = self.certificate_log.due()
+        {
+            tracing::warn!(%error, suppressed, "rejected connection");
+        }
+        lock(&self.stats).handshake_failed += 1;
     }
 
     async fn handshake(&self, stream: BoxStream) -> Result<(BoxStream, Caller), Error> {
@@ -213,6 +239,7 @@ impl Inner {
         let (mut stream, identity, issued) = credentials.server_handshake(stream).await?;
         let Hello { node, lane, tenant, .. } = hello::receive(&mut stream).await?;
         let caller = Caller { identity, issued, node, lane, tenant };
+
         if caller.region().is_none() && !caller.lane.allows_operators() {
             return Err(Error::NotANode(caller.identity.to_string()));
         }
@@ -221,6 +248,7 @@ impl Inner {
             hello::reject(&mut stream, &reason).await?;
             return Err(Error::Refused(reason));
         }
+
         hello::send(&mut stream, lane, self.shared.node(), None).await?;
         Ok((stream, caller))
     }
@@ -231,16 +259,18 @@ impl Inner {
         let (frames, outgoing) = mpsc::channel(MAX_QUEUED);
         let mut tasks = JoinSet::new();
         tasks.spawn(writer::run(write_half, outgoing, self.shared.delay(&caller)));
+
         let caller = Arc::new(caller);
-        let busy = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
+        let in_flight = Arc::new(Semaphore::new(MAX_IN_FLIGHT));
         // Any error ends the connection, because the frame boundary is lost.
         loop {
             let read =
                 timeout(SERVER_IDLE_TIMEOUT, frame::read(&mut read_half, MAX_FRAME_BYTES)).await;
             let Ok(Ok(Some(mut request))) = read else { return };
-            let (parent, Frame { number, body }) = (request.take_trace(), request);
-            let Ok(permit) = Arc::clone(&busy).acquire_owned().await else { return };
-            if number & RESPONSE_BIT != 0 || frames.is_closed() {
+            let parent = request.take_trace();
+
+            let Ok(permit) = Arc::clone(&in_flight).acquire_owned().await else { return };
+            if request.number & RESPONSE_BIT != 0 || frames.is_closed() {
                 return;
             }
             // The peer learns the reason when it reconnects.
@@ -248,26 +278,41 @@ impl Inner {
                 lock(&self.stats).unauthorized += 1;
                 return;
             }
+
             while tasks.try_join_next().is_some() {}
-            let (handler, caller) = (Arc::clone(&self.handler), Arc::clone(&caller));
+            let handler = Arc::clone(&self.handler);
+            let caller = Arc::clone(&caller);
             let frames = frames.clone();
             tasks.spawn(async move {
-                let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(&caller)));
-                let response = handler.handle_request(&caller, body).instrument(span);
-                // Nodes and senders rely on the silence to leave a peer that is stuck.
-                let body = if caller.lane == Lane::Control && caller.region().is_none() {
-                    with_keepalives(response, &frames).await
-                } else {
-                    response.await
-                };
-                // An oversized response is dropped, and the caller sees a timeout.
-                if frame::check_body(&body, MAX_FRAME_BYTES).is_ok() {
-                    let frame = Frame { number: number | RESPONSE_BIT, body };
-                    let _ = frames.send((Instant::now(), frame)).await;
-                }
+                respond(&*handler, &caller, request, parent, &frames).await;
                 drop(permit);
             });
         }
+    }
+}
+
+/// Handles one request, and queues its response.
+async fn respond(
+    handler: &dyn RequestHandler,
+    caller: &Caller,
+    request: Frame,
+    parent: Option<TraceContext>,
+    frames: &mpsc::Sender<(Instant, Frame)>,
+) {
+    let span = parent.map_or_else(Span::none, |parent| parent.adopt(rpc_span(caller)));
+    let response = handler.handle_request(caller, request.body).instrument(span);
+
+    // Nodes and senders rely on the silence to leave a peer that is stuck.
+    let body = if caller.lane == Lane::Control && caller.region().is_none() {
+        with_keepalives(response, frames).await
+    } else {
+        response.await
+    };
+
+    // An oversized response is dropped, and the caller sees a timeout.
+    if frame::check_body(&body, MAX_FRAME_BYTES).is_ok() {
+        let frame = Frame { number: request.number | RESPONSE_BIT, body };
+        let _ = frames.send((Instant::now(), frame)).await;
     }
 }
 

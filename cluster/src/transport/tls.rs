@@ -63,9 +63,11 @@ pub fn verify_certificate(
 ) -> Result<(), Error> {
     let chain = certificates(certificate)?;
     let (leaf, intermediates) = chain.split_first().ok_or_else(no_certificate)?;
+
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = WebPkiClientVerifier::builder_with_provider(root_store(authorities)?, provider);
     let verifier = verifier.build().map_err(Error::certificate)?;
+
     let since = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     match verifier.verify_client_cert(leaf, intermediates, UnixTime::since_unix_epoch(since)) {
         Ok(_) => Ok(()),
@@ -95,6 +97,14 @@ fn connector(mut config: ClientConfig) -> TlsConnector {
     TlsConnector::from(Arc::new(config))
 }
 
+fn acceptor(mut config: ServerConfig) -> TlsAcceptor {
+    config.alpn_protocols = vec![ALPN.to_vec()];
+    config.session_storage = Arc::new(NoServerSessionStorage {});
+    config.time_provider = Arc::new(PlatformTime);
+    config.send_tls13_tickets = 0;
+    TlsAcceptor::from(Arc::new(config))
+}
+
 fn server_name(cluster: &str) -> Result<ServerName<'static>, Error> {
     ServerName::try_from(Identity::server_name(cluster)).map_err(Error::certificate)
 }
@@ -105,9 +115,11 @@ impl Credentials {
         let roots = root_store(authorities)?;
         let chain = certificates(certificate)?;
         let leaf = chain.first().ok_or_else(no_certificate)?;
-        let (identity, valid) = (Identity::from_certificate(leaf)?, validity(leaf)?);
+        let identity = Identity::from_certificate(leaf)?;
+        let valid = validity(leaf)?;
         let key =
             PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|e| Error::Key(e.to_string()))?;
+
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let versions = &[&rustls::version::TLS13];
         let mut verifier =
@@ -116,21 +128,25 @@ impl Credentials {
             verifier = verifier.allow_unauthenticated();
         }
         let verifier = verifier.build().map_err(Error::certificate)?;
-        let mut server = ServerConfig::builder_with_provider(Arc::clone(&provider))
+
+        let server = ServerConfig::builder_with_provider(Arc::clone(&provider))
             .with_protocol_versions(versions)?
             .with_client_cert_verifier(verifier)
             .with_single_cert(chain.clone(), key.clone_key())?;
-        server.alpn_protocols = vec![ALPN.to_vec()];
-        server.session_storage = Arc::new(NoServerSessionStorage {});
-        server.time_provider = Arc::new(PlatformTime);
-        server.send_tls13_tickets = 0;
+
         let client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(versions)?
             .with_root_certificates(roots)
             .with_client_auth_cert(chain, key)?;
-        let (acceptor, connector) = (TlsAcceptor::from(Arc::new(server)), connector(client));
+
         let server_name = server_name(&identity.cluster)?;
-        Ok(Self { identity, valid, acceptor, connector, server_name })
+        Ok(Self {
+            identity,
+            valid,
+            acceptor: acceptor(server),
+            connector: connector(client),
+            server_name,
+        })
     }
 
     /// Makes the client accept servers of `cluster`, to simulate a node from a foreign cluster.
@@ -169,11 +185,14 @@ impl Credentials {
         if certificates.is_none() && is_live(Mutant::NoCertificateAccepted) {
             return Identity::operator(&self.identity.cluster, "anybody");
         }
-        let none = || Error::Certificate("the peer presented no certificate".into());
-        let identity =
-            Identity::from_certificate(certificates.and_then(<[_]>::first).ok_or_else(none)?)?;
-        let other = identity.cluster != self.identity.cluster;
-        if other && !is_live(Mutant::OtherClusterAccepted) {
+
+        let Some([leaf, ..]) = certificates else {
+            return Err(Error::Certificate("the peer presented no certificate".into()));
+        };
+        let identity = Identity::from_certificate(leaf)?;
+
+        let is_foreign = identity.cluster != self.identity.cluster;
+        if is_foreign && !is_live(Mutant::OtherClusterAccepted) {
             let expected = self.identity.cluster.clone();
             return Err(Error::OtherCluster { found: identity.to_string(), expected });
         }
@@ -191,8 +210,9 @@ impl Credentials {
     ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>> {
         Box::pin(async move {
             let stream = self.connector.connect(self.server_name.clone(), stream).await?;
-            let identity = self.peer_identity(stream.get_ref().1.peer_certificates())?;
-            let issued = issue_time(stream.get_ref().1.peer_certificates());
+            let (_, session) = stream.get_ref();
+            let identity = self.peer_identity(session.peer_certificates())?;
+            let issued = issue_time(session.peer_certificates());
             Ok((Box::new(stream) as BoxStream, identity, issued))
         })
     }
@@ -203,8 +223,9 @@ impl Credentials {
     ) -> BoxFuture<'_, Result<AuthenticatedStream, Error>> {
         Box::pin(async move {
             let stream = self.acceptor.accept(stream).await?;
-            let identity = self.peer_identity(stream.get_ref().1.peer_certificates())?;
-            let issued = issue_time(stream.get_ref().1.peer_certificates());
+            let (_, session) = stream.get_ref();
+            let identity = self.peer_identity(session.peer_certificates())?;
+            let issued = issue_time(session.peer_certificates());
             Ok((Box::new(stream) as BoxStream, identity, issued))
         })
     }

@@ -29,6 +29,7 @@ pub(super) fn validity(certificate: &CertificateDer<'_>) -> Result<Range<SystemT
         parsed.verify_for_usage(&[], &[], &[], time, KeyUsage::client_auth(), None, None).err()
     };
     let at = |time: UnixTime| SystemTime::UNIX_EPOCH + Duration::from_secs(time.as_secs());
+
     match (error_at(0), error_at(u64::MAX)) {
         (
             Some(Refusal::CertNotValidYet { not_before, .. }),

@@ -28,10 +28,11 @@ pub(super) async fn run(
             }
             sleep_until(due).await;
         }
-        let more = !frames.is_empty();
+
+        let has_more = !frames.is_empty();
         let written = timeout(SILENCE_TIMEOUT, async {
             frame::write(&mut stream, &frame, MAX_FRAME_BYTES).await?;
-            if !more {
+            if !has_more {
                 stream.flush().await?;
             }
             Ok::<(), super::error::Error>(())
@@ -40,5 +41,6 @@ pub(super) async fn run(
             return;
         }
     }
+
     let _ = timeout(SILENCE_TIMEOUT, stream.shutdown()).await;
 }

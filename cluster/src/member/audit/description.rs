@@ -31,7 +31,9 @@ pub fn describe(request: &ControlRequest) -> String {
 
 /// The variant's name is the entry's `what`, on which scripts filter.
 fn with_name(variant: &dyn std::fmt::Debug, phrase: &str) -> String {
-    format!("{} {phrase}", super::split(&format!("{variant:?}")).0)
+    let debug = format!("{variant:?}");
+    let (name, _) = super::split(&debug);
+    format!("{name} {phrase}")
 }
 
 fn describe_command(command: &Command) -> String {
@@ -115,26 +117,31 @@ fn describe_tenant(name: &str, settings: &TenantSettings) -> String {
 }
 
 fn describe_site(SiteSettings { failover, networks }: &SiteSettings) -> String {
-    let networks: String = networks.iter().map(|it| format!(", network {it}")).collect();
+    let networks: String = networks.iter().map(|network| format!(", network {network}")).collect();
     format!("failover {failover}{networks}")
 }
 
 fn describe_flag(name: &str, value: Option<&str>) -> String {
-    match (directives::flag_region(name), name == RESPONSES_STOPPED_FLAG, value) {
-        (Some(region), _, Some("failover")) => format!("fail over region {region}"),
-        (Some(region), _, directive) => {
-            format!("{} region {region}", directive.unwrap_or("resume"))
-        }
-        (_, true, Some(_)) => "stop all response actions".into(),
-        (_, true, None) => "resume response actions".into(),
-        (.., Some(value)) => format!("set flag {name} to {value}"),
-        (.., None) => format!("clear flag {name}"),
+    if let Some(region) = directives::flag_region(name) {
+        return match value {
+            Some("failover") => format!("fail over region {region}"),
+            Some(directive) => format!("{directive} region {region}"),
+            None => format!("resume region {region}"),
+        };
+    }
+
+    match (name, value) {
+        (RESPONSES_STOPPED_FLAG, Some(_)) => "stop all response actions".into(),
+        (RESPONSES_STOPPED_FLAG, None) => "resume response actions".into(),
+        (_, Some(value)) => format!("set flag {name} to {value}"),
+        (_, None) => format!("clear flag {name}"),
     }
 }
 
 fn describe_token(token: &AccessToken, regions: Option<&BTreeSet<Text>>) -> String {
     let verb = if token.kind == TokenKind::Key { "create API key" } else { "invite" };
-    let scope: String = regions.into_iter().flatten().map(|it| format!(", region {it}")).collect();
+    let scope: String =
+        regions.into_iter().flatten().map(|region| format!(", region {region}")).collect();
     format!("{verb} {} with role {}{scope}, until {}", token.name, token.role, time(token.until))
 }
 
@@ -149,11 +156,17 @@ fn describe_triage(update: &TriageUpdate) -> String {
         Some(Classification::FalsePositive) => "label as false positive".into(),
         None => "remove the label".into(),
     });
-    let assignee = update.assignee.as_ref().map(|it| it.as_deref().unwrap_or("nobody"));
-    let severity = update.severity.map(|it| it.map_or("automatic", severity_key));
-    let assign = assignee.map(|name| format!("assign to {name}"));
-    let rate = severity.map(|severity| format!("set the severity to {severity}"));
-    [status, label, assign, rate].into_iter().flatten().collect::<Vec<String>>().join(", ")
+
+    let assignee = update
+        .assignee
+        .as_ref()
+        .map(|name| format!("assign to {}", name.as_deref().unwrap_or("nobody")));
+    let severity = update.severity.map(|severity| {
+        format!("set the severity to {}", severity.map_or("automatic", severity_key))
+    });
+
+    let changes: Vec<String> = [status, label, assignee, severity].into_iter().flatten().collect();
+    changes.join(", ")
 }
 
 #[cfg(test)]

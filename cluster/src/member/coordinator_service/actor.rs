@@ -106,7 +106,8 @@ impl CoordinatorEvents {
 impl Member {
     /// Returns a function that creates the coordinator. Only one may run at a time.
     pub fn coordinator_factory(&self) -> impl Fn() -> RegionCoordinator + Send + Sync + use<> {
-        let (inner, open) = (Arc::downgrade(&self.inner), self.open.subscribe());
+        let inner = Arc::downgrade(&self.inner);
+        let open = self.open.subscribe();
         move || RegionCoordinator {
             inner: inner.clone(),
             open: open.clone(),
@@ -127,20 +128,19 @@ impl RegionCoordinator {
                 coordinator.clear_poison();
                 lock(coordinator).reset_grants();
             }
-            let sources =
-                (inner.consensus.watched_changes(), Arc::clone(&inner.coordination.queue));
+
+            let changes = inner.consensus.watched_changes();
+            let queue = Arc::clone(&inner.coordination.queue);
             self.spawn(async move { leader::run(&inner).await });
-            sources
+            (changes, queue)
         });
+
         let open = self.open.clone();
         async move {
             let (changes, queue) = sources?;
             let requests = queue.lock_owned().await;
-            let [tick, beat] = [TICK_INTERVAL, HEARTBEAT_INTERVAL].map(|period| {
-                let mut timer = interval(period);
-                timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
-                timer
-            });
+            let tick = delaying_interval(TICK_INTERVAL);
+            let beat = delaying_interval(HEARTBEAT_INTERVAL);
             Some(CoordinatorEvents { open, changes, tick, beat, requests })
         }
     }
@@ -155,13 +155,11 @@ impl RegionCoordinator {
 
     /// Handles one message without waiting. Resumes the panic of a task, if there was one.
     pub fn handle(&mut self, message: CoordinatorMessage) {
-        while let Some(ended) = self.tasks.try_join_next() {
-            if let Some(panic) = ended.err().and_then(|error| error.try_into_panic().ok()) {
-                std::panic::resume_unwind(panic);
-            }
-        }
+        self.reap_tasks();
         let Some(inner) = self.inner.upgrade() else { return };
-        let (state, now) = (&inner.coordination, inner.coordination.clock.now());
+        let state = &inner.coordination;
+        let now = state.clock.now();
+
         match message {
             CoordinatorMessage::Tick => self.tick(&inner, now),
             CoordinatorMessage::RoundTrip { peer, time } => {
@@ -191,23 +189,12 @@ impl RegionCoordinator {
                 if inner.consensus.status().term <= term {
                     respond(reply, &inner, |log| {
                         let mut coordinator = lock(&state.coordinator);
-                        (log.applied(), coordinator.grant(now, term, node, &renewals, log))
+                        let decisions = coordinator.grant(now, term, node, &renewals, log);
+                        Grants { applied: log.applied(), decisions }
                     });
                 }
             }
-            CoordinatorMessage::Review { term, reply } => {
-                let term = term.filter(|term| inner.consensus.status().term <= *term);
-                let (applied, replicated) =
-                    (inner.consensus.applied(), inner.consensus.replicated());
-                respond(reply, &inner, |log| {
-                    let mut coordinator = lock(&state.coordinator);
-                    // Start the grantor early, because its waiting period runs from its creation.
-                    term.into_iter().for_each(|term| coordinator.begin_term(now, term));
-                    coordinator.track_replication(now, applied, &replicated);
-                    coordinator.set_leaving(&lock(&state.leaving));
-                    term.is_some() && !coordinator.next_commands(now, log, false).is_empty()
-                });
-            }
+            CoordinatorMessage::Review { term, reply } => review(&inner, now, term, reply),
             CoordinatorMessage::Plan(reply) => {
                 respond(reply, &inner, |log| {
                     lock(&state.coordinator).next_commands(now, log, true)
@@ -218,7 +205,20 @@ impl RegionCoordinator {
                     lock(&state.coordinator).preview_moves(now, log, &region, directive)
                 })
             }
-            CoordinatorMessage::Status(reply) => drop(reply.send(inner.placement_status())),
+            CoordinatorMessage::Status(reply) => {
+                let _gone = reply.send(inner.placement_status());
+            }
+        }
+    }
+
+    /// Removes the finished tasks, and resumes the panic of any of them.
+    fn reap_tasks(&mut self) {
+        while let Some(ended) = self.tasks.try_join_next() {
+            if let Err(error) = ended
+                && let Ok(panic) = error.try_into_panic()
+            {
+                std::panic::resume_unwind(panic);
+            }
         }
     }
 
@@ -228,7 +228,8 @@ impl RegionCoordinator {
             state.replan.notify_one();
             self.broadcast_heartbeat(inner);
         }
-        state.ownership.on_applied(inner.consensus.read(ControlLog::applied).1);
+
+        state.ownership.on_applied(inner.consensus.with_log(ControlLog::applied));
         self.renew_leases(inner);
         update_detached(inner, now);
     }
@@ -247,12 +248,14 @@ impl RegionCoordinator {
 
     /// Updates all components from the control log, and reports released leases to the leader.
     fn observe(&mut self, inner: &Arc<Inner>) {
-        let (state, voters) = (&inner.coordination, inner.consensus.status().voters);
-        let (_, released) = inner.consensus.read(|log| {
+        let state = &inner.coordination;
+        let voters = inner.consensus.status().voters;
+        let released = inner.consensus.with_log(|log| {
             lock(&state.coordinator).observe(state.clock.now(), log, &voters);
             state.fence.observe(log.workloads());
             state.ownership.observe(log)
         });
+
         if !released.is_empty() {
             self.spawn(send_release(Arc::clone(inner), released));
         }
@@ -270,10 +273,12 @@ impl RegionCoordinator {
 
     /// Sends a heartbeat to every peer without waiting for responses.
     fn broadcast_heartbeat(&mut self, inner: &Arc<Inner>) {
-        let now = inner.coordination.clock.now();
-        let next =
-            |log: &ControlLog| lock(&inner.coordination.coordinator).next_heartbeat(now, log);
-        let request = Arc::new(ControlRequest::Beat(Box::new(inner.consensus.read(next).1)));
+        let state = &inner.coordination;
+        let now = state.clock.now();
+        let beat =
+            inner.consensus.with_log(|log| lock(&state.coordinator).next_heartbeat(now, log));
+        let request = Arc::new(ControlRequest::Beat(Box::new(beat)));
+
         for peer in peers(inner) {
             self.spawn(send_heartbeat(Arc::clone(inner), peer, Arc::clone(&request)));
         }
@@ -285,39 +290,79 @@ impl RegionCoordinator {
             coordinator.set_load(load);
             coordinator.load_report()
         };
+        if !inner.supports(Feature::Sites) {
+            return;
+        }
+
         let request = Arc::new(ControlRequest::Load(Box::new(report)));
-        for (id, address) in peers(inner).into_iter().filter(|_| inner.supports(Feature::Sites)) {
-            let (inner, request) = (Arc::clone(inner), Arc::clone(&request));
+        for peer in peers(inner) {
+            let inner = Arc::clone(inner);
+            let request = Arc::clone(&request);
             self.spawn(async move {
                 // The next report replaces a lost one.
-                let _ =
-                    control::call_node(&inner.transport, &address, id, &request, HEARTBEAT_TIMEOUT)
-                        .await;
+                let _ = peer.call(&inner, &request, HEARTBEAT_TIMEOUT).await;
             });
         }
     }
 }
 
-/// Returns the id and address of every other member.
-fn peers(inner: &Inner) -> Vec<(u64, String)> {
-    let others = |log: &ControlLog| {
-        let others = log.nodes().members().iter().filter(|(id, _)| **id != inner.me.id);
-        others.map(|(id, node)| (*id, node.address.to_string())).collect()
-    };
-    inner.consensus.read(others).1
+/// Returns a timer that does not catch up on missed ticks.
+fn delaying_interval(period: Duration) -> Interval {
+    let mut timer = interval(period);
+    timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    timer
 }
 
-async fn send_heartbeat(
-    inner: Arc<Inner>,
-    (peer, address): (u64, String),
-    beat: Arc<ControlRequest>,
-) {
+/// Handles [`CoordinatorMessage::Review`].
+fn review(inner: &Inner, now: Duration, term: Option<u64>, reply: oneshot::Sender<bool>) {
+    // The term may have ended while the message was queued.
+    let term = term.filter(|term| inner.consensus.status().term <= *term);
+    let applied = inner.consensus.applied();
+    let replicated = inner.consensus.replicated();
+
+    respond(reply, inner, |log| {
+        let mut coordinator = lock(&inner.coordination.coordinator);
+        // Start the grantor early, because its waiting period runs from its creation.
+        if let Some(term) = term {
+            coordinator.begin_term(now, term);
+        }
+        coordinator.track_replication(now, applied, &replicated);
+        coordinator.set_leaving(&lock(&inner.coordination.leaving));
+        term.is_some() && !coordinator.next_commands(now, log, false).is_empty()
+    });
+}
+
+/// Another member.
+struct Peer {
+    id: u64,
+    address: String,
+}
+
+impl Peer {
+    async fn call(
+        &self,
+        inner: &Inner,
+        request: &ControlRequest,
+        within: Duration,
+    ) -> Result<ControlResponse, control::Error> {
+        control::call_node(&inner.transport, &self.address, self.id, request, within).await
+    }
+}
+
+fn peers(inner: &Inner) -> Vec<Peer> {
+    inner.consensus.with_log(|log| {
+        let others = log.nodes().members().iter().filter(|(id, _)| **id != inner.me.id);
+        others.map(|(&id, node)| Peer { id, address: node.address.to_string() }).collect()
+    })
+}
+
+async fn send_heartbeat(inner: Arc<Inner>, peer: Peer, beat: Arc<ControlRequest>) {
     let state = &inner.coordination;
     let sent_at = state.clock.now();
-    match control::call_node(&inner.transport, &address, peer, &beat, HEARTBEAT_TIMEOUT).await {
+    match peer.call(&inner, &beat, HEARTBEAT_TIMEOUT).await {
         Ok(ControlResponse::Done) => {
             let time = state.clock.now().saturating_sub(sent_at);
-            state.notify(CoordinatorMessage::RoundTrip { peer, time });
+            state.notify(CoordinatorMessage::RoundTrip { peer: peer.id, time });
         }
         Ok(ControlResponse::Refused(_))
         | Err(control::Error::Link(transport::Error::Refused(_))) => {
@@ -331,8 +376,8 @@ async fn send_heartbeat(
 fn update_detached(inner: &Inner, now: Duration) {
     let state = &inner.coordination;
     let unanswered = state.ownership.unanswered_for();
-    let (_, is_detached) =
-        inner.consensus.read(|log| lock(&state.coordinator).is_detached(now, log, unanswered));
+    let is_detached =
+        inner.consensus.with_log(|log| lock(&state.coordinator).is_detached(now, log, unanswered));
     if state.ownership.set_detached(is_detached) {
         tracing::info!(node = inner.me.id, is_detached, "contact with the quorum changed");
     }
@@ -341,34 +386,41 @@ fn update_detached(inner: &Inner, now: Duration) {
 /// Responds with the result of `decide`, which is skipped if the caller has stopped waiting.
 fn respond<R>(reply: oneshot::Sender<R>, inner: &Inner, decide: impl FnOnce(&ControlLog) -> R) {
     if !reply.is_closed() {
-        let _gone = reply.send(inner.consensus.read(decide).1);
+        let _gone = reply.send(inner.consensus.with_log(decide));
     }
 }
 
-/// Returns the known leader and its address. The address is `None` if this node leads.
-fn current_leader(inner: &Inner) -> Option<(u64, Option<String>)> {
-    let leader = inner.consensus.status().leader?;
-    if leader == inner.me.id {
-        return Some((leader, None));
+enum Leader {
+    ThisNode,
+    Remote(Peer),
+}
+
+/// Returns `None` if the leader or its address is unknown.
+fn current_leader(inner: &Inner) -> Option<Leader> {
+    let id = inner.consensus.status().leader?;
+    if id == inner.me.id {
+        return Some(Leader::ThisNode);
     }
-    Some((leader, Some(inner.address_of(leader)?)))
+    Some(Leader::Remote(Peer { id, address: inner.address_of(id)? }))
 }
 
 /// Sends renewals to the leader. They run from their creation, just before this call.
 async fn renew(inner: Arc<Inner>, renewals: Vec<LeaseRenewal>) {
-    let decisions = match current_leader(&inner) {
-        None => return,
-        Some((me, None)) => inner.grant(me, renewals).await.ok(),
-        Some((leader, Some(address))) => {
-            match call_leader(&inner, leader, &address, ControlRequest::Renew(renewals)).await {
-                Some(ControlResponse::Renewed(index, decisions)) => Some((index, decisions)),
-                _ => None,
-            }
-        }
+    let Some(grants) = request_grants(&inner, renewals).await else { return };
+    let applied = inner.consensus.with_log(ControlLog::applied);
+    inner.coordination.ownership.on_decisions(applied, grants.applied, grants.decisions);
+}
+
+async fn request_grants(inner: &Inner, renewals: Vec<LeaseRenewal>) -> Option<Grants> {
+    let leader = match current_leader(inner)? {
+        Leader::ThisNode => return inner.grant(inner.me.id, renewals).await.ok(),
+        Leader::Remote(leader) => leader,
     };
-    if let Some((index, decisions)) = decisions {
-        let (_, applied) = inner.consensus.read(ControlLog::applied);
-        inner.coordination.ownership.on_decisions(applied, index, decisions);
+
+    let request = ControlRequest::Renew(renewals);
+    match leader.call(inner, &request, LeaseTerms::default().length).await {
+        Ok(ControlResponse::Renewed(applied, decisions)) => Some(Grants { applied, decisions }),
+        _ => None,
     }
 }
 
@@ -376,19 +428,10 @@ async fn renew(inner: Arc<Inner>, renewals: Vec<LeaseRenewal>) {
 async fn send_release(inner: Arc<Inner>, released: Vec<(u32, u64)>) {
     match current_leader(&inner) {
         None => {}
-        Some((_, None)) => inner.coordination.notify(CoordinatorMessage::Release(released)),
-        Some((leader, Some(address))) => {
-            call_leader(&inner, leader, &address, ControlRequest::Release(released)).await;
+        Some(Leader::ThisNode) => inner.coordination.notify(CoordinatorMessage::Release(released)),
+        Some(Leader::Remote(leader)) => {
+            let request = ControlRequest::Release(released);
+            let _ = leader.call(&inner, &request, LeaseTerms::default().length).await;
         }
     }
-}
-
-async fn call_leader(
-    inner: &Inner,
-    leader: u64,
-    address: &str,
-    request: ControlRequest,
-) -> Option<ControlResponse> {
-    let within = LeaseTerms::default().length;
-    control::call_node(&inner.transport, address, leader, &request, within).await.ok()
 }

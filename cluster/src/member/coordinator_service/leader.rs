@@ -20,15 +20,16 @@ pub(super) async fn run(inner: &Inner) {
         if matches!(review.await, Ok(true)) {
             apply_placement(inner).await;
         }
+
         let wakeup = async {
             tokio::select! {
                 // A fixed order keeps simulations deterministic.
                 biased;
-                () = inner.coordination.replan.notified() => true,
-                changed = changes.changed() => changed.is_ok(),
+                () = inner.coordination.replan.notified() => Ok(()),
+                changed = changes.changed() => changed,
             }
         };
-        if timeout(PLAN_INTERVAL, wakeup).await == Ok(false) {
+        if let Ok(Err(_stopped)) = timeout(PLAN_INTERVAL, wakeup).await {
             return;
         }
     }
@@ -40,23 +41,23 @@ async fn apply_placement(inner: &Inner) {
         return;
     }
     let Ok(commands) = inner.coordination.call(CoordinatorMessage::Plan).await else { return };
+
     for chunk in commands.chunks(MAX_CONCURRENT_COMMANDS) {
         let mut tasks = JoinSet::new();
         for request in chunk.iter().map(|command| inner.new_request(command.clone())) {
             let span = proposal_span(&request.command);
             tasks.spawn(inner.consensus.propose(request, ROUND_TIMEOUT).instrument(span));
         }
+
         while let Some(Ok(result)) = tasks.join_next().await {
-            match result {
+            // After a failure, the next round replans the remainder.
+            let Ok(reply) = result else { return };
+            if inner.renew_if_evicted(&reply) {
                 // The next round retries as a new client.
-                Ok(reply) if inner.renew_if_evicted(&reply) => return,
-                Ok(reply) => {
-                    if let Some(rejection) = reply.rejection() {
-                        tracing::info!(leader = inner.me.id, %rejection, "placement rejected");
-                    }
-                }
-                // The next round replans the remainder.
-                Err(_) => return,
+                return;
+            }
+            if let Some(rejection) = reply.rejection() {
+                tracing::info!(leader = inner.me.id, %rejection, "placement rejected");
             }
         }
     }

@@ -52,26 +52,40 @@ pub(super) fn acceptor(
 ) -> Result<(TlsAcceptor, [u8; 32]), Error> {
     let parse =
         |pem: &str| CertificateDer::from_pem_slice(pem.as_bytes()).map_err(LinkError::certificate);
-    let (root, own) = (parse(authorities)?, parse(&issued.certificate)?);
+    let root = parse(authorities)?;
+    let leaf = parse(&issued.certificate)?;
     let key = PrivateKeyDer::from_pem_slice(issued.key.as_bytes())
         .map_err(|e| LinkError::Key(e.to_string()))?;
     let pin = sha256(&root);
-    let name = ServerName::try_from(INVITER_NAME).map_err(LinkError::certificate)?;
-    let verifier = PinnedVerifier { pin, provider: provider() };
-    let now = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
-    let now = UnixTime::since_unix_epoch(now);
-    // Fail here if the client would reject this chain.
-    verifier.verify_server_cert(&own, std::slice::from_ref(&root), &name, &[], now).map_err(
-        |e| LinkError::Certificate(format!("CA key does not match the CA certificate: {e}")),
-    )?;
+    check_chain(&leaf, &root, now)?;
+
     let mut config = ServerConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&rustls::version::TLS13])?
         .with_no_client_auth()
-        .with_single_cert(vec![own, root], key)?;
+        .with_single_cert(vec![leaf, root], key)?;
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.session_storage = Arc::new(NoServerSessionStorage {});
     config.send_tls13_tickets = 0;
     Ok((TlsAcceptor::from(Arc::new(config)), pin))
+}
+
+/// Fails if a client that pins `root` would reject the chain, so that the inviter fails first.
+fn check_chain(
+    leaf: &CertificateDer<'_>,
+    root: &CertificateDer<'_>,
+    now: SystemTime,
+) -> Result<(), LinkError> {
+    let name = ServerName::try_from(INVITER_NAME).map_err(LinkError::certificate)?;
+    let verifier = PinnedVerifier { pin: sha256(root), provider: provider() };
+    let since_epoch = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
+    let now = UnixTime::since_unix_epoch(since_epoch);
+
+    match verifier.verify_server_cert(leaf, std::slice::from_ref(root), &name, &[], now) {
+        Ok(_) => Ok(()),
+        Err(error) => Err(LinkError::Certificate(format!(
+            "CA key does not match the CA certificate: {error}"
+        ))),
+    }
 }
 
 /// Creates a client that trusts the authority with this hash.
@@ -84,6 +98,7 @@ pub(super) fn client(pin: [u8; 32]) -> Result<(TlsConnector, ServerName<'static>
         .with_no_client_auth();
     config.alpn_protocols = vec![ALPN.to_vec()];
     config.resumption = Resumption::disabled();
+
     let name = ServerName::try_from(INVITER_NAME).map_err(LinkError::certificate)?;
     Ok((TlsConnector::from(Arc::new(config)), name))
 }
@@ -114,6 +129,7 @@ impl ServerCertVerifier for PinnedVerifier {
         let pinned = pinned.ok_or(CertificateError::UnknownIssuer)?;
         let mut roots = RootCertStore::empty();
         roots.add(pinned.clone().into_owned())?;
+
         let provider = Arc::clone(&self.provider);
         WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider)
             .build()

@@ -54,6 +54,7 @@ impl fmt::Display for JoinToken {
         bytes.extend(self.pin);
         bytes.extend(self.secret.0);
         bytes.extend(self.address.as_bytes());
+
         let checksum = sha256(&bytes);
         bytes.extend(&checksum[..CHECKSUM_BYTES]);
         f.write_str(&encode(&bytes))
@@ -69,6 +70,7 @@ impl FromStr for JoinToken {
         if found != VERSION {
             return Err(Error::Version(found));
         }
+
         let length = bytes.len().checked_sub(CHECKSUM_BYTES).ok_or(Error::Garbled)?;
         let (body, checksum) = bytes.split_at(length);
         if !(HEADER_BYTES + 1..=HEADER_BYTES + MAX_ADDRESS_BYTES).contains(&length)
@@ -76,11 +78,12 @@ impl FromStr for JoinToken {
         {
             return Err(Error::Garbled);
         }
-        let (mut expires, mut pin, mut secret) = ([0; 8], [0; 32], [0; 16]);
-        expires.copy_from_slice(&body[1..9]);
-        pin.copy_from_slice(&body[9..41]);
-        secret.copy_from_slice(&body[41..HEADER_BYTES]);
-        let address = std::str::from_utf8(&body[HEADER_BYTES..]).map_err(|_| Error::Garbled)?;
+
+        let fields = &body[1..];
+        let (&expires, fields) = fields.split_first_chunk().ok_or(Error::Garbled)?;
+        let (&pin, fields) = fields.split_first_chunk().ok_or(Error::Garbled)?;
+        let (&secret, address) = fields.split_first_chunk().ok_or(Error::Garbled)?;
+        let address = std::str::from_utf8(address).map_err(|_| Error::Garbled)?;
         Ok(Self {
             address: address.to_owned(),
             expires: u64::from_le_bytes(expires),
@@ -95,11 +98,13 @@ const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwx
 
 fn encode(bytes: &[u8]) -> String {
     let mut text = String::new();
-    for three in bytes.chunks(3) {
-        let value = three.iter().fold(0u32, |all, b| all << 8 | u32::from(*b));
-        let value = value << (8 * (3 - three.len()));
-        for place in 0..=three.len() {
-            text.push(char::from(ALPHABET[(value >> (18 - 6 * place) & 63) as usize]));
+    for chunk in bytes.chunks(3) {
+        // Each group of 24 bits becomes four characters. A shorter one is padded with zeros.
+        let bits = chunk.iter().fold(0u32, |bits, byte| bits << 8 | u32::from(*byte));
+        let group = bits << (8 * (3 - chunk.len()));
+        for place in 0..=chunk.len() {
+            let sextet = (group >> (18 - 6 * place)) & 0x3f;
+            text.push(char::from(ALPHABET[sextet as usize]));
         }
     }
     text
@@ -107,15 +112,17 @@ fn encode(bytes: &[u8]) -> String {
 
 fn decode(text: &str) -> Option<Vec<u8>> {
     let mut bytes = Vec::new();
-    for four in text.as_bytes().chunks(4) {
-        let mut value = 0u32;
-        for letter in four {
-            value = value << 6 | ALPHABET.iter().position(|l| l == letter)? as u32;
+    for chunk in text.as_bytes().chunks(4) {
+        let mut group = 0u32;
+        for letter in chunk {
+            let sextet = ALPHABET.iter().position(|known| known == letter)?;
+            group = group << 6 | sextet as u32;
         }
-        value <<= 6 * (4 - four.len());
+        group <<= 6 * (4 - chunk.len());
+
         // A single character encodes less than a byte.
-        let count = four.len().checked_sub(2)? + 1;
-        bytes.extend_from_slice(&value.to_be_bytes()[1..=count]);
+        let count = chunk.len().checked_sub(2)? + 1;
+        bytes.extend_from_slice(&group.to_be_bytes()[1..=count]);
     }
     Some(bytes)
 }
