@@ -98,6 +98,7 @@ impl<M: Send + 'static> Context<M> {
     }
 }
 
+/// Runs a task under the actor's gate, and stops the actor if the task panics.
 async fn supervise_task(mut task: BoxFuture<'static, ()>, gate: Gate, actor: ActorCell) {
     let guarded = poll_fn(|cx| {
         catch_unwind(AssertUnwindSafe(|| task.as_mut().poll(cx))).unwrap_or_else(|panic| {
@@ -118,6 +119,12 @@ pub(crate) struct BehaviorArgs<B: Behavior> {
     observed: Observed<B::Status>,
 }
 
+pub(crate) struct BehaviorState<B: Behavior> {
+    behavior: B,
+    cx: Context<B::Message>,
+    observed: Observed<B::Status>,
+}
+
 impl<B: Behavior> BehaviorActor<B> {
     pub(crate) fn new(
         behavior: B,
@@ -126,14 +133,16 @@ impl<B: Behavior> BehaviorActor<B> {
     ) -> (Self, BehaviorArgs<B>) {
         let observed = Observed::new(child.context.clock.clone(), behavior.status());
         child.context.directory.attach(&child.path, observed.clone());
-        let (inbox, child) = (inbox.clone(), child.clone());
-        (Self(PhantomData), BehaviorArgs { behavior, inbox, child, observed })
+
+        let arguments =
+            BehaviorArgs { behavior, inbox: inbox.clone(), child: child.clone(), observed };
+        (Self(PhantomData), arguments)
     }
 }
 
 impl<B: Behavior> Actor for BehaviorActor<B> {
     type Msg = Envelope<B::Message>;
-    type State = (B, Context<B::Message>, Observed<B::Status>);
+    type State = BehaviorState<B>;
     type Arguments = BehaviorArgs<B>;
 
     async fn pre_start(
@@ -141,27 +150,29 @@ impl<B: Behavior> Actor for BehaviorActor<B> {
         myself: ActorRef<Self::Msg>,
         BehaviorArgs { mut behavior, inbox, child, observed }: BehaviorArgs<B>,
     ) -> Result<Self::State, ractor::ActorProcessingErr> {
-        let (cell, gate) = (myself.get_cell(), child.context.directory.gate(&child.path));
+        let cell = myself.get_cell();
+        let gate = child.context.directory.gate(&child.path);
         inbox.connect(myself);
+
         let mut cx = Context { inbox, cell, child, gate, tasks: JoinSet::new(), timer: None };
         behavior.start(&mut cx);
-        Ok((behavior, cx, observed))
+        Ok(BehaviorState { behavior, cx, observed })
     }
 
     async fn handle(
         &self,
         _: ActorRef<Self::Msg>,
         envelope: Self::Msg,
-        (behavior, cx, observed): &mut Self::State,
+        state: &mut Self::State,
     ) -> Handled {
         let (message, _guard) = envelope.open();
-        behavior.handle(message, cx).await?;
-        observed.publish(behavior.status());
+        state.behavior.handle(message, &mut state.cx).await?;
+        state.observed.publish(state.behavior.status());
         Ok(())
     }
 
-    async fn post_stop(&self, _: ActorRef<Self::Msg>, (_, cx, _): &mut Self::State) -> Handled {
-        cx.tasks.shutdown().await;
+    async fn post_stop(&self, _: ActorRef<Self::Msg>, state: &mut Self::State) -> Handled {
+        state.cx.tasks.shutdown().await;
         Ok(())
     }
 }

@@ -18,7 +18,8 @@ impl Gate {
 
     /// Runs `work`, but does not poll it during a suspension. It keeps any lock that it holds.
     pub async fn run<T>(&self, work: impl Future<Output = T>) -> T {
-        let (mut work, mut changes) = (pin!(work), self.0.subscribe());
+        let mut work = pin!(work);
+        let mut changes = self.0.subscribe();
         loop {
             let is_suspended = *changes.borrow_and_update();
             tokio::select! {

@@ -30,6 +30,24 @@ struct Counter {
     last_log: Option<Instant>,
 }
 
+impl Counter {
+    fn warning(&self, kind: Loss) -> Option<String> {
+        let age = self.last_loss?.elapsed();
+        if age >= WARNING_DURATION {
+            return None;
+        }
+
+        Some(format!(
+            "{description}: {total} since start, last {minutes} min ago ({name}); {advice}",
+            description = kind.description(),
+            total = self.total,
+            minutes = age.as_secs() / 60,
+            name = kind.name(),
+            advice = kind.advice()
+        ))
+    }
+}
+
 impl Losses {
     /// Adds `count` losses of a kind. A count of zero costs nothing.
     pub fn record(&self, kind: Loss, count: u64) {
@@ -48,11 +66,15 @@ impl Losses {
     fn update(&self, kind: Loss, new_total: impl FnOnce(u64) -> u64) {
         let mut counters = lock(&self.0);
         let counter = counters.entry(kind).or_default();
-        let (total, now) = (new_total(counter.total), Instant::now());
+        let total = new_total(counter.total);
         if total <= counter.total {
             return;
         }
-        (counter.total, counter.last_loss) = (total, Some(now));
+
+        let now = Instant::now();
+        counter.total = total;
+        counter.last_loss = Some(now);
+
         if counter.last_log.is_none_or(|at| now - at >= LOG_INTERVAL) {
             counter.last_log = Some(now);
             drop(counters);
@@ -73,18 +95,7 @@ impl Losses {
 
     /// Returns a warning for each kind that occurred within [`WARNING_DURATION`].
     pub fn warnings(&self) -> Vec<String> {
-        let warning = |(kind, counter): (&Loss, &Counter)| {
-            let age = counter.last_loss?.elapsed();
-            (age < WARNING_DURATION).then(|| {
-                let (description, total, minutes) =
-                    (kind.description(), counter.total, age.as_secs() / 60);
-                let (name, advice) = (kind.name(), kind.advice());
-                format!(
-                    "{description}: {total} since start, last {minutes} min ago ({name}); {advice}"
-                )
-            })
-        };
-        lock(&self.0).iter().filter_map(warning).collect()
+        lock(&self.0).iter().filter_map(|(kind, counter)| counter.warning(*kind)).collect()
     }
 }
 

@@ -181,8 +181,11 @@ pub struct Inbox<M> {
 
 impl<M> Clone for Inbox<M> {
     fn clone(&self) -> Self {
-        let (target, counters) = (Arc::clone(&self.target), Arc::clone(&self.counters));
-        Self { target, counters, held: Arc::clone(&self.held) }
+        Self {
+            target: Arc::clone(&self.target),
+            counters: Arc::clone(&self.counters),
+            held: Arc::clone(&self.held),
+        }
     }
 }
 
@@ -220,6 +223,7 @@ impl<M: Send + 'static> Inbox<M> {
     pub fn tick(&self, period: Duration, make: impl Fn() -> M + Send + 'static) {
         let Some(actor) = self.target.borrow().clone() else { return };
         let ticks = self.credited(1);
+
         tokio::spawn(async move {
             let mut timer = tokio::time::interval(period);
             timer.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
@@ -263,23 +267,28 @@ impl<M: Send + 'static> Inbox<M> {
     /// Returns a function that suspends delivery, or resumes it with the buffered messages first.
     pub(crate) fn suspender(&self) -> impl Fn(bool) + Send + Sync + use<M> {
         let inbox = self.clone();
-        move |suspend| {
-            // Holding the lock orders concurrent sends after the buffered messages.
-            let mut held = lock(&inbox.held);
-            let buffered = held.take();
-            if suspend {
-                *held = Some(buffered.unwrap_or_default());
-                return;
+        move |suspend| if suspend { inbox.suspend() } else { inbox.resume() }
+    }
+
+    fn suspend(&self) {
+        lock(&self.held).get_or_insert_default();
+    }
+
+    fn resume(&self) {
+        // Holding the lock orders concurrent sends after the buffered messages.
+        let mut held = lock(&self.held);
+        let target = self.target.borrow();
+        for envelope in held.take().unwrap_or_default() {
+            // The guard of an undeliverable message counts it as lost.
+            if let Some(actor) = target.as_ref() {
+                let _ = actor.send_message(envelope);
             }
-            let target = inbox.target.borrow();
-            for envelope in buffered.into_iter().flatten() {
-                // The guard of an undeliverable message counts it as lost.
-                let _ = target.as_ref().map(|actor| actor.send_message(envelope));
-            }
-            drop((target, held));
-            // Wake the senders that found the buffer full.
-            inbox.target.send_modify(|_| ());
         }
+        drop(target);
+        drop(held);
+
+        // Wake the senders that found the buffer full.
+        self.target.send_modify(|_| ());
     }
 
     /// Sends to the current incarnation. Returns the message and the credit if there is none or the
@@ -295,6 +304,7 @@ impl<M: Send + 'static> Inbox<M> {
         if held.as_ref().is_some_and(|held| held.len() >= MAX_SUSPENDED_MESSAGES) {
             return Err((message, credit));
         }
+
         let guard = self.counters.enqueue(credit.map(credited::Permit::mark_sent));
         let envelope = Envelope { message, guard, sent_at: Instant::now() };
         if let Some(held) = &mut *held {
@@ -302,6 +312,7 @@ impl<M: Send + 'static> Inbox<M> {
             held.push(envelope);
             return Ok(());
         }
+
         match actor.send_message(envelope) {
             Ok(()) => {
                 self.counters.sent.fetch_add(1, Relaxed);

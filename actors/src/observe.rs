@@ -27,8 +27,14 @@ pub const MAX_DIRECTORY_PATHS: usize = 65_536;
 /// A cell that holds the last value an actor published.
 #[derive(Debug)]
 pub struct Observed<T> {
-    cell: Arc<RwLock<(Duration, Arc<T>)>>,
+    cell: Arc<RwLock<Published<T>>>,
     clock: Arc<dyn Clock>,
+}
+
+#[derive(Debug)]
+struct Published<T> {
+    at: Duration,
+    value: Arc<T>,
 }
 
 impl<T> Clone for Observed<T> {
@@ -39,18 +45,18 @@ impl<T> Clone for Observed<T> {
 
 impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
     pub fn new(clock: Arc<dyn Clock>, value: T) -> Self {
-        let now = clock.now();
-        Self { cell: Arc::new(RwLock::new((now, Arc::new(value)))), clock }
+        let first = Published { at: clock.now(), value: Arc::new(value) };
+        Self { cell: Arc::new(RwLock::new(first)), clock }
     }
 
     pub fn publish(&self, value: T) {
-        let fresh = (self.clock.now(), Arc::new(value));
+        let fresh = Published { at: self.clock.now(), value: Arc::new(value) };
         *self.cell.write().unwrap_or_else(PoisonError::into_inner) = fresh;
     }
 
     /// Returns the last value and its age.
     pub fn read(&self) -> (Arc<T>, Duration) {
-        let (at, value) = &*self.cell.read().unwrap_or_else(PoisonError::into_inner);
+        let Published { at, value } = &*self.cell.read().unwrap_or_else(PoisonError::into_inner);
         (Arc::clone(value), self.clock.now().saturating_sub(*at))
     }
 }
@@ -94,7 +100,8 @@ pub struct Observation {
 }
 
 impl Observation {
-    fn with(self, summary: Option<&dyn ErasedObserved>) -> Self {
+    /// Adds the keys of a supervisor's summary to the value.
+    fn with_summary(self, summary: Option<&dyn ErasedObserved>) -> Self {
         #[derive(Serialize)]
         struct Merged {
             #[serde(flatten, serialize_with = "serialize_erased")]
@@ -165,14 +172,45 @@ struct Entry {
 }
 
 impl Entry {
+    const fn new(position: usize, supervisor: bool, gate: Gate) -> Self {
+        Self {
+            position,
+            supervisor,
+            status: LifecycleStatus::Starting,
+            starts: 0,
+            failures: VecDeque::new(),
+            cell: None,
+            observed: None,
+            summary: None,
+            mailbox: None,
+            suspender: None,
+            gate,
+            is_stopped: false,
+        }
+    }
+
     /// Returns the registered status, adjusted for a stop, exit or suspension since then.
     fn status(&self) -> LifecycleStatus {
-        let running = self.cell.as_ref().is_some_and(|c| c.get_status() <= ActorStatus::Upgrading);
+        let running =
+            self.cell.as_ref().is_some_and(|cell| cell.get_status() <= ActorStatus::Upgrading);
         match self.status {
             _ if self.is_stopped && !running => LifecycleStatus::Stopped,
             LifecycleStatus::Up if !running => LifecycleStatus::Restarting,
             LifecycleStatus::Up if self.gate.is_suspended() => LifecycleStatus::Suspended,
             ref registered => registered.clone(),
+        }
+    }
+
+    fn listing(&self, path: &str) -> ActorListing {
+        let summary = self.summary.as_deref();
+        ActorListing {
+            path: path.to_owned(),
+            supervisor: self.supervisor,
+            status: self.status(),
+            restarts: self.starts.saturating_sub(1),
+            failures: self.failures.iter().cloned().collect(),
+            mailbox: self.mailbox.as_ref().map(|read| read()),
+            observation: self.observed.as_ref().map(|state| state.observe().with_summary(summary)),
         }
     }
 }
@@ -204,49 +242,41 @@ impl Directory {
     }
 
     fn update(&self, path: &str, change: impl FnOnce(&mut Entry)) {
-        self.lock().get_mut(path).map(change);
+        if let Some(entry) = self.lock().get_mut(path) {
+            change(entry);
+        }
     }
 
     /// Registers an actor that is not up yet. An existing entry retains its history.
     pub(crate) fn declare(&self, path: &str, position: usize, supervisor: bool) {
         let mut entries = self.lock();
         if let Some(entry) = entries.get_mut(path) {
-            (entry.position, entry.supervisor) = (position, supervisor);
+            entry.position = position;
+            entry.supervisor = supervisor;
             entry.status = if entry.starts == 0 {
                 LifecycleStatus::Starting
             } else {
                 LifecycleStatus::Restarting
             };
-        } else if entries.len() < MAX_DIRECTORY_PATHS {
-            // A child that joins a suspended supervisor is suspended with it.
-            let parent = path.rsplit_once('/').and_then(|(parent, _)| entries.get(parent));
-            let gate = Gate::default();
-            gate.set_suspended(parent.is_some_and(|parent| parent.gate.is_suspended()));
-            entries.insert(
-                path.to_owned(),
-                Entry {
-                    position,
-                    supervisor,
-                    status: LifecycleStatus::Starting,
-                    starts: 0,
-                    failures: VecDeque::new(),
-                    cell: None,
-                    observed: None,
-                    summary: None,
-                    mailbox: None,
-                    suspender: None,
-                    gate,
-                    is_stopped: false,
-                },
-            );
-        } else {
-            tracing::error!(path, "actor directory is full; not listing this actor");
+            return;
         }
+
+        if entries.len() >= MAX_DIRECTORY_PATHS {
+            tracing::error!(path, "actor directory is full; not listing this actor");
+            return;
+        }
+
+        // A child that joins a suspended supervisor is suspended with it.
+        let parent = path.rsplit_once('/').and_then(|(parent, _)| entries.get(parent));
+        let gate = Gate::default();
+        gate.set_suspended(parent.is_some_and(|parent| parent.gate.is_suspended()));
+        entries.insert(path.to_owned(), Entry::new(position, supervisor, gate));
     }
 
     pub(crate) fn mark_up(&self, path: &str, cell: ActorCell) {
         self.update(path, |entry| {
-            (entry.status, entry.cell) = (LifecycleStatus::Up, Some(cell));
+            entry.status = LifecycleStatus::Up;
+            entry.cell = Some(cell);
             entry.starts += 1;
         });
     }
@@ -257,10 +287,11 @@ impl Directory {
         if let Some(entry) = entries.get_mut(path) {
             entry.status = status;
         }
+
         let prefix = format!("{path}/");
-        for (_, entry) in
-            entries.range_mut(prefix.clone()..).take_while(|e| e.0.starts_with(&prefix))
-        {
+        let descendants =
+            entries.range_mut(prefix.clone()..).take_while(|(other, _)| other.starts_with(&prefix));
+        for (_, entry) in descendants {
             if entry.status != LifecycleStatus::Finished {
                 entry.status = LifecycleStatus::Down;
             }
@@ -278,15 +309,15 @@ impl Directory {
 
     /// Removes an actor and all its descendants permanently.
     pub(crate) fn remove(&self, path: &str) {
-        let prefix = format!("{path}/");
-        self.lock().retain(|p, _| p != path && !p.starts_with(&prefix));
+        self.lock().retain(|other, _| !is_in_subtree(other, path));
     }
 
     /// Removes the children of `path`, with their descendants, unless `keep` accepts their name.
     pub(crate) fn retain_children(&self, path: &str, keep: impl Fn(&str) -> bool) {
         let prefix = format!("{path}/");
         self.lock().retain(|other, _| {
-            other.strip_prefix(&prefix).and_then(|rest| rest.split('/').next()).is_none_or(&keep)
+            let child = other.strip_prefix(&prefix).and_then(|rest| rest.split('/').next());
+            child.is_none_or(&keep)
         });
     }
 
@@ -308,11 +339,12 @@ impl Directory {
 
     /// Returns the actors at or below `path` that have not stopped.
     pub(crate) fn live_actors(&self, path: &str) -> Vec<ActorCell> {
-        let prefix = format!("{path}/");
-        let entries = self.lock();
-        let cells = entries.iter().filter(|(p, _)| *p == path || p.starts_with(&prefix));
-        let cells = cells.filter_map(|(_, entry)| entry.cell.clone());
-        cells.filter(|cell| cell.get_status() != ActorStatus::Stopped).collect()
+        self.lock()
+            .iter()
+            .filter(|(other, _)| is_in_subtree(other, path))
+            .filter_map(|(_, entry)| entry.cell.clone())
+            .filter(|cell| cell.get_status() != ActorStatus::Stopped)
+            .collect()
     }
 
     /// Attaches an actor's observation to its path, replacing that of an earlier incarnation.
@@ -365,12 +397,12 @@ impl Directory {
     /// Suspends or resumes an actor and its descendants: their messages are buffered, and their
     /// background work pauses. Returns `false` if the actor is unknown.
     pub fn set_suspended(&self, path: &str, is_suspended: bool) -> bool {
-        let prefix = format!("{path}/");
         let affected: Vec<_> = {
             let entries = self.lock();
-            let affected = entries.iter().filter(|(p, _)| *p == path || p.starts_with(&prefix));
+            let affected = entries.iter().filter(|(other, _)| is_in_subtree(other, path));
             affected.map(|(_, entry)| (entry.gate.clone(), entry.suspender.clone())).collect()
         };
+
         // Outside the lock, which the delivery of released messages may need.
         for (gate, suspender) in &affected {
             if let Some(suspender) = suspender {
@@ -383,11 +415,17 @@ impl Directory {
 
     /// Kills an actor and holds its restart, or allows it again. Returns `false` if it is unknown.
     pub fn set_stopped(&self, path: &str, is_stopped: bool) -> bool {
-        let cell = self.lock().get_mut(path).map(|entry| {
+        let cell = {
+            let mut entries = self.lock();
+            let Some(entry) = entries.get_mut(path) else { return false };
             entry.is_stopped = is_stopped;
-            entry.cell.clone().filter(|_| is_stopped)
-        });
-        cell.map(|cell| cell.iter().for_each(ActorCell::kill)).is_some()
+            entry.cell.clone()
+        };
+
+        if is_stopped && let Some(cell) = cell {
+            cell.kill();
+        }
+        true
     }
 
     pub(crate) fn is_stopped(&self, path: &str) -> bool {
@@ -414,49 +452,50 @@ impl Directory {
     /// Lists all actors in pre-order, with siblings in declaration order.
     pub fn list(&self) -> Vec<ActorListing> {
         let entries = self.lock();
-        let listing = |(path, entry): (&String, &Entry)| ActorListing {
-            path: path.clone(),
-            supervisor: entry.supervisor,
-            status: entry.status(),
-            restarts: entry.starts.saturating_sub(1),
-            failures: entry.failures.iter().cloned().collect(),
-            mailbox: entry.mailbox.as_ref().map(|read| read()),
-            observation: entry
-                .observed
-                .as_ref()
-                .map(|state| state.observe().with(entry.summary.as_deref())),
-        };
-        let position = |listing: &ActorListing| {
-            let path = &listing.path;
-            let ancestors = path.match_indices('/').map(|(end, _)| &path[..end]);
-            let all = ancestors.chain([path.as_str()]).filter_map(|path| entries.get(path));
-            all.map(|entry| entry.position).collect::<Vec<_>>()
-        };
-        let mut all: Vec<ActorListing> = entries.iter().map(listing).collect();
-        all.sort_by_cached_key(position);
-        all
+        let mut listings: Vec<ActorListing> =
+            entries.iter().map(|(path, entry)| entry.listing(path)).collect();
+        listings.sort_by_cached_key(|listing| positions_from_root(&entries, &listing.path));
+        listings
     }
 
     /// Returns the live tree under `root`, with siblings in declaration order.
     pub fn tree(&self, root: &str) -> Option<LiveTree> {
-        fn node(entries: &BTreeMap<String, Entry>, path: &str) -> Option<LiveTree> {
-            let entry = entries.get(path)?;
-            let prefix = format!("{path}/");
-            let mut children: Vec<(usize, &String)> = entries
-                .range(prefix.clone()..)
-                .take_while(|(p, _)| p.starts_with(&prefix))
-                .filter(|(p, _)| !p[prefix.len()..].contains('/'))
-                .map(|(p, entry)| (entry.position, p))
-                .collect();
-            children.sort_unstable();
-            Some(LiveTree {
-                name: path.rsplit('/').next().unwrap_or(path).to_owned(),
-                supervisor: entry.supervisor,
-                status: entry.status(),
-                restarts: entry.starts.saturating_sub(1),
-                children: children.into_iter().filter_map(|(_, p)| node(entries, p)).collect(),
-            })
-        }
-        node(&self.lock(), root)
+        live_tree(&self.lock(), root)
     }
+}
+
+/// Returns whether `path` is `root` or one of its descendants.
+fn is_in_subtree(path: &str, root: &str) -> bool {
+    path.strip_prefix(root).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+/// Returns the position among its siblings of each ancestor of `path`, and then its own.
+fn positions_from_root(entries: &BTreeMap<String, Entry>, path: &str) -> Vec<usize> {
+    let ancestors = path.match_indices('/').map(|(end, _)| &path[..end]);
+    ancestors
+        .chain([path])
+        .filter_map(|path| entries.get(path))
+        .map(|entry| entry.position)
+        .collect()
+}
+
+fn live_tree(entries: &BTreeMap<String, Entry>, path: &str) -> Option<LiveTree> {
+    let entry = entries.get(path)?;
+
+    let prefix = format!("{path}/");
+    let mut children: Vec<(usize, &String)> = entries
+        .range(prefix.clone()..)
+        .take_while(|(other, _)| other.starts_with(&prefix))
+        .filter(|(descendant, _)| !descendant[prefix.len()..].contains('/'))
+        .map(|(child, entry)| (entry.position, child))
+        .collect();
+    children.sort_unstable();
+
+    Some(LiveTree {
+        name: path.rsplit('/').next().unwrap_or(path).to_owned(),
+        supervisor: entry.supervisor,
+        status: entry.status(),
+        restarts: entry.starts.saturating_sub(1),
+        children: children.into_iter().filter_map(|(_, child)| live_tree(entries, child)).collect(),
+    })
 }

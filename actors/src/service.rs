@@ -56,7 +56,7 @@ impl Service {
             let factory = Arc::clone(&factory);
             let start: crate::supervise::ChildFactory = Box::new(move |child| {
                 child.context.directory.attach_mailbox(&child.path, MailboxMetrics::default);
-                let service = ServiceActor(Arc::clone(&factory), child.clone());
+                let service = ServiceActor { factory: Arc::clone(&factory), child: child.clone() };
                 Box::pin(async move {
                     let (actor, _) = child.supervisor.spawn_linked(None, service, ()).await?;
                     Ok(actor.get_cell())
@@ -73,11 +73,15 @@ impl Service {
         inbox: &Inbox<B::Message>,
         make: impl Fn(&ChildContext) -> B + Send + Sync + 'static,
     ) -> Self {
-        let (inbox, make) = (inbox.clone(), Arc::new(make));
+        let inbox = inbox.clone();
+        let make = Arc::new(make);
+
         Self::from_fn(name, move |name| {
-            let (own, make) = (inbox.clone(), Arc::clone(&make));
-            Child::worker(name, &inbox, move |child| BehaviorActor::new(make(child), &own, child))
-                .drain_timeout(Duration::ZERO)
+            let own_inbox = inbox.clone();
+            let make = Arc::clone(&make);
+            let build =
+                move |child: &ChildContext| BehaviorActor::new(make(child), &own_inbox, child);
+            Child::worker(name, &inbox, build).drain_timeout(Duration::ZERO)
         })
     }
 
@@ -106,7 +110,8 @@ impl Service {
     /// Adds a hook that attaches observations to the directory on each start.
     #[must_use]
     pub fn with_observer(self, attach: impl Fn(&ChildContext) + Send + Sync + 'static) -> Self {
-        let (child, attach) = (self.child, Arc::new(attach));
+        let child = self.child;
+        let attach = Arc::new(attach);
         Self::from_fn(self.name, move |name| {
             let attach = Arc::clone(&attach);
             child(name).on_start(move |context| attach(context))
@@ -146,12 +151,16 @@ pub fn observe_queue<T: Send + 'static>(
 ) -> impl Fn(&ChildContext) + Send + Sync + use<T> {
     // Hold a weak sender, because the loop may end when the last strong one is dropped.
     let queue = queue.downgrade();
-    let waiting = move || queue.upgrade().map_or(0, |q| q.max_capacity() - q.capacity());
+    let waiting =
+        move || queue.upgrade().map_or(0, |queue| queue.max_capacity() - queue.capacity());
     observe_work(move || MailboxMetrics { depth: waiting(), ..MailboxMetrics::default() })
 }
 
 /// One incarnation of a loop.
-struct ServiceActor(LoopFactory, ChildContext);
+struct ServiceActor {
+    factory: LoopFactory,
+    child: ChildContext,
+}
 
 /// The uninhabited message type of a loop.
 enum NoMessage {}
@@ -173,8 +182,8 @@ impl Actor for ServiceActor {
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
         // Here the loop's panic is the actor's, and a kill cancels it at any await point.
-        let Self(factory, child) = self;
-        child.context.directory.gate(&child.path).run(factory(child)).await?;
+        let gate = self.child.context.directory.gate(&self.child.path);
+        gate.run((self.factory)(&self.child)).await?;
         Err("service exited unexpectedly".into())
     }
 }

@@ -19,7 +19,7 @@ use crate::ports::Clock;
 use flow::supervision::{ExitReason, SupervisorPolicy};
 use flow::tree::LifecycleStatus;
 use ractor::concurrency::JoinHandle;
-use ractor::{Actor, ActorCell, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
+use ractor::{Actor, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
 use state::SupervisorState;
 use std::sync::Arc;
 use std::time::Duration;
@@ -102,6 +102,7 @@ pub async fn spawn_root(
     context.directory.declare(name, 0, true);
     let directory = context.directory.clone();
     let arguments = SupervisorArgs { path: name.to_owned(), policy, children, context };
+
     let (actor, handle) = Actor::spawn(None, Supervisor, arguments).await?;
     directory.mark_up(name, actor.get_cell());
     Ok((actor, handle))
@@ -117,7 +118,9 @@ pub async fn shut_down(directory: &Directory, name: &str, timeout: Duration) {
 
     // Supervisors come before their children, so none of them sees a child fail.
     let remaining = directory.live_actors(name);
-    remaining.iter().for_each(ActorCell::kill);
+    for actor in &remaining {
+        actor.kill();
+    }
     for actor in remaining {
         let _timed_out = actor.wait(Some(KILL_TIMEOUT)).await;
     }
@@ -150,14 +153,15 @@ impl Actor for Supervisor {
             SupervisorMessage::RestartDue { ticket } => state.restart_due(ticket).await,
             SupervisorMessage::Add(child, reply) => {
                 let (response, outcome) = state.add(child).await;
-                drop(reply.send(response));
+                let _ = reply.send(response);
                 outcome
             }
             SupervisorMessage::Remove(name, reply) => {
-                drop(reply.send(state.remove(&name).await));
+                let _ = reply.send(state.remove(&name).await);
                 Ok(())
             }
         };
+
         conclude(state, outcome).await
     }
 
@@ -176,18 +180,11 @@ impl Actor for Supervisor {
                 (cell, ExitReason::Failed(error.to_string()))
             }
             SupervisionEvent::ActorTerminated(cell, _, reason) => {
-                let exit = match reason.as_deref() {
-                    Some("killed") => ExitReason::Killed,
-                    Some("actor_task_cancelled") => ExitReason::Cancelled,
-                    Some(text) if text.starts_with(TASK_PANICKED) => {
-                        ExitReason::Failed(text.into())
-                    }
-                    _ => ExitReason::Normal,
-                };
-                (cell, exit)
+                (cell, exit_reason(reason.as_deref()))
             }
             _ => return Ok(()),
         };
+
         let outcome = state.on_actor_stopped(&cell, reason).await;
         conclude(state, outcome).await
     }
@@ -203,6 +200,16 @@ impl Actor for Supervisor {
     }
 }
 
+/// Interprets the reason for a termination, which ractor reports only as text.
+fn exit_reason(reason: Option<&str>) -> ExitReason {
+    match reason {
+        Some("killed") => ExitReason::Killed,
+        Some("actor_task_cancelled") => ExitReason::Cancelled,
+        Some(text) if text.starts_with(TASK_PANICKED) => ExitReason::Failed(text.into()),
+        _ => ExitReason::Normal,
+    }
+}
+
 /// Publishes the status. On escalation, also stops all children and fails with the reason.
 async fn conclude(
     state: &mut SupervisorState,
@@ -212,9 +219,11 @@ async fn conclude(
         state.publish();
         return Ok(());
     };
+
     tracing::error!(path = state.path(), reason, "supervisor escalated a failure");
     state.stop_all().await;
     state.publish();
+
     let directory = state.directory();
     directory.mark_down(state.path(), LifecycleStatus::Down);
     if state.is_root() {

@@ -75,8 +75,8 @@ pub struct WorkerStatus {
 /// The function that runs jobs. It is recreated for every thread and after every panic.
 pub type Scorer<Req, Resp> = Box<dyn FnMut(Req) -> Resp + Send>;
 
-type Factory<Req, Resp> = Arc<dyn Fn() -> Scorer<Req, Resp> + Send + Sync>;
-type Deliver<Resp> = Arc<dyn Fn(JobOutcome<Resp>) + Send + Sync>;
+pub(crate) type Factory<Req, Resp> = Arc<dyn Fn() -> Scorer<Req, Resp> + Send + Sync>;
+pub(crate) type Deliver<Resp> = Arc<dyn Fn(JobOutcome<Resp>) + Send + Sync>;
 
 pub struct WorkerConfig<Req, Resp> {
     pub name: String,
@@ -158,6 +158,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
     ) -> Result<(), SubmitError<Req>> {
         let mut scorer = lock(scorer);
         let Some(score) = scorer.as_mut() else { return Err(SubmitError::Dead(job)) };
+
         let outcome = run(score, job);
         if matches!(outcome, JobOutcome::Panicked(_)) {
             *scorer = new_scorer(&self.config.factory);
@@ -171,6 +172,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         let (jobs, queue) = sync_channel((*capacity).max(1));
         let lifecycle = Mutex::new(Lifecycle::Attached);
         let shared = Arc::new(SharedState { busy_since: AtomicU64::new(0), lifecycle });
+
         let thread = WorkerThread {
             shared: Arc::clone(&shared),
             factory: Arc::clone(factory),
@@ -178,6 +180,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
             clock: Arc::clone(clock),
             abandoned: Arc::clone(abandoned),
         };
+
         let builder = std::thread::Builder::new().name(name.clone());
         builder.spawn(move || thread.run(&queue))?;
         self.running = Some(ThreadHandle { jobs, shared });
@@ -222,6 +225,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
             }
             return scorer.is_some();
         }
+
         if self.running.as_ref().is_some_and(ThreadHandle::has_ended) {
             self.running = None;
             self.generation += 1;
@@ -229,6 +233,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         if self.running.is_some() {
             return true;
         }
+
         if self.config.abandoned.alive() >= MAX_ABANDONED_THREADS {
             self.config.abandoned.refused.fetch_add(1, SeqCst);
             return false;
@@ -241,8 +246,12 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
             Mode::Thread => self.running.as_ref().is_some_and(|thread| !thread.has_ended()),
             Mode::Inline(scorer) => lock(scorer).is_some(),
         };
-        let (name, busy_since) = (self.config.name.clone(), self.busy_since());
-        WorkerStatus { name, alive, busy_since, generation: self.generation }
+        WorkerStatus {
+            name: self.config.name.clone(),
+            alive,
+            busy_since: self.busy_since(),
+            generation: self.generation,
+        }
     }
 }
 
@@ -290,10 +299,12 @@ struct WorkerThread<Req, Resp> {
 }
 
 impl<Req, Resp> WorkerThread<Req, Resp> {
+    /// Runs jobs until the queue closes, the thread is abandoned, or no scorer can be created.
     fn run(self, queue: &Receiver<Req>) {
         let mut scorer = new_scorer(&self.factory);
         while let Some(score) = &mut scorer {
             let Ok(job) = queue.recv() else { break };
+
             let now = self.clock.now().as_micros() as u64;
             let lifecycle = lock(&self.shared.lifecycle);
             if *lifecycle != Lifecycle::Attached {
@@ -302,15 +313,18 @@ impl<Req, Resp> WorkerThread<Req, Resp> {
             // Set under the lock, so that a detaching owner sees whether the thread is busy.
             self.shared.busy_since.store(now + 1, SeqCst);
             drop(lifecycle);
+
             let outcome = run(score, job);
             self.shared.busy_since.store(0, SeqCst);
             let panicked = matches!(outcome, JobOutcome::Panicked(_));
+
             let lifecycle = lock(&self.shared.lifecycle);
             if *lifecycle != Lifecycle::Attached {
                 break;
             }
             (self.deliver)(outcome);
             drop(lifecycle);
+
             if panicked {
                 scorer = new_scorer(&self.factory);
             }
@@ -342,7 +356,11 @@ impl<Req, Resp> Drop for WorkerThread<Req, Resp> {
 }
 
 pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> String {
-    let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
-    let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
-    text.unwrap_or_else(|| "panicked without a message".to_owned())
+    if let Some(text) = panic.downcast_ref::<&str>() {
+        (*text).to_owned()
+    } else if let Some(text) = panic.downcast_ref::<String>() {
+        text.clone()
+    } else {
+        "panicked without a message".to_owned()
+    }
 }

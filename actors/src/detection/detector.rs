@@ -4,7 +4,9 @@ use super::messages::{DetectorMessage, EnsembleMessage};
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
 use crate::ports::{Buggify, Clock, ThreadMode};
-use crate::worker::{AbandonedThreads, JobOutcome, ScoringThread, WorkerConfig, WorkerStatus};
+use crate::worker::{
+    AbandonedThreads, Deliver, Factory, JobOutcome, ScoringThread, WorkerConfig, WorkerStatus,
+};
 use detection::detector::{BatchScores, RowScore};
 use detection::features::FeatureBatch;
 use detection::scorers::Scorers;
@@ -40,51 +42,65 @@ pub struct DetectorActor {
 
 impl DetectorActor {
     const fn stuck_fault_point(&self) -> &'static str {
-        fault_points(self.kind)[2]
+        let [_, _, stuck, _] = fault_points(self.kind);
+        stuck
     }
 
     fn start_thread(&self, myself: ActorRef<<Self as Actor>::Msg>) -> <Self as Actor>::State {
-        let (kind, buggify) = (self.kind, Arc::clone(&self.buggify));
-        let (ensemble, inbox) = (self.ensemble.clone(), Inbox::new());
-        inbox.connect(myself);
-        let (clock, inference) = (Arc::clone(&self.clock), self.inference.clone());
-        let start = match self.threads {
-            ThreadMode::Dedicated => ScoringThread::start,
-            ThreadMode::Inline => ScoringThread::inline,
-        };
-        start(WorkerConfig {
+        let config = WorkerConfig {
             name: self.name.clone(),
             // Room for the shard's in-flight batches, plus the one being scored.
             capacity: SHARD_CREDITS + 1,
-            factory: Arc::new(move || {
-                let mut scorers = Scorers::new(kind);
-                let (buggify, clock, inference) =
-                    (Arc::clone(&buggify), Arc::clone(&clock), inference.clone());
-                Box::new(move |(ticket, features): Job| {
-                    let started = clock.now();
-                    let scores = score(&mut scorers, &features, buggify.as_ref());
-                    inference.observe(clock.now().saturating_sub(started).as_secs_f64());
-                    (ticket, scores)
-                })
-            }),
-            deliver: Arc::new(move |outcome| {
-                // A failed send is safe to ignore: a stopped ensemble or detector is restarted by
-                // its supervisor, or repeats the request.
-                match outcome {
-                    JobOutcome::Done((ticket, result)) => {
-                        _ = ensemble.send(EnsembleMessage::Scored {
-                            ticket,
-                            detector: kind,
-                            result,
-                        })
-                    }
-                    JobOutcome::Panicked(message) => {
-                        _ = inbox.send(DetectorMessage::Panicked(message))
-                    }
-                }
-            }),
+            factory: self.scorer_factory(),
+            deliver: self.outcome_router(myself),
             clock: Arc::clone(&self.clock),
             abandoned: Arc::clone(&self.abandoned),
+        };
+
+        match self.threads {
+            ThreadMode::Dedicated => ScoringThread::start(config),
+            ThreadMode::Inline => ScoringThread::inline(config),
+        }
+    }
+
+    /// Returns a factory of functions that score a batch and record the time that it took.
+    fn scorer_factory(&self) -> Factory<Job, JobResult> {
+        let kind = self.kind;
+        let buggify = Arc::clone(&self.buggify);
+        let clock = Arc::clone(&self.clock);
+        let inference = self.inference.clone();
+
+        Arc::new(move || {
+            let mut scorers = Scorers::new(kind);
+            let buggify = Arc::clone(&buggify);
+            let clock = Arc::clone(&clock);
+            let inference = inference.clone();
+
+            Box::new(move |(ticket, features): Job| {
+                let started = clock.now();
+                let scores = score(&mut scorers, &features, buggify.as_ref());
+                inference.observe(clock.now().saturating_sub(started).as_secs_f64());
+                (ticket, scores)
+            })
+        })
+    }
+
+    /// Returns a function that sends scores to the ensemble, and panics to this actor.
+    fn outcome_router(&self, myself: ActorRef<<Self as Actor>::Msg>) -> Deliver<JobResult> {
+        let detector = self.kind;
+        let ensemble = self.ensemble.clone();
+        let inbox = Inbox::new();
+        inbox.connect(myself);
+
+        // A failed send is safe to ignore: a stopped ensemble or detector is restarted by its
+        // supervisor, or repeats the request.
+        Arc::new(move |outcome| match outcome {
+            JobOutcome::Done((ticket, result)) => {
+                let _ = ensemble.send(EnsembleMessage::Scored { ticket, detector, result });
+            }
+            JobOutcome::Panicked(message) => {
+                let _ = inbox.send(DetectorMessage::Panicked(message));
+            }
         })
     }
 }
@@ -101,7 +117,8 @@ impl Actor for DetectorActor {
     ) -> Result<Self::State, ActorProcessingErr> {
         // Requests to the previous incarnation are lost. On the first start the ensemble is not up
         // yet, so the send may fail.
-        let _first = self.ensemble.send(EnsembleMessage::DetectorLost(self.kind)).is_err();
+        let _ = self.ensemble.send(EnsembleMessage::DetectorLost(self.kind));
+
         let thread = self.start_thread(myself);
         self.observed.publish(Some(thread.status()));
         Ok(thread)
@@ -154,10 +171,12 @@ fn score(
     while buggify.fires(stuck) {
         std::hint::spin_loop();
     }
+
     let mut scores = scorers.score(features).map_err(|error| {
         tracing::warn!(detector = scorers.kind().name(), %error, "failed to score batch");
         Absence::Failed
     })?;
+
     if buggify.fires(nan) {
         for row in scores.iter_mut().flatten().flatten() {
             *row = RowScore::Score(f32::NAN);

@@ -55,12 +55,19 @@ pub struct EnsembleActor {
     pub observed: Observed<EnsembleStatus>,
 }
 
+/// A part that awaits scores.
+struct PendingPart {
+    part: FeaturizedPart,
+    /// The detectors that were off when it arrived.
+    disabled: Arc<BTreeSet<DetectorKind>>,
+}
+
 /// The state of an [`EnsembleActor`].
 pub struct EnsembleState {
     gather: Gather<DetectorKind, BatchScores>,
     ensemble: Ensemble,
-    /// The parts that await scores, each with the detectors that were off when it arrived.
-    parts: BTreeMap<u64, (FeaturizedPart, Arc<BTreeSet<DetectorKind>>)>,
+    /// By ticket.
+    parts: BTreeMap<u64, PendingPart>,
     /// The deadline for which a wake-up is scheduled, if any.
     next_wakeup: Option<Duration>,
     inbox: Inbox<EnsembleMessage>,
@@ -68,6 +75,7 @@ pub struct EnsembleState {
 }
 
 impl EnsembleActor {
+    /// Feeds an input to the state machine and executes its effects, which may cause more inputs.
     fn step(
         &self,
         state: &mut EnsembleState,
@@ -77,10 +85,11 @@ impl EnsembleActor {
         while let Some(input) = inputs.pop() {
             let mut effects = Vec::new();
             state.gather.step(self.clock.now(), input, &mut effects);
+
             for effect in effects {
                 match effect {
                     GatherEffect::Call { ticket, voter } => {
-                        if !self.call(state, ticket, voter) {
+                        if !self.request_scores(state, ticket, voter) {
                             inputs.push(GatherInput::Down { voter });
                         }
                     }
@@ -107,6 +116,7 @@ impl EnsembleActor {
         }
         state.next_wakeup = state.gather.next_deadline();
         let Some(due) = state.next_wakeup else { return };
+
         let delay = due.saturating_sub(self.clock.now()) + DEADLINE_MARGIN;
         let inbox = state.inbox.clone();
         tokio::spawn(async move {
@@ -116,28 +126,33 @@ impl EnsembleActor {
         });
     }
 
-    fn call(&self, state: &EnsembleState, ticket: u64, voter: DetectorKind) -> bool {
-        let (Some((part, _)), Some(detector)) =
-            (state.parts.get(&ticket), self.detectors.get(&voter))
-        else {
-            return false;
-        };
-        let features = Arc::clone(&part.features);
+    /// Sends a part to a detector, and returns whether that succeeded.
+    fn request_scores(&self, state: &EnsembleState, ticket: u64, voter: DetectorKind) -> bool {
+        let Some(pending) = state.parts.get(&ticket) else { return false };
+        let Some(detector) = self.detectors.get(&voter) else { return false };
+
+        let features = Arc::clone(&pending.part.features);
         detector.send(DetectorMessage::Score { ticket, features }).is_ok()
     }
 
+    /// Turns a part's scores and rule matches into verdicts, and sends them to the findings actor.
     fn decide(
         &self,
         state: &mut EnsembleState,
         ticket: u64,
         mut answers: DetectorResults,
     ) -> Result<(), ActorProcessingErr> {
-        let Some((part, disabled)) = state.parts.remove(&ticket) else { return Ok(()) };
+        let Some(PendingPart { part, disabled }) = state.parts.remove(&ticket) else {
+            return Ok(());
+        };
         answers.extend(disabled.iter().map(|&kind| (kind, Err(Absence::Disabled))));
+
         let FeaturizedPart { features, matched, parts, read_at, guard } = part;
-        let (hits, correlations) = matched.into_iter().map(|m| (m.hits, m.correlation)).unzip();
+        let (hits, correlations) =
+            matched.into_iter().map(|row| (row.hits, row.correlation)).unzip();
         let verdicts = state.ensemble.decide(&features, &answers, hits);
         state.status.decided += 1;
+
         let decided = DecidedPart { features, verdicts, correlations, parts, read_at, guard };
         let decided = FindingsMessage::Decided(Box::new(decided));
         Ok(self.findings.send(decided).map_err(|e| e.to_string())?)
@@ -165,6 +180,7 @@ impl Actor for EnsembleActor {
     ) -> Result<EnsembleState, ActorProcessingErr> {
         inbox.connect(myself);
         inbox.tick(PUBLISH_INTERVAL, || EnsembleMessage::PublishStatus);
+
         Ok(EnsembleState {
             gather: Gather::new(self.progress_timeout, self.breaker, 0),
             ensemble: Ensemble::new(self.budget),
@@ -185,9 +201,10 @@ impl Actor for EnsembleActor {
         let input = match message {
             EnsembleMessage::Decide(part) => {
                 let ticket = part.features.batch.sequence;
-                let (mut voters, disabled) = (required_detectors(&part), self.disabled.current());
+                let disabled = self.disabled.current();
+                let mut voters = required_detectors(&part);
                 voters.retain(|voter| !disabled.contains(voter));
-                state.parts.insert(ticket, (*part, disabled));
+                state.parts.insert(ticket, PendingPart { part: *part, disabled });
                 GatherInput::Submit { ticket, voters }
             }
             EnsembleMessage::Scored { ticket, detector, result } => {
@@ -205,6 +222,7 @@ impl Actor for EnsembleActor {
                 return Ok(());
             }
         };
+
         self.step(state, input)?;
         self.schedule_wakeup(state);
         Ok(())

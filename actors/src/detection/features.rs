@@ -10,8 +10,8 @@ use crate::mailbox::{Envelope, Inbox, MessageGuard};
 use crate::observe::Observed;
 use detection::engine::match_rules;
 use detection::features::state::StateEntry;
-use detection::features::{FeatureLimits, Featurizer};
-use detection::rules::RuleMatches;
+use detection::features::{FeatureBatch, FeatureLimits, Featurizer};
+use detection::rules::{RuleMatches, RuleSet};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -86,6 +86,7 @@ impl Actor for FeaturesActor {
                 self.losses.record(Loss::EntityStateUnreadable, state.status.not_restored - before);
             }
         }
+
         self.observed.publish(state.status);
         Ok(())
     }
@@ -115,6 +116,7 @@ impl FeaturesActor {
     ) -> Result<(), ActorProcessingErr> {
         let ShardBatch { batch, contexts, discarded, rows, parts, bundle, rules, read_at } =
             dispatched;
+
         let features = state.featurizer.extract(&batch, rows, &contexts, bundle);
         let late = features.rows.iter().filter(|row| contexts[**row as usize].late).count();
         self.losses.record(Loss::EventLate, late as u64);
@@ -123,23 +125,37 @@ impl FeaturesActor {
             self.losses.record(Loss::WindowReset, tables.reset);
             self.losses.record(Loss::KnownValueEvicted, tables.evicted_values);
         }
-        let matching = AssertUnwindSafe(|| match_rules(&rules, &features));
-        let matched = catch_unwind(matching).unwrap_or_else(|_| {
-            state.status.rule_panics += 1;
-            self.losses.record(Loss::RuleEngineFailed, features.rows.len() as u64);
-            tracing::error!(batch = batch.sequence, "rule engine panicked");
-            vec![RuleMatches::default(); features.rows.len()]
-        });
-        let dropped_hits = matched.iter().map(|matched| matched.dropped_hits as u64).sum();
-        self.losses.record(Loss::IndicatorHitDropped, dropped_hits);
+
+        let matched = self.match_rules(&rules, &features, &mut state.status);
+
         let status = &mut state.status;
         status.batches += 1;
         status.events += features.rows.len() as u64;
         (status.hot, status.compact) = state.featurizer.entities();
         self.observed.publish(*status);
+
         let part = FeaturizedPart { features: Arc::new(features), matched, parts, read_at, guard };
         // Without the ensemble the batch gets no verdicts, so fail and let the shard restart.
         let sent = self.ensemble.send(EnsembleMessage::Decide(Box::new(part)));
         Ok(sent.map_err(|e| e.to_string())?)
+    }
+
+    /// Returns the matches of each row, or none for any row if the rule engine panics.
+    fn match_rules(
+        &self,
+        rules: &RuleSet,
+        features: &FeatureBatch,
+        status: &mut FeaturesStatus,
+    ) -> Vec<RuleMatches> {
+        let Ok(matched) = catch_unwind(AssertUnwindSafe(|| match_rules(rules, features))) else {
+            status.rule_panics += 1;
+            self.losses.record(Loss::RuleEngineFailed, features.rows.len() as u64);
+            tracing::error!(batch = features.batch.sequence, "rule engine panicked");
+            return vec![RuleMatches::default(); features.rows.len()];
+        };
+
+        let dropped_hits = matched.iter().map(|row| row.dropped_hits as u64).sum();
+        self.losses.record(Loss::IndicatorHitDropped, dropped_hits);
+        matched
     }
 }

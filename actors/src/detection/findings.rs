@@ -23,6 +23,7 @@ use learning::{TrainingConfig, TrainingPlan, TrainingSample};
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
+use std::mem::take;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -80,9 +81,11 @@ impl Latency {
     fn from_samples(batches: &VecDeque<Duration>) -> Self {
         let mut sorted: Vec<Duration> = batches.iter().copied().collect();
         sorted.sort_unstable();
-        let quantile = |q: f64| {
-            let at = ((sorted.len() as f64 * q) as usize).min(sorted.len().saturating_sub(1));
-            sorted.get(at).map_or(0.0, |d| d.as_secs_f64() * 1_000.0)
+
+        let quantile = |fraction: f64| {
+            let last = sorted.len().saturating_sub(1);
+            let rank = ((sorted.len() as f64 * fraction) as usize).min(last);
+            sorted.get(rank).map_or(0.0, |latency| latency.as_secs_f64() * 1_000.0)
         };
         Self { p50: quantile(0.5), p95: quantile(0.95), p99: quantile(0.99), max: quantile(1.0) }
     }
@@ -122,9 +125,10 @@ pub struct FindingsActor {
     pub observed: Observed<FindingsStatus>,
 }
 
+/// The state of a [`FindingsActor`].
 pub struct FindingsState {
-    aggregator: VerdictProcessor,
-    /// The losses of `aggregator` that have already been counted.
+    processor: VerdictProcessor,
+    /// The losses of `processor` that have already been counted.
     counted: ProcessorLosses,
     windows: WindowStage,
     /// When the windows were last saved with a record.
@@ -135,16 +139,23 @@ pub struct FindingsState {
     plan: TrainingPlan,
     /// The batch from which the last announced bundle is used.
     adopted: u64,
+    /// Checkpoints to record, keyed by the first batch that they do not cover.
     barriers: BTreeMap<u64, Barrier>,
     /// Rule sets, keyed by the first batch they apply to.
     rules: BTreeMap<u64, Arc<RuleSet>>,
+    /// The results since the last written record.
     record: DetectionRecord,
+    /// The index of each finding's next example.
     examples: BTreeMap<FindingId, u32>,
+    /// The shards' credits, each held until the batch with this number is settled.
     guards: VecDeque<(u64, MessageGuard)>,
     latencies: VecDeque<Duration>,
+    /// The time at which each unsettled batch was read.
     read_at: BTreeMap<u64, Duration>,
+    /// The first batch that is not settled.
     next: u64,
     watermark: Option<Timestamp>,
+    /// The batch before which the input ends, and the recipient of the outcome.
     finish: Option<(u64, oneshot::Sender<RunOutcome>)>,
     status: FindingsStatus,
 }
@@ -164,12 +175,59 @@ impl FindingsState {
             let _gone = reply.send(self.windows.monitor.take_changed());
         }
     }
+
+    fn record_latency(&mut self, latency: Duration) {
+        self.latencies.push_back(latency);
+        if self.latencies.len() > MAX_LATENCY_SAMPLES {
+            self.latencies.pop_front();
+        }
+    }
+
+    /// Moves a settled batch's receipt, counts, examples and matches into the next record.
+    fn add_to_record(&mut self, settled: &mut FinalizedBatch) {
+        let record = &mut self.record;
+        let span = &settled.span;
+        record.receipts.push(BatchReceipt {
+            source: span.source,
+            segment: span.segment,
+            end_offset: span.end_offset,
+            events: span.rows.len() as u64,
+            flagged: take(&mut settled.flagged),
+            folded: take(&mut settled.aggregated),
+            verdicts: settled.verdicts,
+        });
+        record.new.extend(take(&mut settled.new));
+        record.matches.extend(take(&mut settled.stored_matches));
+
+        for ((hour, kind), count) in take(&mut settled.hours) {
+            *record.hours.entry((span.source, hour, kind)).or_default() += count;
+        }
+        for (id, suppressed) in take(&mut settled.hidden) {
+            record.suppressed.entry(id).or_default().add(&suppressed);
+        }
+
+        for (id, example) in take(&mut settled.examples) {
+            let number = self.examples.entry(id).or_default();
+            record.examples.push((id, *number, example));
+            *number += 1;
+        }
+    }
+
+    /// Closes and returns the findings whose hour has ended by `watermark`.
+    fn close_findings(&mut self, watermark: Timestamp, now: Duration) -> Vec<Finding> {
+        let closed = self.processor.aggregator.close(watermark, now);
+        self.processor.remove_closed(&closed);
+        for finding in &closed {
+            self.examples.remove(&finding.id);
+        }
+        closed
+    }
 }
 
 impl FindingsActor {
-    /// Counts the data that the aggregator has discarded since the last call.
+    /// Counts the data that the processor has discarded since the last call.
     fn count_losses(&self, state: &mut FindingsState) {
-        let now = state.aggregator.losses();
+        let now = state.processor.losses();
         let before = std::mem::replace(&mut state.counted, now);
         for (kind, count) in [
             (Loss::FindingOverflow, now.aggregation.merged - before.aggregation.merged),
@@ -184,6 +242,7 @@ impl FindingsActor {
         }
     }
 
+    /// Accepts one shard's verdicts, and settles the batches that are complete with them.
     async fn on_decided(
         &self,
         state: &mut FindingsState,
@@ -193,6 +252,7 @@ impl FindingsActor {
         self.observer.on_verdicts(&features, &verdicts, self.clock.now().saturating_sub(read_at));
         let unscored = verdicts.iter().filter(|verdict| lacks_models(verdict)).count();
         self.losses.record(Loss::EventUnscored, unscored as u64);
+
         let batch = Arc::clone(&features.batch);
         let rows = verdicts.into_iter().zip(correlations).zip(0..);
         let scored = rows.map(|((verdict, correlation), position)| ShardVerdict {
@@ -201,87 +261,70 @@ impl FindingsActor {
             verdict,
             correlation,
         });
+
         // Hold the credit until the whole batch is settled, so that the parts waiting for a slower
         // shard are bounded too.
         let last = batch.sequence + batch.joined.len().saturating_sub(1) as u64;
         state.guards.push_back((last, guard));
         state.read_at.insert(last, read_at);
-        state.aggregator.exceptions = self.exceptions.current();
-        state.aggregator.push(&batch, parts, scored.collect());
+
+        state.processor.exceptions = self.exceptions.current();
+        state.processor.push(&batch, parts, scored.collect());
+
         // Settle one batch at a time: a record written between two batches must not contain
         // findings from the later one.
         loop {
             if let Some(rules) = state.rules.remove(&state.next) {
-                state.aggregator.set_rules(&rules);
+                state.processor.set_rules(&rules);
             }
-            let Some(batch) = state.aggregator.finalize_next() else { break };
+            let Some(batch) = state.processor.finalize_next() else { break };
             self.on_settled(state, batch).await?;
         }
-        let next = state.next;
-        state.guards.retain(|(sequence, _)| *sequence >= next);
+        state.guards.retain(|(sequence, _)| *sequence >= state.next);
         Ok(())
     }
 
+    /// Passes a complete batch to the windows, the next record, the observer and the learner.
     async fn on_settled(
         &self,
         state: &mut FindingsState,
         mut settled: FinalizedBatch,
     ) -> Result<(), ActorProcessingErr> {
-        let windows = state.windows.process(&mut state.aggregator, &mut settled, self.clock.wall());
+        let windows = state.windows.process(&mut state.processor, &mut settled, self.clock.wall());
         windows.await.map_err(|e| e.to_string())?;
+
         let sequence = settled.sequence;
         state.next = sequence + 1;
         state.answer_captures();
         if let Some(read_at) = state.read_at.remove(&sequence) {
-            state.latencies.push_back(self.clock.now().saturating_sub(read_at));
-            if state.latencies.len() > MAX_LATENCY_SAMPLES {
-                state.latencies.pop_front();
-            }
+            state.record_latency(self.clock.now().saturating_sub(read_at));
         }
-        let events = settled.span.rows.len() as u64;
+
         let status = &mut state.status;
-        status.events += events;
+        status.events += settled.span.rows.len() as u64;
         status.flagged += settled.flagged.len() as u64;
         status.batches += 1;
+
         // Cap event time at wall time, so that a log with a clock far ahead cannot close the
         // findings of all other logs.
         let latest = settled.latest.map(|latest| latest.min(self.clock.wall()));
         state.watermark = state.watermark.max(latest);
-        state.record.receipts.push(BatchReceipt {
-            source: settled.span.source,
-            segment: settled.span.segment,
-            end_offset: settled.span.end_offset,
-            events,
-            flagged: settled.flagged,
-            folded: settled.aggregated,
-            verdicts: settled.verdicts,
-        });
-        state.record.new.extend(settled.new);
-        for ((hour, counted), count) in settled.hours {
-            let key = (settled.span.source, hour, counted);
-            *state.record.hours.entry(key).or_default() += count;
-        }
-        for (id, suppressed) in settled.hidden {
-            state.record.suppressed.entry(id).or_default().add(&suppressed);
-        }
-        for (id, example) in settled.examples {
-            let number = state.examples.entry(id).or_default();
-            state.record.examples.push((id, *number, example));
-            *number += 1;
-        }
-        state.record.matches.extend(settled.stored_matches);
+
+        state.add_to_record(&mut settled);
         self.observer.on_matches(&settled.all_matches);
         self.count_losses(state);
         self.learn(state, sequence, settled.training_rows);
         if let Some(barrier) = state.barriers.remove(&state.next) {
             self.write_record(state, &barrier, false).await?;
         }
-        state.status.open = state.aggregator.aggregator.open_count();
+
+        state.status.open = state.processor.aggregator.open_count();
         state.status.windows = state.windows.monitor.status();
         self.observed.publish(state.status);
         Ok(())
     }
 
+    /// Adds rows to the training sample, and starts training if that is due.
     fn learn(
         &self,
         state: &mut FindingsState,
@@ -293,67 +336,72 @@ impl FindingsActor {
         for (features, row) in training_rows {
             state.sample.add_row(&features, row);
         }
+
         // Independent of the shard count: a waiting dispatcher has adopted the last bundle by then.
-        let ready = sequence >= state.adopted && !host.is_pending() && !host.is_assigned();
-        if ready && state.plan.take_due(&state.sample) {
+        let can_train = sequence >= state.adopted && !host.is_pending() && !host.is_assigned();
+        if can_train && state.plan.take_due(&state.sample) {
             state.adopted = sequence + ADOPTION_DELAY;
             host.announce(state.adopted);
-            let version = host.current().map_or(1, |b| b.version + 1);
+            let version = host.current().map_or(1, |bundle| bundle.version + 1);
             let origin = format!("what was watched up to batch {sequence}");
             let class_rows = learning::sample::FIRST_BUNDLE_ROWS;
             let settings = TrainingConfig { seed: learner.seed, version, origin, class_rows };
             train(learner.clone(), state.sample.blocks(), settings);
         }
+
         // This must follow the announcement, because it allows the dispatcher to proceed.
         let remaining =
             if host.is_assigned() { u64::MAX } else { state.plan.rows_until_due(&state.sample) };
         host.mark_settled(sequence + 1, state.status.events.saturating_add(remaining));
     }
 
+    /// Commits the results since the last record, with the sources' checkpoints in `barrier`.
     async fn write_record(
         &self,
         state: &mut FindingsState,
         barrier: &BTreeMap<String, Vec<u8>>,
-        last: bool,
+        is_last: bool,
     ) -> Result<(), ActorProcessingErr> {
-        let mut record = std::mem::take(&mut state.record);
+        let mut record = take(&mut state.record);
         record.checkpoints.clone_from(barrier);
-        record.findings = state.aggregator.aggregator.take_changed(self.clock.now());
-        record.filings = state.aggregator.filer.take_changed(&record.findings);
-        record.is_last = last;
-        let is_due = last || self.clock.now() >= state.windows_saved + WINDOW_SAVE_INTERVAL;
+        record.findings = state.processor.aggregator.take_changed(self.clock.now());
+        record.filings = state.processor.filer.take_changed(&record.findings);
+        record.is_last = is_last;
+
+        let is_due = is_last || self.clock.now() >= state.windows_saved + WINDOW_SAVE_INTERVAL;
         if is_due && self.windows.config.resumed.is_some() {
             record.windows = state.windows.monitor.take_changed();
             state.windows_saved = self.clock.now();
         }
+
         record.watermark = state.watermark;
         if self.closes_findings
             && let Some(watermark) = state.watermark
         {
             // The last record skips the grace period, because no more events will arrive.
-            let now = if last { Duration::MAX } else { self.clock.now() };
-            record.closed = state.aggregator.aggregator.close(watermark, now);
-            state.aggregator.remove_closed(&record.closed);
-            for closed in &record.closed {
-                state.examples.remove(&closed.id);
-            }
+            let now = if is_last { Duration::MAX } else { self.clock.now() };
+            record.closed = state.close_findings(watermark, now);
         }
+
         state.status.records += 1;
-        self.observer.on_digest(&mut state.aggregator.tally.digest);
+        self.observer.on_digest(&mut state.processor.tally.digest);
         // Nothing is acknowledged before it is durable. A storage failure stops the node.
         Ok(self.recorder.record(record).await.map_err(|e| e.to_string())?)
     }
 
+    /// Writes the last record and reports the outcome, once the input has ended and is settled.
     async fn try_finish(&self, state: &mut FindingsState) -> Result<(), ActorProcessingErr> {
         if state.finish.as_ref().is_none_or(|(end, _)| state.next < *end) {
             return Ok(());
         }
-        let barrier = state.barriers.pop_last().map(|(_, b)| b).unwrap_or_default();
+
+        let barrier = state.barriers.pop_last().map(|(_, barrier)| barrier).unwrap_or_default();
         self.write_record(state, &barrier, true).await?;
         let Some((_, reply)) = state.finish.take() else { return Ok(()) };
-        let aggregator = std::mem::take(&mut state.aggregator.aggregator);
+
+        let aggregator = take(&mut state.processor.aggregator);
         let outcome = RunOutcome {
-            tally: std::mem::take(&mut state.aggregator.tally),
+            tally: take(&mut state.processor.tally),
             training_rows: state.sample.max_seen(),
             rejected: aggregator.losses().refused,
             findings: aggregator.into_findings(),
@@ -361,7 +409,7 @@ impl FindingsActor {
             windows: state.windows.monitor.status(),
         };
         // The caller may have stopped waiting. The record is written regardless.
-        let _gone = reply.send(outcome).is_err();
+        let _ = reply.send(outcome);
         Ok(())
     }
 }
@@ -376,14 +424,15 @@ impl Actor for FindingsActor {
         _: ActorRef<Self::Msg>,
         (): (),
     ) -> Result<FindingsState, ActorProcessingErr> {
-        let mut aggregator =
+        let mut processor =
             VerdictProcessor::new(&self.rules.current(), self.budget, 0, self.sources.clone());
-        aggregator.restore(self.resumed.clone());
-        aggregator.selects_training_rows = self.learner.is_some();
-        aggregator.wanted_matches.all = self.observer.wants_matches();
-        aggregator.wanted_matches.stored = self.recorder.stores_matches();
+        processor.restore(self.resumed.clone());
+        processor.selects_training_rows = self.learner.is_some();
+        processor.wanted_matches.all = self.observer.wants_matches();
+        processor.wanted_matches.stored = self.recorder.stores_matches();
+
         Ok(FindingsState {
-            aggregator,
+            processor,
             counted: ProcessorLosses::default(),
             windows: WindowStage::new(self.windows.clone()),
             windows_saved: self.clock.now(),
@@ -395,7 +444,11 @@ impl Actor for FindingsActor {
             rules: BTreeMap::new(),
             record: DetectionRecord::default(),
             // The first examples of resumed findings are already stored.
-            examples: self.resumed.iter().map(|t| (t.id, FIRST_EXAMPLES as u32)).collect(),
+            examples: self
+                .resumed
+                .iter()
+                .map(|finding| (finding.id, FIRST_EXAMPLES as u32))
+                .collect(),
             guards: VecDeque::new(),
             latencies: VecDeque::new(),
             read_at: BTreeMap::new(),
@@ -421,7 +474,9 @@ impl Actor for FindingsActor {
             FindingsMessage::Barrier(sequence, barrier) => {
                 state.barriers.insert(sequence, barrier);
             }
-            FindingsMessage::Rules(from, rules) => drop(state.rules.insert(from, rules)),
+            FindingsMessage::Rules(from, rules) => {
+                state.rules.insert(from, rules);
+            }
             FindingsMessage::TakeChanges(end, reply) => {
                 state.captures.push_back((end, reply));
                 state.answer_captures();
@@ -430,6 +485,7 @@ impl Actor for FindingsActor {
             FindingsMessage::Forget(erasures) => state.windows.forget(&erasures),
             FindingsMessage::Finish(end, reply) => state.finish = Some((end, reply)),
         }
+
         self.try_finish(state).await
     }
 }

@@ -78,7 +78,10 @@ impl ModelHost {
     /// Records that all batches before `next` are settled and that any training they trigger is
     /// announced. No further training starts before `quiet_until` events have been scored.
     pub fn mark_settled(&self, next: u64, quiet_until: u64) {
-        self.state.send_modify(|s| (s.settled, s.quiet_until) = (Some(next), quiet_until));
+        self.state.send_modify(|state| {
+            state.settled = Some(next);
+            state.quiet_until = quiet_until;
+        });
     }
 
     /// Returns the latest trained bundle without labels, from which the next training continues.
@@ -88,7 +91,7 @@ impl ModelHost {
 
     /// Sets the bundle from which the next training run continues.
     pub fn set_trained(&self, trained: Option<Arc<Bundle>>) {
-        self.state.send_modify(|s| s.trained = trained);
+        self.state.send_modify(|state| state.trained = trained);
     }
 
     pub fn current(&self) -> Option<Arc<Bundle>> {
@@ -113,7 +116,7 @@ impl ModelHost {
 
     /// Replaces the bundle `base` with `labeled` from the next batch on. `None` reverts that.
     pub fn set_labeled(&self, base: u64, labeled: Option<Arc<Bundle>>) {
-        self.state.send_modify(|s| s.labeled = labeled.map(|labeled| (base, labeled)));
+        self.state.send_modify(|state| state.labeled = labeled.map(|labeled| (base, labeled)));
     }
 
     pub fn released(&self) -> Arc<ReleasedWindows> {
@@ -123,7 +126,7 @@ impl ModelHost {
     /// Adds the windows with a benign label to the baselines, from the next batch on.
     pub fn release_windows<'a>(&self, labels: impl IntoIterator<Item = &'a Label>) {
         let released = Arc::new(ReleasedWindows::from_labels(labels));
-        self.state.send_modify(|s| s.released = released);
+        self.state.send_modify(|state| state.released = released);
     }
 
     /// Returns the bundle that would be active if none were assigned.
@@ -136,7 +139,7 @@ impl ModelHost {
     /// While a bundle is assigned, no training starts, and a bundle already in training stays
     /// inactive until the assignment ends.
     pub fn assign(&self, bundle: Option<Arc<Bundle>>) {
-        self.state.send_modify(|s| s.assigned = bundle);
+        self.state.send_modify(|state| state.assigned = bundle);
     }
 
     /// Returns whether an assigned bundle overrides the local one.
@@ -157,16 +160,17 @@ impl ModelHost {
 
     /// Announces that a bundle is in training and will be used from batch `due` on.
     pub fn announce(&self, due: u64) {
-        self.state.send_modify(|s| s.due = Some(due));
+        self.state.send_modify(|state| state.due = Some(due));
     }
 
     /// Completes the announced training run. `None` means that it failed.
     pub fn finish(&self, bundle: Option<Arc<Bundle>>) {
-        self.state.send_modify(|s| {
+        self.state.send_modify(|state| {
             if bundle.is_none() {
-                (s.failures, s.due) = (s.failures + 1, None);
+                state.failures += 1;
+                state.due = None;
             }
-            s.finished = bundle;
+            state.finished = bundle;
         });
     }
 
@@ -179,20 +183,21 @@ impl ModelHost {
     pub async fn wait_ready(&self, sequence: u64, events: u64) {
         let mut changes = self.state.subscribe();
         // `self` owns the sender, so the wait can only end in a ready state.
-        let _ended = changes.wait_for(|s| s.is_ready(sequence, events)).await.is_err();
+        let _ = changes.wait_for(|state| state.is_ready(sequence, events)).await;
     }
 
     /// Returns the bundle for batch `sequence`. A source that can wait adopts a new bundle at its
     /// announced boundary; other sources adopt it as soon as it is ready.
     pub fn bundle_for(&self, sequence: u64, can_wait: bool) -> Option<Arc<Bundle>> {
-        self.state.send_if_modified(|s| {
-            let adopt =
-                s.finished.is_some() && s.due.is_none_or(|due| !can_wait || sequence >= due);
-            if adopt {
-                s.current = s.finished.take();
-                s.due = None;
+        self.state.send_if_modified(|state| {
+            let is_due = state.due.is_none_or(|due| !can_wait || sequence >= due);
+            if state.finished.is_none() || !is_due {
+                return false;
             }
-            adopt
+
+            state.current = state.finished.take();
+            state.due = None;
+            true
         });
         self.current()
     }
@@ -209,36 +214,49 @@ pub struct Learner {
     pub labels: Arc<[Label]>,
 }
 
+impl Learner {
+    /// Stores a newly trained bundle. Returns the version to use, or `None` if storing failed.
+    async fn save(&self, bundle: Bundle) -> Option<Arc<Bundle>> {
+        let bundle = Arc::new(bundle);
+        self.host.set_trained(Some(Arc::clone(&bundle)));
+
+        let saved = save_with_labels(self.store.as_ref(), bundle, &self.labels).await;
+        saved.inspect_err(|error| tracing::error!(%error, "failed to store model bundle")).ok()
+    }
+}
+
 /// Trains a bundle on a blocking thread and passes the result to the host.
 pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: TrainingConfig) {
-    let Learner { host, store, labels, .. } = learner;
-    let previous = host.trained();
+    let previous = learner.host.trained();
     tokio::spawn(async move {
-        let outcome = platform::task::spawn_blocking(move || {
-            // Training allocates much, on threads whose memory the pipeline would not reuse.
-            let _release = allocator::release_within(std::time::Duration::ZERO);
-            let bundle = learning::train(blocks, &settings, previous.as_deref())?;
-            // Use the bundle as `explain` will load it later: decoded and self-tested.
-            let bytes = bundle.encode().map_err(learning::Error::from)?;
-            Bundle::decode(&bytes).map_err(learning::Error::from)
-        })
-        .await;
-        match outcome {
-            Ok(Ok(bundle)) => {
-                let bundle = Arc::new(bundle);
-                host.set_trained(Some(Arc::clone(&bundle)));
-                match save_with_labels(store.as_ref(), bundle, &labels).await {
-                    Ok(bundle) => return host.finish(Some(bundle)),
-                    Err(error) => {
-                        tracing::error!(%error, "failed to store model bundle")
-                    }
-                }
+        let training = move || train_blocking(blocks, &settings, previous.as_deref());
+        let bundle = match platform::task::spawn_blocking(training).await {
+            Ok(Ok(bundle)) => learner.save(bundle).await,
+            Ok(Err(error)) => {
+                tracing::warn!(%error, "failed to train model bundle");
+                None
             }
-            Ok(Err(error)) => tracing::warn!(%error, "failed to train model bundle"),
-            Err(error) => tracing::error!(%error, "training panicked"),
-        }
-        host.finish(None);
+            Err(error) => {
+                tracing::error!(%error, "training panicked");
+                None
+            }
+        };
+        learner.host.finish(bundle);
     });
+}
+
+fn train_blocking(
+    blocks: BTreeMap<EventClass, Block>,
+    settings: &TrainingConfig,
+    previous: Option<&Bundle>,
+) -> Result<Bundle, learning::Error> {
+    // Training allocates much, on threads whose memory the pipeline would not reuse.
+    let _release = allocator::release_within(std::time::Duration::ZERO);
+    let bundle = learning::train(blocks, settings, previous)?;
+
+    // Use the bundle as `explain` will load it later: decoded and self-tested.
+    let bytes = bundle.encode()?;
+    Ok(Bundle::decode(&bytes)?)
 }
 
 /// Stores a bundle both as trained and with `labels` applied, and returns the version to use.
@@ -248,6 +266,7 @@ pub async fn save_with_labels(
     labels: &[Label],
 ) -> Result<Arc<Bundle>, ports::Error> {
     store.save(Arc::clone(&bundle)).await?;
+
     match detection::labels::apply_labels(&bundle, labels) {
         Ok(Some(labeled)) => {
             let labeled = Arc::new(labeled);

@@ -37,11 +37,15 @@ impl VerdictObserver for NoopObserver {
 /// Calls each observer in order.
 impl VerdictObserver for Vec<Arc<dyn VerdictObserver>> {
     fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], latency: Duration) {
-        self.iter().for_each(|observer| observer.on_verdicts(features, verdicts, latency));
+        for observer in self {
+            observer.on_verdicts(features, verdicts, latency);
+        }
     }
 
     fn on_digest(&self, digest: &mut NewDeviceDigest) {
-        self.iter().for_each(|observer| observer.on_digest(digest));
+        for observer in self {
+            observer.on_digest(digest);
+        }
     }
 
     fn wants_matches(&self) -> bool {
@@ -49,6 +53,8 @@ impl VerdictObserver for Vec<Arc<dyn VerdictObserver>> {
     }
 
     fn on_matches(&self, matches: &[Match]) {
-        self.iter().for_each(|observer| observer.on_matches(matches));
+        for observer in self {
+            observer.on_matches(matches);
+        }
     }
 }

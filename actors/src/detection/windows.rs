@@ -27,7 +27,20 @@ use tokio::time::sleep;
 const VOTE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// A request to score windows, with one score per candidate in the reply.
-pub struct ScoreWindows(Arc<[Candidate]>, oneshot::Sender<Vec<RowScore>>);
+pub struct ScoreWindows {
+    candidates: Arc<[Candidate]>,
+    reply: oneshot::Sender<Vec<RowScore>>,
+}
+
+/// One voter's scores, in the order of the candidates.
+type Votes = Result<Vec<RowScore>, Absence>;
+
+fn score_at(votes: &Votes, candidate: usize) -> Score {
+    match votes {
+        Ok(scores) => scores.get(candidate).copied().ok_or(Absence::Failed),
+        Err(absence) => Err(*absence),
+    }
+}
 
 /// The actor that scores windows with one detector.
 pub struct WindowVoter {
@@ -49,13 +62,15 @@ impl Behavior for WindowVoter {
     fn start(&mut self, _: &mut Context<ScoreWindows>) {}
 
     async fn handle(&mut self, request: ScoreWindows, _: &mut Context<ScoreWindows>) -> Handled {
-        let ScoreWindows(candidates, reply) = request;
+        let ScoreWindows { candidates, reply } = request;
         let [_, error, ..] = super::detector::fault_points(self.kind);
         if self.buggify.fires(error) {
             return Err("injected fault".into());
         }
+
         self.scored += candidates.len() as u64;
-        let score = |it: &Candidate| it.models.models.score(self.kind, it.row());
+        let score =
+            |candidate: &Candidate| candidate.models.models.score(self.kind, candidate.row());
         // The stage may have stopped waiting.
         let _gone = reply.send(candidates.iter().map(score).collect());
         Ok(())
@@ -109,9 +124,16 @@ impl WindowStage {
     pub(super) fn new(deps: WindowDeps) -> Self {
         let mut monitor = Monitor::new(deps.config.budget, deps.config.seed);
         monitor.memory = deps.memory;
-        let (resumed, counted) = (deps.config.resumed.clone(), MonitorStatus::default());
-        let mut stage =
-            Self { deps, monitor, counted, snapshot: None, overdue: Default::default(), stored: 0 };
+
+        let resumed = deps.config.resumed.clone();
+        let mut stage = Self {
+            deps,
+            monitor,
+            counted: MonitorStatus::default(),
+            snapshot: None,
+            overdue: Default::default(),
+            stored: 0,
+        };
         stage.restore(resumed.as_deref().unwrap_or_default());
         stage
     }
@@ -121,8 +143,13 @@ impl WindowStage {
     }
 
     pub(super) fn restore(&mut self, entries: &[StateEntry]) {
-        let unreadable = entries.iter().filter(|entry| self.monitor.restore(entry).is_err());
-        self.deps.losses.record(Loss::EntityStateUnreadable, unreadable.count() as u64);
+        let mut unreadable = 0;
+        for entry in entries {
+            if self.monitor.restore(entry).is_err() {
+                unreadable += 1;
+            }
+        }
+        self.deps.losses.record(Loss::EntityStateUnreadable, unreadable);
     }
 
     /// Adds a batch to the windows, and their alerts to its findings.
@@ -136,16 +163,14 @@ impl WindowStage {
         if self.deps.config.requires_site && batch.site == SiteId::default() {
             return Ok(());
         }
+
         self.follow_models();
         let candidates = self.monitor.observe(&batch, finalized.span.rows.clone(), wall);
         if !candidates.is_empty() {
             let candidates: Arc<[Candidate]> = candidates.into();
             let results = self.collect_votes(&candidates).await;
             for (index, candidate) in candidates.iter().enumerate() {
-                let score = |result: &Result<Vec<RowScore>, Absence>| -> Score {
-                    result.as_ref().map_err(|it| *it)?.get(index).copied().ok_or(Absence::Failed)
-                };
-                let scores = results.each_ref().map(score);
+                let scores = results.each_ref().map(|votes| score_at(votes, index));
                 if let Some(alert) = self.monitor.decide(&batch, candidate, scores) {
                     self.store_models(candidate).await?;
                     processor.add_window_alert(&batch, alert, finalized);
@@ -154,6 +179,7 @@ impl WindowStage {
                 }
             }
         }
+
         self.count_losses();
         Ok(())
     }
@@ -161,35 +187,50 @@ impl WindowStage {
     /// Passes the latest labels and the active bundle's baselines to the monitor.
     fn follow_models(&mut self) {
         self.monitor.set_released(self.deps.models.released());
+
         let Some(bundle) = self.deps.models.base() else { return };
         if bundle.windows.as_ref().map(Arc::as_ptr) == self.snapshot.as_ref().map(Arc::as_ptr) {
             return;
         }
+
         self.snapshot.clone_from(&bundle.windows);
-        self.monitor.set_snapshot(Snapshot::from_bundle(&bundle).unwrap_or_else(|error| {
+        let snapshot = Snapshot::from_bundle(&bundle).unwrap_or_else(|error| {
             tracing::error!(%error, "cannot use the bundle's window models");
             None
-        }));
+        });
+        self.monitor.set_snapshot(snapshot);
     }
 
-    async fn collect_votes(
+    /// Sends the candidates to a voter, unless it has yet to answer a request that timed out.
+    fn request_votes(
         &mut self,
+        voter: usize,
         candidates: &Arc<[Candidate]>,
-    ) -> [Result<Vec<RowScore>, Absence>; 3] {
-        let (disabled, mut deadline) = (self.deps.disabled.current(), pin!(sleep(VOTE_TIMEOUT)));
+    ) -> Result<oneshot::Receiver<Vec<RowScore>>, Absence> {
+        if let Some(overdue) = &mut self.overdue[voter]
+            && overdue.try_recv() == Err(TryRecvError::Empty)
+        {
+            return Err(Absence::Late);
+        }
+        self.overdue[voter] = None;
+
+        let (reply, response) = oneshot::channel();
+        let request = ScoreWindows { candidates: Arc::clone(candidates), reply };
+        self.deps.voters[voter].send(request).map_err(|_| Absence::Down)?;
+        Ok(response)
+    }
+
+    /// Asks all enabled voters at once, and waits for them until a common deadline.
+    async fn collect_votes(&mut self, candidates: &Arc<[Candidate]>) -> [Votes; 3] {
+        let disabled = self.deps.disabled.current();
+        let mut deadline = pin!(sleep(VOTE_TIMEOUT));
         let requests: [_; 3] = std::array::from_fn(|index| {
             if disabled.contains(&DetectorKind::PER_WINDOW[index]) {
                 return Err(Absence::Disabled);
             }
-            let overdue = self.overdue[index].as_mut().map(oneshot::Receiver::try_recv);
-            if overdue == Some(Err(TryRecvError::Empty)) {
-                return Err(Absence::Late);
-            }
-            self.overdue[index] = None;
-            let (reply, response) = oneshot::channel();
-            let sent = self.deps.voters[index].send(ScoreWindows(Arc::clone(candidates), reply));
-            sent.map(|()| response).map_err(|_| Absence::Down)
+            self.request_votes(index, candidates)
         });
+
         let mut results = [const { Err(Absence::Late) }; 3];
         for (index, request) in requests.into_iter().enumerate() {
             match request {
@@ -206,18 +247,21 @@ impl WindowStage {
 
     /// Stores an alert's models before the alert itself, so that it can always be verified.
     async fn store_models(&mut self, candidate: &Candidate) -> Result<(), Error> {
+        let Some(store) = &self.deps.config.store else { return Ok(()) };
         let bundle = &candidate.models.bundle;
-        match &self.deps.config.store {
-            Some(store) if std::mem::replace(&mut self.stored, bundle.id()) != bundle.id() => {
-                store.save(Arc::clone(bundle)).await
-            }
-            _ => Ok(()),
+        if self.stored == bundle.id() {
+            return Ok(());
         }
+
+        self.stored = bundle.id();
+        store.save(Arc::clone(bundle)).await
     }
 
     fn count_losses(&mut self) {
         let now = self.monitor.status();
-        let (before, losses) = (std::mem::replace(&mut self.counted, now), &self.deps.losses);
+        let before = std::mem::replace(&mut self.counted, now);
+
+        let losses = &self.deps.losses;
         losses.record(Loss::WindowEventSkipped, now.skipped.saturating_sub(before.skipped));
         losses.record(Loss::WindowUnscored, now.undecided - before.undecided);
         losses.record(Loss::EntityStateEvicted, now.dropped - before.dropped);

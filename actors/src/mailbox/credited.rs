@@ -73,6 +73,7 @@ impl<M: Send + 'static> Credit<M> {
                 Ok(()) => return,
                 Err(returned) => (message, permit) = returned,
             }
+
             // Cannot fail, because `self.inbox` owns the sender.
             if incarnations.changed().await.is_err() {
                 return;
@@ -108,8 +109,8 @@ impl<M: Send + 'static> CreditedRef<M> {
     /// Sends `message` if a credit is free. Otherwise returns it and counts the refusal.
     pub fn try_send(&self, message: M) -> Result<(), SendError<M>> {
         // A separate statement, so that the lock is released before a refused credit is returned.
-        let free = lock(&self.pool.credits).try_take();
-        if free { self.credit().send(message) } else { Err(SendError::NoCredit(message)) }
+        let has_credit = lock(&self.pool.credits).try_take();
+        if has_credit { self.credit().send(message) } else { Err(SendError::NoCredit(message)) }
     }
 
     /// Waits for a credit, for senders that pause their source until they have one. Cancel safe.
@@ -118,8 +119,8 @@ impl<M: Send + 'static> CreditedRef<M> {
             let mut returned = pin!(self.pool.returned.notified());
             // Register before checking, so that a credit returned after the check wakes this task.
             returned.as_mut().enable();
-            let free = lock(&self.pool.credits).take_or_wait();
-            if free {
+            let has_credit = lock(&self.pool.credits).take_or_wait();
+            if has_credit {
                 return self.credit();
             }
             returned.await;

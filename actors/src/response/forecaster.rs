@@ -93,6 +93,26 @@ pub struct ForecasterStatus {
     pub coverage: BTreeMap<String, Vec<Vec<Option<f64>>>>,
 }
 
+impl ForecasterStatus {
+    /// Counts and logs an event of a subject's forecaster.
+    fn record(&mut self, subject: &Subject, event: &ForecasterEvent) {
+        match event {
+            ForecasterEvent::Fitted(why) => {
+                self.fitted += 1;
+                tracing::debug!(%subject, ?why, "fitted forecast model");
+            }
+            ForecasterEvent::FellBack(day, kind) => {
+                self.fell_back += 1;
+                let method = kind.name();
+                tracing::info!(%subject, day = day + 1, method, "forecast uses a simpler method");
+            }
+            ForecasterEvent::Recovered(day) => {
+                tracing::info!(%subject, day = day + 1, "forecast uses the model again");
+            }
+        }
+    }
+}
+
 /// The actor that maintains and serves forecasts.
 #[derive(Clone)]
 pub struct ForecasterActor {
@@ -126,34 +146,24 @@ impl ForecasterActor {
 
     /// Ingests a completed hour, and history that was sent after its hour.
     async fn update(&self, state: &mut ForecasterState) -> Result<(), ActorProcessingErr> {
-        let (end, started) = (self.settled_end(), self.clock.now());
+        let end = self.settled_end();
+        let started = self.clock.now();
         let is_new_hour = state.forecasters.end().is_none_or(|ingested| end > ingested);
         if !is_new_hour && started < state.recheck_at {
             return Ok(());
         }
+
         let effects = self.advance(&mut state.forecasters, end).await?;
         let cost = self.clock.now().saturating_sub(started);
         // More history often follows, and fitting is no cost of the check itself.
         let pause = if effects.is_empty() { cost * RECHECK_BUDGET_DIVISOR } else { cost };
         state.recheck_at = self.clock.now() + pause.max(MIN_RECHECK_INTERVAL);
+
         if is_new_hour || !effects.is_empty() {
             self.store.save_state(state.forecasters.snapshot()).await?;
         }
         for (subject, effect) in &effects {
-            match effect {
-                ForecasterEvent::Fitted(why) => {
-                    state.status.fitted += 1;
-                    tracing::debug!(%subject, ?why, "fitted forecast model");
-                }
-                ForecasterEvent::FellBack(day, kind) => {
-                    state.status.fell_back += 1;
-                    let (day, method) = (day + 1, kind.name());
-                    tracing::info!(%subject, day, method, "forecast uses a simpler method");
-                }
-                ForecasterEvent::Recovered(day) => {
-                    tracing::info!(%subject, day = day + 1, "forecast uses the model again");
-                }
-            }
+            state.status.record(subject, effect);
         }
         self.publish(state);
         Ok(())
@@ -165,8 +175,10 @@ impl ForecasterActor {
         forecasters: &mut Forecasters,
         end: i64,
     ) -> Result<Vec<(Subject, ForecasterEvent)>, ActorProcessingErr> {
-        let history =
-            self.store.read(end.saturating_sub(forecast::history::fit_window_hours())).await?;
+        let start = end.saturating_sub(forecast::history::fit_window_hours());
+        let history = self.store.read(start).await?;
+
+        // The blocking work has to own the forecasters, and hands them back.
         let mut moved = std::mem::take(forecasters);
         let work = move || {
             let mut effects = Vec::new();
@@ -181,19 +193,24 @@ impl ForecasterActor {
     fn publish(&self, state: &mut ForecasterState) {
         let status = &mut state.status;
         status.end = state.forecasters.end();
-        (status.series, status.short) = (0, 0);
+        status.series = 0;
+        status.short = 0;
         status.coverage.clear();
+
         for (subject, forecaster, error) in state.forecasters.iter() {
             if error.is_some() {
                 status.short += 1;
                 continue;
             }
+
             status.series += 1;
             let days = forecaster.accuracy();
-            let shares =
-                days.iter().map(|d| d.online.coverage().iter().map(|c| c.share()).collect());
+            let shares = days
+                .iter()
+                .map(|day| day.online.coverage().iter().map(|interval| interval.share()).collect());
             status.coverage.insert(subject.to_string(), shares.collect());
         }
+
         self.observed.publish(status.clone());
     }
 
@@ -202,9 +219,11 @@ impl ForecasterActor {
         state: &ForecasterState,
         query: &OutlookQuery,
     ) -> Result<Vec<Outlook>, ActorProcessingErr> {
-        let select =
-            |forecasters: &Forecasters| forecasters.outlooks(|s| query.matches(s), MAX_OUTLOOKS);
+        let select = |forecasters: &Forecasters| {
+            forecasters.outlooks(|subject| query.matches(subject), MAX_OUTLOOKS)
+        };
         let Some(until) = query.until else { return Ok(select(&state.forecasters)) };
+
         let mut past = Forecasters::new(self.settings.clone(), ForecastersSnapshot::new());
         self.advance(&mut past, until).await?;
         Ok(select(&past))
@@ -223,6 +242,7 @@ impl Actor for ForecasterActor {
     ) -> Result<ForecasterState, ActorProcessingErr> {
         inbox.connect(myself);
         inbox.tick(TICK_INTERVAL, || ForecasterMessage::Tick);
+
         let saved = self.store.load_state().await?;
         let forecasters = Forecasters::new(self.settings.clone(), saved);
         Ok(ForecasterState {
@@ -243,15 +263,14 @@ impl Actor for ForecasterActor {
             ForecasterMessage::Tick => self.tick(state).await?,
             ForecasterMessage::Totals(reply) => {
                 self.update(state).await?;
-                let _gone = reply
-                    .send(state.forecasters.outlooks(Subject::is_total, MAX_OUTLOOKS))
-                    .is_err();
+                let totals = state.forecasters.outlooks(Subject::is_total, MAX_OUTLOOKS);
+                let _ = reply.send(totals);
             }
             ForecasterMessage::Query(query, reply) => {
                 self.update(state).await?;
                 let outlooks = self.outlooks(state, &query).await?;
                 // The caller may have stopped waiting.
-                let _gone = reply.send(outlooks).is_err();
+                let _ = reply.send(outlooks);
             }
         }
         Ok(())

@@ -46,8 +46,13 @@ impl Child {
     pub fn new(name: impl Into<String>, start: ChildFactory) -> Self {
         let name = name.into();
         debug_assert!(!name.contains('/'), "child name must not contain a slash: {name}");
-        let (restart, drain_timeout) = (Restart::Permanent, DRAIN_TIMEOUT);
-        Self { name, restart, supervisor: false, drain_timeout, start }
+        Self {
+            name,
+            restart: Restart::Permanent,
+            supervisor: false,
+            drain_timeout: DRAIN_TIMEOUT,
+            start,
+        }
     }
 
     /// Creates a permanent worker whose `inbox` is reconnected on each restart.
@@ -63,15 +68,20 @@ impl Child {
         A: Actor<Msg = Envelope<M>>,
         M: Send + 'static,
     {
-        let (name, inbox) = (name.into(), inbox.clone());
+        let name = name.into();
+        let inbox = inbox.clone();
+        // Children named `kind[key]` share one histogram.
         let kind = name.split('[').next().unwrap_or_default().to_owned();
+
         let start: ChildFactory = Box::new(move |child| {
             let wait = &child.context.directory.timings().mailbox_wait;
             inbox.record_wait_in(wait.with_labels(&[("actor", &kind)]));
+
             let built = catch_unwind(AssertUnwindSafe(|| make(&child)));
             let inbox = inbox.clone();
             child.context.directory.attach_mailbox(&child.path, inbox.metrics_reader());
             child.context.directory.attach_suspender(&child.path, inbox.suspender());
+
             Box::pin(async move {
                 let (actor, arguments) = built.map_err(startup_panic)?;
                 let (actor, _) = child.supervisor.spawn_linked(None, actor, arguments).await?;
@@ -79,6 +89,7 @@ impl Child {
                 Ok(actor.get_cell())
             })
         });
+
         Self::new(name, start)
     }
 
@@ -98,6 +109,7 @@ impl Child {
                 Ok(actor.get_cell())
             })
         });
+
         Self { supervisor: true, ..Self::new(name, start) }
     }
 

@@ -44,6 +44,7 @@ pub struct ChildStatus {
 /// The interval between checks of whether a child stopped by an operator may start again.
 const STOPPED_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
+/// A failure that the supervisor passes on to its own supervisor, with the reason.
 pub(super) struct Escalation(pub(super) String);
 
 struct Slot {
@@ -74,22 +75,25 @@ pub struct SupervisorState {
 impl SupervisorState {
     pub(super) fn new(myself: ActorRef<SupervisorMessage>, arguments: SupervisorArgs) -> Self {
         let SupervisorArgs { path, policy, children, context } = arguments;
-        let named = children.iter().map(|c| (c.name.clone(), c.restart));
-        let machine = Supervision::new(policy, named, context.seed ^ hash_bytes(path.as_bytes()));
+        let named = children.iter().map(|child| (child.name.clone(), child.restart));
+        let seed = context.seed ^ hash_bytes(path.as_bytes());
+        let machine = Supervision::new(policy, named, seed);
         let slots: Vec<_> =
             children.into_iter().map(|child| Slot::new(&path, child, false)).collect();
         let observed =
             Observed::new(context.clock.clone(), status(&machine, &[], context.clock.now()));
+
         let meter = Meter::default();
         let metered = meter.clone();
         context.directory.attach_mailbox(&path, move || metered.metrics());
+
         // The children that were added to the previous incarnation are gone.
         context.directory.retain_children(&path, |child| {
             slots.iter().any(|slot: &Slot| slot.child.name == child)
         });
-        let state = Self { myself, path, context, machine, slots, tickets: 0, observed, meter };
-        state.context.directory.attach(&state.path, state.observed.clone());
-        state
+        context.directory.attach(&path, observed.clone());
+
+        Self { myself, path, context, machine, slots, tickets: 0, observed, meter }
     }
 
     pub(super) fn path(&self) -> &str {
@@ -124,7 +128,9 @@ impl SupervisorState {
     pub(super) async fn restart_due(&mut self, ticket: u64) -> Result<(), Escalation> {
         let is_due = |index: &usize| self.slots[*index].ticket == Some(ticket);
         let indices: Vec<usize> = (0..self.slots.len()).filter(is_due).collect();
-        indices.iter().for_each(|&index| self.slots[index].ticket = None);
+        for &index in &indices {
+            self.slots[index].ticket = None;
+        }
         self.start(indices).await
     }
 
@@ -132,14 +138,15 @@ impl SupervisorState {
         for index in indices {
             let slot = &self.slots[index];
             // A sibling's failed start may have rescheduled this child or stopped it permanently.
-            let down = self.machine.child_state(index) == Some(ChildState::Down);
-            if slot.ticket.is_some() || slot.cell.is_some() || down {
+            let is_down = self.machine.child_state(index) == Some(ChildState::Down);
+            if slot.ticket.is_some() || slot.cell.is_some() || is_down {
                 continue;
             }
             if self.directory().is_stopped(&slot.path) {
                 self.schedule(&[index], STOPPED_POLL_INTERVAL);
                 continue;
             }
+
             match self.start_one(index).await {
                 Ok(cell) => {
                     self.directory().mark_up(&self.slots[index].path, cell.clone());
@@ -162,17 +169,18 @@ impl SupervisorState {
                 return Err(format!("previous instance (ID {}) is still running", cell.get_id()));
             }
         }
+
         self.directory().declare(&slot.path, index, slot.child.supervisor);
         let start = (slot.child.start)(ChildContext {
             supervisor: self.myself.get_cell(),
             path: slot.path.clone(),
             context: self.context.clone(),
         });
+
         match tokio::time::timeout(START_TIMEOUT, start).await {
-            Ok(started) => started.map_err(|error| match error {
-                ractor::SpawnErr::StartupFailed(reason) => reason.to_string(),
-                other => other.to_string(),
-            }),
+            Ok(Ok(cell)) => Ok(cell),
+            Ok(Err(ractor::SpawnErr::StartupFailed(reason))) => Err(reason.to_string()),
+            Ok(Err(error)) => Err(error.to_string()),
             Err(_) => Err(format!("failed to start within {START_TIMEOUT:?}")),
         }
     }
@@ -184,8 +192,9 @@ impl SupervisorState {
         reason: ExitReason,
     ) -> Result<(), Escalation> {
         let is_match =
-            |slot: &Slot| slot.cell.as_ref().is_some_and(|c| c.get_id() == cell.get_id());
+            |slot: &Slot| slot.cell.as_ref().is_some_and(|own| own.get_id() == cell.get_id());
         let Some(index) = self.slots.iter().position(is_match) else { return Ok(()) };
+
         self.slots[index].cell = None;
         self.on_child_exit(index, reason).await
     }
@@ -198,10 +207,12 @@ impl SupervisorState {
             let failure = ActorFailure { at: now, reason: reason.clone() };
             self.directory().record_failure(&path, failure);
         }
+
         let mut actions = Vec::new();
         let exited = SupervisionInput::ChildExited { child: index, reason };
         self.machine.step(now, exited, &mut actions);
         self.mark_down(index);
+
         for action in actions {
             match action {
                 SupervisionAction::Stop { children } => {
@@ -219,21 +230,26 @@ impl SupervisorState {
 
     /// Records that a child is not up, or removes it if it is dynamic and permanently down.
     fn mark_down(&mut self, index: usize) {
-        let down = self.machine.child_state(index) == Some(ChildState::Down);
+        let is_down = self.machine.child_state(index) == Some(ChildState::Down);
         let slot = &mut self.slots[index];
-        if down && slot.is_dynamic {
+        if is_down && slot.is_dynamic {
             slot.is_vacant = true;
             self.context.directory.remove(&slot.path);
         } else {
-            let status = if down { LifecycleStatus::Finished } else { LifecycleStatus::Restarting };
+            let status =
+                if is_down { LifecycleStatus::Finished } else { LifecycleStatus::Restarting };
             self.context.directory.mark_down(&slot.path, status);
         }
     }
 
+    /// Schedules a start of these children, which supersedes any that is pending for them.
     fn schedule(&mut self, indices: &[usize], after: Duration) {
         self.tickets += 1;
         let ticket = self.tickets;
-        indices.iter().for_each(|&index| self.slots[index].ticket = Some(ticket));
+        for &index in indices {
+            self.slots[index].ticket = Some(ticket);
+        }
+
         // The timer needs no cancellation: a message to a stopped supervisor is discarded.
         drop(self.myself.send_after(after, move || SupervisorMessage::RestartDue { ticket }));
     }
@@ -243,6 +259,7 @@ impl SupervisorState {
         let slot = &mut self.slots[index];
         slot.ticket = None;
         let Some(cell) = slot.cell.take() else { return };
+
         let mut timed_out = false;
         if !slot.child.drain_timeout.is_zero() {
             match cell.drain_and_wait(Some(slot.child.drain_timeout)).await {
@@ -251,6 +268,7 @@ impl SupervisorState {
                 Err(error) => timed_out = matches!(error, RactorErr::Timeout),
             }
         }
+
         let ended = cell.kill_and_wait(Some(KILL_TIMEOUT)).await.is_ok();
         if timed_out || !ended {
             let outcome = if ended { "was killed" } else { "is still running after being killed" };
@@ -276,10 +294,11 @@ impl SupervisorState {
         if self.find(&child.name).is_some() {
             return (Err(Error::NameTaken(child.name)), Ok(()));
         }
-        let free = self.slots.iter().position(|s| s.is_vacant).unwrap_or(self.slots.len());
+        let free = self.slots.iter().position(|slot| slot.is_vacant).unwrap_or(self.slots.len());
         if free >= MAX_CHILDREN {
             return (Err(Error::TooMany), Ok(()));
         }
+
         self.machine.insert(self.now(), free, child.name.clone(), child.restart);
         let slot = Slot::new(&self.path, child, true);
         if free == self.slots.len() {
@@ -287,6 +306,7 @@ impl SupervisorState {
         } else {
             self.slots[free] = slot;
         }
+
         (Ok(()), self.start(vec![free]).await)
     }
 
@@ -300,7 +320,7 @@ impl SupervisorState {
     }
 
     fn find(&self, name: &str) -> Option<usize> {
-        self.slots.iter().position(|s| !s.is_vacant && s.child.name == name)
+        self.slots.iter().position(|slot| !slot.is_vacant && slot.child.name == name)
     }
 }
 
