@@ -19,7 +19,8 @@ impl<K: Key + Sync + 'static, V: Value + Sync + 'static> AnyTable
     }
 
     fn create(&self, txn: &WriteTransaction) -> Result<()> {
-        Ok(txn.open_table(*self).map(drop)?)
+        txn.open_table(*self)?;
+        Ok(())
     }
 
     fn copy(&self, from: &ReadTransaction, to: &WriteTransaction) -> Result<()> {

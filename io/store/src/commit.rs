@@ -67,6 +67,7 @@ pub struct CommitOutcome {
 /// Applies the changes to `txn` without committing it.
 pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOutcome> {
     remove_findings(txn, &commit.remove_findings)?;
+
     if !(commit.checkpoints.is_empty() && commit.remove_checkpoints.is_empty()) {
         checkpoints::write(txn, &commit.checkpoints, &commit.remove_checkpoints)?;
     }
@@ -83,6 +84,7 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
         filings::remove(txn, &commit.remove_filings)?;
         filings::write(txn, &commit.filings)?;
     }
+
     let mut outcome = CommitOutcome::default();
     if !commit.ledger.is_empty() {
         outcome.stale_ledger = ledger::write(txn, &commit.ledger)?;
@@ -102,6 +104,7 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     if !commit.matches.is_empty() {
         matches::write(txn, &commit.matches, MAX_MATCHES)?;
     }
+
     if !commit.findings.is_empty() {
         let oldest = findings::oldest(txn, MAX_FINDINGS)?;
         outcome.evicted = oldest.len() as u64;
@@ -110,15 +113,18 @@ pub(crate) fn apply(txn: &WriteTransaction, commit: &Commit) -> Result<CommitOut
     Ok(outcome)
 }
 
+/// Deletes findings with everything that belongs to them.
 pub(crate) fn remove_findings(txn: &WriteTransaction, ids: &[FindingId]) -> Result<()> {
-    if !ids.is_empty() {
-        findings::remove(txn, ids)?;
-        counts::remove(txn, ids)?;
-        examples::remove(txn, ids)?;
-        hits::remove(txn, ids)?;
-        matches::remove(txn, ids)?;
-        filings::remove(txn, ids)?;
-        incidents::remove_triage(txn, ids)?;
+    if ids.is_empty() {
+        return Ok(());
     }
+
+    findings::remove(txn, ids)?;
+    counts::remove(txn, ids)?;
+    examples::remove(txn, ids)?;
+    hits::remove(txn, ids)?;
+    matches::remove(txn, ids)?;
+    filings::remove(txn, ids)?;
+    incidents::remove_triage(txn, ids)?;
     Ok(())
 }

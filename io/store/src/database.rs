@@ -60,10 +60,11 @@ pub fn limit_caches(memory: MemoryBudget) {
 /// MiB). That also rebuilds the allocator state, so quick repair, which saves it on every commit,
 /// would gain nothing.
 fn builder(cache: usize) -> redb::Builder {
-    let mut b = redb::Database::builder();
-    b.set_cache_size(MEMORY.get().get().map_or(cache, |memory| memory.scale(cache)))
-        .set_check_integrity_on_open(true);
-    b
+    let cache_bytes = MEMORY.get().get().map_or(cache, |memory| memory.scale(cache));
+
+    let mut builder = redb::Database::builder();
+    builder.set_cache_size(cache_bytes).set_check_integrity_on_open(true);
+    builder
 }
 
 impl Database {
@@ -80,12 +81,15 @@ impl Database {
         file::create_parent_dir(path)?;
         let location = Location { path: path.to_owned(), cache, _lock: FileLock::acquire(path)? };
         let vault = Vault::at(path);
+
         file::remove_unfinished(path)?;
         if !path.try_exists().map_err(Error::files(path))? {
-            let create =
-                |new: &Path| Instance::create(new, &vault, cache, |txn| schema.create(txn));
-            file::create(path, |new| Ok(create(new)?.db.close()?))?;
+            file::create(path, |temporary| {
+                let empty = Instance::create(temporary, &vault, cache, |txn| schema.create(txn))?;
+                Ok(empty.db.close()?)
+            })?;
         }
+
         let file = SealedBackend::open(path, &vault.policy(), DATABASE)?;
         // redb would initialize it.
         if file.len().map_err(Error::files(path))? == 0 {
@@ -95,9 +99,10 @@ impl Database {
             Error::InUse { holder, .. } => Error::InUse { path: path.to_owned(), holder },
             other => other,
         })?;
-        let this = Self::new(instance, schema, newest, vault, Some(location))?;
-        this.0.vault.register(Arc::<Shared>::downgrade(&this.0));
-        Ok(this)
+
+        let database = Self::new(instance, schema, newest, vault, Some(location))?;
+        database.0.vault.register(Arc::<Shared>::downgrade(&database.0));
+        Ok(database)
     }
 
     /// Opens or creates a database on any backend, for tests and simulations.
@@ -156,11 +161,13 @@ impl Database {
     ) -> Result<T> {
         let _writer = lock(&self.0.writer);
         let instance = self.0.writable()?;
-        self.track_failure(begin(&instance.db, durable).and_then(|txn| {
+
+        let result = begin(&instance.db, durable).and_then(|txn| {
             let value = f(&txn)?;
             txn.commit()?;
             Ok(value)
-        }))
+        });
+        self.track_failure(result)
     }
 
     /// Returns a snapshot as of the last commit.
@@ -173,8 +180,12 @@ impl Database {
     /// Closes the file. Dropping the database does so too, but ignores errors.
     pub fn close(self) -> Result<()> {
         let _writer = lock(&self.0.writer);
+        // While a snapshot still reads the file, that closes it instead.
         let instance = lock(&self.0.current).take().and_then(Arc::into_inner);
-        Ok(instance.map_or(Ok(()), |instance| instance.db.close())?)
+        if let Some(instance) = instance {
+            instance.db.close()?;
+        }
+        Ok(())
     }
 
     /// Marks the database as failed if `result` is a fatal error.
@@ -204,6 +215,7 @@ impl Instance {
         fill: impl FnOnce(&WriteTransaction) -> Result<()>,
     ) -> Result<Self> {
         let instance = Self::open(SealedBackend::create(path, &vault.policy(), DATABASE)?, cache)?;
+
         let txn = begin(&instance.db, true)?;
         fill(&txn)?;
         txn.commit()?;
@@ -229,9 +241,15 @@ impl Shared {
         let Some(Location { path, cache, .. }) = &self.location else { return Ok(()) };
         let writer = lock(&self.writer);
         let old = self.writable()?;
+
         let copy = |to: &WriteTransaction| self.schema.copy(&old.db.begin_read()?, to);
         let new = file::prepare(path, |new| Instance::create(new, &self.vault, *cache, copy))?;
-        file::install(path).inspect_err(|_| self.failed.store(true, Ordering::Release))?;
+
+        if let Err(error) = file::install(path) {
+            // It is unknown which of the two files a restart will find.
+            self.failed.store(true, Ordering::Release);
+            return Err(error);
+        }
         *lock(&self.current) = Some(Arc::new(new));
         // Closing the old file takes a while.
         drop(writer);

@@ -18,23 +18,33 @@ pub(crate) fn filter<'a>(erasures: &Erasures, commit: &'a Commit) -> Cow<'a, Com
     if !erasures.reaches(UNDATED) {
         return Cow::Borrowed(commit);
     }
-    let (mut commit, mut erased) = (commit.clone(), BTreeSet::new());
-    commit.findings.retain_mut(|it| {
-        erasures.filter_finding(it) || {
-            erased.insert(it.id);
-            false
+
+    let mut commit = commit.clone();
+    let mut erased = BTreeSet::new();
+    commit.findings.retain_mut(|finding| {
+        let is_kept = erasures.filter_finding(finding);
+        if !is_kept {
+            erased.insert(finding.id);
         }
+        is_kept
     });
+
     commit.counts.retain(|count| !erased.contains(&count.finding));
-    commit.examples.retain(|(id, _, it)| match erased.contains(id) {
-        true => erasures.holds_example(it),
-        false => !erasures.covers_example(it),
+    commit.examples.retain(|(id, _, example)| {
+        // Only a legal hold preserves an example of an erased finding.
+        if erased.contains(id) {
+            erasures.holds_example(example)
+        } else {
+            !erasures.covers_example(example)
+        }
     });
     commit.matches.retain(|matched| {
         let has_erased_finding = matched.finding.is_some_and(|id| erased.contains(&id));
         !has_erased_finding && !erasures.covers(matched.texts(), matched.time)
     });
-    commit.filings.values_mut().for_each(|filing| erasures.filter_filing(filing));
+    for filing in commit.filings.values_mut() {
+        erasures.filter_filing(filing);
+    }
     commit.entities.retain(|state| !covers_state(erasures, state));
     Cow::Owned(commit)
 }
@@ -65,26 +75,31 @@ impl StoreView {
                 found(PersonalRecord::Finding(finding));
             }
         })?;
+
         for entry in self.txn.open_table(examples::TABLE)?.iter()? {
             let (key, stored) = entry?;
-            let (id, index) = (FindingId(key.value().0), key.value().1);
+            let (id, index) = key.value();
+            let id = FindingId(id);
             let example = examples::decode(id, index, stored.value())?;
             if erasures.covers_example(&example) {
                 found(PersonalRecord::Example(id, index, example.into()));
             }
         }
+
         for matched in self.all_matches()? {
             let matched = matched?;
             if erasures.covers(matched.texts(), matched.time) {
                 found(PersonalRecord::Match(matched.into()));
             }
         }
+
         for mut label in self.labels()? {
             label.examples.retain(|example| erasures.covers_example(example));
             if !label.examples.is_empty() {
                 found(PersonalRecord::Label(label));
             }
         }
+
         for (id, filing) in self.filings()? {
             let mut kept = filing.clone();
             erasures.filter_filing(&mut kept);
@@ -92,6 +107,7 @@ impl StoreView {
                 found(PersonalRecord::Filing(id, filing));
             }
         }
+
         for entry in self.txn.open_table(entities::TABLE)?.iter()? {
             let (key, stored) = entry?;
             let state = entities::decode(key.value(), stored.value())?;
@@ -116,59 +132,76 @@ pub(crate) struct Covered {
 
 impl Covered {
     pub fn find(view: &StoreView, erasures: &Erasures) -> Result<Self> {
-        let mut all = Self::default();
+        let mut covered = Self::default();
         view.for_each_covered(erasures, |record| match record {
-            PersonalRecord::Finding(it) => all.findings.push(it.id),
-            PersonalRecord::Example(id, index, _) => all.examples.push((id, index)),
-            PersonalRecord::Match(matched) => all.matches.push(matched.key()),
-            PersonalRecord::Label(it) => all.labels.push(it.finding),
-            PersonalRecord::Filing(id, _) => all.filings.push(id),
-            PersonalRecord::Profile(it) => all.entities.push((it.workload, it.kind, it.key)),
+            PersonalRecord::Finding(finding) => covered.findings.push(finding.id),
+            PersonalRecord::Example(id, index, _) => covered.examples.push((id, index)),
+            PersonalRecord::Match(matched) => covered.matches.push(matched.key()),
+            PersonalRecord::Label(label) => covered.labels.push(label.finding),
+            PersonalRecord::Filing(id, _) => covered.filings.push(id),
+            PersonalRecord::Profile(state) => covered.entities.push(state.key()),
         })?;
-        Ok(all)
+        Ok(covered)
     }
 
     /// Deletes or filters the records as they are now, and returns their number.
     pub fn remove(&self, txn: &WriteTransaction, erasures: &Erasures) -> Result<usize> {
-        for FindingId(id) in &self.findings {
-            let stored = txn
-                .open_table(findings::TABLE)?
-                .get(id)?
-                .map(|it| findings::decode(*id, it.value()));
-            let Some(mut finding) = stored.transpose()? else { continue };
-            match erasures.filter_finding(&mut finding) {
-                true => findings::write(txn, &[finding])?,
-                false => {
-                    let all = examples::indexed(&txn.open_table(examples::TABLE)?, finding.id)?;
-                    let held = all.into_iter().filter(|(_, it)| erasures.holds_example(it));
-                    let held: Vec<_> = held.map(|(index, it)| (finding.id, index, it)).collect();
-                    commit::remove_findings(txn, &[finding.id])?;
-                    examples::write(txn, &held)?;
-                }
-            }
+        for id in &self.findings {
+            erase_finding(txn, erasures, *id)?;
         }
         for (FindingId(id), index) in &self.examples {
             txn.open_table(examples::TABLE)?.remove((*id, *index))?;
         }
-        for FindingId(id) in &self.labels {
-            let stored =
-                txn.open_table(labels::TABLE)?.get(id)?.map(|it| labels::decode(*id, it.value()));
-            let Some(mut label) = stored.transpose()? else { continue };
-            erasures.filter_label(&mut label);
-            labels::write(txn, &label)?;
+        for id in &self.labels {
+            erase_label(txn, erasures, *id)?;
         }
-        for FindingId(id) in &self.filings {
-            let stored = txn
-                .open_table(filings::TABLE)?
-                .remove(id)?
-                .map(|it| filings::decode(*id, it.value()));
-            let Some(mut filing) = stored.transpose()? else { continue };
-            erasures.filter_filing(&mut filing);
-            filings::write(txn, &[(FindingId(*id), filing)].into())?;
+        for id in &self.filings {
+            erase_filing(txn, erasures, *id)?;
         }
         matches::remove_keys(txn, &self.matches)?;
         entities::write(txn, &[], &self.entities)?;
+
         let by_finding = self.findings.len() + self.labels.len() + self.filings.len();
         Ok(by_finding + self.examples.len() + self.matches.len() + self.entities.len())
     }
+}
+
+/// Filters a stored finding, or deletes it except for its examples under a legal hold.
+fn erase_finding(txn: &WriteTransaction, erasures: &Erasures, id: FindingId) -> Result<()> {
+    let mut finding = match txn.open_table(findings::TABLE)?.get(id.0)? {
+        Some(stored) => findings::decode(id.0, stored.value())?,
+        None => return Ok(()),
+    };
+    if erasures.filter_finding(&mut finding) {
+        return findings::write(txn, &[finding]);
+    }
+
+    let held: Vec<_> = examples::indexed(&txn.open_table(examples::TABLE)?, finding.id)?
+        .into_iter()
+        .filter(|(_, example)| erasures.holds_example(example))
+        .map(|(index, example)| (finding.id, index, example))
+        .collect();
+    commit::remove_findings(txn, &[finding.id])?;
+    examples::write(txn, &held)
+}
+
+fn erase_label(txn: &WriteTransaction, erasures: &Erasures, id: FindingId) -> Result<()> {
+    let mut label = match txn.open_table(labels::TABLE)?.get(id.0)? {
+        Some(stored) => labels::decode(id.0, stored.value())?,
+        None => return Ok(()),
+    };
+
+    erasures.filter_label(&mut label);
+    labels::write(txn, &label)
+}
+
+fn erase_filing(txn: &WriteTransaction, erasures: &Erasures, id: FindingId) -> Result<()> {
+    // Remove it first, because a write merges with the stored filing.
+    let mut filing = match txn.open_table(filings::TABLE)?.remove(id.0)? {
+        Some(stored) => filings::decode(id.0, stored.value())?,
+        None => return Ok(()),
+    };
+
+    erasures.filter_filing(&mut filing);
+    filings::write(txn, &[(id, filing)].into())
 }

@@ -2,7 +2,7 @@
 
 use crate::{Error, Result};
 use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
-use std::io::{Read, Seek, Write};
+use std::io::{self, Read, Seek, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
@@ -35,10 +35,11 @@ impl FileLock {
     /// Locks `path` through a sibling `.lock` file. Returns [`Error::InUse`] with the holder if the
     /// path is locked, and [`Error::Files`] on I/O errors.
     pub fn acquire(path: &Path) -> Result<Self> {
-        let name = with_suffix(path, ".lock");
+        let lock_path = with_suffix(path, ".lock");
         let mut options = OpenOptions::new();
         options.read(true).write(true).create(true).truncate(false);
-        let mut file = options.open(&name).map_err(Error::files(&name))?;
+        let mut file = options.open(&lock_path).map_err(Error::files(&lock_path))?;
+
         // The kernel would not release the lock when a simulated process is killed.
         if platform::is_simulated() {
             return Ok(Self(file));
@@ -46,23 +47,36 @@ impl FileLock {
         match file.try_lock() {
             Ok(()) => {}
             Err(TryLockError::WouldBlock) => {
-                let mut holder = String::new();
-                let _ = (&file).take(MAX_HOLDER_BYTES).read_to_string(&mut holder);
-                let holder = match holder.trim().parse::<u32>() {
-                    Ok(pid) => format!("process {pid}"),
-                    Err(_) => "another process".into(),
-                };
-                return Err(Error::InUse { path: path.to_owned(), holder });
+                return Err(Error::InUse { path: path.to_owned(), holder: describe_holder(&file) });
             }
-            Err(TryLockError::Error(e)) => return Err(Error::files(&name)(e)),
+            Err(TryLockError::Error(error)) => return Err(Error::files(&lock_path)(error)),
         }
+
         // The PID only identifies the holder in error messages. The lock itself provides exclusion.
-        file.set_len(0)
-            .and_then(|()| file.rewind())
-            .and_then(|()| writeln!(file, "{}", std::process::id()))
-            .map_err(Error::files(&name))?;
+        write_pid(&mut file).map_err(Error::files(&lock_path))?;
         Ok(Self(file))
     }
+}
+
+fn write_pid(lock_file: &mut File) -> io::Result<()> {
+    lock_file.set_len(0)?;
+    lock_file.rewind()?;
+    writeln!(lock_file, "{}", std::process::id())
+}
+
+/// Names the process that holds a lock file, as far as its content tells.
+fn describe_holder(lock_file: &File) -> String {
+    let mut content = String::new();
+    let _ = lock_file.take(MAX_HOLDER_BYTES).read_to_string(&mut content);
+    match content.trim().parse::<u32>() {
+        Ok(pid) => format!("process {pid}"),
+        Err(_) => "another process".into(),
+    }
+}
+
+/// Syncs a file or a directory.
+fn sync(path: &Path) -> Result<()> {
+    File::open(path).and_then(|file| platform::disk::sync_all(&file)).map_err(Error::files(path))
 }
 
 /// Creates a file atomically. The caller must hold the lock.
@@ -71,32 +85,36 @@ impl FileLock {
 /// synced. A crash before the rename leaves no file at `path`.
 pub(crate) fn create<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
     let created = prepare(path, create)?;
-    install(path).map(|()| created)
+    install(path)?;
+    Ok(created)
 }
 
 /// The first half of [`create`]. After an error, the file at `path` is unaffected.
 pub(crate) fn prepare<T>(path: &Path, create: impl FnOnce(&Path) -> Result<T>) -> Result<T> {
     let new = with_suffix(path, ".new");
     remove_unfinished(path)?;
-    let sync = |created| {
-        File::open(&new).and_then(|file| platform::disk::sync_all(&file)).map(|()| created)
-    };
-    let created = create(&new).and_then(|created| sync(created).map_err(Error::files(&new)));
-    created.inspect_err(|_| _ = fs::remove_file(&new))
+
+    let result = create(&new).and_then(|created| {
+        sync(&new)?;
+        Ok(created)
+    });
+    if result.is_err() {
+        let _ = fs::remove_file(&new);
+    }
+    result
 }
 
 /// The second half of [`create`]. After an error, it is unknown which file a restart will find.
 pub(crate) fn install(path: &Path) -> Result<()> {
     fs::rename(with_suffix(path, ".new"), path).map_err(Error::files(path))?;
-    let dir = parent_dir(path);
-    File::open(dir).and_then(|file| platform::disk::sync_all(&file)).map_err(Error::files(dir))
+    sync(parent_dir(path))
 }
 
 /// Removes what an interrupted [`create`] has left.
 pub(crate) fn remove_unfinished(path: &Path) -> Result<()> {
     let new = with_suffix(path, ".new");
     match fs::remove_file(&new) {
-        Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::files(&new)(e)),
+        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(Error::files(&new)(error)),
         _ => Ok(()),
     }
 }

@@ -16,7 +16,7 @@
 mod disk;
 
 use crate::limits::SECTOR;
-use crate::record::checksum;
+use crate::record::{CRC_BYTES, checksum};
 use crate::sealed_file::{JOURNAL, SealedBackend};
 use crate::{Error, Result, file};
 use disk::JournalFile;
@@ -25,9 +25,11 @@ use redb::StorageBackend;
 use std::path::Path;
 use vault::Vault;
 
-/// The size of a frame header: generation, frame count of the previous generation, index within
-/// this generation, length and checksum.
-const HEADER_BYTES: usize = 24;
+/// The size of an encoded [`FrameHeader`].
+const FIELD_BYTES: usize = 20;
+
+/// The size of a frame's header with its checksum.
+const HEADER_BYTES: usize = FIELD_BYTES + CRC_BYTES;
 
 const ZERO_FILL_BYTES: usize = 64 << 10;
 
@@ -53,10 +55,55 @@ fn disk_error(error: std::io::Error) -> Error {
     redb::Error::Io(error).into()
 }
 
-fn array_at<const N: usize>(header: &[u8], at: usize) -> [u8; N] {
-    let mut bytes = [0; N];
-    bytes.copy_from_slice(&header[at..at + N]);
-    bytes
+/// The fields at the start of a frame, which are stored little-endian in this order.
+struct FrameHeader {
+    generation: u64,
+    /// The frame count of the previous generation.
+    previous_frames: u32,
+    /// The frame's position within its generation.
+    index: u32,
+    payload_bytes: u32,
+}
+
+impl FrameHeader {
+    fn write_to(&self, out: &mut Vec<u8>) {
+        out.extend(self.generation.to_le_bytes());
+        out.extend(self.previous_frames.to_le_bytes());
+        out.extend(self.index.to_le_bytes());
+        out.extend(self.payload_bytes.to_le_bytes());
+    }
+
+    fn parse(bytes: &[u8]) -> Option<Self> {
+        let (generation, rest) = bytes.split_first_chunk()?;
+        let (previous_frames, rest) = rest.split_first_chunk()?;
+        let (index, rest) = rest.split_first_chunk()?;
+        let (payload_bytes, _) = rest.split_first_chunk()?;
+
+        Some(Self {
+            generation: u64::from_le_bytes(*generation),
+            previous_frames: u32::from_le_bytes(*previous_frames),
+            index: u32::from_le_bytes(*index),
+            payload_bytes: u32::from_le_bytes(*payload_bytes),
+        })
+    }
+}
+
+/// Extends a file to `target` bytes. It writes zeros instead of only setting the length, because an
+/// fsync of a never-written block must wait for the file system's own journal.
+fn preallocate(backend: &impl StorageBackend, target: u64) -> std::io::Result<()> {
+    let mut length = backend.len()?;
+    if length >= target {
+        return Ok(());
+    }
+
+    backend.set_len(target)?;
+    let zeros = vec![0; ZERO_FILL_BYTES];
+    while length < target {
+        let count = (target - length).min(ZERO_FILL_BYTES as u64);
+        backend.write(length, &zeros[..count as usize])?;
+        length += count;
+    }
+    backend.sync_data()
 }
 
 /// Returns the on-disk size of a frame with a payload of `length` bytes.
@@ -68,35 +115,31 @@ impl Journal {
     /// Opens the journal at `path`, or creates it with two areas of `area` bytes. The database's
     /// lock also protects the journal.
     pub fn open(path: &Path, area: u64) -> Result<Self> {
-        let (vault, path) = (Vault::at(path), path.to_owned());
-        file::remove_unfinished(&path)?;
-        if !path.try_exists().map_err(Error::files(&path))? {
-            file::create(&path, |new| {
-                Self::with_backend(SealedBackend::create(new, &vault.policy(), JOURNAL)?, area)
-                    .map(drop)
+        let vault = Vault::at(path);
+        file::remove_unfinished(path)?;
+        if !path.try_exists().map_err(Error::files(path))? {
+            file::create(path, |temporary| {
+                let backend = SealedBackend::create(temporary, &vault.policy(), JOURNAL)?;
+                Self::with_backend(backend, area).map(drop)
             })?;
         }
-        Self::with_backend(JournalFile::open(path, vault)?, area)
+
+        Self::with_backend(JournalFile::open(path.to_owned(), vault)?, area)
     }
 
     pub fn with_backend(backend: impl StorageBackend, area: u64) -> Result<Self> {
         let area = area.next_multiple_of(SECTOR);
-        let zeros = vec![0; ZERO_FILL_BYTES];
-        // Write zeros instead of only extending the file, because an fsync of a never-written block
-        // must wait for the file system's own journal.
-        let mut length = backend.len().map_err(disk_error)?;
-        if length < area * 2 {
-            backend.set_len(area * 2).map_err(disk_error)?;
-            while length < area * 2 {
-                let count = (area * 2 - length).min(ZERO_FILL_BYTES as u64);
-                backend.write(length, &zeros[..count as usize]).map_err(disk_error)?;
-                length += count;
-            }
-            backend.sync_data().map_err(disk_error)?;
-        }
-        let backend = Box::new(backend);
-        let (generation, previous_frames, frames, offset, buffer) = (0, 0, 0, 0, Vec::new());
-        Ok(Self { backend, area, generation, previous_frames, frames, offset, buffer })
+        preallocate(&backend, area * 2).map_err(disk_error)?;
+
+        Ok(Self {
+            backend: Box::new(backend),
+            area,
+            generation: 0,
+            previous_frames: 0,
+            frames: 0,
+            offset: 0,
+            buffer: Vec::new(),
+        })
     }
 
     fn area_offset(&self, generation: u64) -> u64 {
@@ -106,32 +149,35 @@ impl Journal {
     /// Returns all frames from the start of generation `from`, in order. Returns [`Error::Corrupt`]
     /// if a frame other than the last is damaged, and [`Error::Fatal`] if the disk fails.
     pub fn replay(&self, from: u64) -> Result<Vec<Vec<u8>>> {
-        let (mut first, second) = (self.scan(from)?, self.scan(from + 1)?);
+        let mut first = self.scan(from)?;
+        let second = self.scan(from + 1)?;
         if !second.frames.is_empty() && second.previous_frames as usize != first.frames.len() {
             return Err(corrupt_frame());
         }
+
         first.frames.extend(second.frames);
         Ok(first.frames)
     }
 
+    /// Reads the consecutive intact frames of a generation.
     fn scan(&self, generation: u64) -> Result<ScannedArea> {
         let mut area = vec![0; self.area as usize];
         self.backend.read(self.area_offset(generation), &mut area).map_err(disk_error)?;
+
         let mut scanned = ScannedArea { frames: Vec::new(), previous_frames: 0 };
         let mut rest = area.as_slice();
-        while let Some((previous_frames, frame)) =
-            parse_frame(rest, generation, scanned.frames.len() as u32)
+        while let Some((header, payload)) = parse_frame(rest, generation)
+            && header.index as usize == scanned.frames.len()
         {
-            scanned.previous_frames = previous_frames;
-            scanned.frames.push(frame.to_vec());
-            rest = rest.get(frame_size(frame.len()) as usize..).unwrap_or_default();
+            scanned.previous_frames = header.previous_frames;
+            scanned.frames.push(payload.to_vec());
+            rest = rest.get(frame_size(payload.len()) as usize..).unwrap_or_default();
         }
+
         // Only the last frame may be torn.
         let is_later_frame = |at: usize| {
-            let Some(header) = rest.get(at..at + HEADER_BYTES) else { return false };
-            let index = u32::from_le_bytes(array_at(header, 12));
-            index as usize > scanned.frames.len()
-                && parse_frame(&rest[at..], generation, index).is_some()
+            parse_frame(&rest[at..], generation)
+                .is_some_and(|(header, _)| header.index as usize > scanned.frames.len())
         };
         let has_later_frame = (0..rest.len()).step_by(SECTOR as usize).skip(1).any(is_later_frame);
         if has_later_frame { Err(corrupt_frame()) } else { Ok(scanned) }
@@ -151,8 +197,10 @@ impl Journal {
 
     /// Starts a generation. The previous contents of its area must already be in the database.
     pub fn start_generation(&mut self, generation: u64) {
-        (self.generation, self.previous_frames) = (generation, self.frames);
-        (self.frames, self.offset) = (0, 0);
+        self.generation = generation;
+        self.previous_frames = self.frames;
+        self.frames = 0;
+        self.offset = 0;
     }
 
     pub const fn generation(&self) -> u64 {
@@ -167,14 +215,19 @@ impl Journal {
         if self.offset + size > self.area {
             return Ok(false);
         }
+
+        let header = FrameHeader {
+            generation: self.generation,
+            previous_frames: self.previous_frames,
+            index: self.frames,
+            payload_bytes: bytes.len() as u32,
+        };
         self.buffer.clear();
-        self.buffer.extend(self.generation.to_le_bytes());
-        self.buffer.extend(self.previous_frames.to_le_bytes());
-        self.buffer.extend(self.frames.to_le_bytes());
-        self.buffer.extend((bytes.len() as u32).to_le_bytes());
+        header.write_to(&mut self.buffer);
         self.buffer.extend(checksum(&self.buffer, bytes));
         self.buffer.extend(bytes);
         self.buffer.resize(size as usize, 0);
+
         let at = self.area_offset(self.generation) + self.offset;
         self.backend.write(at, &self.buffer).map_err(disk_error)?;
         if !is_live(Mutant::JournalNotSynced) {
@@ -183,6 +236,7 @@ impl Journal {
                 synced?;
             }
         }
+
         self.offset += size;
         self.frames += 1;
         Ok(true)
@@ -193,17 +247,16 @@ fn corrupt_frame() -> Error {
     Error::Corrupt { detail: "a journal frame before the last one is damaged".into() }
 }
 
-/// Parses the frame at the start of `area`, if it has the given generation and index and a valid
-/// checksum. Returns the previous generation's frame count and the payload.
-fn parse_frame(area: &[u8], generation: u64, index: u32) -> Option<(u32, &[u8])> {
-    let (header, rest) = area.split_at_checked(HEADER_BYTES)?;
-    let (previous_frames, length) = (u32::from_le_bytes(array_at(header, 8)), array_at(header, 16));
-    let bytes = rest.get(..u32::from_le_bytes(length) as usize)?;
-    let (fields, stored_checksum) = header.split_at(HEADER_BYTES - 4);
-    let is_valid = u64::from_le_bytes(array_at(header, 0)) == generation
-        && u32::from_le_bytes(array_at(header, 12)) == index
-        && checksum(fields, bytes) == *stored_checksum;
-    is_valid.then_some((previous_frames, bytes))
+/// Returns the header and payload of the frame at the start of `area`, if it belongs to
+/// `generation` and has a valid checksum.
+fn parse_frame(area: &[u8], generation: u64) -> Option<(FrameHeader, &[u8])> {
+    let (fields, rest) = area.split_at_checked(FIELD_BYTES)?;
+    let (stored_checksum, rest) = rest.split_at_checked(CRC_BYTES)?;
+    let header = FrameHeader::parse(fields)?;
+    let payload = rest.get(..header.payload_bytes as usize)?;
+
+    let is_valid = header.generation == generation && checksum(fields, payload) == *stored_checksum;
+    is_valid.then_some((header, payload))
 }
 
 #[cfg(test)]

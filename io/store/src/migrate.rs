@@ -47,15 +47,20 @@ pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64
     let Schema { first, steps, .. } = *schema;
     let migrated = first + steps.len() as u32;
     let known = migrated.max(newest);
+
     let mut txn = db.begin_write()?;
     txn.set_two_phase_commit(true);
-    let found = meta::get(&txn.open_table(meta::TABLE)?, meta::SCHEMA)?;
-    let found = found.map_or(Ok(migrated), |v| {
-        u32::try_from(v).map_err(|_| Error::Newer { found: u32::MAX, known })
-    })?;
+    let found = match meta::get(&txn.open_table(meta::TABLE)?, meta::SCHEMA)? {
+        Some(version) => {
+            u32::try_from(version).map_err(|_| Error::Newer { found: u32::MAX, known })?
+        }
+        // A new file needs no migration.
+        None => migrated,
+    };
     if found > known {
         return Err(Error::Newer { found, known });
     }
+
     let applied = found
         .checked_sub(first)
         .ok_or_else(|| Error::Corrupt { detail: format!("unknown schema version {found}") })?;
@@ -63,6 +68,7 @@ pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64
         step(&txn)?;
     }
     schema.create(&txn)?;
+
     let incarnation = {
         let mut table = txn.open_table(meta::TABLE)?;
         let next = meta::get(&table, meta::INCARNATION)?.unwrap_or(0) + 1;

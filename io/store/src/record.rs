@@ -9,14 +9,14 @@ use domain::codec;
 use serde::{Serialize, de::DeserializeOwned};
 
 /// The size of the trailing CRC-32 (IEEE 802.3, little-endian).
-const CRC_BYTES: usize = 4;
+pub(crate) const CRC_BYTES: usize = 4;
 
 /// Returns the CRC-32 of `key` followed by `frame`.
 pub(crate) fn checksum(key: &[u8], frame: &[u8]) -> [u8; CRC_BYTES] {
-    let mut h = crc32fast::Hasher::new();
-    h.update(key);
-    h.update(frame);
-    h.finalize().to_le_bytes()
+    let mut hasher = crc32fast::Hasher::new();
+    hasher.update(key);
+    hasher.update(frame);
+    hasher.finalize().to_le_bytes()
 }
 
 /// Encodes `value` as a record for `key` with format `version`.
@@ -39,9 +39,12 @@ pub fn seal_bytes(version: u8, key: &[u8], value: &[u8]) -> Vec<u8> {
 fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
     let corrupt =
         |defect: &str| Error::Corrupt { detail: format!("a record in table {table} {defect}") };
-    let at = stored.len().checked_sub(CRC_BYTES).ok_or_else(|| corrupt("is truncated"))?;
-    let (frame, sum) = stored.split_at(at);
-    if checksum(key, frame) == sum { Ok(frame) } else { Err(corrupt("has an invalid checksum")) }
+
+    let (frame, sum) = stored.split_last_chunk().ok_or_else(|| corrupt("is truncated"))?;
+    if checksum(key, frame) != *sum {
+        return Err(corrupt("has an invalid checksum"));
+    }
+    Ok(frame)
 }
 
 /// Verifies and decodes a record. Returns [`Error::Corrupt`] if the record is damaged, and
@@ -53,14 +56,12 @@ pub fn open<T: DeserializeOwned>(table: &str, version: u8, key: &[u8], stored: &
 
 /// Verifies a record from [`seal_bytes`] and returns its bytes. Fails like [`open`].
 pub fn open_bytes<'a>(table: &str, version: u8, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
-    match frame(table, key, stored)?.split_first() {
-        Some((&found, value)) if found == version => Ok(value),
-        other => {
-            let mismatch = |(&found, _)| codec::Error::Version { found, expected: version };
-            let error = other.map_or(codec::Error::Empty, mismatch);
-            Err(Error::undecodable(&format!("a record in table {table}"), &error))
-        }
-    }
+    let error = match frame(table, key, stored)?.split_first() {
+        Some((&found, value)) if found == version => return Ok(value),
+        Some((&found, _)) => codec::Error::Version { found, expected: version },
+        None => codec::Error::Empty,
+    };
+    Err(Error::undecodable(&format!("a record in table {table}"), &error))
 }
 
 #[cfg(test)]

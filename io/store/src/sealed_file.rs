@@ -53,6 +53,7 @@ impl SealedBackend {
         let key = policy.new_key(Content::Data, Layout::Blocks);
         let file = File::options().read(true).write(true).create_new(true).open(path);
         let mut file = file.map_err(Error::files(path))?;
+
         let header = key.as_ref().map(FileKey::encoded_header).unwrap_or_default();
         file.write_all(header).map_err(Error::files(path))?;
         Ok(Self { file: backend::for_file(file)?, key, geometry })
@@ -62,6 +63,7 @@ impl SealedBackend {
         let file = File::options().read(true).write(true).open(path).map_err(Error::files(path))?;
         let mut start = Vec::new();
         (&file).take(HEADER_BYTES as u64).read_to_end(&mut start).map_err(Error::files(path))?;
+
         let key = policy.unwrap_key(&start).map_err(|error| match error {
             vault::Error::Damaged => {
                 Error::Corrupt { detail: format!("{}: {error}", path.display()) }
@@ -77,8 +79,9 @@ impl SealedBackend {
 
     /// Returns the position in the file of the block that contains `offset`.
     const fn position(&self, offset: u64) -> u64 {
-        let Geometry { clear, block, .. } = self.geometry;
-        PAGE + clear + (offset - clear) / block * self.geometry.stride
+        let Geometry { clear, block, stride, .. } = self.geometry;
+        // The envelope header takes the first page.
+        PAGE + clear + (offset - clear) / block * stride
     }
 
     fn check_aligned(&self, offset: u64, length: usize) -> io::Result<()> {
@@ -107,12 +110,14 @@ macro_rules! forward_locks {
 
 impl StorageBackend for SealedBackend {
     fn len(&self) -> io::Result<u64> {
-        let (length, Geometry { clear, block, .. }) = (self.file.len()?, self.geometry);
+        let length = self.file.len()?;
         if self.key.is_none() {
             return Ok(length);
         }
-        let blocks = length.checked_sub(PAGE + clear).map(|body| body / self.geometry.stride);
-        Ok(blocks.map_or(0, |blocks| clear + blocks * block))
+
+        let Geometry { clear, block, stride, .. } = self.geometry;
+        let Some(sealed_bytes) = length.checked_sub(PAGE + clear) else { return Ok(0) };
+        Ok(clear + sealed_bytes / stride * block)
     }
 
     fn read(&self, offset: u64, out: &mut [u8]) -> io::Result<()> {
@@ -121,11 +126,14 @@ impl StorageBackend for SealedBackend {
         if offset + out.len() as u64 <= clear {
             return self.file.read(PAGE + offset, out);
         }
+
         self.check_aligned(offset, 0)?;
-        let (block, size) = (block as usize, self.geometry.stride as usize);
-        let mut stored = vec![0; out.len().div_ceil(block) * size];
+        let block = block as usize;
+        let stride = self.geometry.stride as usize;
+        let mut stored = vec![0; out.len().div_ceil(block) * stride];
         self.file.read(self.position(offset), &mut stored)?;
-        let blocks = stored.chunks_mut(size).zip(out.chunks_mut(block));
+
+        let blocks = stored.chunks_mut(stride).zip(out.chunks_mut(block));
         for (at, (sealed, out)) in (offset..).step_by(block).zip(blocks) {
             // The block was never written.
             if sealed.iter().all(|byte| *byte == 0) {
@@ -158,8 +166,10 @@ impl StorageBackend for SealedBackend {
         if offset + data.len() as u64 <= self.geometry.clear {
             return self.write_file(PAGE + offset, data);
         }
+
         self.check_aligned(offset, data.len())?;
-        let (block, stride) = (self.geometry.block as usize, self.geometry.stride as usize);
+        let block = self.geometry.block as usize;
+        let stride = self.geometry.stride as usize;
         let mut stored = Vec::with_capacity(data.len() / block * stride);
         for (at, plain) in (offset..).step_by(block).zip(data.chunks(block)) {
             key.seal(at, plain, &mut stored);

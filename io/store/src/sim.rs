@@ -11,6 +11,10 @@ use std::sync::{Arc, Mutex, MutexGuard};
 
 pub use crate::limits::SECTOR;
 
+/// The probabilities that an unsynced sector survives. They vary per power cut, so that losing all
+/// and losing none both occur.
+const SURVIVAL_RATES: [f64; 5] = [0.0, 0.1, 0.5, 0.9, 1.0];
+
 #[derive(Debug)]
 enum Op {
     Write { at: u64, data: Vec<u8> },
@@ -79,15 +83,19 @@ impl SimDisk {
         let ops = std::mem::take(&mut disk.unsynced);
         disk.persist_partially(ops);
         disk.current.clone_from(&disk.durable);
+
         disk.incarnation += 1;
-        (disk.is_off, disk.cut_in, disk.fail_sync) = (false, None, false);
+        disk.is_off = false;
+        disk.cut_in = None;
+        disk.fail_sync = false;
     }
 
     /// Simulates a process crash: existing backends become invalid, but the page cache survives.
     pub fn kill(&self) {
         let disk = &mut *self.lock();
         disk.incarnation += 1;
-        (disk.is_off, disk.cut_in) = (false, None);
+        disk.is_off = false;
+        disk.cut_in = None;
     }
 
     /// Makes the next sync fail.
@@ -126,8 +134,8 @@ impl SimDisk {
     pub fn flip(&self, byte: u64, bit: u8) {
         let disk = &mut *self.lock();
         for image in [&mut disk.durable, &mut disk.current] {
-            if let Some(b) = image.get_mut(byte as usize) {
-                *b ^= 1 << (bit % 8);
+            if let Some(stored) = image.get_mut(byte as usize) {
+                *stored ^= 1 << (bit % 8);
             }
         }
     }
@@ -140,7 +148,7 @@ impl SimDisk {
             let written = disk.current.iter().skip(at).position(|byte| *byte != 0);
             let bit = 1 << disk.rng.below(8);
             for image in [&mut disk.durable, &mut disk.current] {
-                if let Some(byte) = written.and_then(|n| image.get_mut(at + n)) {
+                if let Some(byte) = written.and_then(|distance| image.get_mut(at + distance)) {
                     *byte ^= bit;
                 }
             }
@@ -151,7 +159,7 @@ impl SimDisk {
     pub fn find(&self, bytes: &[u8]) -> Vec<u64> {
         let disk = self.lock();
         let windows = disk.current.windows(bytes.len()).enumerate();
-        windows.filter(|(_, w)| *w == bytes).map(|(i, _)| i as u64).collect()
+        windows.filter(|(_, window)| *window == bytes).map(|(offset, _)| offset as u64).collect()
     }
 }
 
@@ -161,8 +169,8 @@ impl Inner {
         // A prefix of the length changes survives, as on a journaling file system.
         let lengths = ops.iter().filter(|op| matches!(op, Op::Length(_))).count();
         let mut surviving_lengths = self.rng.below(lengths + 1);
-        // Vary the survival rate per cut, so that losing all and losing none both occur.
-        let survival_rate = [0.0, 0.1, 0.5, 0.9, 1.0][self.rng.below(5)];
+        let survival_rate = SURVIVAL_RATES[self.rng.below(SURVIVAL_RATES.len())];
+
         for op in ops {
             match op {
                 Op::Length(len) if surviving_lengths > 0 => {
@@ -170,18 +178,22 @@ impl Inner {
                     self.durable.resize(len as usize, 0);
                 }
                 Op::Length(_) => {}
-                Op::Write { at, data } => {
-                    let mut written = 0;
-                    while written < data.len() {
-                        let offset = at + written as u64;
-                        let n = ((SECTOR - offset % SECTOR) as usize).min(data.len() - written);
-                        if self.rng.chance(survival_rate) {
-                            put(&mut self.durable, offset, &data[written..written + n]);
-                        }
-                        written += n;
-                    }
-                }
+                Op::Write { at, data } => self.persist_sectors(at, &data, survival_rate),
             }
+        }
+    }
+
+    /// Persists each sector of a write independently, with the probability `survival_rate`.
+    fn persist_sectors(&mut self, mut offset: u64, mut data: &[u8], survival_rate: f64) {
+        while !data.is_empty() {
+            let left_in_sector = (SECTOR - offset % SECTOR) as usize;
+            let (piece, rest) = data.split_at(left_in_sector.min(data.len()));
+            if self.rng.chance(survival_rate) {
+                put(&mut self.durable, offset, piece);
+            }
+
+            offset += piece.len() as u64;
+            data = rest;
         }
     }
 
@@ -202,7 +214,7 @@ impl Inner {
     fn step(&mut self) -> Result<()> {
         match self.cut_in {
             Some(0) => self.is_off = true,
-            Some(n) => self.cut_in = Some(n - 1),
+            Some(remaining) => self.cut_in = Some(remaining - 1),
             None => {}
         }
         if self.is_off { Err(Error::other("simulated power failure")) } else { Ok(()) }
@@ -212,8 +224,8 @@ impl Inner {
 /// Writes the part of `data` that fits. Sectors beyond a lost length change are lost too.
 fn put(image: &mut [u8], at: u64, data: &[u8]) {
     let at = (at as usize).min(image.len());
-    let n = data.len().min(image.len() - at);
-    image[at..at + n].copy_from_slice(&data[..n]);
+    let length = data.len().min(image.len() - at);
+    image[at..at + length].copy_from_slice(&data[..length]);
 }
 
 /// A redb backend for one incarnation of a [`SimDisk`].
@@ -260,6 +272,7 @@ impl StorageBackend for SimBackend {
         let mut disk = self.lock_if_current()?;
         disk.step()?;
         disk.syncs += 1;
+
         if std::mem::take(&mut disk.fail_sync) {
             let ops = std::mem::take(&mut disk.unsynced);
             disk.persist_partially(ops);
@@ -276,6 +289,7 @@ impl StorageBackend for SimBackend {
         disk.check_space()?;
         // The write during which the power fails may partially reach the disk.
         let powered = disk.step();
+
         let end = offset as usize + data.len();
         if disk.current.len() < end {
             disk.current.resize(end, 0);

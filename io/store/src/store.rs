@@ -52,6 +52,7 @@ impl Store {
     pub fn erase(&self) -> Result<usize> {
         // A write that began before the filter was set must be in the snapshot.
         self.flush()?;
+
         let erasures = self.erasures();
         let covered = erase::Covered::find(&self.view()?, &erasures)?;
         self.db.write(true, |txn| covered.remove(txn, &erasures))
@@ -95,6 +96,7 @@ impl Store {
         if !self.view()?.is_stale_secret(hash)? {
             return Ok(());
         }
+
         // Reading inside the write keeps a concurrent removal from being undone.
         self.db.write(true, |txn| match self.view()?.blob(hash)? {
             Some(bytes) => blobs::write_secret(txn, &bytes, &self.db.vault().policy()),
@@ -172,17 +174,12 @@ impl Store {
         if states.is_empty() {
             return Ok(());
         }
+
+        let states = states.iter().map(|(id, state)| (id.0, state));
+        let evidence = evidence.iter().map(|(id, seen)| (id.0, seen));
         self.db.write(true, |txn| {
-            incidents::write(
-                txn,
-                incidents::TRIAGE,
-                states.iter().map(|(id, state)| (id.0, state)),
-            )?;
-            incidents::write(
-                txn,
-                incidents::REVIEWED,
-                evidence.iter().map(|(id, seen)| (id.0, seen)),
-            )
+            incidents::write(txn, incidents::TRIAGE, states)?;
+            incidents::write(txn, incidents::REVIEWED, evidence)
         })
     }
 

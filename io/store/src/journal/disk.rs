@@ -73,11 +73,15 @@ impl OpenFile for Shared {
         let old = slot.as_ref().ok_or_else(failed_earlier)?;
         let mut content = vec![0; old.len()? as usize];
         old.read(0, &mut content)?;
+
         let copy = |path: &Path| {
             let new = SealedBackend::create(path, &self.vault.policy(), JOURNAL)?;
-            new.write(0, &content).map_err(Error::files(path)).map(|()| new)
+            new.write(0, &content).map_err(Error::files(path))?;
+            Ok(new)
         };
         let new = file::prepare(&self.path, copy).map_err(io::Error::other)?;
+
+        // If the installation fails, neither file may be used.
         *slot = None;
         file::install(&self.path).map_err(io::Error::other)?;
         *slot = Some(new);

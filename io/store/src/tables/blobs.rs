@@ -23,6 +23,7 @@ pub(crate) fn write_secret(txn: &WriteTransaction, bytes: &[u8], policy: &Policy
     let Some(sealed) = policy.seal(Content::Secret, bytes) else {
         return write(txn, bytes).map(drop);
     };
+
     check_limit("bytes in a stored file", bytes.len(), MAX_BLOB_BYTES)?;
     let hash = *blake3::hash(bytes).as_bytes();
     let record = record::seal_bytes(SEALED_VERSION, &hash, &sealed);
@@ -30,11 +31,18 @@ pub(crate) fn write_secret(txn: &WriteTransaction, bytes: &[u8], policy: &Policy
     Ok(())
 }
 
-/// Returns whether a record is sealed, and its value.
-fn open<'a>(hash: &[u8; 32], stored: &'a [u8]) -> Result<(bool, &'a [u8])> {
-    let is_sealed = stored.first() == Some(&SEALED_VERSION);
-    let version = if is_sealed { SEALED_VERSION } else { VERSION };
-    Ok((is_sealed, record::open_bytes("blobs", version, hash, stored)?))
+enum StoredBlob<'a> {
+    Plain(&'a [u8]),
+    /// Encrypted by the vault.
+    Sealed(&'a [u8]),
+}
+
+fn open<'a>(hash: &[u8; 32], stored: &'a [u8]) -> Result<StoredBlob<'a>> {
+    if stored.first() == Some(&SEALED_VERSION) {
+        record::open_bytes("blobs", SEALED_VERSION, hash, stored).map(StoredBlob::Sealed)
+    } else {
+        record::open_bytes("blobs", VERSION, hash, stored).map(StoredBlob::Plain)
+    }
 }
 
 /// Removes a blob, which no bundle may reference. Returns whether it existed.
@@ -48,9 +56,10 @@ impl StoreView {
     pub fn blob(&self, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
         let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
         let bytes = match open(&hash, stored.value())? {
-            (false, plain) => Ok(plain.to_vec()),
-            (true, sealed) => self.txn.vault.policy().unseal(sealed.to_vec()),
+            StoredBlob::Plain(plain) => Ok(plain.to_vec()),
+            StoredBlob::Sealed(sealed) => self.txn.vault.policy().unseal(sealed.to_vec()),
         };
+
         match bytes {
             Ok(bytes) if blake3::hash(&bytes).as_bytes() == &hash => Ok(Some(bytes)),
             Err(vault::Error::UnknownKey(_)) => Ok(None),
@@ -60,8 +69,12 @@ impl StoreView {
 
     pub(crate) fn is_stale_secret(&self, hash: [u8; 32]) -> Result<bool> {
         let Some(stored) = self.txn.open_table(TABLE)?.get(hash)? else { return Ok(false) };
-        let (is_sealed, bytes) = open(&hash, stored.value())?;
-        let header = Header::parse(bytes).ok().flatten().filter(|_| is_sealed);
-        Ok(self.txn.vault.policy().is_stale(Content::Secret, header.map(|it| it.version)))
+        let header = match open(&hash, stored.value())? {
+            StoredBlob::Plain(_) => None,
+            StoredBlob::Sealed(sealed) => Header::parse(sealed).ok().flatten(),
+        };
+
+        let key_version = header.map(|header| header.version);
+        Ok(self.txn.vault.policy().is_stale(Content::Secret, key_version))
     }
 }

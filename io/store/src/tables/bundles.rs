@@ -32,16 +32,18 @@ pub(crate) fn write(txn: &WriteTransaction, bundle: &BundleEntry) -> Result<()> 
 /// Removes a bundle, and its blob unless another bundle shares it.
 pub(crate) fn remove(txn: &WriteTransaction, version: u64) -> Result<bool> {
     let mut table = txn.open_table(TABLE)?;
-    let Some(bundle) = table.remove(version)?.map(|s| decode(version, s.value())).transpose()?
-    else {
-        return Ok(false);
+    let bundle = match table.remove(version)? {
+        Some(stored) => decode(version, stored.value())?,
+        None => return Ok(false),
     };
+
     for entry in table.iter()? {
         let (key, stored) = entry?;
         if decode(key.value(), stored.value())?.hash == bundle.hash {
             return Ok(true);
         }
     }
+
     txn.open_table(blobs::TABLE)?.remove(bundle.hash)?;
     Ok(true)
 }

@@ -17,6 +17,7 @@ pub(crate) fn write(
     for name in remove {
         table.remove(name.as_str())?;
     }
+
     for (name, bytes) in put {
         check_limit("bytes in a checkpoint name", name.len(), MAX_KEY_BYTES)?;
         check_limit("bytes in a checkpoint", bytes.len(), MAX_CHECKPOINT_BYTES)?;

@@ -33,18 +33,20 @@ fn key_bytes(finding: FindingId, segment: &str) -> Vec<u8> {
 pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u64> {
     let mut stale = 0;
     let mut table = txn.open_table(TABLE)?;
-    for c in counts {
-        check_limit("bytes in a log file name", c.segment.len(), MAX_KEY_BYTES)?;
-        let at = (c.finding.0, c.segment.as_str());
-        let key = key_bytes(c.finding, &c.segment);
+    for count in counts {
+        check_limit("bytes in a log file name", count.segment.len(), MAX_KEY_BYTES)?;
+        let table_key = (count.finding.0, count.segment.as_str());
+        let key = key_bytes(count.finding, &count.segment);
+
         let decode = |stored: &[u8]| record::open::<(u64, u64)>("counts", VERSION, &key, stored);
-        let existing = table.get(at)?.map(|stored| decode(stored.value())).transpose()?;
-        if existing.is_some_and(|(offset, _)| offset >= c.offset) {
+        let existing = table.get(table_key)?.map(|stored| decode(stored.value())).transpose()?;
+        if existing.is_some_and(|(offset, _)| offset >= count.offset) {
             stale += 1;
             continue;
         }
-        let sealed = record::seal(VERSION, &key, &(c.offset, c.count))?;
-        table.insert(at, sealed.as_slice())?;
+
+        let sealed = record::seal(VERSION, &key, &(count.offset, count.count))?;
+        table.insert(table_key, sealed.as_slice())?;
     }
     Ok(stale)
 }
@@ -52,14 +54,16 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[SegmentCount]) -> Result<u
 pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     for id in findings {
-        let segments: Vec<String> = table
-            .range((id.0, "")..)?
-            .map_while(|e| match e {
-                Ok((k, _)) if k.value().0 != id.0 => None,
-                Ok((k, _)) => Some(Ok(k.value().1.to_owned())),
-                Err(e) => Some(Err(e)),
-            })
-            .collect::<std::result::Result<_, _>>()?;
+        let mut segments = Vec::new();
+        for entry in table.range((id.0, "")..)? {
+            let (key, _) = entry?;
+            let (finding, segment) = key.value();
+            if finding != id.0 {
+                break;
+            }
+            segments.push(segment.to_owned());
+        }
+
         for segment in segments {
             table.remove((id.0, segment.as_str()))?;
         }
@@ -77,6 +81,7 @@ impl StoreView {
             if id != finding.0 {
                 break;
             }
+
             let (offset, count) =
                 record::open("counts", VERSION, &key_bytes(finding, segment), stored.value())?;
             counts.push(SegmentCount { finding, segment: segment.to_owned(), offset, count });

@@ -7,6 +7,7 @@ use crate::{Error, Result, StoreView, record};
 use redb::{TableDefinition, WriteTransaction};
 use serde::{Deserialize, Serialize};
 
+/// The workload, the kind and the key.
 type Key = (u32, u8, u64);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("entities");
@@ -35,7 +36,7 @@ impl EntityState {
         (self.epoch, self.sequence)
     }
 
-    const fn key(&self) -> Key {
+    pub(crate) const fn key(&self) -> Key {
         (self.workload, self.kind, self.key)
     }
 }
@@ -57,6 +58,7 @@ pub(crate) fn write(
     for key in remove {
         table.remove(key)?;
     }
+
     let mut value = Vec::new();
     for state in put {
         check_limit("bytes in an entity's state", state.bytes.len(), MAX_ENTITY_BYTES)?;
@@ -66,6 +68,8 @@ pub(crate) fn write(
         }
         value.extend(&state.bytes);
         let sealed = record::seal_bytes(VERSION, &key_bytes(state.key()), &value);
+
+        // Overwrite first, and put the old entry back if it turns out to be newer.
         let newer_existing = match table.insert(state.key(), sealed.as_slice())? {
             Some(old) if decode(state.key(), old.value())?.stamp() > state.stamp() => {
                 Some(old.value().to_vec())
@@ -81,15 +85,21 @@ pub(crate) fn write(
 
 pub(crate) fn decode(key: Key, stored: &[u8]) -> Result<EntityState> {
     let mut rest = record::open_bytes("entities", VERSION, &key_bytes(key), stored)?;
-    let mut number = || {
-        let short = || Error::Corrupt { detail: "a record in table entities is too short".into() };
-        let (number, remainder) = rest.split_first_chunk().ok_or_else(short)?;
-        rest = remainder;
-        Ok::<u64, Error>(u64::from_le_bytes(*number))
-    };
-    let (epoch, sequence, owner) = (number()?, number()?, number()?);
+    let epoch = take_u64(&mut rest)?;
+    let sequence = take_u64(&mut rest)?;
+    let owner = take_u64(&mut rest)?;
+
     let (workload, kind, key) = key;
     Ok(EntityState { workload, kind, key, epoch, sequence, owner, bytes: rest.to_vec() })
+}
+
+/// Removes a little-endian number from the front of a record.
+fn take_u64(bytes: &mut &[u8]) -> Result<u64> {
+    let Some((number, rest)) = bytes.split_first_chunk() else {
+        return Err(Error::Corrupt { detail: "a record in table entities is too short".into() });
+    };
+    *bytes = rest;
+    Ok(u64::from_le_bytes(*number))
 }
 
 impl StoreView {
@@ -111,14 +121,17 @@ impl StoreView {
         bytes: usize,
     ) -> Result<(Vec<EntityState>, bool)> {
         use std::ops::Bound::{Excluded, Included};
-        let from =
-            after.map_or(Included((workload, 0, 0)), |(kind, key)| Excluded((workload, kind, key)));
+
+        let from = match after {
+            None => Included((workload, 0, 0)),
+            // redb rejects an empty range.
+            Some((u8::MAX, u64::MAX)) => return Ok((Vec::new(), true)),
+            Some((kind, key)) => Excluded((workload, kind, key)),
+        };
         let to = Included((workload, u8::MAX, u64::MAX));
-        let (mut states, mut size) = (Vec::new(), 0);
-        // redb rejects an empty range.
-        if from == Excluded((workload, u8::MAX, u64::MAX)) {
-            return Ok((states, true));
-        }
+
+        let mut states = Vec::new();
+        let mut size = 0;
         for entry in self.txn.open_table(TABLE)?.range::<Key>((from, to))? {
             if size >= bytes {
                 return Ok((states, false));

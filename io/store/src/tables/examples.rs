@@ -10,10 +10,10 @@ use redb::{ReadableTable, TableDefinition, WriteTransaction};
 pub(crate) const TABLE: TableDefinition<(u128, u32), &[u8]> = TableDefinition::new("examples");
 pub const VERSION: u8 = 1;
 
-fn key_bytes(id: FindingId, n: u32) -> [u8; 20] {
+fn key_bytes(id: FindingId, index: u32) -> [u8; 20] {
     let mut key = [0; 20];
     key[..16].copy_from_slice(&id.0.to_le_bytes());
-    key[16..].copy_from_slice(&n.to_le_bytes());
+    key[16..].copy_from_slice(&index.to_le_bytes());
     key
 }
 
@@ -24,20 +24,22 @@ fn key_bytes(id: FindingId, n: u32) -> [u8; 20] {
 pub(crate) fn write(txn: &WriteTransaction, examples: &[(FindingId, u32, Example)]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     let mut replaced = Vec::new();
-    for (id, n, example) in examples {
-        check_limit("example index", *n as usize, MAX_FINDING_EXAMPLES - 1)?;
-        let key = key_bytes(*id, *n);
-        let sealed = record::seal(VERSION, &key, example)?;
-        if let Some(old) = table.insert((id.0, *n), sealed.as_slice())? {
-            replaced.push((*id, record::open::<Example>("examples", VERSION, &key, old.value())?));
+    for (id, index, example) in examples {
+        check_limit("example index", *index as usize, MAX_FINDING_EXAMPLES - 1)?;
+        let sealed = record::seal(VERSION, &key_bytes(*id, *index), example)?;
+        if let Some(old) = table.insert((id.0, *index), sealed.as_slice())? {
+            replaced.push((*id, decode(*id, *index, old.value())?));
         }
     }
+
     for (id, old) in replaced {
-        let (mut coverage, mut next) = (ExampleCoverage::default(), 0);
-        for (n, example) in indexed(&table, id)? {
+        let mut coverage = ExampleCoverage::default();
+        let mut next = 0;
+        for (index, example) in indexed(&table, id)? {
             coverage.add(&example.verdict);
-            next = n + 1;
+            next = index + 1;
         }
+
         if coverage.lacks(&old.verdict) && (next as usize) < MAX_FINDING_EXAMPLES {
             let sealed = record::seal(VERSION, &key_bytes(id, next), &old)?;
             table.insert((id.0, next), sealed.as_slice())?;
@@ -58,6 +60,7 @@ pub(crate) fn decode(id: FindingId, index: u32, stored: &[u8]) -> Result<Example
     record::open("examples", VERSION, &key_bytes(id, index), stored)
 }
 
+/// Returns a finding's examples with their indices, in order.
 pub(crate) fn indexed(
     table: &impl ReadableTable<(u128, u32), &'static [u8]>,
     id: FindingId,
@@ -65,8 +68,8 @@ pub(crate) fn indexed(
     let mut examples = Vec::new();
     for entry in table.range((id.0, 0)..=(id.0, u32::MAX))? {
         let (key, stored) = entry?;
-        let n = key.value().1;
-        examples.push((n, decode(id, n, stored.value())?));
+        let (_, index) = key.value();
+        examples.push((index, decode(id, index, stored.value())?));
     }
     Ok(examples)
 }
@@ -74,9 +77,7 @@ pub(crate) fn indexed(
 impl StoreView {
     /// Returns a finding's examples, in index order.
     pub fn examples(&self, id: FindingId) -> Result<Vec<Example>> {
-        Ok(indexed(&self.txn.open_table(TABLE)?, id)?
-            .into_iter()
-            .map(|(_, example)| example)
-            .collect())
+        let examples = indexed(&self.txn.open_table(TABLE)?, id)?;
+        Ok(examples.into_iter().map(|(_, example)| example).collect())
     }
 }

@@ -14,6 +14,8 @@ pub(crate) const SUPPRESSED: TableDefinition<u64, &[u8]> = TableDefinition::new(
 pub const VERSION: u8 = 1;
 pub const SUPPRESSED_VERSION: u8 = 1;
 
+const MAX_SUPPRESSED_ENTRIES: u64 = 2 * MAX_EXCEPTIONS as u64;
+
 /// Writes an exception, replacing any earlier one with the same scope.
 pub(crate) fn write(txn: &WriteTransaction, exception: &Exception) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
@@ -35,23 +37,31 @@ pub(crate) fn add_suppressed(
 ) -> Result<()> {
     let mut table = txn.open_table(SUPPRESSED)?;
     for (id, counts) in increments {
-        let key = id.0.to_le_bytes();
-        let existing = table.get(id.0)?.map(|s| decode_counts(id.0, s.value())).transpose()?;
-        let mut sum = existing.unwrap_or_default();
+        let mut sum = match table.get(id.0)? {
+            Some(stored) => decode_counts(id.0, stored.value())?,
+            None => SuppressionCounts::default(),
+        };
         sum.add(counts);
-        table.insert(id.0, record::seal(SUPPRESSED_VERSION, &key, &sum)?.as_slice())?;
+
+        let sealed = record::seal(SUPPRESSED_VERSION, &id.0.to_le_bytes(), &sum)?;
+        table.insert(id.0, sealed.as_slice())?;
     }
+
     evict_oldest(&mut table)
 }
 
 fn evict_oldest(table: &mut Table<u64, &[u8]>) -> Result<()> {
-    while table.len()? > 2 * MAX_EXCEPTIONS as u64 {
+    while table.len()? > MAX_SUPPRESSED_ENTRIES {
         let mut oldest = None;
         for entry in table.iter()? {
             let (key, stored) = entry?;
-            let last = (decode_counts(key.value(), stored.value())?.last, key.value());
-            oldest = Some(oldest.map_or(last, |oldest| last.min(oldest)));
+            let last_used = decode_counts(key.value(), stored.value())?.last;
+            let candidate = (last_used, key.value());
+            if oldest.is_none_or(|oldest| candidate < oldest) {
+                oldest = Some(candidate);
+            }
         }
+
         if let Some((_, key)) = oldest {
             table.remove(key)?;
         }

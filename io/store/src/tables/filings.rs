@@ -6,12 +6,14 @@ use redb::{ReadableTable, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("filings");
 pub const VERSION: u8 = 2;
+/// The version without search terms, which is only read.
+const LEGACY_VERSION: u8 = 1;
 
 pub(crate) fn decode(id: u128, stored: &[u8]) -> Result<Filing> {
     let key = id.to_le_bytes();
-    // Version 1 has no search terms.
-    if stored.first() == Some(&1) {
-        let (host_name, victim, is_internal) = record::open("filings", 1, &key, stored)?;
+    if stored.first() == Some(&LEGACY_VERSION) {
+        let (host_name, victim, is_internal) =
+            record::open("filings", LEGACY_VERSION, &key, stored)?;
         return Ok(Filing { host_name, victim, is_internal, ..Filing::default() });
     }
     record::open("filings", VERSION, &key, stored)

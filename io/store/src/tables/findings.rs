@@ -6,7 +6,14 @@ use crate::limits::{MAX_LISTED_FINDINGS, MAX_PREFIX_MATCHES};
 use crate::{Error, Result, StoreView, record};
 use domain::{Finding, FindingId, Severity, Timestamp};
 use redb::{ReadableTable, ReadableTableMetadata, TableDefinition, WriteTransaction};
+use std::iter::Peekable;
 use std::ops::Bound;
+
+/// The hexadecimal digits of a finding ID.
+const ID_DIGITS: usize = 32;
+
+/// The stored form of a [`FindingKey`]: the severity, the time last seen and the ID.
+type Key = (u8, i64, u128);
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
 pub(crate) const INDEX: TableDefinition<Key, ()> = TableDefinition::new("threats_index");
@@ -81,6 +88,7 @@ pub(crate) fn write(txn: &WriteTransaction, findings: &[Finding]) -> Result<()> 
             Some(old) => Some(FindingKey::from(&decode(key, old.value())?)),
             None => None,
         };
+
         let new_key = FindingKey::from(finding);
         if old_key == Some(new_key) {
             continue;
@@ -109,47 +117,87 @@ pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<(
 /// Returns the least recently seen findings that must be evicted to leave `capacity`. A large
 /// excess takes several calls.
 pub(crate) fn oldest(txn: &WriteTransaction, capacity: u64) -> Result<Vec<FindingId>> {
-    let excess =
-        txn.open_table(TABLE)?.len()?.saturating_sub(capacity).min(MAX_LISTED_FINDINGS as u64);
+    let stored = txn.open_table(TABLE)?.len()?;
+    let excess = stored.saturating_sub(capacity).min(MAX_LISTED_FINDINGS as u64);
     if excess == 0 {
         return Ok(Vec::new());
     }
+
+    // The index is ordered by severity first, so take the oldest of each severity.
     let index = txn.open_table(INDEX)?;
-    let mut all = Vec::new();
+    let mut candidates = Vec::new();
     for severity in Severity::ALL.map(Severity::id) {
         let range = (severity, i64::MIN, 0)..=(severity, i64::MAX, u128::MAX);
         for entry in index.range(range)?.take(excess as usize) {
-            let (_, last_seen, id) = entry?.0.value();
-            all.push((last_seen, id));
+            let (key, _) = entry?;
+            let (_, last_seen, id) = key.value();
+            candidates.push((last_seen, id));
         }
     }
-    all.sort_unstable();
-    Ok(all.into_iter().take(excess as usize).map(|(_, id)| FindingId(id)).collect())
+
+    candidates.sort_unstable();
+    Ok(candidates.into_iter().take(excess as usize).map(|(_, id)| FindingId(id)).collect())
 }
 
-type Key = (u8, i64, u128);
-
 /// Returns the bounds of the query within one severity's index range, or `None` if they are empty.
-fn severity_bounds(q: &FindingQuery, severity: Severity) -> Option<(Bound<Key>, Bound<Key>)> {
-    let s = severity.id();
-    let low = (s, q.since.map_or(i64::MIN, Timestamp::micros), 0);
-    let unbounded = Bound::Included((s, i64::MAX, u128::MAX));
-    let high = match (q.after, q.order) {
+fn severity_bounds(query: &FindingQuery, severity: Severity) -> Option<(Bound<Key>, Bound<Key>)> {
+    let level = severity.id();
+    let low = (level, query.since.map_or(i64::MIN, Timestamp::micros), 0);
+    let unbounded = Bound::Included((level, i64::MAX, u128::MAX));
+    let high = match (query.after, query.order) {
         (None, _) => unbounded,
         (Some(after), _) if severity == after.severity => Bound::Excluded(after.raw()),
         (Some(after), FindingOrder::MostSevere) if severity > after.severity => return None,
         (Some(_), FindingOrder::MostSevere) => unbounded,
         // Ties in time are ordered by severity, so more severe ones were already listed.
         (Some(after), FindingOrder::Latest) if severity > after.severity => {
-            Bound::Excluded((s, after.last_seen.micros(), 0))
+            Bound::Excluded((level, after.last_seen.micros(), 0))
         }
         (Some(after), FindingOrder::Latest) => {
-            Bound::Included((s, after.last_seen.micros(), u128::MAX))
+            Bound::Included((level, after.last_seen.micros(), u128::MAX))
         }
     };
+
     // redb rejects a range that ends before it starts.
     let (Bound::Included(end) | Bound::Excluded(end)) = high else { return None };
     (low <= end).then_some((Bound::Included(low), high))
+}
+
+/// Takes the next key from the index ranges of the severities, which are given most severe first.
+/// By severity, that is from the first non-empty range; by time, from the one with the latest key.
+fn next_key(
+    ranges: &mut [Peekable<impl Iterator<Item = Result<Key>>>],
+    order: FindingOrder,
+) -> Option<Result<Key>> {
+    let mut best = None;
+    for (position, range) in ranges.iter_mut().enumerate() {
+        let time = match range.peek() {
+            Some(Ok((_, last_seen, _))) => *last_seen,
+            // Select this range, so that its error is returned.
+            Some(Err(_)) => i64::MAX,
+            None => continue,
+        };
+        if best.is_none_or(|(_, latest)| order == FindingOrder::Latest && time > latest) {
+            best = Some((position, time));
+        }
+    }
+
+    let (position, _) = best?;
+    ranges[position].next()
+}
+
+/// Reads the finding to which an index key refers, and checks that the two agree.
+fn read_indexed(table: &impl ReadableTable<u128, &'static [u8]>, key: Key) -> Result<Finding> {
+    let (_, _, id) = key;
+    let inconsistent =
+        || Error::Corrupt { detail: format!("the index does not match finding {}", FindingId(id)) };
+
+    let stored = table.get(id)?.ok_or_else(inconsistent)?;
+    let finding = decode(id, stored.value())?;
+    if FindingKey::from(&finding).raw() != key {
+        return Err(inconsistent());
+    }
+    Ok(finding)
 }
 
 impl StoreView {
@@ -167,40 +215,28 @@ impl StoreView {
 
     /// Returns one page of findings, at most
     /// [`MAX_LISTED_FINDINGS`](crate::limits::MAX_LISTED_FINDINGS).
-    pub fn findings(&self, q: &FindingQuery) -> Result<Vec<Finding>> {
-        let (table, index) = (self.txn.open_table(TABLE)?, self.txn.open_table(INDEX)?);
+    pub fn findings(&self, query: &FindingQuery) -> Result<Vec<Finding>> {
+        let table = self.txn.open_table(TABLE)?;
+        let index = self.txn.open_table(INDEX)?;
+
         let mut ranges = Vec::new();
-        for severity in Severity::ALL.into_iter().rev().filter(|&s| s >= q.severity) {
-            if let Some(bounds) = severity_bounds(q, severity) {
-                let keys = index.range(bounds)?.rev();
-                ranges.push(keys.map(|e| e.map(|(k, _)| k.value())).peekable());
+        for severity in
+            Severity::ALL.into_iter().rev().filter(|&severity| severity >= query.severity)
+        {
+            if let Some(bounds) = severity_bounds(query, severity) {
+                let latest_first = index.range(bounds)?.rev();
+                let keys = latest_first.map(|entry| {
+                    let (key, _) = entry?;
+                    Ok(key.value())
+                });
+                ranges.push(keys.peekable());
             }
         }
+
         let mut found = Vec::new();
-        while found.len() < q.limit.min(MAX_LISTED_FINDINGS) {
-            // By severity, take the first non-empty range; by time, the one with the latest entry.
-            let mut best: Option<(usize, i64)> = None;
-            for (i, range) in ranges.iter_mut().enumerate() {
-                let time = match range.peek() {
-                    Some(Ok(key)) => key.1,
-                    // Select this range, so that its error is returned below.
-                    Some(Err(_)) => i64::MAX,
-                    None => continue,
-                };
-                if best.is_none_or(|(_, latest)| q.order == FindingOrder::Latest && time > latest) {
-                    best = Some((i, time));
-                }
-            }
-            let Some(key) = best.and_then(|(i, _)| ranges[i].next()) else { break };
-            let key = key?;
-            let inconsistent = || Error::Corrupt {
-                detail: format!("the index does not match finding {}", FindingId(key.2)),
-            };
-            let finding = decode(key.2, table.get(key.2)?.ok_or_else(inconsistent)?.value())?;
-            if FindingKey::from(&finding).raw() != key {
-                return Err(inconsistent());
-            }
-            found.push(finding);
+        while found.len() < query.limit.min(MAX_LISTED_FINDINGS) {
+            let Some(key) = next_key(&mut ranges, query.order) else { break };
+            found.push(read_indexed(&table, key?)?);
         }
         Ok(found)
     }
@@ -217,21 +253,22 @@ impl StoreView {
     /// Returns up to [`MAX_PREFIX_MATCHES`](crate::limits::MAX_PREFIX_MATCHES) IDs whose
     /// hexadecimal form starts with `prefix`.
     pub fn finding_ids_with_prefix(&self, prefix: &str) -> Result<Vec<FindingId>> {
-        let digits = prefix.len();
-        let is_hex = prefix.bytes().all(|b| b.is_ascii_hexdigit());
-        let (Ok(value), true) =
-            (u128::from_str_radix(prefix, 16), is_hex && (1..=32).contains(&digits))
-        else {
+        let is_hex = prefix.bytes().all(|byte| byte.is_ascii_hexdigit());
+        if !is_hex || prefix.len() > ID_DIGITS {
             return Ok(Vec::new());
-        };
-        let free_bits = 4 * (32 - digits as u32);
+        }
+        let Ok(value) = u128::from_str_radix(prefix, 16) else { return Ok(Vec::new()) };
+
+        // An empty prefix does not parse, so fewer than 128 bits are free.
+        let free_bits = 4 * (ID_DIGITS - prefix.len());
         let low = value << free_bits;
-        let high = low | 1u128.checked_shl(free_bits).map_or(0, |b| b - 1);
-        let table = self.txn.open_table(TABLE)?;
-        table
-            .range(low..=high)?
-            .take(MAX_PREFIX_MATCHES)
-            .map(|e| Ok(FindingId(e?.0.value())))
-            .collect()
+        let high = low | ((1 << free_bits) - 1);
+
+        let mut ids = Vec::new();
+        for entry in self.txn.open_table(TABLE)?.range(low..=high)?.take(MAX_PREFIX_MATCHES) {
+            let (id, _) = entry?;
+            ids.push(FindingId(id.value()));
+        }
+        Ok(ids)
     }
 }

@@ -9,6 +9,7 @@ use domain::HourCounts;
 use redb::{ReadableTable, ReadableTableMetadata, TableDefinition};
 use redb::{Table, WriteTransaction};
 
+/// The hour and the node.
 type Key = (i64, u64);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("hours");
@@ -42,12 +43,14 @@ pub(crate) fn write(
     for hour in peers {
         update(&mut table, hour, |entry| entry.merge(hour))?;
     }
+
     while table.len()? > MAX_HOURS {
         table.pop_first()?;
     }
     Ok(())
 }
 
+/// Applies a change to the stored counts with the same hour and node as `hour`, or to empty ones.
 fn update(
     table: &mut Table<Key, &[u8]>,
     hour: &HourCounts,
@@ -56,6 +59,7 @@ fn update(
     for (source, _) in hour.counts.keys() {
         check_limit("bytes in a source name", source.len(), MAX_KEY_BYTES)?;
     }
+
     let key = (hour.hour, hour.node);
     let mut entry = match table.get(key)? {
         Some(stored) => decode(key, stored.value())?,
@@ -63,6 +67,7 @@ fn update(
     };
     entry.region.clone_from(&hour.region);
     apply(&mut entry);
+
     let sealed = record::seal(VERSION, &key_bytes(key), &entry)?;
     table.insert(key, sealed.as_slice())?;
     Ok(())
@@ -94,6 +99,7 @@ impl StoreView {
             Some((i64::MAX, u64::MAX)) => return Ok(Vec::new()),
             Some(key) => Excluded(key),
         };
+
         let mut digests = Vec::new();
         for entry in self.txn.open_table(TABLE)?.range::<Key>((from, Unbounded))?.take(limit) {
             let (key, stored) = entry?;
@@ -107,7 +113,8 @@ impl StoreView {
     /// [`HOURS_PAGE_BYTES`](crate::limits::HOURS_PAGE_BYTES).
     pub fn hours(&self, keys: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
         let table = self.txn.open_table(TABLE)?;
-        let (mut found, mut bytes) = (Vec::new(), 0);
+        let mut found = Vec::new();
+        let mut bytes = 0;
         for key in keys {
             let Some(stored) = table.get(key)? else { continue };
             bytes += stored.value().len();

@@ -30,6 +30,19 @@ pub struct LedgerEntry {
     pub verdicts: [u8; 32],
 }
 
+impl LedgerEntry {
+    /// Returns the sum of this entry and the `next` one of its source.
+    fn followed_by(self, next: &Self) -> Self {
+        Self {
+            end: next.end,
+            events: self.events + next.events,
+            flagged: self.flagged + next.flagged,
+            verdicts: *blake3::hash(&[self.verdicts, next.verdicts].concat()).as_bytes(),
+            ..self
+        }
+    }
+}
+
 /// The ledger of one source.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
@@ -41,16 +54,16 @@ pub struct Ledger {
 
 impl Ledger {
     pub fn events(&self) -> u64 {
-        self.folded.iter().chain(&self.entries).map(|e| e.events).sum()
+        self.folded.iter().chain(&self.entries).map(|entry| entry.events).sum()
     }
 
     pub fn flagged(&self) -> u64 {
-        self.folded.iter().chain(&self.entries).map(|e| e.flagged).sum()
+        self.folded.iter().chain(&self.entries).map(|entry| entry.flagged).sum()
     }
 
     /// Returns the end of the source's accounted range.
     pub fn end(&self) -> u64 {
-        self.entries.last().or(self.folded.as_ref()).map_or(0, |e| e.end)
+        self.entries.last().or(self.folded.as_ref()).map_or(0, |entry| entry.end)
     }
 }
 
@@ -67,7 +80,7 @@ fn key_bytes(source: &str, end: u64) -> Vec<u8> {
     [source.as_bytes(), &end.to_le_bytes()].concat()
 }
 
-fn entries(
+fn read_entries(
     table: &impl ReadableTable<(&'static str, u64), &'static [u8]>,
     source: &str,
     limit: usize,
@@ -75,13 +88,13 @@ fn entries(
     let mut entries = Vec::new();
     for entry in table.range((source, 0)..=(source, u64::MAX))?.take(limit) {
         let (key, stored) = entry?;
-        let key = key_bytes(source, key.value().1);
-        entries.push(record::open("ledger", VERSION, &key, stored.value())?);
+        let (_, end) = key.value();
+        entries.push(record::open("ledger", VERSION, &key_bytes(source, end), stored.value())?);
     }
     Ok(entries)
 }
 
-fn head(
+fn read_head(
     table: &impl ReadableTable<&'static str, &'static [u8]>,
     source: &str,
 ) -> Result<Option<LedgerHead>> {
@@ -94,45 +107,44 @@ pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u
     let mut stale = 0;
     let mut table = txn.open_table(TABLE)?;
     let mut heads = txn.open_table(HEADS)?;
-    for e in entries {
-        check_limit("bytes in a source name", e.source.len(), MAX_KEY_BYTES)?;
-        let mut h = head(&heads, &e.source)?.unwrap_or_default();
-        if e.end <= h.end {
+    for entry in entries {
+        check_limit("bytes in a source name", entry.source.len(), MAX_KEY_BYTES)?;
+        let mut head = read_head(&heads, &entry.source)?.unwrap_or_default();
+        if entry.end <= head.end {
             stale += 1;
             continue;
         }
-        if e.start < h.end {
-            let (start, end, accounted) = (e.start, e.end, h.end);
-            return Err(Error::Overlap { name: e.source.clone(), start, end, accounted });
+        if entry.start < head.end {
+            return Err(Error::Overlap {
+                name: entry.source.clone(),
+                start: entry.start,
+                end: entry.end,
+                accounted: head.end,
+            });
         }
-        let sealed = record::seal(VERSION, &key_bytes(&e.source, e.end), e)?;
-        table.insert((e.source.as_str(), e.end), sealed.as_slice())?;
-        h.entry_count += 1;
-        h.end = e.end;
-        if h.entry_count > MAX_LEDGER_ENTRIES + LEDGER_FOLD_ENTRIES {
-            fold(&mut table, &e.source, &mut h)?;
+
+        let sealed = record::seal(VERSION, &key_bytes(&entry.source, entry.end), entry)?;
+        table.insert((entry.source.as_str(), entry.end), sealed.as_slice())?;
+
+        head.entry_count += 1;
+        head.end = entry.end;
+        if head.entry_count > MAX_LEDGER_ENTRIES + LEDGER_FOLD_ENTRIES {
+            fold(&mut table, &entry.source, &mut head)?;
         }
-        let sealed = record::seal(VERSION, e.source.as_bytes(), &h)?;
-        heads.insert(e.source.as_str(), sealed.as_slice())?;
+        let sealed = record::seal(VERSION, entry.source.as_bytes(), &head)?;
+        heads.insert(entry.source.as_str(), sealed.as_slice())?;
     }
     Ok(stale)
 }
 
 /// Folds the oldest entries of a source into its sum.
 fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut LedgerHead) -> Result<()> {
-    for e in entries(table, source, LEDGER_FOLD_ENTRIES as usize)? {
-        table.remove((source, e.end))?;
+    for entry in read_entries(table, source, LEDGER_FOLD_ENTRIES as usize)? {
+        table.remove((source, entry.end))?;
         head.entry_count -= 1;
         head.folded = Some(match head.folded.take() {
-            None => e,
-            Some(sum) => LedgerEntry {
-                source: sum.source,
-                start: sum.start,
-                end: e.end,
-                events: sum.events + e.events,
-                flagged: sum.flagged + e.flagged,
-                verdicts: *blake3::hash(&[sum.verdicts, e.verdicts].concat()).as_bytes(),
-            },
+            None => entry,
+            Some(sum) => sum.followed_by(&entry),
         });
     }
     Ok(())
@@ -140,14 +152,15 @@ fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut LedgerHe
 
 impl StoreView {
     pub fn ledger(&self, source: &str) -> Result<Ledger> {
-        let folded = head(&self.txn.open_table(HEADS)?, source)?.and_then(|h| h.folded);
-        Ok(Ledger { folded, entries: entries(&self.txn.open_table(TABLE)?, source, usize::MAX)? })
+        let head = read_head(&self.txn.open_table(HEADS)?, source)?;
+        let entries = read_entries(&self.txn.open_table(TABLE)?, source, usize::MAX)?;
+        Ok(Ledger { folded: head.and_then(|head| head.folded), entries })
     }
 
     /// Returns the sorted names of the sources in the ledger.
     pub fn ledger_sources(&self) -> Result<Vec<String>> {
         let table = self.txn.open_table(HEADS)?;
-        table.iter()?.map(|e| Ok(e?.0.value().to_owned())).collect()
+        table.iter()?.map(|entry| Ok(entry?.0.value().to_owned())).collect()
     }
 
     /// Returns the first name in the ledger that does not sort before `from`.
@@ -159,6 +172,7 @@ impl StoreView {
 
     /// Returns the end of a source's accounted range, or 0 for an unknown source.
     pub fn ledger_end(&self, source: &str) -> Result<u64> {
-        Ok(head(&self.txn.open_table(HEADS)?, source)?.map_or(0, |h| h.end))
+        let head = read_head(&self.txn.open_table(HEADS)?, source)?;
+        Ok(head.map_or(0, |head| head.end))
     }
 }

@@ -8,6 +8,7 @@ use redb::{ReadableTable as _, ReadableTableMetadata as _, TableDefinition, Writ
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
+/// The finding, and then the event's time, offset, digest and whether it is a window.
 type Key = (u128, i64, u64, u64, bool);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("matches");
@@ -72,7 +73,10 @@ fn clear(table: &mut redb::Table<Key, &[u8]>, id: FindingId) -> Result<()> {
 
 pub(crate) fn remove(txn: &WriteTransaction, findings: &[FindingId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
-    findings.iter().try_for_each(|id| clear(&mut table, *id))
+    for id in findings {
+        clear(&mut table, *id)?;
+    }
+    Ok(())
 }
 
 pub(crate) fn remove_keys(txn: &WriteTransaction, keys: &[MatchKey]) -> Result<()> {
@@ -107,10 +111,12 @@ impl StoreView {
                 if cutoff.is_some_and(|cutoff| key >= cutoff) {
                     break;
                 }
+
                 if Some(key) > after && !page.contains_key(&key) {
                     bytes += matched.weight();
                     page.insert(key, matched);
                 }
+
                 while bytes > max_bytes
                     && page.len() > 1
                     && let Some((key, last)) = page.pop_last()
@@ -120,6 +126,7 @@ impl StoreView {
                 }
             }
         }
+
         Ok(page.into_values().collect())
     }
 
@@ -129,6 +136,7 @@ impl StoreView {
         for matched in self.timeline(id, all_keys(id))?.take(OUTLINED_MATCHES) {
             outline.add(&matched?);
         }
+
         // Every rule has an example, however late it matched.
         for example in self.examples(id)? {
             let keys = keys_from(id, example.time, example.position.offset);
@@ -149,6 +157,7 @@ impl StoreView {
         if self.txn.open_table(TABLE)?.range(all_keys(id))?.next().is_some() {
             return self.stored_matches(keys);
         }
+
         let mut substitutes = Vec::new();
         if let Some(finding) = self.finding(id)? {
             let examples = self.examples(id)?.into_iter();
@@ -162,7 +171,8 @@ impl StoreView {
         let entries = self.txn.open_table(TABLE)?.range(keys)?;
         Ok(Box::new(entries.map(|entry| {
             let (key, stored) = entry?;
-            decode(key.value().0, stored.value())
+            let (finding, ..) = key.value();
+            decode(finding, stored.value())
         })))
     }
 }
