@@ -30,6 +30,27 @@ pub struct Update {
     pub findings: Option<Vec<FindingId>>,
 }
 
+impl Update {
+    fn describe(&self, id: IncidentId) -> String {
+        let reason = self.reason.map(|reason| format!(" as {}", reason.name().replace('_', " ")));
+        let status = self.status.map(|status| match status {
+            TriageStatus::Open => format!("reopen {id}"),
+            TriageStatus::InProgress => format!("acknowledge {id}"),
+            TriageStatus::Closed => format!("close {id}{}", reason.unwrap_or_default()),
+        });
+        let assignee = self.assignee.as_ref().map(|name| match name {
+            Some(name) => format!("assign {id} to {name}"),
+            None => format!("unassign {id}"),
+        });
+        let contained = self.contained.map(|is_contained| {
+            let state = if is_contained { "contained" } else { "not contained" };
+            format!("mark {id} as {state}")
+        });
+
+        [status, assignee, contained].into_iter().flatten().collect::<Vec<_>>().join(", ")
+    }
+}
+
 /// What an analyst does to an incident.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Action {
@@ -53,33 +74,19 @@ pub enum Action {
 impl Action {
     /// Describes the request for the audit log. It omits a comment's text, which can be erased.
     pub fn describe(&self, id: IncidentId) -> String {
-        let update = match self {
-            Self::Comment(_) => return format!("comment on {id}"),
-            Self::EditComment { text: Some(_), .. } => return format!("edit a comment on {id}"),
-            Self::EditComment { text: None, .. } => return format!("erase a comment on {id}"),
-            Self::Merge(other) => return format!("merge {id} and {other}"),
-            Self::Unmerge(alias) => return format!("separate {alias} from {id}"),
+        match self {
+            Self::Update(update) => update.describe(id),
+            Self::Comment(_) => format!("comment on {id}"),
+            Self::EditComment { text: Some(_), .. } => format!("edit a comment on {id}"),
+            Self::EditComment { text: None, .. } => format!("erase a comment on {id}"),
+            Self::Merge(other) => format!("merge {id} and {other}"),
+            Self::Unmerge(alias) => format!("separate {alias} from {id}"),
             Self::Split(findings) => {
                 let noun = if findings.len() == 1 { "finding" } else { "findings" };
-                return format!("split {} {noun} off {id}", findings.len());
+                format!("split {} {noun} off {id}", findings.len())
             }
-            Self::Annotate(annotation) => return annotate::describe(annotation, id),
-            Self::Update(update) => update,
-        };
-        let reason = update.reason.map(|it| format!(" as {}", it.name().replace('_', " ")));
-        let status = update.status.map(|status| match status {
-            TriageStatus::Open => format!("reopen {id}"),
-            TriageStatus::InProgress => format!("acknowledge {id}"),
-            TriageStatus::Closed => format!("close {id}{}", reason.unwrap_or_default()),
-        });
-        let assignee = update.assignee.as_ref().map(|name| match name {
-            Some(name) => format!("assign {id} to {name}"),
-            None => format!("unassign {id}"),
-        });
-        let contained = update
-            .contained
-            .map(|it| format!("mark {id} as {}contained", if it { "" } else { "not " }));
-        [status, assignee, contained].into_iter().flatten().collect::<Vec<_>>().join(", ")
+            Self::Annotate(annotation) => annotate::describe(annotation, id),
+        }
     }
 }
 
@@ -156,6 +163,7 @@ impl Snapshot {
         if self.records.is_full() && !sets_status {
             return Err(Error::Full);
         }
+
         // The action must follow what its author saw, even if that came from a clock that is ahead.
         let log = self.journal.logs.get(&incident.id);
         let stamp = log.and_then(Log::last_stamp).map_or(stamp, |latest| after(stamp, latest));
@@ -167,6 +175,7 @@ impl Snapshot {
             effects: Effects::default(),
             moved: BTreeSet::new(),
         };
+
         match action {
             Action::Update(update) => planner.update(update)?,
             Action::Comment(text) => planner.comment(text)?,
@@ -178,8 +187,10 @@ impl Snapshot {
             Action::Split(findings) => planner.split(findings)?,
             Action::Annotate(annotation) => planner.annotate(annotation)?,
         }
+
         if !planner.effects.records.is_empty() {
             planner.pin(incident);
+            // The plan builds on this snapshot's filing, which may not be stored yet.
             planner.effects.records.extend(self.changes.iter().cloned());
         }
         Ok(planner.effects)
@@ -187,15 +198,22 @@ impl Snapshot {
 }
 
 fn check_name(name: &str) -> Result<(), Error> {
-    (1..=MAX_ASSIGNEE_BYTES).contains(&name.len()).then_some(()).ok_or(Error::NameLength)
+    if !(1..=MAX_ASSIGNEE_BYTES).contains(&name.len()) {
+        return Err(Error::NameLength);
+    }
+    Ok(())
 }
 
 fn check_text(text: &str) -> Result<String, Error> {
     let text = text.trim().replace("\r\n", "\n");
-    (1..=MAX_COMMENT_BYTES).contains(&text.len()).then_some(text).ok_or(Error::CommentLength)
+    if !(1..=MAX_COMMENT_BYTES).contains(&text.len()) {
+        return Err(Error::CommentLength);
+    }
+    Ok(text)
 }
 
 impl Planner<'_> {
+    /// Adds an entry by the author to an incident's history.
     fn note(&mut self, incident: IncidentId, change: Change) {
         self.effects.records.push(Record::entry(incident, self.stamp, Some(self.author), change));
         // Entries of one action keep their order.
@@ -205,12 +223,12 @@ impl Planner<'_> {
     /// Keeps an incident's findings in it, even if another node moves them at the same time.
     fn pin(&mut self, incident: &IncidentRecord) {
         for finding in incident.findings().filter(|finding| !self.moved.contains(finding)) {
-            let filed = self.snapshot.records.membership(finding);
-            if let Some(filed) = filed.filter(|it| !it.marker.is_pinned) {
+            if let Some(filed) = self.snapshot.records.membership(finding)
+                && !filed.marker.is_pinned
+            {
                 let marker = Marker { is_pinned: true, stamp: self.stamp };
-                self.effects
-                    .records
-                    .push(Record::Membership(finding, LWWReg { val: filed.val, marker }));
+                let membership = LWWReg { val: filed.val, marker };
+                self.effects.records.push(Record::Membership(finding, membership));
             }
         }
     }
@@ -220,19 +238,29 @@ impl Planner<'_> {
         if update.reason.is_some() && update.status != Some(TriageStatus::Closed) {
             return Err(Error::ReasonWithoutClosing);
         }
+
         let handover =
-            update.assignee.as_ref().filter(|it| self.incident.assignees != it.as_slice());
+            update.assignee.as_ref().filter(|wanted| self.incident.assignees != wanted.as_slice());
         if let Some(assignee) = handover {
-            assignee.as_deref().map(check_name).transpose()?;
+            if let Some(name) = assignee {
+                check_name(name)?;
+            }
             self.assign(id, assignee.clone(), id);
         }
+
         let containment =
             update.contained.filter(|wanted| *wanted != self.incident.contained_at.is_some());
         if let Some(contained) = containment {
             self.note(id, Change::Contained(contained));
         }
-        update.status.map_or(Ok(()), |status| self.set_status(status, update))?;
-        handover.into_iter().for_each(|name| self.release_findings(name.as_ref()));
+
+        // This must be the first update of findings, because it counts them.
+        if let Some(status) = update.status {
+            self.set_status(status, update)?;
+        }
+        if let Some(assignee) = handover {
+            self.release_findings(assignee.as_ref());
+        }
         if containment == Some(true) {
             self.confirm_severities();
         }
@@ -266,10 +294,36 @@ impl Planner<'_> {
         for log in [id, merged].iter().filter_map(|id| self.snapshot.journal.logs.get(id)) {
             clock.merge(log.assignee().read_ctx().add_clock);
         }
+
         // Counting by time keeps one writer's assignments ordered across merged incidents.
-        let (writer, micros) = (self.stamp.replica, self.stamp.wall.micros().unsigned_abs());
+        let writer = self.stamp.replica;
+        let micros = self.stamp.wall.micros().unsigned_abs();
         clock.apply(Dot::new(writer, micros.max(clock.get(&writer) + 1)));
         self.note(id, Change::Assigned { assignee, clock });
+    }
+
+    /// Updates a finding's status and the label that `reason` implies, if either changes.
+    fn set_finding_status(
+        &mut self,
+        finding: FindingId,
+        wanted: TriageStatus,
+        reason: Option<ClosingReason>,
+    ) {
+        let triage = self.snapshot.triage.get(&finding);
+        let new_label = match (reason, label(triage)) {
+            (Some(ClosingReason::TruePositive), _) => Some(Classification::TruePositive),
+            (Some(ClosingReason::FalsePositive), _) => Some(Classification::FalsePositive),
+            // This label would keep the finding closed.
+            (_, Some(Classification::FalsePositive)) if wanted != TriageStatus::Closed => None,
+            (_, label) => label,
+        };
+
+        let classification = (new_label != label(triage)).then_some(new_label);
+        if status(triage) != wanted || classification.is_some() {
+            let update =
+                TriageUpdate { status: Some(wanted), classification, ..TriageUpdate::default() };
+            self.effects.findings.push((finding, update));
+        }
     }
 
     fn set_status(&mut self, wanted: TriageStatus, update: &Update) -> Result<(), Error> {
@@ -281,26 +335,12 @@ impl Planner<'_> {
         if shown.is_empty() {
             return Err(Error::FindingsMoved);
         }
+
         let total = shown.len() as u64;
         for finding in shown {
-            let triage = self.snapshot.triage.get(&finding);
-            let classification = match (update.reason, label(triage)) {
-                (Some(ClosingReason::TruePositive), _) => Some(Classification::TruePositive),
-                (Some(ClosingReason::FalsePositive), _) => Some(Classification::FalsePositive),
-                // This label would keep the finding closed.
-                (_, Some(Classification::FalsePositive)) if wanted != TriageStatus::Closed => None,
-                (_, label) => label,
-            };
-            let classification = Some(classification).filter(|new| *new != label(triage));
-            if status(triage) != wanted || classification.is_some() {
-                let update = TriageUpdate {
-                    status: Some(wanted),
-                    classification,
-                    ..TriageUpdate::default()
-                };
-                self.effects.findings.push((finding, update));
-            }
+            self.set_finding_status(finding, wanted, update.reason);
         }
+
         let is_new_reason =
             update.reason.is_some() && update.reason != self.incident.closing_reason;
         let findings = match self.effects.findings.len() as u64 {
@@ -308,6 +348,7 @@ impl Planner<'_> {
             0 => return Ok(()),
             changed => changed,
         };
+
         if self.incident.is_closed() && wanted == TriageStatus::InProgress {
             let reopening = Change::Status { status: TriageStatus::Open, reason: None, findings };
             self.note(self.incident.id, reopening);
@@ -327,23 +368,25 @@ impl Planner<'_> {
         if self.comments().len() >= MAX_COMMENTS {
             return Err(Error::TooManyComments);
         }
-        let (incident, stamp, author) = (self.incident.id, self.stamp, self.author.clone());
-        let text = LWWReg { val: Some(check_text(text)?), marker: stamp };
-        self.effects.records.push(Record::Comment(Box::new(Comment {
-            incident,
-            stamp,
-            author,
-            text,
-        })));
+
+        let comment = Comment {
+            incident: self.incident.id,
+            stamp: self.stamp,
+            author: self.author.clone(),
+            text: LWWReg { val: Some(check_text(text)?), marker: self.stamp },
+        };
+        self.effects.records.push(Record::Comment(Box::new(comment)));
         Ok(())
     }
 
     fn edit(&mut self, id: CommentId, text: Option<&str>, is_admin: bool) -> Result<(), Error> {
-        let comment = self.comments().iter().find(|it| it.id() == id && it.text.val.is_some());
+        let comment =
+            self.comments().iter().find(|comment| comment.id() == id && comment.text.val.is_some());
         let mut comment = comment.ok_or(Error::UnknownComment(id))?.clone();
         if comment.author != *self.author && !(is_admin && text.is_none()) {
             return Err(Error::NotAuthor);
         }
+
         let marker = after(self.stamp, comment.text.marker);
         comment.text = LWWReg { val: text.map(check_text).transpose()?, marker };
         self.effects.records.push(Record::Comment(Box::new(comment)));
@@ -355,16 +398,19 @@ impl Planner<'_> {
         if other.id == self.incident.id {
             return Err(Error::AlreadyMerged(id));
         }
+
         self.note(self.incident.id, Change::Merged { other: other.id });
         self.pin(other);
+
         // Without this entry, the later assignment would win, even if it removed an assignee.
-        let was_assigned = |it: &IncidentRecord| {
-            let log = self.snapshot.journal.logs.get(&it.id);
+        let was_assigned = |incident: &IncidentRecord| {
+            let log = self.snapshot.journal.logs.get(&incident.id);
             log.is_some_and(|log| !log.assignee().read().val.is_empty())
         };
-        let (kept, merged) = match self.incident.assignees.is_empty() {
-            true => (other, self.incident),
-            false => (self.incident, other),
+        let (kept, merged) = if self.incident.assignees.is_empty() {
+            (other, self.incident)
+        } else {
+            (self.incident, other)
         };
         if let [assignee] = &kept.assignees[..]
             && was_assigned(merged)
@@ -420,11 +466,16 @@ impl Planner<'_> {
         if !self.incident.aliases.contains(&alias) {
             return Err(Error::NotMerged(alias));
         }
-        let links = self.snapshot.journal.links.iter().filter(|(_, (_, is_merged))| *is_merged);
-        let own: Vec<_> =
-            links.map(|(pair, _)| *pair).filter(|it| it.0 == alias || it.1 == alias).collect();
+
+        let own: Vec<_> = self
+            .snapshot
+            .journal
+            .merged_pairs()
+            .filter(|&(one, other)| one == alias || other == alias)
+            .collect();
         let direct = pair(self.incident.id, alias);
-        for (one, other) in if own.contains(&direct) { vec![direct] } else { own } {
+        let cut = if own.contains(&direct) { vec![direct] } else { own };
+        for (one, other) in cut {
             self.note(one, Change::Unmerged { other });
         }
         Ok(())

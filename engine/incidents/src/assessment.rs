@@ -18,45 +18,46 @@ pub struct Assessment {
 }
 
 impl Assessment {
-    pub(crate) fn new<'a>(
-        findings: &[&'a Finding],
-        (filings, chains): (&Filings, &Chains),
-        (triage, records): (&BTreeMap<FindingId, TriageState>, &Records),
+    pub(crate) fn new(
+        findings: &[&Finding],
+        filings: &Filings,
+        chains: &Chains,
+        triage: &BTreeMap<FindingId, TriageState>,
+        records: &Records,
         now: Timestamp,
     ) -> Self {
-        let label = |it: &Finding| triage.get(&it.id)?.classification.get().copied().flatten();
-        let labelled = findings
-            .iter()
-            .filter_map(|&it| label(it).map(|label| (it, label == Classification::TruePositive)));
-        let unlabelled = findings.iter().copied().filter(|it| label(it).is_none());
-        let (labelled, mut benign) = (labelled.collect::<Vec<_>>(), Benign::default());
-        benign.false_positives.extend(labelled.iter().filter(|it| !it.1).map(|it| it.0.id));
-        let mut relevance = Estimates::new(labelled, unlabelled, filings);
-        benign.noise.extend(relevance.noise());
+        let (mut relevance, mut benign) = estimate_relevance(findings, filings, triage);
+
         // A closed attack still happened, so it remains a cause.
         let mut escalations = Escalations::new(findings, filings, chains, &benign);
-        benign
-            .noise
-            .extract_if(.., |id| escalations.involves(*id))
-            .for_each(|id| relevance.unfold(id));
-        let overridden = triage.iter().filter(|(_, state)| state.current_severity().is_some());
-        overridden.for_each(|(id, _)| escalations.remove(*id));
-        let triaged = |finding: &'a Finding| {
-            let status = triage.get(&finding.id).map(|it| &it.status);
-            let closed = status.filter(|it| it.get() == Some(&TriageStatus::Closed));
-            TriagedFinding {
-                finding,
-                filed_at: records.membership(finding.id).map_or(now, |it| it.marker.stamp.wall),
-                closed_at: closed.and_then(|it| Some(it.stamp()?.wall)),
-                is_benign: benign.contains(finding.id),
+        // A finding that takes part in an escalation is not noise after all.
+        for id in benign.noise.extract_if(.., |id| escalations.involves(*id)) {
+            relevance.unfold(id);
+        }
+        // The severity that an analyst chose overrides an escalation.
+        for (id, state) in triage {
+            if state.current_severity().is_some() {
+                escalations.remove(*id);
             }
-        };
-        let all: Vec<TriagedFinding<'_>> = findings.iter().copied().map(triaged).collect();
-        Self { risk: RiskIndex::new(&all, filings, &escalations, now), escalations, relevance }
+        }
+
+        let triaged: Vec<_> = findings
+            .iter()
+            .map(|finding| TriagedFinding {
+                finding,
+                filed_at: records
+                    .membership(finding.id)
+                    .map_or(now, |filed| filed.marker.stamp.wall),
+                closed_at: triage.get(&finding.id).and_then(closed_at),
+                is_benign: benign.contains(finding.id),
+            })
+            .collect();
+        let risk = RiskIndex::new(&triaged, filings, &escalations, now);
+        Self { escalations, risk, relevance }
     }
 
     pub fn is_noise(&self, finding: FindingId) -> bool {
-        self.relevance.get(finding).is_some_and(|it| it.is_noise)
+        self.relevance.get(finding).is_some_and(|estimate| estimate.is_noise)
     }
 
     /// Returns whether a finding is noise, or is newer than this assessment and could be.
@@ -64,14 +65,50 @@ impl Assessment {
         let is_unassessed = || {
             record.classification().is_none() && self.relevance.has_noisy_kind(&record.to_finding())
         };
-        self.relevance.get(record.id).map_or_else(is_unassessed, |it| it.is_noise)
+        self.relevance.get(record.id).map_or_else(is_unassessed, |estimate| estimate.is_noise)
     }
 
     /// Returns the highest relevance of some findings, if all of them have an estimate.
     pub(crate) fn relevance(&self, findings: &[FindingId]) -> Option<f32> {
-        let mut all = findings.iter().map(|id| Some(self.relevance.get(*id)?.probability));
-        all.try_fold(0.0, |max: f32, it| Some(max.max(it?)))
+        let mut highest: f32 = 0.0;
+        for id in findings {
+            highest = highest.max(self.relevance.get(*id)?.probability);
+        }
+        Some(highest)
     }
+}
+
+/// Estimates the relevance of the unlabelled findings from the labelled ones. Also returns the
+/// false positives and the noise that resembles them.
+fn estimate_relevance(
+    findings: &[&Finding],
+    filings: &Filings,
+    triage: &BTreeMap<FindingId, TriageState>,
+) -> (Estimates, Benign) {
+    let label_of = |finding: &Finding| triage.get(&finding.id)?.classification.get().copied()?;
+
+    let mut benign = Benign::default();
+    let mut labelled = Vec::new();
+    for &finding in findings {
+        let Some(label) = label_of(finding) else { continue };
+        let is_true_positive = label == Classification::TruePositive;
+        labelled.push((finding, is_true_positive));
+        if !is_true_positive {
+            benign.false_positives.insert(finding.id);
+        }
+    }
+
+    let unlabelled = findings.iter().copied().filter(|finding| label_of(finding).is_none());
+    let relevance = Estimates::new(labelled, unlabelled, filings);
+    benign.noise.extend(relevance.noise());
+    (relevance, benign)
+}
+
+fn closed_at(triage: &TriageState) -> Option<Timestamp> {
+    if triage.status.get() != Some(&TriageStatus::Closed) {
+        return None;
+    }
+    Some(triage.status.stamp()?.wall)
 }
 
 #[cfg(test)]

@@ -25,6 +25,18 @@ pub(crate) fn key(group: &Incident) -> Option<IncidentId> {
     group.id.parse().ok()
 }
 
+/// How an incident relates to a group that has some of its findings.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Placement {
+    /// The group is its only one, or its home.
+    Here,
+    /// Another group is its home, so its findings in this one move out.
+    Elsewhere,
+    /// It spans several groups, and must stay whole.
+    Indivisible,
+}
+
+/// Collects the records that one pass of filing adds.
 pub(crate) struct Filer<'a> {
     records: &'a Records,
     journal: &'a Journal,
@@ -60,72 +72,115 @@ impl<'a> Filer<'a> {
     ) {
         let leader = |finding| Some(self.journal.leader(self.filed(finding)?));
         let handled: BTreeSet<IncidentId> = triaged.filter_map(leader).collect();
+
+        // The number of each incident's findings in each group.
         let mut spans = BTreeMap::<IncidentId, BTreeMap<usize, usize>>::new();
         for (index, group) in groups.iter().enumerate() {
             for id in group.findings.iter().filter_map(|finding| leader(*finding)) {
                 *spans.entry(id).or_default().entry(index).or_default() += 1;
             }
         }
+
         // An incident that spans groups has one as its home, or else it must stay whole.
         spans.retain(|_, counts| counts.len() > 1);
-        let home = |(id, counts): (IncidentId, BTreeMap<usize, usize>)| {
-            let log = self.journal.logs.get(&id);
-            let is_handled = handled.contains(&id) || log.is_some_and(|log| log.is_handled());
-            let own = log.and_then(|log| log.keys().next());
-            let rank = |(index, count): &(usize, usize)| {
-                (key(&groups[*index]) == own, *count, Reverse(*index))
-            };
-            let home = counts.into_iter().max_by_key(rank).map(|(index, _)| index);
+        let mut homes = BTreeMap::new();
+        for (id, counts) in spans {
+            let home = self.home_group(id, &counts, groups);
             let can_split = |index: &usize| {
-                let group = &groups[*index];
-                let is_merged = log.is_some_and(Log::is_merged_by_person);
-                !is_handled || (key(group) == own && is_background(group) && !is_merged)
+                self.can_split(id, &groups[*index], handled.contains(&id), &is_background)
             };
-            (id, home.filter(can_split))
-        };
-        let homes: BTreeMap<IncidentId, Option<usize>> = spans.into_iter().map(home).collect();
+            homes.insert(id, home.filter(can_split));
+        }
+
         for (index, group) in groups.iter().enumerate() {
-            self.file_group(group, |id| homes.get(&id).map(|home| home.map(|it| it == index)));
+            self.file_group(group, |id| match homes.get(&id) {
+                Some(None) => Placement::Indivisible,
+                Some(Some(home)) if *home != index => Placement::Elsewhere,
+                _ => Placement::Here,
+            });
         }
     }
 
-    /// `is_home` returns `None` for an incident within one group, and `Some(None)` for one that
-    /// must stay whole.
-    fn file_group(
-        &mut self,
-        group: &Incident,
-        is_home: impl Fn(IncidentId) -> Option<Option<bool>>,
-    ) {
-        let (mut present, mut arriving) = (BTreeSet::new(), Vec::new());
+    fn opening_key(&self, id: IncidentId) -> Option<IncidentId> {
+        self.journal.logs.get(&id)?.keys().next()
+    }
+
+    /// Returns the index of the group with the incident's opening key, or else of the first one
+    /// with the most of its findings. `counts` has their number by group index.
+    fn home_group(
+        &self,
+        id: IncidentId,
+        counts: &BTreeMap<usize, usize>,
+        groups: &[Incident],
+    ) -> Option<usize> {
+        let own_key = self.opening_key(id);
+        counts
+            .iter()
+            .max_by_key(|&(&index, &count)| (key(&groups[index]) == own_key, count, Reverse(index)))
+            .map(|(&index, _)| index)
+    }
+
+    /// Returns whether an incident may lose its findings outside `home`, by rule 3.
+    fn can_split(
+        &self,
+        id: IncidentId,
+        home: &Incident,
+        has_triaged_finding: bool,
+        is_background: impl Fn(&Incident) -> bool,
+    ) -> bool {
+        let log = self.journal.logs.get(&id);
+        let is_handled = has_triaged_finding || log.is_some_and(Log::is_handled);
+        let is_merged = log.is_some_and(Log::is_merged_by_person);
+        !is_handled || (key(home) == self.opening_key(id) && is_background(home) && !is_merged)
+    }
+
+    /// Files a group under its oldest incident or a new one, and merges its other incidents.
+    fn file_group(&mut self, group: &Incident, placement: impl Fn(IncidentId) -> Placement) {
+        let mut present = BTreeSet::new();
+        let mut arriving = Vec::new();
         for finding in &group.findings {
-            let stays = |id: &IncidentId| is_home(self.journal.leader(*id)) != Some(Some(false));
-            match self.filed(*finding).filter(stays) {
-                Some(id) => _ = present.insert(id),
-                None => arriving.push(*finding),
+            if let Some(id) = self.filed(*finding)
+                && placement(self.journal.leader(id)) != Placement::Elsewhere
+            {
+                present.insert(id);
+            } else {
+                arriving.push(*finding);
             }
         }
+
         // New findings go to an alias and not its leader, so that they follow it if it is unmerged.
         let oldest = present.iter().copied().min_by_key(|id| self.journal.age(*id));
         let Some(target) = oldest.or_else(|| self.open(group, &arriving)) else { return };
+
         let leader = self.journal.leader(target);
         let others: BTreeSet<_> = present.iter().map(|id| self.journal.leader(*id)).collect();
         for other in others.into_iter().filter(|other| *other != leader) {
             // Two large cases that share a group are not necessarily one attack.
-            let are_wide = is_home(leader) == Some(None) && is_home(other) == Some(None);
+            let are_wide = placement(leader) == Placement::Indivisible
+                && placement(other) == Placement::Indivisible;
             if !are_wide && !self.journal.are_separated(leader, other) {
                 self.note(leader, Change::Merged { other });
             }
         }
+
+        self.file_under(target, arriving);
+    }
+
+    /// Files findings under `target`, and records the move in the incidents that they leave.
+    fn file_under(&mut self, target: IncidentId, arriving: Vec<FindingId>) {
         let mut moved = BTreeMap::<IncidentId, u64>::new();
         for finding in arriving {
             let previous = self.records.membership(finding);
-            let stamp = previous.map_or(self.stamp, |it| after(self.stamp, it.marker.stamp));
+            let stamp = previous.map_or(self.stamp, |filed| after(self.stamp, filed.marker.stamp));
             // Only a pinned write can replace a pinned one.
             let is_pinned = previous.is_some_and(|filed| filed.marker.is_pinned);
             let marker = Marker { is_pinned, stamp };
             self.changes.push(Record::Membership(finding, LWWReg { val: target, marker }));
-            previous.into_iter().for_each(|it| *moved.entry(it.val).or_default() += 1);
+            if let Some(filed) = previous {
+                *moved.entry(filed.val).or_default() += 1;
+            }
         }
+
         for (from, findings) in moved {
             self.note(from, Change::Moved { to: target, findings });
         }
@@ -138,6 +193,7 @@ impl<'a> Filer<'a> {
         let mut ids = anchors.iter().flat_map(|finding| IncidentId::candidates(finding.id));
         let first = ids.clone().next();
         let id = ids.find(|id| !self.occupied.contains(&self.journal.leader(*id))).or(first)?;
+
         self.occupied.insert(self.journal.leader(id));
         self.note(id, Change::Opened { key: key(group).unwrap_or(id) });
         Some(id)
@@ -145,27 +201,27 @@ impl<'a> Filer<'a> {
 
     /// Files groups of closed findings that were never filed, as after an upgrade.
     pub(crate) fn file_closed(&mut self, groups: &[Incident]) {
-        groups.iter().for_each(|group| self.file_group(group, |_| None));
+        for group in groups {
+            self.file_group(group, |_| Placement::Here);
+        }
     }
 
     /// Makes each incident without findings an alias of the one that has its anchor.
     pub(crate) fn adopt_empty(&mut self) {
         let journal = self.journal;
-        for id in journal
-            .logs
-            .keys()
-            .filter(|id| !self.occupied.contains(id))
-            .copied()
-            .collect::<Vec<_>>()
-        {
+        for &id in journal.logs.keys() {
+            if self.occupied.contains(&id) {
+                continue;
+            }
             let anchor = self.findings.range(id.lowest_anchor()..).next().map(|(id, _)| *id);
             let anchor = anchor.filter(|finding| id.has_anchor(*finding));
             let Some(heir) = anchor.and_then(|finding| self.filed(finding)) else { continue };
+
             match journal.links.get(&pair(heir, id)) {
                 // Every node derives this stamp from the separation, and so writes the same record.
-                Some(&(separated, _)) => {
-                    let (stamp, change) =
-                        (after(separated, separated), Change::Absorbed { other: id });
+                Some(separation) => {
+                    let stamp = after(separation.stamp, separation.stamp);
+                    let change = Change::Absorbed { other: id };
                     self.changes.push(Record::entry(heir, stamp, None, change));
                 }
                 None => self.note(heir, Change::Merged { other: id }),

@@ -41,19 +41,24 @@ pub struct HistoryItem {
 impl HistoryItem {
     /// Describes the activity as a phrase that follows the author's name, without a comment's text.
     pub fn description(&self) -> String {
+        match &self.activity {
+            Activity::Comment { text: None, .. } => "wrote a comment that was erased".into(),
+            Activity::Comment { is_edited: true, .. } => "commented (edited)".into(),
+            Activity::Comment { .. } => "commented".into(),
+            Activity::Tagged(tag) => format!("added the tag {tag}"),
+            Activity::Untagged(tag) => format!("removed the tag {tag}"),
+            Activity::Pinned { .. } => "pinned an event".into(),
+            Activity::Change(change) => self.describe_change(change),
+        }
+    }
+
+    fn describe_change(&self, change: &Change) -> String {
         let own = self.incident;
-        let count = |n: &u64| format!("{n} {}", if *n == 1 { "finding" } else { "findings" });
-        let change = match &self.activity {
-            Activity::Comment { text: None, .. } => {
-                return "wrote a comment that was erased".into();
-            }
-            Activity::Comment { is_edited: true, .. } => return "commented (edited)".into(),
-            Activity::Comment { .. } => return "commented".into(),
-            Activity::Tagged(tag) => return format!("added the tag {tag}"),
-            Activity::Untagged(tag) => return format!("removed the tag {tag}"),
-            Activity::Pinned { .. } => return "pinned an event".into(),
-            Activity::Change(change) => change,
+        let count = |findings: &u64| match findings {
+            1 => "1 finding".to_owned(),
+            _ => format!("{findings} findings"),
         };
+
         match change {
             Change::Opened { .. } => format!("opened {own}"),
             Change::Status { status, reason, findings } => {
@@ -109,7 +114,7 @@ impl Snapshot {
     /// Returns the history of the incident whose leading ID is `id`, oldest first.
     pub fn history(&self, id: IncidentId) -> Vec<HistoryItem> {
         let Some(log) = self.journal.logs.get(&id) else { return Vec::new() };
-        let mut all = Vec::new();
+        let mut items = Vec::new();
 
         for entry in log.visible_entries() {
             let item = HistoryItem {
@@ -118,7 +123,7 @@ impl Snapshot {
                 author: entry.author,
                 activity: removed_tag(log, &entry.change).unwrap_or(Activity::Change(entry.change)),
             };
-            all.push((entry.stamp, item));
+            items.push((entry.stamp, item));
         }
         for comment in &log.comments {
             let activity = Activity::Comment {
@@ -126,7 +131,7 @@ impl Snapshot {
                 text: comment.text.val.clone(),
                 is_edited: comment.text.marker != comment.stamp,
             };
-            all.push(written(comment, activity));
+            items.push(stamped_item(comment, activity));
         }
         for (kind, attachment) in &log.attachments {
             let text = attachment.text.val.as_deref().unwrap_or_default();
@@ -136,21 +141,19 @@ impl Snapshot {
                     Activity::Pinned { id: attachment.id(), event: PinnedEvent::from_text(text) }
                 }
             };
-            all.push(written(attachment, activity));
+            items.push(stamped_item(attachment, activity));
         }
 
         // An action files its incident first if that is still to do.
-        all.sort_by_key(|(stamp, item)| (*stamp, item.author.is_some()));
-        all.into_iter().map(|(_, item)| item).collect()
+        items.sort_by_key(|(stamp, item)| (*stamp, item.author.is_some()));
+        items.into_iter().map(|(_, item)| item).collect()
     }
 }
 
-fn written(comment: &Comment, activity: Activity) -> (Stamp, HistoryItem) {
+fn stamped_item(comment: &Comment, activity: Activity) -> (Stamp, HistoryItem) {
     let author = Some(comment.author.clone());
-    (
-        comment.stamp,
-        HistoryItem { incident: comment.incident, at: comment.stamp.wall, author, activity },
-    )
+    let item = HistoryItem { incident: comment.incident, at: comment.stamp.wall, author, activity };
+    (comment.stamp, item)
 }
 
 /// Names the tag that a change has withdrawn. The immutable entry holds only its ID.

@@ -21,7 +21,7 @@ pub struct IncidentId(u64);
 impl IncidentId {
     /// Returns the ID that an incident of these findings gets, or `None` if there are none.
     pub fn for_findings<'a>(findings: impl IntoIterator<Item = &'a Finding>) -> Option<Self> {
-        let anchor = findings.into_iter().min_by_key(|it| (it.first_seen, it.id))?;
+        let anchor = findings.into_iter().min_by_key(|finding| (finding.first_seen, finding.id))?;
         Some(Self::first(anchor.id))
     }
 
@@ -52,7 +52,7 @@ const fn prefix(finding: FindingId) -> u64 {
 
 /// Parses twelve hexadecimal digits.
 fn parse_digits(digits: &str) -> Option<u64> {
-    let is_valid = digits.len() == 12 && digits.bytes().all(|it| it.is_ascii_hexdigit());
+    let is_valid = digits.len() == 12 && digits.bytes().all(|digit| digit.is_ascii_hexdigit());
     u64::from_str_radix(digits, 16).ok().filter(|_| is_valid)
 }
 

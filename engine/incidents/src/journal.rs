@@ -113,11 +113,18 @@ pub(crate) fn pair(one: IncidentId, other: IncidentId) -> Pair {
     (one.min(other), one.max(other))
 }
 
+/// A decision to merge or to separate two incidents.
+#[derive(Debug)]
+pub(crate) struct Link {
+    pub stamp: Stamp,
+    is_merged: bool,
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct Journal {
     opened: BTreeMap<IncidentId, Stamp>,
-    /// The latest decision on each pair, and whether that was to merge it.
-    pub links: BTreeMap<Pair, (Stamp, bool)>,
+    /// The latest decision on each pair.
+    pub links: BTreeMap<Pair, Link>,
     /// The leading ID of each alias.
     pub leaders: BTreeMap<IncidentId, IncidentId>,
     /// The pairs of leading IDs that a person has separated.
@@ -128,7 +135,8 @@ pub(crate) struct Journal {
 
 impl Journal {
     pub(crate) fn new(records: &Records) -> Self {
-        let (mut entries, mut comments) = (Vec::new(), Vec::new());
+        let mut entries = Vec::new();
+        let mut comments = Vec::new();
         let mut attachments = Vec::new();
         for (_, record) in records.iter() {
             match record {
@@ -140,34 +148,22 @@ impl Journal {
         }
         entries.sort_by_key(|entry| entry.stamp);
         comments.sort_by_key(|comment| comment.stamp);
+        attachments.sort_by_key(|(_, attachment)| attachment.stamp);
+
+        // The logs are keyed by leader, so the leaders come first.
         let mut journal = Self::default();
         for entry in &entries {
-            let mut link = |other, is_merged| {
-                journal.links.insert(pair(entry.incident, other), (entry.stamp, is_merged));
-            };
-            match entry.change {
-                Change::Opened { .. } => _ = journal.opened.insert(entry.incident, entry.stamp),
-                Change::Merged { other } | Change::Absorbed { other } => link(other, true),
-                Change::Unmerged { other } => link(other, false),
-                _ => {}
-            }
+            journal.index(entry);
         }
         journal.unite();
+
         for entry in entries {
-            let other = match entry.change {
-                Change::Moved { to: other, .. } | Change::Unmerged { other } => Some(other),
-                _ => None,
-            };
-            let ids = other.into_iter().chain([entry.incident]).map(|id| journal.leader(id));
-            for id in ids.collect::<BTreeSet<_>>() {
-                journal.logs.entry(id).or_default().entries.push(entry.clone());
-            }
+            journal.log_entry(entry);
         }
         for comment in comments {
             let id = journal.leader(comment.incident);
             journal.logs.entry(id).or_default().comments.push(comment.clone());
         }
-        attachments.sort_by_key(|(_, attachment)| attachment.stamp);
         for (kind, attachment) in attachments {
             let id = journal.leader(attachment.incident);
             journal.logs.entry(id).or_default().attachments.push((kind, attachment.clone()));
@@ -175,13 +171,44 @@ impl Journal {
         journal
     }
 
+    /// Notes an opening, a merge or a separation. Entries must arrive oldest first.
+    fn index(&mut self, entry: &Entry) {
+        let mut link = |other, is_merged| {
+            self.links.insert(pair(entry.incident, other), Link { stamp: entry.stamp, is_merged });
+        };
+        match entry.change {
+            Change::Opened { .. } => {
+                self.opened.insert(entry.incident, entry.stamp);
+            }
+            Change::Merged { other } | Change::Absorbed { other } => link(other, true),
+            Change::Unmerged { other } => link(other, false),
+            _ => {}
+        }
+    }
+
+    /// Adds an entry to its incident's log. A move or a separation appears on both sides.
+    fn log_entry(&mut self, entry: &Entry) {
+        let mut leaders = BTreeSet::from([self.leader(entry.incident)]);
+        if let Change::Moved { to: other, .. } | Change::Unmerged { other } = entry.change {
+            leaders.insert(self.leader(other));
+        }
+        for id in leaders {
+            self.logs.entry(id).or_default().entries.push(entry.clone());
+        }
+    }
+
+    pub(crate) fn merged_pairs(&self) -> impl Iterator<Item = Pair> {
+        self.links.iter().filter(|(_, link)| link.is_merged).map(|(pair, _)| *pair)
+    }
+
     /// Gives each set of merged incidents its oldest ID as the leader.
     fn unite(&mut self) {
         let mut neighbours = BTreeMap::<IncidentId, Vec<IncidentId>>::new();
-        for ((one, other), _) in self.links.iter().filter(|(_, (_, is_merged))| *is_merged) {
-            neighbours.entry(*one).or_default().push(*other);
-            neighbours.entry(*other).or_default().push(*one);
+        for (one, other) in self.merged_pairs() {
+            neighbours.entry(one).or_default().push(other);
+            neighbours.entry(other).or_default().push(one);
         }
+
         let mut ids: Vec<IncidentId> = neighbours.keys().copied().collect();
         ids.sort_by_key(|id| self.age(*id));
         for leader in ids {
@@ -189,12 +216,18 @@ impl Journal {
             while let Some(id) = pending.pop() {
                 let Some(next) = neighbours.remove(&id) else { continue };
                 pending.extend(next);
-                self.leaders.extend((id != leader).then_some((id, leader)));
+                if id != leader {
+                    self.leaders.insert(id, leader);
+                }
             }
         }
-        let separated = self.links.iter().filter(|(_, (_, is_merged))| !is_merged);
-        self.separated =
-            separated.map(|((a, b), _)| pair(self.leader(*a), self.leader(*b))).collect();
+
+        self.separated = self
+            .links
+            .iter()
+            .filter(|(_, link)| !link.is_merged)
+            .map(|(&(one, other), _)| pair(self.leader(one), self.leader(other)))
+            .collect();
     }
 
     pub(crate) fn leader(&self, id: IncidentId) -> IncidentId {

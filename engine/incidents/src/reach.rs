@@ -42,7 +42,9 @@ impl Reach {
     /// Describes a growth, as in `severity now Critical, Persistence`.
     pub(crate) fn description(&self) -> String {
         let mut parts = Vec::new();
-        parts.extend(self.severity.map(|severity| format!("severity now {}", severity.name())));
+        if let Some(severity) = self.severity {
+            parts.push(format!("severity now {}", severity.name()));
+        }
         parts.extend(self.tactics.iter().map(|tactic| tactic.title().to_owned()));
         match self.victims {
             0 => {}

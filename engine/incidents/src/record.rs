@@ -253,8 +253,9 @@ impl Record {
     pub fn redacted(&self, erasures: &erasure::Erasures) -> Option<Self> {
         let comment = self.comment()?;
         let LWWReg { val, marker } = &comment.text;
-        let text =
-            LWWReg { val: Some(erasures.redact(val.as_ref()?, marker.wall)?), marker: *marker };
+        let redacted = erasures.redact(val.as_ref()?, marker.wall)?;
+
+        let text = LWWReg { val: Some(redacted), marker: *marker };
         let masked = Box::new(Comment { text, ..comment.clone() });
         Some(match self {
             Self::Attachment(kind, _) => Self::Attachment(*kind, masked),

@@ -62,7 +62,7 @@ impl Records {
 
     /// Returns a digest that changes whenever a record does.
     pub fn digest(&self) -> u64 {
-        self.digests.iter().fold(0, |all, it| all ^ it)
+        self.digests.iter().fold(0, |combined, digest| combined ^ digest)
     }
 
     /// Returns the digest that the replica would have without the records of `keys`.
@@ -73,7 +73,8 @@ impl Records {
 
     pub fn bucket(&self, bucket: u16) -> impl Iterator<Item = (&RecordKey, &Record)> {
         let from = u128::from(bucket) << BUCKET_SHIFT;
-        self.all.range(from..=from | u128::MAX >> BUCKETS.ilog2())
+        let to = from | (u128::MAX >> BUCKETS.ilog2());
+        self.all.range(from..=to)
     }
 
     pub(crate) fn membership(&self, finding: FindingId) -> Option<&LWWReg<IncidentId, Marker>> {
@@ -98,7 +99,10 @@ impl Records {
             let known = changed.get(&key).or_else(|| self.all.get(&key));
             let mut merged = known.unwrap_or(&record).clone();
             merged.join(record);
-            if known.map_or(!self.is_full(), |known| *known != merged) {
+
+            // A full replica takes no new keys.
+            let is_change = known.map_or(!self.is_full(), |known| *known != merged);
+            if is_change {
                 changed.insert(key, merged);
             }
         }
@@ -120,6 +124,7 @@ impl Records {
         }
     }
 
+    /// Adds a record to its bucket's digest, or takes it out again.
     fn toggle(&mut self, key: RecordKey, record: &Record) {
         self.digests[(key >> BUCKET_SHIFT) as usize] ^= hash_bytes(&encode(record));
     }

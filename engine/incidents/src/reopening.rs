@@ -10,6 +10,12 @@ use detection::incidents::Extent;
 use domain::{Finding, Severity};
 use std::collections::BTreeMap;
 
+/// An incident that is marked as contained.
+struct Containment<'a> {
+    since: Stamp,
+    findings: Vec<&'a Finding>,
+}
+
 impl Snapshot {
     /// Returns the entries for the incidents that have a higher severity, a new tactic or a new
     /// victim.
@@ -21,6 +27,7 @@ impl Snapshot {
                 .map(|id| findings[&id])
                 .filter(|finding| !self.assessment.escalations.is_demoted(finding));
             let reach = Reach::new(incident.summary.severity, evidence);
+            // Only growth is worth an entry.
             log.reach().extend(&reach)?;
 
             let last = log.entries.iter().rfind(|entry| matches!(entry.change, Change::Reached(_)));
@@ -42,26 +49,28 @@ impl Snapshot {
 
     /// Returns the entries that clear "contained" on the incidents that have grown since.
     pub(crate) fn failed_containments(&self, findings: &Findings<'_>) -> Vec<Record> {
-        let mut contained: BTreeMap<IncidentId, (Stamp, Vec<&Finding>)> = self
-            .journal
-            .logs
-            .iter()
-            .filter_map(|(id, log)| Some((*id, (log.contained_at()?, Vec::new()))))
-            .collect();
+        let mut contained = BTreeMap::<IncidentId, Containment<'_>>::new();
+        for (id, log) in &self.journal.logs {
+            if let Some(since) = log.contained_at() {
+                contained.insert(*id, Containment { since, findings: Vec::new() });
+            }
+        }
         if contained.is_empty() {
             return Vec::new();
         }
         for finding in findings.values() {
-            if let Some((_, members)) = contained.get_mut(&self.incident_of(finding.id)) {
-                members.push(finding);
+            if let Some(containment) = contained.get_mut(&self.incident_of(finding.id)) {
+                containment.findings.push(finding);
             }
         }
 
-        let entry = |(id, (contained_at, members)): (IncidentId, (Stamp, Vec<&Finding>))| {
-            let stamp = after(self.grown_at(&members, contained_at)?, contained_at);
-            Some(Record::entry(id, stamp, None, Change::Contained(false)))
-        };
-        contained.into_iter().filter_map(entry).collect()
+        contained
+            .into_iter()
+            .filter_map(|(id, Containment { since, findings })| {
+                let stamp = after(self.grown_at(&findings, since)?, since);
+                Some(Record::entry(id, stamp, None, Change::Contained(false)))
+            })
+            .collect()
     }
 
     /// Gives the incidents the severities that analysts chose. New evidence ends a lower severity,
@@ -84,12 +93,8 @@ impl Snapshot {
             match self.grown_at(&members, entry.stamp).or(escalated_at) {
                 Some(grown_at) if chosen < detected && !incident.is_closed() => {
                     let change = Change::Severity { chosen: None, detected };
-                    lapses.push(Record::entry(
-                        incident.id,
-                        after(grown_at, entry.stamp),
-                        None,
-                        change,
-                    ));
+                    let stamp = after(grown_at, entry.stamp);
+                    lapses.push(Record::entry(incident.id, stamp, None, change));
                 }
                 _ => {
                     incident.summary.severity = chosen;

@@ -41,6 +41,13 @@ pub struct Settings<'a> {
     pub records_growth: bool,
 }
 
+/// The findings of one incident.
+#[derive(Default)]
+struct Members {
+    open_groups: Vec<Incident>,
+    closed: Vec<FindingId>,
+}
+
 pub(crate) fn label(triage: Option<&TriageState>) -> Option<Classification> {
     triage?.classification.get().copied().flatten()
 }
@@ -53,7 +60,7 @@ pub(crate) fn assignee(triage: Option<&TriageState>) -> Option<&Text> {
 pub fn status(triage: Option<&TriageState>) -> TriageStatus {
     match label(triage) {
         Some(Classification::FalsePositive) => TriageStatus::Closed,
-        _ => triage.and_then(|it| it.status.get().copied()).unwrap_or(TriageStatus::Open),
+        _ => triage.and_then(|state| state.status.get().copied()).unwrap_or(TriageStatus::Open),
     }
 }
 
@@ -81,51 +88,76 @@ impl Snapshot {
         records: Records,
         stamp: Stamp,
     ) -> Self {
-        let triage = all.iter().filter_map(|it| Some((it.id, it.triage()?.clone()))).collect();
-        let mut this = Self { journal: Journal::new(&records), records, triage, ..Self::default() };
-        let (open, closed): (Vec<Finding>, Vec<Finding>) =
-            all.iter().map(ReplicatedFinding::to_finding).partition(|it| this.is_open(it.id));
-        let findings: Findings<'_> = open.iter().chain(&closed).map(|it| (it.id, it)).collect();
+        let triage =
+            all.iter().filter_map(|record| Some((record.id, record.triage()?.clone()))).collect();
+        let mut snapshot =
+            Self { journal: Journal::new(&records), records, triage, ..Self::default() };
+        let (open, closed): (Vec<Finding>, Vec<Finding>) = all
+            .iter()
+            .map(ReplicatedFinding::to_finding)
+            .partition(|finding| snapshot.is_open(finding.id));
+        let findings: Findings<'_> =
+            open.iter().chain(&closed).map(|finding| (finding.id, finding)).collect();
+
         let listed: Vec<&Finding> = findings.values().copied().collect();
-        this.assessment = Assessment::new(
+        snapshot.assessment = Assessment::new(
             &listed,
-            (filings, settings.chains),
-            (&this.triage, &this.records),
+            filings,
+            settings.chains,
+            &snapshot.triage,
+            &snapshot.records,
             stamp.wall,
         );
-        this.assessment.escalations.background_severity = settings.background_severity;
+        snapshot.assessment.escalations.background_severity = settings.background_severity;
 
-        let groups = this.group(&open, filings);
-        let unfiled = closed.iter().filter(|it| this.records.membership(it.id).is_none());
-        let unfiled = this.group(&unfiled.cloned().collect::<Vec<_>>(), filings);
+        let groups = snapshot.group(&open, filings);
+        let unfiled: Vec<Finding> = closed
+            .iter()
+            .filter(|finding| snapshot.records.membership(finding.id).is_none())
+            .cloned()
+            .collect();
+        let unfiled_groups = snapshot.group(&unfiled, filings);
+        snapshot.file(&findings, &groups, &unfiled_groups, stamp);
+        let overtaken = snapshot.reopenings().chain(snapshot.failed_containments(&findings));
+        snapshot.apply(overtaken.collect());
 
-        let mut filer = Filer::new(&this.records, &this.journal, &findings, stamp);
-        filer.file_closed(&unfiled);
-        let is_background =
-            |group: &Incident| this.precedence(group, &findings) == Precedence::Background;
-        filer.file(&groups, this.triage.keys().copied(), is_background);
-        this.apply(filer.changes);
-        let mut filer = Filer::new(&this.records, &this.journal, &findings, stamp);
-        filer.adopt_empty();
-        this.apply(filer.changes);
-        this.apply(this.reopenings().chain(this.failed_containments(&findings)).collect());
-
-        this.list.incidents = this.incidents(&findings, groups, filings);
+        snapshot.list.incidents = snapshot.incidents(&findings, groups, filings);
         if settings.records_growth {
-            this.apply(this.growths(&findings, stamp));
+            snapshot.apply(snapshot.growths(&findings, stamp));
         }
-        let lapses = this.override_severities(&findings);
-        this.apply(lapses);
-        this.sort(&findings, stamp.wall);
-        this
+        let lapses = snapshot.override_severities(&findings);
+        snapshot.apply(lapses);
+        snapshot.sort(&findings, stamp.wall);
+        snapshot
+    }
+
+    /// Files the groups of open findings, and those of closed findings that were never filed.
+    fn file(
+        &mut self,
+        findings: &Findings<'_>,
+        open: &[Incident],
+        closed: &[Incident],
+        stamp: Stamp,
+    ) {
+        let mut filer = Filer::new(&self.records, &self.journal, findings, stamp);
+        filer.file_closed(closed);
+        let is_background =
+            |group: &Incident| self.precedence(group, findings) == Precedence::Background;
+        filer.file(open, self.triage.keys().copied(), is_background);
+        self.apply(filer.changes);
+
+        // Only now is it known which incidents are left without findings.
+        let mut filer = Filer::new(&self.records, &self.journal, findings, stamp);
+        filer.adopt_empty();
+        self.apply(filer.changes);
     }
 
     fn sort(&mut self, findings: &Findings<'_>, now: Timestamp) {
-        let mut all = std::mem::take(&mut self.list.incidents);
+        let mut incidents = std::mem::take(&mut self.list.incidents);
 
         // Ages count from the newest activity, so the order changes only when the findings do.
-        let newest = all.iter().map(|incident| incident.summary.last_seen.min(now)).max();
-        all.sort_by_cached_key(|incident| {
+        let newest = incidents.iter().map(|incident| incident.summary.last_seen.min(now)).max();
+        incidents.sort_by_cached_key(|incident| {
             let summary = &incident.summary;
             let part = (incident.is_closed(), incident.is_folded());
             let precedence = self.precedence(summary, findings);
@@ -136,7 +168,7 @@ impl Snapshot {
                 (Reverse(summary.severity), precedence == Precedence::Background, staleness);
             (part, urgency, Reverse((precedence, incident.priority().to_bits())), rank(summary))
         });
-        self.list.incidents = all;
+        self.list.incidents = incidents;
     }
 
     /// Groups noise apart from the rest, so that an attack on a noisy host opens a new incident.
@@ -186,49 +218,81 @@ impl Snapshot {
         }
     }
 
+    fn regroup(
+        &self,
+        ids: &[FindingId],
+        findings: &Findings<'_>,
+        filings: &Filings,
+    ) -> Vec<Incident> {
+        let selected: Vec<Finding> = ids.iter().map(|id| findings[id].clone()).collect();
+        self.group(&selected, filings)
+    }
+
+    /// Sorts the open `groups` and the closed findings by incident. A group that spans several
+    /// incidents is grouped again within each.
+    fn members(
+        &self,
+        findings: &Findings<'_>,
+        groups: Vec<Incident>,
+        filings: &Filings,
+    ) -> BTreeMap<IncidentId, Members> {
+        let mut members = BTreeMap::<IncidentId, Members>::new();
+        for group in groups {
+            let mut parts = BTreeMap::<IncidentId, Vec<FindingId>>::new();
+            for &finding in &group.findings {
+                parts.entry(self.incident_of(finding)).or_default().push(finding);
+            }
+
+            if parts.len() == 1
+                && let Some(&id) = parts.keys().next()
+            {
+                members.entry(id).or_default().open_groups.push(group);
+                continue;
+            }
+            for (id, part) in parts {
+                let regrouped = self.regroup(&part, findings, filings);
+                members.entry(id).or_default().open_groups.extend(regrouped);
+            }
+        }
+
+        for finding in findings.keys().filter(|id| !self.is_open(**id)) {
+            members.entry(self.incident_of(*finding)).or_default().closed.push(*finding);
+        }
+        members
+    }
+
     fn incidents(
         &self,
         findings: &Findings<'_>,
         groups: Vec<Incident>,
         filings: &Filings,
     ) -> Vec<IncidentRecord> {
-        let regroup = |ids: &[FindingId]| {
-            self.group(&ids.iter().map(|id| findings[id].clone()).collect::<Vec<_>>(), filings)
-        };
-        let mut members = BTreeMap::<IncidentId, (Vec<Incident>, Vec<FindingId>)>::new();
-        for whole in groups {
-            let mut parts = BTreeMap::<IncidentId, Vec<FindingId>>::new();
-            whole
-                .findings
-                .iter()
-                .for_each(|id| parts.entry(self.incident_of(*id)).or_default().push(*id));
-            let mut whole = Some(whole).filter(|_| parts.len() == 1);
-            for (id, part) in parts {
-                let groups = whole.take().map_or_else(|| regroup(&part), |whole| vec![whole]);
-                members.entry(id).or_default().0.extend(groups);
-            }
-        }
-        for finding in findings.keys().filter(|id| !self.is_open(**id)) {
-            members.entry(self.incident_of(*finding)).or_default().1.push(*finding);
-        }
         let mut aliases = BTreeMap::<IncidentId, Vec<IncidentId>>::new();
         for (alias, leader) in &self.journal.leaders {
             aliases.entry(*leader).or_default().push(*alias);
         }
-        let describe = |(id, (open, closed)): (IncidentId, (Vec<Incident>, Vec<FindingId>))| {
-            let (groups, closed) =
-                if open.is_empty() { (regroup(&closed), Vec::new()) } else { (open, closed) };
-            let mut record =
-                self.describe(id, groups, closed, aliases.remove(&id).unwrap_or_default())?;
-            let own = record.summary.findings.iter().map(|id| findings[id]);
-            record.risk = peak_score(own, filings, &self.assessment.escalations);
-            Some(record)
-        };
-        let mut all: Vec<IncidentRecord> = members.into_iter().filter_map(describe).collect();
-        link_previous(&mut all);
-        all
+
+        let mut incidents = Vec::new();
+        for (id, Members { open_groups, closed }) in self.members(findings, groups, filings) {
+            // The summary covers the closed findings only if there are no others.
+            let (groups, closed) = if open_groups.is_empty() {
+                (self.regroup(&closed, findings, filings), Vec::new())
+            } else {
+                (open_groups, closed)
+            };
+            let aliases = aliases.remove(&id).unwrap_or_default();
+            let Some(mut record) = self.describe(id, groups, closed, aliases) else { continue };
+
+            let summarized = record.summary.findings.iter().map(|id| findings[id]);
+            record.risk = peak_score(summarized, filings, &self.assessment.escalations);
+            incidents.push(record);
+        }
+
+        link_previous(&mut incidents);
+        incidents
     }
 
+    /// Builds an incident's record, except for its risk and its predecessor.
     fn describe(
         &self,
         id: IncidentId,
@@ -236,12 +300,15 @@ impl Snapshot {
         closed_findings: Vec<FindingId>,
         aliases: Vec<IncidentId>,
     ) -> Option<IncidentRecord> {
-        groups.iter_mut().for_each(crate::manual::retitle);
+        for group in &mut groups {
+            crate::manual::retitle(group);
+        }
 
         let empty = Log::default();
         let log = self.journal.logs.get(&id).unwrap_or(&empty);
         let keys: BTreeSet<IncidentId> = log.keys().chain(groups.iter().filter_map(key)).collect();
         let summary = Incident { id: id.into(), ..combine(groups)? };
+
         let states = || summary.findings.iter().map(|finding| self.triage.get(finding));
         // The findings are all open or all closed, and one in progress speaks for the others.
         let status = states().map(status).max()?;
@@ -251,16 +318,24 @@ impl Snapshot {
         if assignees.is_empty() {
             assignees.extend(states().filter_map(assignee).cloned());
         }
+
         let times = |is_wanted: fn(&Change) -> bool| {
             let entries = log.entries.iter().filter(move |entry| is_wanted(&entry.change));
             entries.map(|entry| entry.stamp.wall)
         };
-        let triaged = || {
-            states().flatten().filter_map(|it| Some(it.status.stamp().or(it.last_stamp())?.wall))
+        let opened_at = times(|change| matches!(change, Change::Opened { .. })).next();
+        let action_times =
+            times(|change| matches!(change, Change::Status { .. } | Change::Assigned { .. }));
+        let triage_times = || {
+            states()
+                .flatten()
+                .filter_map(|state| state.status.stamp().or(state.last_stamp()))
+                .map(|stamp| stamp.wall)
         };
-        let acted = times(|it| matches!(it, Change::Status { .. } | Change::Assigned { .. }));
+
         let reason = closing_reason(&log.entries, states().find_map(label));
         let noise = summary.findings.iter().copied().filter(|id| self.assessment.is_noise(*id));
+        let comments = log.comments.iter().filter(|comment| comment.text.val.is_some());
         Some(IncidentRecord {
             risk: 0.0,
             relevance: self.assessment.relevance(&summary.findings),
@@ -272,13 +347,11 @@ impl Snapshot {
             status,
             assignees: assignees.into_iter().collect(),
             closing_reason: reason.filter(|_| is_closed),
-            opened_at: times(|it| matches!(it, Change::Opened { .. }))
-                .next()
-                .unwrap_or(summary.first_seen),
-            acknowledged_at: acted.chain(triaged()).min(),
+            opened_at: opened_at.unwrap_or(summary.first_seen),
+            acknowledged_at: action_times.chain(triage_times()).min(),
             contained_at: log.contained_at().map(|stamp| stamp.wall),
-            closed_at: triaged().max().filter(|_| is_closed),
-            comments: log.comments.iter().filter(|it| it.text.val.is_some()).count() as u64,
+            closed_at: triage_times().max().filter(|_| is_closed),
+            comments: comments.count() as u64,
             summary,
             closed_findings,
             annotations: Annotations { tags: log.tags(), detected_severity: None },
@@ -287,10 +360,12 @@ impl Snapshot {
 
     /// Returns the keys of the records whose finding or incident no longer exists.
     pub fn obsolete(&self) -> BTreeSet<RecordKey> {
-        let incidents: BTreeSet<IncidentId> = self.list.incidents.iter().map(|it| it.id).collect();
+        let incidents: BTreeSet<IncidentId> =
+            self.list.incidents.iter().map(|incident| incident.id).collect();
         let findings: BTreeSet<FindingId> =
             self.list.incidents.iter().flat_map(IncidentRecord::findings).collect();
         let exists = |id: IncidentId| incidents.contains(&self.journal.leader(id));
+
         let obsolete = self.records.iter().filter(|(_, record)| match record {
             Record::Membership(finding, _) => !findings.contains(finding),
             Record::Comment(comment) | Record::Attachment(_, comment) => !exists(comment.incident),
@@ -322,35 +397,43 @@ fn closing_reason(entries: &[Entry], label: Option<Classification>) -> Option<Cl
 pub fn combine(mut groups: Vec<Incident>) -> Option<Incident> {
     groups.sort_by_cached_key(rank);
     let mut groups = groups.into_iter();
-    let mut all = groups.next()?;
+    let mut combined = groups.next()?;
     if groups.len() == 0 {
-        return Some(all);
+        return Some(combined);
     }
-    let mut actors: BTreeMap<Text, u64> = all.actors.drain(..).collect();
+
+    let mut actors: BTreeMap<Text, u64> = combined.actors.drain(..).collect();
     for group in groups {
-        (all.first_seen, all.last_seen) =
-            (all.first_seen.min(group.first_seen), all.last_seen.max(group.last_seen));
-        (all.score, all.count) = (all.score.max(group.score), all.count + group.count);
+        combined.first_seen = combined.first_seen.min(group.first_seen);
+        combined.last_seen = combined.last_seen.max(group.last_seen);
+        combined.score = combined.score.max(group.score);
+        combined.count += group.count;
+
         let shared = group.actors.iter().filter(|(name, _)| actors.contains_key(name)).count();
-        all.actor_count += group.actor_count - shared as u64;
-        group.actors.into_iter().for_each(|(name, n)| *actors.entry(name).or_default() += n);
-        all.techniques.extend(group.techniques);
-        all.findings.extend(group.findings);
-        all.escalations.extend(group.escalations);
+        combined.actor_count += group.actor_count - shared as u64;
+        for (name, count) in group.actors {
+            *actors.entry(name).or_default() += count;
+        }
+
+        combined.techniques.extend(group.techniques);
+        combined.findings.extend(group.findings);
+        combined.escalations.extend(group.escalations);
     }
-    all.escalations.truncate(MAX_REASONS);
-    all.techniques.sort();
-    all.techniques.dedup();
-    all.actors = actors.into_iter().collect();
-    all.actors.sort_by_key(|(_, count)| Reverse(*count));
-    all.actors.truncate(MAX_FINDING_INDICATORS);
-    Some(all)
+
+    combined.escalations.truncate(MAX_REASONS);
+    combined.techniques.sort();
+    combined.techniques.dedup();
+    combined.actors = actors.into_iter().collect();
+    combined.actors.sort_by_key(|(_, count)| Reverse(*count));
+    combined.actors.truncate(MAX_FINDING_INDICATORS);
+    Some(combined)
 }
 
-fn link_previous(all: &mut [IncidentRecord]) {
-    all.sort_by_key(|it| (it.opened_at, !it.is_closed(), it.id));
+/// Points each incident to the latest closed one before it that shares a key.
+fn link_previous(incidents: &mut [IncidentRecord]) {
+    incidents.sort_by_key(|incident| (incident.opened_at, !incident.is_closed(), incident.id));
     let mut latest_closed = BTreeMap::new();
-    for incident in all {
+    for incident in incidents {
         incident.previous = incident.keys.iter().find_map(|key| latest_closed.get(key).copied());
         if incident.is_closed() {
             latest_closed.extend(incident.keys.iter().map(|key| (*key, incident.id)));

@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 /// The share of a target's time after which it is at risk.
 const WARNING_SHARE: f64 = 0.75;
 
+const DAY_MINUTES: f64 = 1_440.0;
+
 /// A step in the response to an incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Milestone {
@@ -68,12 +70,12 @@ impl Default for ResponseTargets {
         let targets = |acknowledge, contain_minutes, close_days: f64| SeverityTargets {
             acknowledge_minutes: Some(acknowledge),
             contain_minutes,
-            close_minutes: Some(close_days * 1_440.0),
+            close_minutes: Some(close_days * DAY_MINUTES),
         };
         Self {
             critical: targets(15.0, Some(60.0), 1.0),
             high: targets(60.0, Some(240.0), 3.0),
-            medium: targets(1_440.0, None, 7.0),
+            medium: targets(DAY_MINUTES, None, 7.0),
             low: SeverityTargets::default(),
         }
     }
@@ -104,11 +106,15 @@ impl ResponseTargets {
         [Severity::Critical, Severity::High, Severity::Medium, Severity::Low];
 
     pub fn check(&self) -> Result<(), String> {
-        let all = Self::SEVERITIES.map(|it| Milestone::ALL.map(|step| self.seconds(it, step)));
-        match all.as_flattened().iter().flatten().all(|secs| secs.is_finite() && *secs > 0.0) {
-            true => Ok(()),
-            false => Err("use minutes above 0, or leave the key out for no target".into()),
+        for severity in Self::SEVERITIES {
+            for milestone in Milestone::ALL {
+                let Some(secs) = self.seconds(severity, milestone) else { continue };
+                if !secs.is_finite() || secs <= 0.0 {
+                    return Err("use minutes above 0, or leave the key out for no target".into());
+                }
+            }
         }
+        Ok(())
     }
 
     pub fn seconds(&self, severity: Severity, milestone: Milestone) -> Option<f64> {
@@ -130,15 +136,17 @@ impl ResponseTargets {
     /// Returns the pending targets of an incident. One that is closed or folded has none.
     pub fn deadlines(&self, incident: &IncidentRecord) -> impl Iterator<Item = Deadline> {
         let is_queued = !incident.is_closed() && !incident.is_folded();
-        let pending = Milestone::ALL.into_iter();
-        pending.filter(move |it| is_queued && it.reached_at(incident).is_none()).filter_map(
-            |milestone| {
+        Milestone::ALL
+            .into_iter()
+            .filter(move |milestone| is_queued && milestone.reached_at(incident).is_none())
+            .filter_map(|milestone| {
                 let secs = self.seconds(incident.summary.severity, milestone)?;
-                let [warn_at, due_at] =
-                    [secs * WARNING_SHARE, secs].map(|secs| incident.opened_at.plus_secs(secs));
-                Some(Deadline { milestone, warn_at, due_at })
-            },
-        )
+                Some(Deadline {
+                    milestone,
+                    warn_at: incident.opened_at.plus_secs(secs * WARNING_SHARE),
+                    due_at: incident.opened_at.plus_secs(secs),
+                })
+            })
     }
 
     /// Returns the first pending target that is past its time.
@@ -153,21 +161,32 @@ impl ResponseTargets {
         milestone: Milestone,
         now: Timestamp,
     ) -> ResponseTimes {
-        let (mut times, mut missed) = (Vec::new(), 0);
+        let mut times = Vec::new();
+        let mut missed = 0;
         for incident in incidents {
             let elapsed = |at: Timestamp| at.since(incident.opened_at).max(0.0);
             let reached = milestone.reached_at(incident);
             // The clock also stops for an incident that is closed without being contained.
             let taken = elapsed(reached.or(incident.closed_at).unwrap_or(now));
             let target = self.seconds(incident.summary.severity, milestone);
-            missed += u64::from(!incident.is_folded() && target.is_some_and(|it| taken > it));
-            times.extend(reached.map(elapsed));
+            if !incident.is_folded() && target.is_some_and(|allowed| taken > allowed) {
+                missed += 1;
+            }
+            if let Some(at) = reached {
+                times.push(elapsed(at));
+            }
         }
+
         times.sort_by(f64::total_cmp);
         let nearest_rank = |percent: usize| {
-            times.get((times.len() * percent).div_ceil(100).checked_sub(1)?).copied()
+            let rank = (times.len() * percent).div_ceil(100);
+            times.get(rank.checked_sub(1)?).copied()
         };
-        let (median, p90) = (nearest_rank(50), nearest_rank(90));
-        ResponseTimes { reached: times.len() as u64, median, p90, missed }
+        ResponseTimes {
+            reached: times.len() as u64,
+            median: nearest_rank(50),
+            p90: nearest_rank(90),
+            missed,
+        }
     }
 }

@@ -96,12 +96,14 @@ impl IncidentList {
         let with_key = all().filter(|incident| incident.keys.contains(&id));
         all()
             .find(|incident| incident.id == id || incident.aliases.contains(&id))
-            .or_else(|| with_key.max_by_key(|it| (!it.is_closed(), it.opened_at)))
-            .or_else(|| all().find(|it| it.findings().any(|finding| id.has_anchor(finding))))
+            .or_else(|| with_key.max_by_key(|incident| (!incident.is_closed(), incident.opened_at)))
+            .or_else(|| {
+                all().find(|incident| incident.findings().any(|finding| id.has_anchor(finding)))
+            })
     }
 
     pub fn of_finding(&self, finding: FindingId) -> Option<&IncidentRecord> {
-        self.incidents.iter().find(|incident| incident.findings().any(|it| it == finding))
+        self.incidents.iter().find(|incident| incident.findings().any(|id| id == finding))
     }
 }
 
