@@ -5,7 +5,7 @@
 //! as in the M4 competition (Makridakis et al., IJF 2020). Imputed values are not scored. Critical
 //! windows are scored over the full horizon and compared with the same hour of the previous week.
 
-use crate::forecast::Forecast;
+use crate::forecast::{Band, Forecast};
 use crate::model::{Error, ForecastConfig, Model};
 use crate::series::Series;
 use crate::stats::mean;
@@ -96,8 +96,10 @@ pub fn with_rule(
     let count = origins.count.clamp(1, MAX_ORIGINS);
     let last = series.len().saturating_sub(settings.horizon);
     let positions =
-        (0..count).filter_map(|k| last.checked_sub(k * every)).filter(|at| *at >= min_len);
-    let (mut scored, mut critical) = (Vec::new(), WindowScores::default());
+        (0..count).filter_map(|index| last.checked_sub(index * every)).filter(|at| *at >= min_len);
+
+    let mut scored = Vec::new();
+    let mut critical = WindowScores::default();
     for origin in positions {
         let window = score(series, settings, origin)?;
         let history = series.until(origin);
@@ -107,17 +109,20 @@ pub fn with_rule(
     let Some(first) = scored.first() else {
         return Err(Error::Short { found: series.len(), min: min_len + settings.horizon });
     };
-    let horizons: Vec<usize> = horizons.iter().map(|h| (*h).clamp(1, settings.horizon)).collect();
+
+    let horizons: Vec<usize> =
+        horizons.iter().map(|horizon| (*horizon).clamp(1, settings.horizon)).collect();
     let measures = |baseline: Option<usize>| -> Vec<AccuracyMetrics> {
-        horizons.iter().map(|h| measure(&scored, *h, baseline)).collect()
+        horizons.iter().map(|horizon| measure(&scored, *horizon, baseline)).collect()
     };
     let mut lines = vec![MethodMetrics { name: "chosen".into(), measures: measures(None) }];
-    for (i, (kind, _)) in first.forecast.baselines.iter().enumerate() {
-        lines.push(MethodMetrics { name: kind.name().into(), measures: measures(Some(i)) });
+    for (index, (kind, _)) in first.forecast.baselines.iter().enumerate() {
+        lines.push(MethodMetrics { name: kind.name().into(), measures: measures(Some(index)) });
     }
     Ok(BacktestReport { windows: scored.len(), lines, critical })
 }
 
+/// Fits a model to the values before `origin`, and pairs its forecast with what followed.
 fn score(series: &Series, settings: &ForecastConfig, origin: usize) -> Result<ScoredWindow, Error> {
     let history = series.until(origin);
     let forecast = Model::fit(&history, settings)?.forecast(&history)?;
@@ -125,16 +130,18 @@ fn score(series: &Series, settings: &ForecastConfig, origin: usize) -> Result<Sc
     let actual = (origin..origin + settings.horizon)
         .map(|at| series.values().get(at).copied().filter(|_| observed(at)))
         .collect();
+
     let season = series.grid().seasons().short;
     let values = history.values();
-    let steps: Vec<f64> =
+    let naive_errors: Vec<f64> =
         values.iter().skip(season).zip(values).map(|(now, before)| (now - before).abs()).collect();
-    Ok(ScoredWindow { forecast, actual, scale: mean(&steps) })
+    Ok(ScoredWindow { forecast, actual, scale: mean(&naive_errors) })
 }
 
 impl ScoredWindow {
+    /// Returns the points of the baseline with this index, or those of the model for `None`.
     fn points(&self, baseline: Option<usize>) -> &[f64] {
-        match baseline.and_then(|i| self.forecast.baselines.get(i)) {
+        match baseline.and_then(|index| self.forecast.baselines.get(index)) {
             Some((_, points)) => points,
             None => &self.forecast.mean,
         }
@@ -143,53 +150,67 @@ impl ScoredWindow {
     /// Returns the mean of `metric` over the observed steps within `horizon`.
     fn mean_of(&self, horizon: usize, metric: impl Fn(usize, f64) -> f64) -> f64 {
         let steps = self.actual.iter().take(horizon).enumerate();
-        mean(&steps.filter_map(|(step, y)| Some(metric(step, (*y)?))).collect::<Vec<f64>>())
+        let values: Vec<f64> =
+            steps.filter_map(|(step, actual)| Some(metric(step, (*actual)?))).collect();
+        mean(&values)
+    }
+
+    fn mae(&self, horizon: usize, baseline: Option<usize>) -> f64 {
+        let points = self.points(baseline);
+        self.mean_of(horizon, |step, actual| (actual - points[step]).abs())
+    }
+
+    fn smape(&self, horizon: usize, baseline: Option<usize>) -> f64 {
+        let points = self.points(baseline);
+        self.mean_of(horizon, |step, actual| {
+            let magnitude = actual.abs() + points[step].abs();
+            if magnitude > 0.0 { 200.0 * (actual - points[step]).abs() / magnitude } else { 0.0 }
+        })
+    }
+
+    fn coverage(&self, horizon: usize, band: usize) -> f64 {
+        let Band { low, high, .. } = &self.forecast.bands[band];
+        self.mean_of(horizon, |step, actual| f64::from(low[step] <= actual && actual <= high[step]))
+    }
+
+    fn interval_score(&self, horizon: usize, band: usize) -> f64 {
+        let Band { level, low, high } = &self.forecast.bands[band];
+        self.mean_of(horizon, |step, actual| {
+            let miss = (low[step] - actual).max(0.0) + (actual - high[step]).max(0.0);
+            high[step] - low[step] + 2.0 / (1.0 - level) * miss
+        })
     }
 }
 
-fn mean_if_any(values: impl Iterator<Item = f64>) -> Option<f64> {
-    let values: Vec<f64> = values.collect();
+fn mean_over(scored: &[ScoredWindow], metric: impl Fn(&ScoredWindow) -> f64) -> f64 {
+    let values: Vec<f64> = scored.iter().map(metric).collect();
+    mean(&values)
+}
+
+/// Averages `metric` relative to each window's scale. Returns `None` if no window has a scale.
+fn scaled_mean_over(scored: &[ScoredWindow], metric: impl Fn(&ScoredWindow) -> f64) -> Option<f64> {
+    let values: Vec<f64> = scored
+        .iter()
+        .filter(|window| window.scale > 0.0)
+        .map(|window| metric(window) / window.scale)
+        .collect();
     (!values.is_empty()).then(|| mean(&values))
 }
 
 fn measure(scored: &[ScoredWindow], horizon: usize, baseline: Option<usize>) -> AccuracyMetrics {
-    let error =
-        |s: &ScoredWindow| s.mean_of(horizon, |step, y| (y - s.points(baseline)[step]).abs());
-    let percent = |s: &ScoredWindow| {
-        s.mean_of(horizon, |step, y| {
-            let f = s.points(baseline)[step];
-            let both = y.abs() + f.abs();
-            if both > 0.0 { 200.0 * (y - f).abs() / both } else { 0.0 }
-        })
-    };
-    let with_scale = || scored.iter().filter(|s| s.scale > 0.0);
-    let levels = if baseline.is_none() { scored[0].forecast.bands.len() } else { 0 };
-    let interval = |i: usize| {
-        let level = scored[0].forecast.bands[i].level;
-        let inside = |s: &ScoredWindow| {
-            let band = &s.forecast.bands[i];
-            let within = |step: usize, y: f64| band.low[step] <= y && y <= band.high[step];
-            s.mean_of(horizon, |step, y| f64::from(u8::from(within(step, y))))
-        };
-        let penalty = |s: &ScoredWindow| {
-            let band = &s.forecast.bands[i];
-            s.mean_of(horizon, |step, y| {
-                let (low, high) = (band.low[step], band.high[step]);
-                high - low + 2.0 / (1.0 - level) * ((low - y).max(0.0) + (y - high).max(0.0))
-            })
-        };
-        IntervalMetrics {
-            level,
-            coverage: mean_if_any(scored.iter().map(inside)).unwrap_or(0.0),
-            msis: mean_if_any(with_scale().map(|s| penalty(s) / s.scale)),
-        }
-    };
+    let band_count = if baseline.is_none() { scored[0].forecast.bands.len() } else { 0 };
+    let intervals = (0..band_count).map(|band| IntervalMetrics {
+        level: scored[0].forecast.bands[band].level,
+        coverage: mean_over(scored, |window| window.coverage(horizon, band)),
+        msis: scaled_mean_over(scored, |window| window.interval_score(horizon, band)),
+    });
+
     AccuracyMetrics {
         horizon,
-        mae: mean_if_any(scored.iter().map(error)).unwrap_or(0.0),
-        mase: mean_if_any(with_scale().map(|s| error(s) / s.scale)),
-        smape: mean_if_any(scored.iter().map(percent)).unwrap_or(0.0),
-        intervals: (0..levels).map(interval).collect(),
+        mae: mean_over(scored, |window| window.mae(horizon, baseline)),
+        mase: scaled_mean_over(scored, |window| window.mae(horizon, baseline)),
+        smape: mean_over(scored, |window| window.smape(horizon, baseline)),
+        intervals: intervals.collect(),
     }
 }
 

@@ -33,9 +33,13 @@ pub struct Demand {
 impl Demand {
     /// Demand is proportional to events, so the intervals scale with the points.
     fn from_forecast(forecast: &Forecast, factor: f64) -> Self {
-        let scaled = |values: &[f64]| values.iter().map(|v| v.max(0.0) * factor).collect();
-        let band = |b: &Band| Band { level: b.level, low: scaled(&b.low), high: scaled(&b.high) };
-        Self { mean: scaled(&forecast.mean), bands: forecast.bands.iter().map(band).collect() }
+        let scaled = |values: &[f64]| values.iter().map(|value| value.max(0.0) * factor).collect();
+        let bands = forecast.bands.iter().map(|band| Band {
+            level: band.level,
+            low: scaled(&band.low),
+            high: scaled(&band.high),
+        });
+        Self { mean: scaled(&forecast.mean), bands: bands.collect() }
     }
 
     pub fn total(&self) -> f64 {
@@ -44,7 +48,7 @@ impl Demand {
 
     /// Returns the largest upper bound at `level`, or `None` if there is no band at that level.
     pub fn peak(&self, level: f64) -> Option<f64> {
-        let band = self.bands.iter().find(|b| b.level == level)?;
+        let band = self.bands.iter().find(|band| band.level == level)?;
         Some(band.high.iter().copied().fold(0.0, f64::max))
     }
 }
@@ -71,20 +75,22 @@ pub fn estimate(forecast: &Forecast, costs: &Costs) -> Result<CapacityEstimate, 
         if fits { Ok(value) } else { Err(Error::Cost { name, value, must }) }
     };
     let non_negative = |name, value| validate(name, value, 0.0, "not negative");
+
     let incidents = non_negative("incidents per event", costs.incidents_per_event)?;
     let minutes = non_negative("minutes per incident", costs.minutes_per_incident)?;
     let core_secs = non_negative("core seconds per event", costs.core_secs_per_event)?;
     let peak = validate("peak-to-mean ratio", costs.peak_to_mean, 1.0, "at least 1")?;
-    let busy = costs.utilisation;
-    if !(busy > 0.0 && busy <= 1.0) {
+    let utilisation = costs.utilisation;
+    if !(utilisation > 0.0 && utilisation <= 1.0) {
         let must = "above 0 and at most 1";
-        return Err(Error::Cost { name: "utilisation", value: busy, must });
+        return Err(Error::Cost { name: "utilisation", value: utilisation, must });
     }
-    let step = f64::from(forecast.step_secs.max(1));
+
+    let step_secs = f64::from(forecast.step_secs.max(1));
     Ok(CapacityEstimate {
         analyst_minutes: Demand::from_forecast(forecast, incidents * minutes),
-        scoring_cores: Demand::from_forecast(forecast, core_secs / step / busy),
-        stream_events_per_sec: Demand::from_forecast(forecast, peak / step),
+        scoring_cores: Demand::from_forecast(forecast, core_secs / step_secs / utilisation),
+        stream_events_per_sec: Demand::from_forecast(forecast, peak / step_secs),
     })
 }
 

@@ -22,8 +22,11 @@ pub struct Band {
 
 impl Band {
     pub(crate) fn from_residuals(spread: &Residuals, points: &[f64], level: f64) -> Self {
-        let at = |(step, point): (usize, &f64)| spread.interval(step, *point, level);
-        let (low, high) = points.iter().enumerate().map(at).unzip();
+        let (low, high) = points
+            .iter()
+            .enumerate()
+            .map(|(step, point)| spread.interval(step, *point, level))
+            .unzip();
         Self { level, low, high }
     }
 }
@@ -84,9 +87,13 @@ impl Forecast {
     #[must_use]
     pub fn truncated(mut self, steps: usize) -> Self {
         let steps = steps.max(1);
-        let bounds = self.bands.iter_mut().flat_map(|band| [&mut band.low, &mut band.high]);
-        let baselines = self.baselines.iter_mut().map(|(_, values)| values);
-        bounds.chain(baselines).for_each(|values| values.truncate(steps));
+        for band in &mut self.bands {
+            band.low.truncate(steps);
+            band.high.truncate(steps);
+        }
+        for (_, points) in &mut self.baselines {
+            points.truncate(steps);
+        }
         self.mean.truncate(steps);
         self
     }
@@ -99,6 +106,7 @@ impl Forecast {
             let parts = || parts.iter().filter_map(|part| Some((*part, part.step_of(time)?)));
             let point = self.mean[step].max(parts().map(|(part, at)| part.mean[at]).sum());
             self.mean[step] = point;
+
             for band in &mut self.bands {
                 band.high[step] = band.high[step].max(point);
                 for (part, at) in parts() {
@@ -125,26 +133,33 @@ impl Forecast {
 
     /// Returns the total over `steps` and its interval at `level`, ignoring steps past the end.
     pub fn sum(&self, steps: Range<usize>, level: f64) -> ForecastSum {
-        let (first, last) = (steps.start.min(self.mean.len()), steps.end.min(self.mean.len()));
-        let points = &self.mean[first..last.max(first)];
+        let first = steps.start.min(self.mean.len());
+        let end = steps.end.clamp(first, self.mean.len());
+        let points = &self.mean[first..end];
         let sums = self.spread.sums(first, points);
         if sums.is_empty() {
             // The error correlation is unknown, so assume perfect correlation.
-            let band = self.band(level);
-            let over = |values: &[f64]| values[first..first + points.len()].iter().sum();
-            let each = points.iter().enumerate();
-            let expected = each.map(|(i, point)| self.spread.expected(first + i, *point)).sum();
-            let (low, high): (f64, f64) = (over(&band.low), over(&band.high));
-            return ForecastSum { expected, low: low.min(expected), high: high.max(expected) };
+            return self.correlated_sum(first..end, level);
         }
+
         let tail = (1.0 - level.clamp(0.0, 1.0)) / 2.0;
         let expected = mean(&sums);
         let at = |share: f64| quantile(&sums, share);
         ForecastSum { expected, low: at(tail).min(expected), high: at(1.0 - tail).max(expected) }
     }
 
+    /// Returns the total over `steps` for perfectly correlated errors, whose bounds add up.
+    fn correlated_sum(&self, steps: Range<usize>, level: f64) -> ForecastSum {
+        let band = self.band(level);
+        let low: f64 = band.low[steps.clone()].iter().sum();
+        let high: f64 = band.high[steps.clone()].iter().sum();
+        let expected = steps.map(|step| self.spread.expected(step, self.mean[step])).sum();
+        ForecastSum { expected, low: low.min(expected), high: high.max(expected) }
+    }
+
     pub fn probability_above(&self, step: usize, threshold: f64) -> f64 {
-        self.mean.get(step).map_or(0.0, |point| self.spread.above(step, *point, threshold).0)
+        let Some(point) = self.mean.get(step) else { return 0.0 };
+        self.spread.above(step, *point, threshold).probability
     }
 
     /// Returns the probability that any value exceeds its threshold, where `thresholds[0]` applies
@@ -157,7 +172,8 @@ impl Forecast {
 
     /// Returns the expected excess over `threshold` at `step`, counting values below it as 0.
     pub fn excess_above(&self, step: usize, threshold: f64) -> f64 {
-        self.mean.get(step).map_or(0.0, |point| self.spread.above(step, *point, threshold).1)
+        let Some(point) = self.mean.get(step) else { return 0.0 };
+        self.spread.above(step, *point, threshold).excess
     }
 }
 

@@ -86,14 +86,16 @@ impl Forecaster {
         if is_stale || (self.evaluated_until == Some(series.end()) && self.model.is_some()) {
             return Ok(());
         }
-        let day = series.grid().seasons().short;
-        let days = self.settings.horizon.div_ceil(day).max(1);
+
+        let day_steps = series.grid().seasons().short;
+        let days = self.settings.horizon.div_ceil(day_steps).max(1);
         while self.days.len() < days {
             self.days.push(OnlineCalibration::new(&self.settings.levels)?);
         }
-        self.evaluate(series, day, effects);
+        self.evaluate(series, day_steps, effects);
         self.evaluated_until = Some(series.end());
-        let reason = match self.fit_reason(series, day) {
+
+        let reason = match self.fit_reason(series, day_steps) {
             Some(reason) => reason,
             // After a restart, the issued forecasts remain valid and only the model is refitted.
             None if self.model.is_none() => {
@@ -102,67 +104,80 @@ impl Forecaster {
             }
             None => return Ok(()),
         };
+
         let model = Model::fit(series, &self.settings)?;
         let forecast = model.forecast(series)?;
         self.model = Some(model);
-        self.issued.push_front(forecast);
-        self.issued.truncate(RETAINED_FORECASTS + self.days.len());
-        for issued in &mut self.issued {
-            // The whole horizon has been observed, so this forecast is only needed for display.
-            if issued.step_of(series.end()).is_none() {
-                *issued = issued.clone().into_display();
-            }
-        }
+        self.issue(forecast, series.end());
         self.fits += 1;
         effects.push(ForecasterEvent::Fitted(reason));
         Ok(())
     }
 
-    fn evaluate(&mut self, series: &Series, day: usize, effects: &mut Vec<ForecasterEvent>) {
+    /// Keeps a new forecast for evaluation, and drops what the old ones no longer need.
+    fn issue(&mut self, forecast: Forecast, observed_until: Timestamp) {
+        self.issued.push_front(forecast);
+        self.issued.truncate(RETAINED_FORECASTS + self.days.len());
+        for issued in &mut self.issued {
+            // The whole horizon has been observed, so this forecast is only needed for display.
+            if issued.step_of(observed_until).is_none() {
+                *issued = issued.clone().into_display();
+            }
+        }
+    }
+
+    /// Compares the new observations with the issued forecasts, and reports changed fallbacks.
+    fn evaluate(&mut self, series: &Series, day_steps: usize, effects: &mut Vec<ForecasterEvent>) {
         let before: Vec<Option<Kind>> = self.days.iter().map(OnlineCalibration::fallback).collect();
         let from = self.evaluated_until.map_or(series.len(), |seen| series.index_of(seen));
         for at in from..series.len() {
-            let (time, value) = (series.time(at), series.values()[at]);
+            let time = series.time(at);
             let is_evaluated = self.evaluated_until.is_some_and(|seen| time < seen);
             if is_evaluated || series.filled().binary_search(&at).is_ok() {
                 continue;
             }
-            // Use the newest forecast for each lead day, so that a value counts once per lead day.
-            let mut evaluated = vec![false; self.days.len()];
-            for issued in &self.issued {
-                let Some(step) = issued.step_of(time) else { continue };
-                if let (Some(online), Some(done @ false)) =
-                    (self.days.get_mut(step / day), evaluated.get_mut(step / day))
-                {
-                    *done = true;
-                    online.observe(issued, step, value);
-                }
-            }
+            self.observe(time, series.values()[at], day_steps);
         }
-        for (at, (before, online)) in before.iter().zip(&self.days).enumerate() {
+
+        for (lead_day, (before, online)) in before.iter().zip(&self.days).enumerate() {
             match (before, online.fallback()) {
                 (old, Some(kind)) if *old != Some(kind) => {
-                    effects.push(ForecasterEvent::FellBack(at, kind))
+                    effects.push(ForecasterEvent::FellBack(lead_day, kind))
                 }
-                (Some(_), None) => effects.push(ForecasterEvent::Recovered(at)),
+                (Some(_), None) => effects.push(ForecasterEvent::Recovered(lead_day)),
                 _ => {}
             }
         }
     }
 
-    fn fit_reason(&self, series: &Series, day: usize) -> Option<FitReason> {
+    fn observe(&mut self, time: Timestamp, value: f64, day_steps: usize) {
+        // Use the newest forecast for each lead day, so that a value counts once per lead day.
+        let mut evaluated = vec![false; self.days.len()];
+        for issued in &self.issued {
+            let Some(step) = issued.step_of(time) else { continue };
+            let lead_day = step / day_steps;
+            if lead_day < self.days.len() && !evaluated[lead_day] {
+                evaluated[lead_day] = true;
+                self.days[lead_day].observe(issued, step, value);
+            }
+        }
+    }
+
+    fn fit_reason(&self, series: &Series, day_steps: usize) -> Option<FitReason> {
         let Some(last) = self.issued.front() else { return Some(FitReason::First) };
         let step = last.step_of(series.end());
-        if step.is_none_or(|step| step >= day) {
+        if step.is_none_or(|step| step >= day_steps) {
             return Some(FitReason::Schedule);
         }
+
         let known = last.shift.map(|shift| shift.at);
         // A known shift's position moves slightly as data arrives, which must not cause a refit.
-        let new = |shift: &Shift| known.is_none_or(|k| shift.at > k.plus_secs(DAY_SECS));
-        let fresh = step.is_some_and(|step| step > 0);
-        if fresh && let Some(shift) = shift::latest(&series.fit_window()).filter(new) {
+        let is_new = |shift: &Shift| known.is_none_or(|at| shift.at > at.plus_secs(DAY_SECS));
+        let has_grown = step.is_some_and(|step| step > 0);
+        if has_grown && let Some(shift) = shift::latest(&series.fit_window()).filter(is_new) {
             return Some(FitReason::Shift(shift));
         }
+
         let model = self.model.as_ref()?;
         matches!(model.forecast(series), Err(model::Error::Scale)).then_some(FitReason::Scale)
     }
@@ -176,9 +191,9 @@ impl Forecaster {
     }
 
     /// Adapts each step using the observed accuracy of its lead day.
-    fn adapted(&self, plain: &Forecast, day: usize) -> Forecast {
+    fn adapted(&self, plain: &Forecast, day_steps: usize) -> Forecast {
         let days: Vec<Forecast> = self.days.iter().map(|online| online.adapted(plain)).collect();
-        let for_step = |step: usize| days.get(step / day.max(1)).unwrap_or(plain);
+        let for_step = |step: usize| days.get(step / day_steps.max(1)).unwrap_or(plain);
         let steps = 0..plain.mean.len();
         let band = |(at, band): (usize, &Band)| Band {
             level: band.level,

@@ -68,22 +68,37 @@ impl Forecasters {
             return;
         }
         self.end = Some(end);
+
         let subjects = history.subjects(end);
         self.all.retain(|subject, _| subjects.contains(subject));
         for subject in subjects {
             let Some(series) = history.series(&subject, end) else { continue };
-            let known = self.all.remove(&subject).filter(|it| !is_rewritten(&it.series, &series));
-            let known = known.map(|state| state.forecaster);
-            let known = known.or_else(|| self.restored.remove(&subject));
-            let fresh = || Forecaster::new(self.settings.clone());
             // Invalid levels are reported when the caller that configured them first fits a model.
-            let Ok(mut forecaster) = known.map_or_else(fresh, Ok) else { continue };
-            let mut own = Vec::new();
-            let error = forecaster.step(&series, &mut own).err();
-            effects.extend(own.into_iter().map(|effect| (subject.clone(), effect)));
+            let Ok(mut forecaster) = self.take_forecaster(&subject, &series) else { continue };
+
+            let mut events = Vec::new();
+            let error = forecaster.step(&series, &mut events).err();
+            effects.extend(events.into_iter().map(|effect| (subject.clone(), effect)));
             self.all.insert(subject, SubjectState { forecaster, series, error });
         }
         self.restored.clear();
+    }
+
+    /// Takes the subject's running forecaster, or else its restored one, or else creates one.
+    fn take_forecaster(
+        &mut self,
+        subject: &Subject,
+        series: &Series,
+    ) -> Result<Forecaster, model::Error> {
+        if let Some(state) = self.all.remove(subject)
+            && !is_rewritten(&state.series, series)
+        {
+            return Ok(state.forecaster);
+        }
+        match self.restored.remove(subject) {
+            Some(forecaster) => Ok(forecaster),
+            None => Forecaster::new(self.settings.clone()),
+        }
     }
 
     /// Returns the exclusive end of the hours processed so far.
@@ -92,11 +107,14 @@ impl Forecasters {
     }
 
     pub fn snapshot(&self) -> ForecastersSnapshot {
-        self.all.iter().map(|(s, state)| (s.clone(), state.forecaster.clone())).collect()
+        self.all
+            .iter()
+            .map(|(subject, state)| (subject.clone(), state.forecaster.clone()))
+            .collect()
     }
 
     pub fn iter(&self) -> impl Iterator<Item = (&Subject, &Forecaster, Option<&model::Error>)> {
-        self.all.iter().map(|(s, state)| (s, &state.forecaster, state.error.as_ref()))
+        self.all.iter().map(|(subject, state)| (subject, &state.forecaster, state.error.as_ref()))
     }
 
     pub fn outlooks(&self, filter: impl Fn(&Subject) -> bool, limit: usize) -> Vec<Outlook> {
@@ -108,9 +126,12 @@ impl Forecasters {
 /// Returns whether history was sent for hours that a forecaster has already seen. Its model and
 /// its errors then rest on wrong counts. Late events only change the last hour or two.
 fn is_rewritten(old: &Series, new: &Series) -> bool {
+    const LATE_HOURS: usize = 2;
+    const TOLERATED_GROWTH: f64 = 1.2;
+
     let Ok(skipped) = usize::try_from(new.time(0).hour() - old.time(0).hour()) else { return true };
     let pairs = old.values().iter().skip(skipped).zip(new.values());
-    pairs.filter(|(old, new)| **new > 1.2 * **old + 1.0).count() > 2
+    pairs.filter(|(old, new)| **new > TOLERATED_GROWTH * **old + 1.0).count() > LATE_HOURS
 }
 
 impl SubjectState {

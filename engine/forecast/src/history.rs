@@ -4,6 +4,7 @@ use crate::limits::{FITTED_SEASONS, MAX_SUBJECTS};
 use crate::series::{Grid, Series};
 use domain::{CounterKind, EventClass, FindingClass, HourCounts};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::ops::Range;
@@ -24,6 +25,7 @@ pub enum Measure {
 }
 
 impl Measure {
+    /// Returns the measure for all classes, and the one for the counter's own class.
     const fn from_counted(counted: CounterKind) -> (Self, Self) {
         match counted {
             CounterKind::Events(class) => (Self::Events(None), Self::Events(Some(class))),
@@ -95,7 +97,10 @@ impl fmt::Display for Subject {
         if let Some(region) = &self.region {
             write!(f, " in {region}")?;
         }
-        self.source.iter().try_for_each(|source| write!(f, " of {source}"))
+        if let Some(source) = &self.source {
+            write!(f, " of {source}")?;
+        }
+        Ok(())
     }
 }
 
@@ -111,11 +116,16 @@ impl History {
         for ((source, counted), count) in &counts.counts {
             let (measure, class_measure) = Measure::from_counted(*counted);
             let mut add = |region: Option<&str>, source: Option<&str>, measure| {
-                let (region, source) = (region.map(str::to_owned), source.map(str::to_owned));
-                let hours = self.counts.entry(Subject { region, source, measure }).or_default();
+                let subject = Subject {
+                    region: region.map(str::to_owned),
+                    source: source.map(str::to_owned),
+                    measure,
+                };
+                let hours = self.counts.entry(subject).or_default();
                 let sum = hours.entry(counts.hour).or_default();
                 *sum = sum.saturating_add(*count);
             };
+
             let region = Some(counts.region.as_str()).filter(|region| !region.is_empty());
             for measure in [measure, class_measure] {
                 add(None, None, measure);
@@ -130,7 +140,7 @@ impl History {
     }
 
     pub fn last(&self) -> Option<i64> {
-        self.counts.values().filter_map(|hours| Some(*hours.last_key_value()?.0)).max()
+        self.counts.values().filter_map(|hours| hours.keys().next_back()).max().copied()
     }
 
     pub fn counts(&self, subject: &Subject, hours: Range<i64>) -> impl Iterator<Item = u64> {
@@ -141,8 +151,11 @@ impl History {
     /// Returns the first hour with any count in the fitting window before `end`.
     fn first(&self, end: i64) -> Option<i64> {
         let from = end.saturating_sub(fit_window_hours());
-        let first = |hours: &BTreeMap<i64, u64>| Some(*hours.range(from..end).next()?.0);
-        self.counts.values().filter_map(first).min()
+        self.counts
+            .values()
+            .filter_map(|hours| hours.range(from..end).next())
+            .map(|(hour, _)| *hour)
+            .min()
     }
 
     /// Returns up to [`MAX_SUBJECTS`] subjects that were active before `end`, preferring broader
@@ -152,14 +165,12 @@ impl History {
         let total = |hours: &BTreeMap<i64, u64>| -> u64 {
             hours.range(from..end).fold(0, |sum, (_, count)| sum.saturating_add(*count))
         };
-        let mut all: Vec<(&Subject, u64)> =
+        let mut active: Vec<(&Subject, u64)> =
             self.counts.iter().map(|(subject, hours)| (subject, total(hours))).collect();
-        all.retain(|(_, total)| *total > 0);
-        all.sort_by(|a, b| {
-            let key = |(subject, total): &(&Subject, u64)| (subject.rank(), u64::MAX - total);
-            key(a).cmp(&key(b)).then_with(|| a.0.cmp(b.0))
-        });
-        all.into_iter().take(MAX_SUBJECTS).map(|(subject, _)| subject.clone()).collect()
+        active.retain(|(_, total)| *total > 0);
+
+        active.sort_by_key(|&(subject, total)| (subject.rank(), Reverse(total), subject));
+        active.into_iter().take(MAX_SUBJECTS).map(|(subject, _)| subject.clone()).collect()
     }
 
     /// Returns the series of `subject` in the fitting window before `end`, with 0 for hours without

@@ -36,12 +36,12 @@ impl DesignMatrix {
         Self { columns, inputs, targets: Vec::with_capacity(rows) }
     }
 
-    /// Builds the regression of each value of `x` on its `lags`, which must be ascending.
-    pub(crate) fn autoregression(x: &[f64], lags: &[usize]) -> Option<Self> {
+    /// Builds the regression of each value on its `lags`, which must be ascending.
+    pub(crate) fn autoregression(values: &[f64], lags: &[usize]) -> Option<Self> {
         let longest = *lags.last()?;
-        let mut design = Self::new(lags.len(), x.len() - longest);
-        for at in longest..x.len() {
-            design.push(lags.iter().map(|lag| x[at - lag]), x[at]);
+        let mut design = Self::new(lags.len(), values.len() - longest);
+        for at in longest..values.len() {
+            design.push(lags.iter().map(|lag| values[at - lag]), values[at]);
         }
         Some(design)
     }
@@ -54,11 +54,13 @@ impl DesignMatrix {
 
     /// Returns the coefficients for the row `weights` (all 1 if empty), or `None` if singular.
     pub(crate) fn solve(&self, priors: &[Prior], weights: &[f64]) -> Option<Vec<f64>> {
-        let p = self.columns;
-        let mut gram = vec![0.0; p * p];
-        let mut right = vec![0.0; p];
-        for (r, (row, target)) in self.inputs.chunks_exact(p).zip(&self.targets).enumerate() {
-            let weight = weights.get(r).copied().unwrap_or(1.0);
+        let columns = self.columns;
+        let mut gram = vec![0.0; columns * columns];
+        let mut right = vec![0.0; columns];
+        for (index, (row, target)) in
+            self.inputs.chunks_exact(columns).zip(&self.targets).enumerate()
+        {
+            let weight = weights.get(index).copied().unwrap_or(1.0);
             for (i, input) in row.iter().enumerate() {
                 // Most columns are hour indicators, which are 0 in most rows.
                 if *input == 0.0 {
@@ -66,16 +68,19 @@ impl DesignMatrix {
                 }
                 let scaled = weight * input;
                 right[i] += scaled * target;
-                for (sum, other) in gram[i * p + i..(i + 1) * p].iter_mut().zip(&row[i..]) {
+                for (sum, other) in
+                    gram[i * columns + i..(i + 1) * columns].iter_mut().zip(&row[i..])
+                {
                     *sum += scaled * other;
                 }
             }
         }
+
         for (i, prior) in priors.iter().enumerate() {
-            gram[i * p + i] += prior.strength;
+            gram[i * columns + i] += prior.strength;
             right[i] += prior.strength * prior.mean;
         }
-        cholesky(gram, right, p)
+        cholesky(gram, right, columns)
     }
 
     /// Solves for the coefficients, iteratively down-weighting rows with large residuals.
@@ -83,12 +88,12 @@ impl DesignMatrix {
         let mut coefficients = self.solve(priors, &[])?;
         for _ in 0..rounds {
             let residuals = self.residuals(&coefficients);
-            let bound = HUBER * MAD_TO_SD * median(residuals.iter().map(|r| r.abs()));
+            let bound = HUBER * MAD_TO_SD * median(residuals.iter().map(|residual| residual.abs()));
             if bound <= 0.0 {
                 break;
             }
             let weights: Vec<f64> =
-                residuals.iter().map(|r| 1.0 / (r.abs() / bound).max(1.0)).collect();
+                residuals.iter().map(|residual| 1.0 / (residual.abs() / bound).max(1.0)).collect();
             coefficients = self.solve(priors, &weights)?;
         }
         Some(coefficients)
@@ -104,43 +109,55 @@ pub(crate) fn dot(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(x, y)| x * y).sum()
 }
 
-/// Predicts the value after `x` from its `lags` and their coefficients.
-pub(crate) fn predict_next(x: &[f64], lags: &[usize], coefficients: &[f64]) -> f64 {
-    lags.iter().zip(coefficients).map(|(lag, c)| x[x.len() - lag] * c).sum()
+/// Predicts the next value from its `lags` and their coefficients.
+pub(crate) fn predict_next(values: &[f64], lags: &[usize], coefficients: &[f64]) -> f64 {
+    lags.iter()
+        .zip(coefficients)
+        .map(|(lag, coefficient)| values[values.len() - lag] * coefficient)
+        .sum()
 }
 
 /// Solves `gram · x = right` for a symmetric positive definite matrix, given its upper triangle.
-fn cholesky(mut gram: Vec<f64>, mut right: Vec<f64>, p: usize) -> Option<Vec<f64>> {
-    let largest = (0..p).map(|i| gram[i * p + i]).fold(0.0, f64::max);
+fn cholesky(mut gram: Vec<f64>, mut right: Vec<f64>, size: usize) -> Option<Vec<f64>> {
+    let largest = (0..size).map(|i| gram[i * size + i]).fold(0.0, f64::max);
+
     // Row i of the upper half becomes row i of the factor U with U'U = gram.
-    for i in 0..p {
-        let pivot = gram[i * p + i];
+    for i in 0..size {
+        let pivot = gram[i * size + i];
         if !(pivot.is_finite() && pivot > MIN_PIVOT_RATIO * largest) {
             return None;
         }
         let root = pivot.sqrt();
-        let (upper, lower) = gram.split_at_mut((i + 1) * p);
-        let row = &mut upper[i * p..];
-        row[i..].iter_mut().for_each(|v| *v /= root);
-        for (below, j) in lower.chunks_exact_mut(p).zip(i + 1..) {
+        let (upper, lower) = gram.split_at_mut((i + 1) * size);
+        let row = &mut upper[i * size..];
+        for entry in &mut row[i..] {
+            *entry /= root;
+        }
+        for (below, j) in lower.chunks_exact_mut(size).zip(i + 1..) {
             let factor = row[j];
             if factor != 0.0 {
-                below[j..].iter_mut().zip(&row[j..]).for_each(|(v, u)| *v -= factor * u);
+                for (entry, above) in below[j..].iter_mut().zip(&row[j..]) {
+                    *entry -= factor * above;
+                }
             }
         }
     }
-    for i in 0..p {
-        right[i] /= gram[i * p + i];
-        let done = right[i];
-        for j in i + 1..p {
-            right[j] -= gram[i * p + j] * done;
+
+    // Forward substitution with U'.
+    for i in 0..size {
+        right[i] /= gram[i * size + i];
+        let solved = right[i];
+        for j in i + 1..size {
+            right[j] -= gram[i * size + j] * solved;
         }
     }
-    for i in (0..p).rev() {
-        let sum = dot(&gram[i * p + i + 1..(i + 1) * p], &right[i + 1..]);
-        right[i] = (right[i] - sum) / gram[i * p + i];
+
+    // Back substitution with U.
+    for i in (0..size).rev() {
+        let sum = dot(&gram[i * size + i + 1..(i + 1) * size], &right[i + 1..]);
+        right[i] = (right[i] - sum) / gram[i * size + i];
     }
-    right.iter().all(|v| v.is_finite()).then_some(right)
+    right.iter().all(|value| value.is_finite()).then_some(right)
 }
 
 #[cfg(test)]

@@ -14,7 +14,6 @@ use crate::scale::Scale;
 use crate::series::Series;
 use crate::shift::{self, Shift};
 use crate::spread::Residuals;
-use crate::stats::mean;
 use crate::strength::{Strength, WEAK};
 use crate::validation::{Evaluation, MethodEvaluation, ScaledSeries, Validation};
 use serde::{Deserialize, Serialize};
@@ -73,27 +72,33 @@ pub struct Model {
 }
 
 /// An alternative must win six of eight origins to replace the ensemble; fewer can be chance.
-const MIN_WINS: (usize, usize) = (6, 8);
+const MIN_WIN_SHARE: f64 = 6.0 / 8.0;
 
 /// For weakly seasonal counts, the profile method is preferred up to this multiple of the
 /// ensemble's error. It is simpler, and errors over one week of origins are noisy.
 const TOLERANCE: f64 = 1.05;
 
+/// The chosen methods, and the accuracy of their combination.
 struct Selection {
-    parts: Vec<(f64, Kind)>,
+    parts: Vec<WeightedMethod>,
     measured: Evaluation,
 }
 
 impl Selection {
     fn single(record: &MethodEvaluation) -> Self {
-        Self { parts: vec![(1.0, record.kind)], measured: record.evaluation.clone() }
+        let parts = vec![WeightedMethod { kind: record.kind, weight: 1.0 }];
+        Self { parts, measured: record.evaluation.clone() }
     }
 
     fn ensemble(pool: &[&MethodEvaluation], validation: &Validation<'_>) -> Self {
         let measured = validation.score(mix::cross_validate(pool, &validation.plan));
-        let all = 0..validation.plan.origins.len();
-        let weights = mix::weights(&mix::errors(pool, all));
-        let parts = weights.iter().zip(pool).map(|(w, r)| (*w, r.kind)).collect();
+        let origins = 0..validation.plan.origins.len();
+        let weights = mix::weights(&mix::errors(pool, origins));
+        let parts = weights
+            .into_iter()
+            .zip(pool)
+            .map(|(weight, record)| WeightedMethod { kind: record.kind, weight })
+            .collect();
         Self { parts, measured }
     }
 
@@ -104,29 +109,37 @@ impl Selection {
         strength: Strength,
     ) -> Self {
         let (pool, others): (Vec<&MethodEvaluation>, Vec<&MethodEvaluation>) =
-            records.iter().partition(|r| Kind::ENSEMBLE.contains(&r.kind));
+            records.iter().partition(|record| Kind::ENSEMBLE.contains(&record.kind));
         if pool.is_empty() {
             return Self::ensemble(&others, validation);
         }
-        let mix = Self::ensemble(&pool, validation);
+        let ensemble = Self::ensemble(&pool, validation);
         if strength.short.max(strength.long) >= WEAK {
-            return mix;
+            return ensemble;
         }
-        let error = mean(&mix.measured.errors);
-        let profile = others.iter().find(|r| {
-            r.kind == Kind::Profile
+
+        let profile = others.iter().find(|record| {
+            record.kind == Kind::Profile
                 && validation.scaled.series.is_count_data()
-                && mean(&r.evaluation.errors) <= TOLERANCE * error
+                && record.evaluation.mean_error() <= TOLERANCE * ensemble.measured.mean_error()
         });
-        let better = others.iter().filter(|r| {
-            let won =
-                r.evaluation.errors.iter().zip(&mix.measured.errors).filter(|(a, b)| a < b).count();
-            mean(&r.evaluation.errors) <= error
-                && won * MIN_WINS.1 >= MIN_WINS.0 * mix.measured.errors.len()
-        });
-        let mean_error = |r: &&&MethodEvaluation| mean(&r.evaluation.errors);
-        let best = || better.min_by(|a, b| mean_error(a).total_cmp(&mean_error(b)));
-        profile.or_else(best).map_or(mix, |record| Self::single(record))
+        if let Some(profile) = profile {
+            return Self::single(profile);
+        }
+
+        let best = others
+            .into_iter()
+            .filter(|record| ensemble.is_beaten_by(&record.evaluation))
+            .min_by(|a, b| a.evaluation.mean_error().total_cmp(&b.evaluation.mean_error()));
+        best.map_or(ensemble, Self::single)
+    }
+
+    /// Returns whether `rival` is no worse overall, and better on most origins.
+    fn is_beaten_by(&self, rival: &Evaluation) -> bool {
+        let own_errors = &self.measured.errors;
+        let wins = rival.errors.iter().zip(own_errors).filter(|(rival, own)| rival < own).count();
+        rival.mean_error() <= self.measured.mean_error()
+            && wins as f64 >= MIN_WIN_SHARE * own_errors.len() as f64
     }
 }
 
@@ -141,16 +154,19 @@ impl Model {
         let series = series.fit_window();
         let shift = shift::latest(&series);
         let series = after_shift(series, shift);
+
         let validation = Validation::new(&series, settings.horizon);
-        let (scaled, plan) = (&validation.scaled, &validation.plan);
+        let Validation { scaled, plan, .. } = &validation;
         let records: Vec<MethodEvaluation> =
-            Kind::ALL.iter().filter_map(|k| validation.evaluate(*k)).collect();
+            Kind::ALL.iter().filter_map(|kind| validation.evaluate(*kind)).collect();
         let strength = Strength::measure(&scaled.past());
         let choice = Selection::select(&records, &validation, strength);
         let spread =
             Residuals::from_validation(&validation, &choice.measured.forecasts, settings.horizon);
-        let fitted = |(weight, kind): &(f64, Kind)| {
-            Some(WeightedFit { weight: *weight, fit: kind.fit(&scaled.past())? })
+
+        // Validation fitted the methods to a prefix, so fit the chosen ones to the whole series.
+        let fitted = |method: &WeightedMethod| {
+            Some(WeightedFit { weight: method.weight, fit: method.kind.fit(&scaled.past())? })
         };
         Ok(Self {
             settings: settings.clone(),
@@ -179,12 +195,14 @@ impl Model {
         if !self.scale.can_represent(history.values()) {
             return Err(Error::Scale);
         }
+
         let horizon = self.settings.horizon;
         let scaled = ScaledSeries::new(&history, self.scale);
         let predict = |fit: &Fit| scaled.forecast(fit, history.len(), horizon);
-        let each: Vec<Vec<f64>> = self.parts.iter().map(|p| predict(&p.fit)).collect();
-        let weights: Vec<f64> = self.parts.iter().map(|p| p.weight).collect();
-        let mean = mix::combine(&each.iter().map(Vec::as_slice).collect::<Vec<_>>(), &weights);
+        let points: Vec<Vec<f64>> = self.parts.iter().map(|part| predict(&part.fit)).collect();
+        let weights: Vec<f64> = self.parts.iter().map(|part| part.weight).collect();
+        let mean = mix::combine(&points.iter().map(Vec::as_slice).collect::<Vec<_>>(), &weights);
+
         let baselines = Kind::BASELINES.iter().filter_map(|kind| {
             let fit = kind.fit(&scaled.past())?;
             Some((*kind, predict(&fit)))
@@ -205,7 +223,8 @@ impl Model {
 
     /// Returns the methods with their weights, which sum to 1.
     pub fn methods(&self) -> Vec<WeightedMethod> {
-        let to_method = |p: &WeightedFit| WeightedMethod { kind: p.fit.kind(), weight: p.weight };
+        let to_method =
+            |part: &WeightedFit| WeightedMethod { kind: part.fit.kind(), weight: part.weight };
         self.parts.iter().map(to_method).collect()
     }
 
@@ -235,7 +254,7 @@ pub(crate) fn check_levels(levels: &[f64]) -> Result<(), Error> {
     if levels.len() > MAX_LEVELS {
         return Err(Error::Levels(levels.len()));
     }
-    match levels.iter().find(|l| !(**l > 0.0 && **l < 1.0)) {
+    match levels.iter().find(|level| !(**level > 0.0 && **level < 1.0)) {
         Some(level) => Err(Error::Level(*level)),
         None => Ok(()),
     }

@@ -27,7 +27,8 @@ const MIN_OBSERVATIONS: u64 = 24;
 const FALLBACK_RATIO: f64 = 0.9;
 
 /// Bounds on the miscoverage rate, beyond which the interval would be unbounded.
-const TAIL_BOUNDS: (f64, f64) = (0.001, 0.999);
+const MIN_TAIL: f64 = 0.001;
+const MAX_TAIL: f64 = 0.999;
 
 /// The empirical coverage of one prediction interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
@@ -49,7 +50,15 @@ impl Coverage {
 
     /// Returns the level at which the interval is currently computed.
     pub fn adapted_level(&self) -> f64 {
-        1.0 - self.tail.clamp(TAIL_BOUNDS.0, TAIL_BOUNDS.1)
+        1.0 - self.tail.clamp(MIN_TAIL, MAX_TAIL)
+    }
+
+    /// Counts an observation, and moves the miscoverage rate against its outcome.
+    fn record(&mut self, is_inside: bool) {
+        self.seen += 1;
+        self.inside += u64::from(is_inside);
+        let target_tail = 1.0 - self.level;
+        self.tail += STEP * (target_tail - f64::from(!is_inside));
     }
 }
 
@@ -100,22 +109,21 @@ impl OnlineCalibration {
     /// steps beyond the forecast.
     pub fn observe(&mut self, forecast: &Forecast, step: usize, actual: f64) {
         let Some(mean) = forecast.mean.get(step).filter(|_| actual.is_finite()) else { return };
-        let shown = self.point(forecast, step).unwrap_or(*mean);
+
+        let shown = self.fallback_point(forecast, step).unwrap_or(*mean);
         for coverage in &mut self.coverage {
             let level = coverage.adapted_level();
             let (low, high) = forecast.spread.interval(step, shown, level);
-            let inside = (low..=high).contains(&actual);
-            coverage.seen += 1;
-            coverage.inside += u64::from(inside);
-            let target_tail = 1.0 - coverage.level;
-            coverage.tail += STEP * (target_tail - f64::from(u8::from(!inside)));
+            coverage.record((low..=high).contains(&actual));
         }
+
         self.own.add((actual - mean).abs());
         for (kind, running) in &mut self.baselines {
             if let Some(point) = baseline_point(forecast, *kind, step) {
                 running.add((actual - point).abs());
             }
         }
+
         self.seen += 1;
         self.fallen_back = self.better_baseline();
     }
@@ -123,23 +131,28 @@ impl OnlineCalibration {
     /// Returns the baseline that should replace the forecast, if any.
     fn better_baseline(&self) -> Option<Kind> {
         let used = self.baselines.iter().filter(|(_, running)| running.weight > 0.0);
-        let (kind, best) = used.min_by(|a, b| a.1.mean().total_cmp(&b.1.mean()))?;
+        let (kind, best) = used.min_by(|(_, a), (_, b)| a.mean().total_cmp(&b.mean()))?;
         let bound = if self.fallen_back.is_some() { 1.0 } else { FALLBACK_RATIO };
         (self.seen >= MIN_OBSERVATIONS && best.mean() < bound * self.own.mean()).then_some(*kind)
     }
 
-    fn point(&self, forecast: &Forecast, step: usize) -> Option<f64> {
+    fn fallback_point(&self, forecast: &Forecast, step: usize) -> Option<f64> {
         self.fallen_back.and_then(|kind| baseline_point(forecast, kind, step))
     }
 
     /// Returns the forecast with adapted intervals, and with a baseline's points during a fallback.
     #[must_use]
     pub fn adapted(&self, forecast: &Forecast) -> Forecast {
-        let point_at = |(step, mean): (usize, &f64)| self.point(forecast, step).unwrap_or(*mean);
-        let mean: Vec<f64> = forecast.mean.iter().enumerate().map(point_at).collect();
-        let band = |c: &Coverage| {
-            let adapted = Band::from_residuals(&forecast.spread, &mean, c.adapted_level());
-            Band { level: c.level, ..adapted }
+        let mean: Vec<f64> = forecast
+            .mean
+            .iter()
+            .enumerate()
+            .map(|(step, mean)| self.fallback_point(forecast, step).unwrap_or(*mean))
+            .collect();
+
+        let band = |coverage: &Coverage| {
+            let adapted = Band::from_residuals(&forecast.spread, &mean, coverage.adapted_level());
+            Band { level: coverage.level, ..adapted }
         };
         let bands = self.coverage.iter().map(band).collect();
         Forecast { mean, bands, ..forecast.clone() }
@@ -166,8 +179,8 @@ impl OnlineCalibration {
 }
 
 fn baseline_point(forecast: &Forecast, kind: Kind, step: usize) -> Option<f64> {
-    let baseline = forecast.baselines.iter().find(|(k, _)| *k == kind)?;
-    baseline.1.get(step).copied()
+    let (_, points) = forecast.baselines.iter().find(|(baseline, _)| *baseline == kind)?;
+    points.get(step).copied()
 }
 
 #[cfg(test)]

@@ -22,17 +22,19 @@ impl Scale {
     /// the identity otherwise.
     pub fn for_values(values: &[f64]) -> Self {
         let min = values.iter().copied().fold(f64::INFINITY, f64::min);
-        match min {
-            l if l > 0.0 => Self::Log,
-            l if l >= 0.0 => Self::Root,
-            _ => Self::Identity,
+        if min > 0.0 {
+            Self::Log
+        } else if min >= 0.0 {
+            Self::Root
+        } else {
+            Self::Identity
         }
     }
 
     pub(crate) fn can_represent(self, values: &[f64]) -> bool {
         match self {
-            Self::Log => values.iter().all(|v| *v > 0.0),
-            Self::Root => values.iter().all(|v| *v >= 0.0),
+            Self::Log => values.iter().all(|value| *value > 0.0),
+            Self::Root => values.iter().all(|value| *value >= 0.0),
             Self::Identity => true,
         }
     }

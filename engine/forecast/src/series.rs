@@ -157,7 +157,9 @@ impl Series {
             self.values.remove(0);
             self.first += 1;
             self.filled.retain(|at| *at > 0);
-            self.filled.iter_mut().for_each(|at| *at -= 1);
+            for at in &mut self.filled {
+                *at -= 1;
+            }
         }
         self.values.push(value);
         Ok(())
@@ -195,7 +197,7 @@ impl Series {
 
     /// Returns whether all values are non-negative integers.
     pub fn is_count_data(&self) -> bool {
-        self.values.iter().all(|v| *v >= 0.0 && v.fract() == 0.0)
+        self.values.iter().all(|value| *value >= 0.0 && value.fract() == 0.0)
     }
 
     /// Returns the first `steps` steps (at least one).
@@ -232,7 +234,7 @@ impl Series {
     }
 
     pub(crate) fn transformed(&self, scale: Scale) -> Vec<f64> {
-        self.values.iter().map(|v| scale.apply(*v)).collect()
+        self.values.iter().map(|value| scale.apply(*value)).collect()
     }
 
     /// Wraps the transformed values `z` as input for members.
@@ -242,11 +244,14 @@ impl Series {
 }
 
 fn check(row: usize, value: f64) -> Result<(), Error> {
-    let problem = match value {
-        v if v.is_nan() => "is not a number",
-        v if v.is_infinite() => "is not finite",
-        v if v.abs() > MAX_VALUE => "exceeds the limit of ±1e100",
-        _ => return Ok(()),
+    let problem = if value.is_nan() {
+        "is not a number"
+    } else if value.is_infinite() {
+        "is not finite"
+    } else if value.abs() > MAX_VALUE {
+        "exceeds the limit of ±1e100"
+    } else {
+        return Ok(());
     };
     Err(Error::Row { row, value, problem })
 }

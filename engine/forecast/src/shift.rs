@@ -64,18 +64,22 @@ pub fn latest(series: &Series) -> Option<Shift> {
 pub fn all(series: &Series) -> Vec<Shift> {
     let days = DailyLevels::new(series);
     let mut bounds = vec![0, days.levels.len()];
-    let mut parts = vec![(0, days.levels.len())];
-    while let Some((from, to)) = parts.pop() {
+    let mut segments = vec![(0, days.levels.len())];
+    while let Some((from, to)) = segments.pop() {
         let (split, chance) = best_split(&days.levels[from..to]);
         if chance <= SIGNIFICANCE && split >= MIN_SEASONS && to - from - split >= MIN_SEASONS {
             bounds.push(from + split);
-            parts.extend([(from, from + split), (from + split, to)]);
+            segments.extend([(from, from + split), (from + split, to)]);
         }
     }
+
     bounds.sort_unstable();
-    let steps = prune(&days.levels, &mut bounds);
-    let shift = |(step, at): (&Split, &usize)| days.shift(series, step, *at);
-    let found: Vec<Shift> = steps.iter().zip(&bounds[1..]).map(shift).collect();
+    let splits = prune(&days.levels, &mut bounds);
+    let found: Vec<Shift> = splits
+        .iter()
+        .zip(&bounds[1..])
+        .map(|(split, day)| days.shift(series, split, *day))
+        .collect();
     found[found.len().saturating_sub(MAX_SHIFTS)..].to_vec()
 }
 
@@ -83,21 +87,22 @@ pub fn all(series: &Series) -> Vec<Shift> {
 /// significant. Returns one split per remaining interior bound.
 fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Split> {
     let evaluate = |near: &[usize]| Split::new(&days[near[0]..near[2]], near[1] - near[0]);
+
     // Terminates because every iteration but the last removes a bound.
     loop {
         refine_bounds(days, bounds);
-        let mut steps: Vec<Split> = bounds.windows(3).map(evaluate).collect();
-        let before = steps.len();
-        while let Some(weakest) = weakest(&steps).filter(|at| !steps[*at].is_significant()) {
+        let mut splits: Vec<Split> = bounds.windows(3).map(evaluate).collect();
+        let before = splits.len();
+        while let Some(weakest) = weakest(&splits).filter(|at| !splits[*at].is_significant()) {
             // Merging the adjacent segments changes the neighbouring splits.
             bounds.remove(weakest + 1);
-            steps.remove(weakest);
-            for at in weakest.saturating_sub(1)..(weakest + 1).min(steps.len()) {
-                steps[at] = evaluate(&bounds[at..at + 3]);
+            splits.remove(weakest);
+            for at in weakest.saturating_sub(1)..(weakest + 1).min(splits.len()) {
+                splits[at] = evaluate(&bounds[at..at + 3]);
             }
         }
-        if steps.len() == before {
-            return steps;
+        if splits.len() == before {
+            return splits;
         }
     }
 }
@@ -105,7 +110,8 @@ fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Split> {
 fn refine_bounds(days: &[f64], bounds: &mut [usize]) {
     for _ in 0..SWEEPS {
         for at in 1..bounds.len().saturating_sub(1) {
-            let (from, to) = (bounds[at - 1], bounds[at + 1]);
+            let from = bounds[at - 1];
+            let to = bounds[at + 1];
             let (split, _) = best_split(&days[from..to]);
             if split >= MIN_SEASONS && to - from - split >= MIN_SEASONS {
                 bounds[at] = from + split;
@@ -114,23 +120,23 @@ fn refine_bounds(days: &[f64], bounds: &mut [usize]) {
     }
 }
 
-fn weakest(steps: &[Split]) -> Option<usize> {
+fn weakest(splits: &[Split]) -> Option<usize> {
     let strength = |at: &usize| {
-        let step = &steps[*at];
-        if step.chance > SIGNIFICANCE { 0.0 } else { step.spreads }
+        let split = &splits[*at];
+        if split.chance > SIGNIFICANCE { 0.0 } else { split.spreads }
     };
-    (0..steps.len()).min_by(|a, b| strength(a).total_cmp(&strength(b)))
+    (0..splits.len()).min_by(|a, b| strength(a).total_cmp(&strength(b)))
 }
 
 /// Returns the most likely shift and its index, if it is significant.
 fn best_shift(series: &Series) -> Option<(usize, Shift)> {
     let days = DailyLevels::new(series);
-    let (split, _) = best_split(&days.levels);
-    if split < MIN_SEASONS || days.levels.len() - split < MIN_SEASONS {
+    let (day, _) = best_split(&days.levels);
+    if day < MIN_SEASONS || days.levels.len() - day < MIN_SEASONS {
         return None;
     }
-    let step = Split::new(&days.levels, split);
-    step.is_significant().then(|| (days.index_of(split), days.shift(series, &step, split)))
+    let split = Split::new(&days.levels, day);
+    split.is_significant().then(|| (days.index_of(day), days.shift(series, &split, day)))
 }
 
 /// The medians of whole short seasons, aligned to the end of the series.
@@ -157,12 +163,13 @@ impl DailyLevels {
         self.offset + day * self.short
     }
 
-    fn shift(&self, series: &Series, step: &Split, day: usize) -> Shift {
-        let [before, after] = step.levels.map(|level| self.scale.invert(level));
-        Shift { at: series.time(self.index_of(day)), before, after, chance: step.chance }
+    fn shift(&self, series: &Series, split: &Split, day: usize) -> Shift {
+        let [before, after] = split.levels.map(|level| self.scale.invert(level));
+        Shift { at: series.time(self.index_of(day)), before, after, chance: split.chance }
     }
 }
 
+/// The evidence for a shift between two adjacent runs of days.
 struct Split {
     levels: [f64; 2],
     /// Level difference divided by the day-to-day spread on both sides.
@@ -174,18 +181,22 @@ impl Split {
     fn new(days: &[f64], split: usize) -> Self {
         let (before, after) = days.split_at(split);
         let levels = [before, after].map(|side| median(side.iter().copied()));
-        let deviations = |(side, level): (&[f64], f64)| -> Vec<f64> {
-            side.iter().map(|day| (day - level).abs()).collect()
+        let [level_before, level_after] = levels;
+
+        let deviations_before = before.iter().map(|day| (day - level_before).abs());
+        let deviations_after = after.iter().map(|day| (day - level_after).abs());
+        let spread = MAD_TO_SD * median(deviations_before.chain(deviations_after));
+        let size = (level_after - level_before).abs();
+        let spreads = if spread > 0.0 {
+            size / spread
+        } else if size > 0.0 {
+            f64::INFINITY
+        } else {
+            0.0
         };
-        let deviations = [(before, levels[0]), (after, levels[1])].map(deviations).concat();
-        let spread = MAD_TO_SD * median(deviations);
-        let size = (levels[1] - levels[0]).abs();
-        let spreads = match spread {
-            s if s > 0.0 => size / s,
-            _ if size > 0.0 => f64::INFINITY,
-            _ => 0.0,
-        };
-        Self { levels, spreads, chance: best_split(days).1 }
+
+        let (_, chance) = best_split(days);
+        Self { levels, spreads, chance }
     }
 
     fn is_significant(&self) -> bool {
@@ -204,18 +215,20 @@ fn best_split(days: &[f64]) -> (usize, f64) {
 /// Returns the split at which the ranks of the two sides differ most, and its statistic.
 fn pettitt(days: &[f64]) -> (usize, f64) {
     let ranked = sorted(days.iter().copied());
-    let mut best = (0, 0.0);
+    let mut split = 0;
+    let mut statistic = 0.0;
     let mut sum = 0.0;
     for (at, day) in days.iter().enumerate() {
         let below = ranked.partition_point(|other| other.total_cmp(day).is_lt());
         let up_to = ranked.partition_point(|other| other.total_cmp(day).is_le());
         // The number of lower days minus the number of higher days.
         sum += (below + up_to) as f64 - days.len() as f64;
-        if sum.abs() > best.1 {
-            best = (at + 1, sum.abs());
+        if sum.abs() > statistic {
+            split = at + 1;
+            statistic = sum.abs();
         }
     }
-    best
+    (split, statistic)
 }
 
 #[cfg(test)]

@@ -35,10 +35,15 @@ impl Skill {
         let origins = Origins { count: DAYS, every: day };
         let report =
             backtest::with_rule(series, &settings, origins, &[day], &WindowRule::default());
-        let report = report.ok().filter(|it| it.windows >= MIN_DAYS)?;
+        let report = report.ok().filter(|report| report.windows >= MIN_DAYS)?;
+
         let naive = report.lines.iter().find(|line| line.name == Kind::Seasonal.name())?;
-        let (own, naive) = (report.lines.first()?.measures.first()?, naive.measures.first()?);
-        Some(Self { days: report.windows, error: own.mae, naive_error: naive.mae })
+        let own = report.lines.first()?;
+        Some(Self {
+            days: report.windows,
+            error: own.measures.first()?.mae,
+            naive_error: naive.measures.first()?.mae,
+        })
     }
 
     pub fn beats_naive(&self) -> bool {
@@ -52,6 +57,9 @@ pub type Skills = BTreeMap<Subject, Skill>;
 
 /// Measures the outlooks that are the cluster's totals, on which it acts.
 pub fn total_skills(outlooks: &[Outlook]) -> Skills {
-    let totals = outlooks.iter().filter(|it| it.subject.is_total());
-    totals.filter_map(|it| Some((it.subject.clone(), Skill::measure(&it.series)?))).collect()
+    outlooks
+        .iter()
+        .filter(|outlook| outlook.subject.is_total())
+        .filter_map(|outlook| Some((outlook.subject.clone(), Skill::measure(&outlook.series)?)))
+        .collect()
 }

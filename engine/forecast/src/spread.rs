@@ -18,8 +18,10 @@
 //! a margin.
 
 use crate::scale::Scale;
-use crate::stats::{NORMAL_MEAN_ABS, mean, min_max, normal_upper_quantile, quantile, sorted};
-use crate::validation::Validation;
+use crate::stats::{
+    NORMAL_MEAN_ABS, RunningMean, mean, min_max, normal_upper_quantile, quantile, sorted,
+};
+use crate::validation::{Validation, ValidationPlan};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
@@ -51,26 +53,70 @@ pub struct Residuals {
     absolute: Vec<f64>,
 }
 
+/// The outlook for one step against a threshold.
+#[derive(Debug, PartialEq)]
+pub(crate) struct Exceedance {
+    pub probability: f64,
+    /// The expected excess, counting values below the threshold as 0.
+    pub excess: f64,
+}
+
+/// The residuals of one origin, by step. `None` where the value was not observed.
+type Path = Vec<Option<f64>>;
+
 /// Returns the typical error per step, given residuals by origin and step.
-fn sizes(residuals: &[&Vec<Option<f64>>], horizon: usize) -> Vec<f64> {
-    let mut sums = vec![(0.0, 0u32); horizon];
-    for row in residuals {
-        for (sum, residual) in sums.iter_mut().zip(row.iter()) {
-            if let Some(r) = residual {
-                *sum = (sum.0 + r.abs(), sum.1 + 1);
+fn sizes(residuals: &[&Path], horizon: usize) -> Vec<f64> {
+    let mut by_step = vec![RunningMean::default(); horizon];
+    for path in residuals {
+        for (errors, residual) in by_step.iter_mut().zip(path.iter()) {
+            if let Some(residual) = residual {
+                errors.sum += residual.abs();
+                errors.count += 1;
             }
         }
     }
-    let (sum, count) = sums.iter().fold((0.0, 0), |a, b| (a.0 + b.0, a.1 + b.1));
-    let overall = sum / f64::from(count.max(1));
-    let own: Vec<f64> =
-        sums.iter().map(|(s, n)| if *n == 0 { overall } else { s / f64::from(*n) }).collect();
-    let smooth = |h: usize| {
-        let near =
-            &own[h.saturating_sub(SMOOTHING_RADIUS)..(h + SMOOTHING_RADIUS + 1).min(horizon)];
-        STEP_WEIGHT * mean(near) + (1.0 - STEP_WEIGHT) * overall
+
+    let mut total = RunningMean::default();
+    for errors in &by_step {
+        total.sum += errors.sum;
+        total.count += errors.count;
+    }
+    let overall = total.mean();
+    let own: Vec<f64> = by_step
+        .iter()
+        .map(|errors| if errors.count == 0 { overall } else { errors.mean() })
+        .collect();
+
+    let smooth = |step: usize| {
+        let from = step.saturating_sub(SMOOTHING_RADIUS);
+        let to = (step + SMOOTHING_RADIUS + 1).min(horizon);
+        STEP_WEIGHT * mean(&own[from..to]) + (1.0 - STEP_WEIGHT) * overall
     };
     (0..horizon).map(smooth).collect()
+}
+
+/// Returns the residuals of each origin's forecast, on the modelling scale.
+fn raw_paths(validation: &Validation<'_>, forecasts: &[Vec<f64>]) -> Vec<Path> {
+    let scale = validation.scaled.scale;
+    let mut paths = Vec::new();
+    for (origin, forecast) in validation.plan.origins.iter().zip(forecasts) {
+        let mut path = vec![None; validation.plan.horizon];
+        for (step, actual) in validation.observed(*origin) {
+            path[step] = Some(scale.apply(actual) - scale.apply(forecast[step]));
+        }
+        paths.push(path);
+    }
+    paths
+}
+
+/// Divides the residuals of one origin by the typical errors of the other origins.
+fn normalised_path(residuals: &[Path], origin: usize, plan: &ValidationPlan) -> Path {
+    let others: Vec<_> = plan.others(origin).map(|other| &residuals[other]).collect();
+    residuals[origin]
+        .iter()
+        .zip(sizes(&others, plan.horizon))
+        .map(|(residual, size)| residual.map(|value| if size > 0.0 { value / size } else { 0.0 }))
+        .collect()
 }
 
 impl Residuals {
@@ -80,38 +126,31 @@ impl Residuals {
         forecasts: &[Vec<f64>],
         horizon: usize,
     ) -> Self {
-        let (plan, scale) = (&validation.plan, validation.scaled.scale);
-        let residual = |(origin, forecast): (&usize, &Vec<f64>)| {
-            let mut row = vec![None; plan.horizon];
-            for (h, y) in validation.observed(*origin) {
-                row[h] = Some(scale.apply(y) - scale.apply(forecast[h]));
-            }
-            row
-        };
-        let residuals: Vec<Vec<Option<f64>>> =
-            plan.origins.iter().zip(forecasts).map(residual).collect();
-        let path = |(k, row): (usize, &Vec<Option<f64>>)| {
-            let others: Vec<_> = plan.others(k).map(|other| &residuals[other]).collect();
-            let sizes = sizes(&others, plan.horizon);
-            let over = |(r, s): (&Option<f64>, &f64)| r.map(|r| if *s > 0.0 { r / s } else { 0.0 });
-            row.iter().zip(&sizes).map(over).collect()
-        };
-        let paths: Vec<Vec<Option<f64>>> = residuals.iter().enumerate().map(path).collect();
+        let plan = &validation.plan;
+        let residuals = raw_paths(validation, forecasts);
+        let paths: Vec<Path> =
+            (0..residuals.len()).map(|origin| normalised_path(&residuals, origin, plan)).collect();
         let signed = sorted(paths.iter().flatten().copied().flatten());
+        let absolute = sorted(signed.iter().map(|residual| residual.abs()));
+
         let mut sizes = sizes(&residuals.iter().collect::<Vec<_>>(), plan.horizon);
         // Beyond the validated horizon, assume that errors grow like a random walk.
         let last = sizes.last().copied().unwrap_or(0.0);
         let validated = sizes.len().max(1) as f64;
-        sizes.extend((sizes.len()..horizon).map(|h| last * ((h + 1) as f64 / validated).sqrt()));
+        for step in sizes.len()..horizon {
+            sizes.push(last * ((step + 1) as f64 / validated).sqrt());
+        }
         sizes.truncate(horizon);
-        let absolute = sorted(signed.iter().map(|q| q.abs()));
+
         let range = min_max(validation.scaled.series.values());
-        Self { scale, range, sizes, paths, signed, absolute }
+        Self { scale: validation.scaled.scale, range, sizes, paths, signed, absolute }
     }
 
     /// Drops the residuals to save space. Intervals cannot be computed afterwards.
     pub(crate) fn clear(&mut self) {
-        (self.sizes, self.signed, self.absolute) = (Vec::new(), Vec::new(), Vec::new());
+        self.sizes = Vec::new();
+        self.signed = Vec::new();
+        self.absolute = Vec::new();
         self.paths = Vec::new();
     }
 
@@ -123,12 +162,14 @@ impl Residuals {
         let symmetric = quantile(&self.absolute, level);
         let low = (quantile(&self.signed, tail) - symmetric) / 2.0;
         let high = (quantile(&self.signed, 1.0 - tail) + symmetric) / 2.0;
+
         // Typical errors are mean absolute values, so normalise the normal quantile the same way.
         let normal = normal_upper_quantile(tail) / NORMAL_MEAN_ABS;
         let low = (1.0 - NORMAL_WEIGHT) * low - NORMAL_WEIGHT * normal;
         let high = (1.0 - NORMAL_WEIGHT) * high + NORMAL_WEIGHT * normal;
-        let at = |q: f64| self.value(point, q * size);
-        (at(low).min(point), at(high).max(point))
+
+        let bound = |residual: f64| self.value(point, residual * size);
+        (bound(low).min(point), bound(high).max(point))
     }
 
     /// Returns the probability of exceeding `threshold` and the expected excess.
@@ -136,16 +177,26 @@ impl Residuals {
     /// All residuals are equally likely. One pseudo-residual is split between both outcomes, so the
     /// probability is never 0 or 1 (Vovk et al., "Nonparametric predictive distributions based on
     /// conformal prediction", Machine Learning 2019).
-    pub(crate) fn above(&self, step: usize, point: f64, threshold: f64) -> (f64, f64) {
+    pub(crate) fn above(&self, step: usize, point: f64, threshold: f64) -> Exceedance {
         let size = self.size(step);
         if size <= 0.0 || self.signed.is_empty() {
-            return (f64::from(u8::from(point > threshold)), (point - threshold).max(0.0));
+            return Exceedance {
+                probability: f64::from(point > threshold),
+                excess: (point - threshold).max(0.0),
+            };
         }
-        let over = |q: &f64| self.value(point, q * size) - threshold;
-        let above = self.signed.iter().map(over).filter(|over| *over > 0.0);
-        let (count, sum) = above.fold((0.0, 0.0), |a, over| (a.0 + 1.0, a.1 + over));
-        let all = self.signed.len() as f64;
-        ((count + 0.5) / (all + 1.0), sum / all)
+
+        let mut exceeding = 0.0;
+        let mut total_excess = 0.0;
+        for residual in &self.signed {
+            let excess = self.value(point, residual * size) - threshold;
+            if excess > 0.0 {
+                exceeding += 1.0;
+                total_excess += excess;
+            }
+        }
+        let count = self.signed.len() as f64;
+        Exceedance { probability: (exceeding + 0.5) / (count + 1.0), excess: total_excess / count }
     }
 
     /// Returns the probability that any of `points`, starting at step `first`, exceeds its
@@ -159,20 +210,29 @@ impl Residuals {
         if points.is_empty() {
             return 0.0;
         }
-        let each = || points.iter().zip(thresholds).enumerate();
-        let alone = each().map(|(i, (point, t))| self.above(first + i, *point, *t).0);
-        let lower_bound = alone.fold(0.0, f64::max);
-        let (mut passed, mut all) = (0.0, 0.0);
+
+        let steps = || (first..).zip(points.iter().zip(thresholds));
+        let lower_bound = steps()
+            .map(|(step, (point, threshold))| self.above(step, *point, *threshold).probability)
+            .fold(0.0, f64::max);
+
+        let mut exceeding = 0.0;
+        let mut scenarios = 0.0;
         let runs = self.paths.iter().flat_map(|path| path.windows(points.len()));
         for run in runs.filter(|run| run.iter().all(Option::is_some)) {
-            let passes = each().zip(run).any(|((i, (point, threshold)), residual)| {
-                let residual = residual.unwrap_or(0.0) * self.size(first + i);
+            let exceeds = steps().zip(run).any(|((step, (point, threshold)), residual)| {
+                let residual = residual.unwrap_or(0.0) * self.size(step);
                 self.value(*point, residual) > *threshold
             });
-            all += 1.0;
-            passed += f64::from(u8::from(passes));
+            scenarios += 1.0;
+            exceeding += f64::from(exceeds);
         }
-        if all > 0.0 { lower_bound.max((passed + 0.5) / (all + 1.0)) } else { lower_bound }
+
+        if scenarios > 0.0 {
+            lower_bound.max((exceeding + 0.5) / (scenarios + 1.0))
+        } else {
+            lower_bound
+        }
     }
 
     /// Returns the expected value, treating all residuals as equally likely.
@@ -191,11 +251,9 @@ impl Residuals {
     pub(crate) fn sums(&self, first: usize, points: &[f64]) -> Vec<f64> {
         let runs = self.paths.iter().flat_map(|path| path.windows(points.len().max(1)));
         let sum = |run: &[Option<f64>]| {
-            let each = points.iter().zip(run).enumerate();
-            each.map(|(i, (point, residual))| {
-                Some(self.value(*point, (*residual)? * self.size(first + i)))
-            })
-            .sum()
+            let value_at =
+                |at: usize| Some(self.value(points[at], run[at]? * self.size(first + at)));
+            (0..points.len()).map(value_at).sum()
         };
         sorted(runs.filter_map(sum))
     }

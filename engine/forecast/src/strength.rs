@@ -30,34 +30,41 @@ impl Strength {
     /// the trend is averaged over the short season.
     pub(crate) fn measure(past: &Observations<'_>) -> Self {
         let seasons = past.seasons;
-        let over = if past.z.len() > seasons.long { seasons.long } else { seasons.short };
-        let (first, trend) = crate::members::moving_average(past.z, over);
-        let detrended: Vec<f64> =
-            trend.iter().zip(&past.z[first.min(past.z.len())..]).map(|(t, z)| z - t).collect();
-        let (short, rest) = season(&detrended, seasons.short, |i| past.short(first + i));
-        let long = if over == seasons.long {
-            season(&detrended, seasons.long, |i| past.long(first + i)).0
+        let width = if past.z.len() > seasons.long { seasons.long } else { seasons.short };
+        let (first, trend) = crate::members::moving_average(past.z, width);
+        let aligned = &past.z[first.min(past.z.len())..];
+        let detrended: Vec<f64> = trend.iter().zip(aligned).map(|(level, z)| z - level).collect();
+
+        let (short, remainder) = season(&detrended, seasons.short, |i| past.short(first + i));
+        let long = if width == seasons.long {
+            let (strength, _) = season(&detrended, seasons.long, |i| past.long(first + i));
+            strength
         } else {
             0.0
         };
-        let with_trend: Vec<f64> = rest.iter().zip(&trend).map(|(r, t)| r + t).collect();
-        Self { trend: explained_variance(&rest, &with_trend), short, long }
+
+        let with_trend: Vec<f64> =
+            remainder.iter().zip(&trend).map(|(value, level)| value + level).collect();
+        Self { trend: explained_variance(&remainder, &with_trend), short, long }
     }
 }
 
-fn season(detrended: &[f64], length: usize, step: impl Fn(usize) -> usize) -> (f64, Vec<f64>) {
-    let mut steps = vec![Vec::new(); length];
-    for (i, v) in detrended.iter().enumerate() {
-        steps[step(i)].push(*v);
+/// Returns the strength of a season and the remainder. `position` places an index in the season.
+fn season(detrended: &[f64], length: usize, position: impl Fn(usize) -> usize) -> (f64, Vec<f64>) {
+    let mut by_position = vec![Vec::new(); length];
+    for (i, value) in detrended.iter().enumerate() {
+        by_position[position(i)].push(*value);
     }
-    let shape: Vec<f64> = steps.into_iter().map(median).collect();
-    let rest: Vec<f64> = detrended.iter().enumerate().map(|(i, v)| v - shape[step(i)]).collect();
-    (explained_variance(&rest, detrended), rest)
+    let shape: Vec<f64> = by_position.into_iter().map(median).collect();
+    let remainder: Vec<f64> =
+        detrended.iter().enumerate().map(|(i, value)| value - shape[position(i)]).collect();
+    (explained_variance(&remainder, detrended), remainder)
 }
 
-fn explained_variance(rest: &[f64], all: &[f64]) -> f64 {
-    let (rest, all) = (std_dev(rest), std_dev(all));
-    if all > 0.0 { (1.0 - (rest / all) * (rest / all)).max(0.0) } else { 0.0 }
+fn explained_variance(remainder: &[f64], values: &[f64]) -> f64 {
+    let total = std_dev(values);
+    let unexplained = std_dev(remainder) / total;
+    if total > 0.0 { (1.0 - unexplained * unexplained).max(0.0) } else { 0.0 }
 }
 
 #[cfg(test)]

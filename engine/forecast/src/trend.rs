@@ -18,18 +18,22 @@ impl Trend {
     /// Tests for a trend by comparing values at the same position in different seasons.
     pub fn estimate(values: &[f64], season: usize) -> Self {
         let season = season.max(1);
-        let (mut score, mut variance, mut slopes) = (0.0, 0.0, Vec::new());
+        let mut score = 0.0;
+        let mut variance = 0.0;
+        let mut slopes = Vec::new();
         for first in 0..season {
-            let same: Vec<f64> = values.iter().skip(first).step_by(season).copied().collect();
-            for (at, value) in same.iter().enumerate() {
-                for (steps, later) in same[at + 1..].iter().enumerate() {
+            let same_position: Vec<f64> =
+                values.iter().skip(first).step_by(season).copied().collect();
+            for (at, value) in same_position.iter().enumerate() {
+                for (steps, later) in same_position[at + 1..].iter().enumerate() {
                     let change = later - value;
                     score += if change == 0.0 { 0.0 } else { change.signum() };
                     slopes.push(change / ((steps + 1) * season) as f64);
                 }
             }
-            variance += score_variance(same);
+            variance += score_variance(same_position);
         }
+
         // Continuity correction, because the score is an integer.
         let surplus = (score.abs() - 1.0).max(0.0);
         let chance = if surplus > 0.0 { 2.0 * normal_tail(surplus / variance.sqrt()) } else { 1.0 };
@@ -44,8 +48,8 @@ fn score_variance(mut values: Vec<f64>) -> f64 {
         let n = count as f64;
         n * (n - 1.0) * (2.0 * n + 5.0) / 18.0
     };
-    let equal = values.chunk_by(|a, b| a == b).map(|some| variance(some.len()));
-    variance(values.len()) - equal.sum::<f64>()
+    let ties = values.chunk_by(|a, b| a == b).map(|tied| variance(tied.len()));
+    variance(values.len()) - ties.sum::<f64>()
 }
 
 #[cfg(test)]

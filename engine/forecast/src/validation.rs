@@ -29,22 +29,26 @@ impl ValidationPlan {
     /// series get a shorter horizon first, then fewer and closer origins.
     pub(crate) fn new(values: usize, horizon: usize, seasons: Seasons) -> Self {
         let short = seasons.short;
+        // The training length that the most demanding methods need.
         let ample = 2 * seasons.long + short;
-        let (horizon, base) = if values >= horizon + ample + (ORIGINS - 1) * short {
-            (horizon, values - horizon - (ORIGINS - 1) * short)
+        let full_span = (ORIGINS - 1) * short;
+        let min_span = (MIN_ORIGINS - 1) * short;
+
+        let (horizon, min_training) = if values >= horizon + ample + full_span {
+            (horizon, values - horizon - full_span)
         } else {
             let horizon = horizon.min((values / 4).max(1));
-            let room = values - horizon;
-            let base =
-                [ample, 4 * short].into_iter().find(|b| room >= b + (MIN_ORIGINS - 1) * short);
-            (horizon, base.unwrap_or((room / 2).max(short.min(room))))
+            let known = values - horizon;
+            let training = [ample, 4 * short].into_iter().find(|length| known >= length + min_span);
+            (horizon, training.unwrap_or((known / 2).max(short.min(known))))
         };
-        let room = values - horizon - base;
-        let step =
-            if room >= (MIN_ORIGINS - 1) * short { short } else { (room / MIN_ORIGINS).max(1) };
-        let count = (room / step + 1).min(ORIGINS);
-        let origins: Vec<usize> = (0..count).map(|k| values - horizon - k * step).collect();
-        Self { fitted: values - horizon - (count - 1) * step, horizon, origins }
+
+        let latest = values - horizon;
+        let span = latest - min_training;
+        let step = if span >= min_span { short } else { (span / MIN_ORIGINS).max(1) };
+        let count = (span / step + 1).min(ORIGINS);
+        let origins = (0..count).map(|index| latest - index * step).collect();
+        Self { fitted: latest - (count - 1) * step, horizon, origins }
     }
 
     /// Returns whether the plan has a shorter horizon or fewer origins than requested.
@@ -52,13 +56,13 @@ impl ValidationPlan {
         self.horizon < horizon || self.origins.len() < ORIGINS
     }
 
-    /// Returns the origins whose forecast windows overlap little with that of origin `k`, or all
+    /// Returns the origins whose forecast windows overlap little with that of `origin`, or all
     /// origins if there are none.
-    pub(crate) fn others(&self, k: usize) -> impl Iterator<Item = usize> + '_ {
+    pub(crate) fn others(&self, origin: usize) -> impl Iterator<Item = usize> + '_ {
         let count = self.origins.len();
-        let far = move |other: &usize| other.abs_diff(k) > 1;
-        let any = (0..count).any(|other| far(&other));
-        (0..count).filter(move |other| !any || far(other))
+        let is_far = move |other: &usize| other.abs_diff(origin) > 1;
+        let has_far = (0..count).any(|other| is_far(&other));
+        (0..count).filter(move |other| !has_far || is_far(other))
     }
 }
 
@@ -70,6 +74,12 @@ pub(crate) struct Evaluation {
     pub(crate) errors: Vec<f64>,
     /// The same errors on the modelling scale, where a few large values cannot dominate.
     pub(crate) scaled_errors: Vec<f64>,
+}
+
+impl Evaluation {
+    pub(crate) fn mean_error(&self) -> f64 {
+        mean(&self.errors)
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -116,39 +126,45 @@ impl<'a> Validation<'a> {
         let scaled = ScaledSeries::new(series, Scale::for_values(series.values()));
         let plan = ValidationPlan::new(series.len(), horizon, series.grid().seasons());
         let mut observed = vec![true; series.len()];
-        series.filled().iter().for_each(|at| observed[*at] = false);
+        for at in series.filled() {
+            observed[*at] = false;
+        }
         Self { scaled, plan, observed }
     }
 
     /// Fits a method at the earliest origin and forecasts from every origin.
     pub(crate) fn evaluate(&self, kind: Kind) -> Option<MethodEvaluation> {
         let fit = kind.fit(&self.scaled.past().until(self.plan.fitted))?;
-        let from = |origin: &usize| self.scaled.forecast(&fit, *origin, self.plan.horizon);
-        let forecasts = self.plan.origins.iter().map(from).collect();
+        let forecast_from = |origin: &usize| self.scaled.forecast(&fit, *origin, self.plan.horizon);
+        let forecasts = self.plan.origins.iter().map(forecast_from).collect();
         Some(MethodEvaluation { kind, evaluation: self.score(forecasts) })
     }
 
     pub(crate) fn score(&self, forecasts: Vec<Vec<f64>>) -> Evaluation {
-        let scale = self.scaled.scale;
-        let (mut errors, mut scaled_errors) = (Vec::new(), Vec::new());
+        let mut errors = Vec::new();
+        let mut scaled_errors = Vec::new();
         for (origin, forecast) in self.plan.origins.iter().zip(&forecasts) {
-            let pairs: Vec<(f64, f64)> =
-                self.observed(*origin).map(|(step, y)| (y, forecast[step])).collect();
-            let error = |change: fn(Scale, f64) -> f64| {
-                let abs_error = |(y, f): &(f64, f64)| (change(scale, *y) - change(scale, *f)).abs();
-                mean(&pairs.iter().map(abs_error).collect::<Vec<f64>>())
-            };
-            errors.push(error(|_, value| value));
-            scaled_errors.push(error(Scale::apply));
+            errors.push(self.mean_absolute_error(*origin, forecast, Scale::Identity));
+            scaled_errors.push(self.mean_absolute_error(*origin, forecast, self.scaled.scale));
         }
         Evaluation { forecasts, errors, scaled_errors }
+    }
+
+    fn mean_absolute_error(&self, origin: usize, forecast: &[f64], scale: Scale) -> f64 {
+        let errors: Vec<f64> = self
+            .observed(origin)
+            .map(|(step, actual)| (scale.apply(actual) - scale.apply(forecast[step])).abs())
+            .collect();
+        mean(&errors)
     }
 
     /// Returns the observed `(step, value)` pairs after `origin`.
     pub(crate) fn observed(&self, origin: usize) -> impl Iterator<Item = (usize, f64)> + '_ {
         let values = self.scaled.series.values();
         let steps = 0..self.plan.horizon;
-        steps.filter(move |h| self.observed[origin + h]).map(move |h| (h, values[origin + h]))
+        steps
+            .filter(move |step| self.observed[origin + step])
+            .map(move |step| (step, values[origin + step]))
     }
 }
 

@@ -22,7 +22,7 @@ impl Threshold {
         match self {
             Self::Value(value) => vec![value; steps],
             Self::TimesUsual(times) => {
-                typical_values(series, steps).iter().map(|u| times * u).collect()
+                typical_values(series, steps).iter().map(|usual| times * usual).collect()
             }
         }
     }
@@ -85,22 +85,24 @@ pub fn typical_values(series: &Series, steps: usize) -> Vec<f64> {
     for (at, value) in recent.values().iter().enumerate() {
         hours[(recent.phase() + at) % seasons.short].push(*value);
     }
-    let all = mean(recent.values());
+
+    let overall_mean = mean(recent.values());
     let typical = |values: Vec<f64>| {
-        let own = mean(&values);
-        let middle = median(values);
-        if middle > 0.0 || all <= 0.0 {
-            middle
-        } else if own > 0.0 {
-            own
+        let own_mean = mean(&values);
+        let own_median = median(values);
+        if own_median > 0.0 || overall_mean <= 0.0 {
+            own_median
+        } else if own_mean > 0.0 {
+            own_mean
         } else {
-            all
+            overall_mean
         }
     };
     let usual: Vec<f64> = hours.into_iter().map(typical).collect();
     (0..steps).map(|step| usual[(recent.phase() + recent.len() + step) % seasons.short]).collect()
 }
 
+/// Returns for each step of the forecast whether it is critical.
 pub fn steps(forecast: &Forecast, series: &Series, rule: &WindowRule) -> Vec<bool> {
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
     exceedances(&forecast.band(rule.level).high, &thresholds)
@@ -127,21 +129,25 @@ pub fn critical(forecast: &Forecast, series: &Series, rule: &WindowRule) -> Vec<
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
     let high = forecast.band(rule.level).high;
     let windows = merge_runs(&exceedances(&high, &thresholds), rule.gap);
-    let to_window = |ends| window(forecast, &thresholds, rule.level, ends);
-    windows.into_iter().map(to_window).collect()
+    windows
+        .into_iter()
+        .map(|(first, last)| window(forecast, &thresholds, rule.level, first, last))
+        .collect()
 }
 
 fn window(
     forecast: &Forecast,
     thresholds: &[f64],
     level: f64,
-    (first, last): (usize, usize),
+    first: usize,
+    last: usize,
 ) -> CriticalWindow {
-    let alone: Vec<f64> =
+    let chances: Vec<f64> =
         (first..=last).map(|step| forecast.probability_above(step, thresholds[step])).collect();
     // Ties go to the earliest step.
-    let later = |peak, step| if alone[step] > alone[peak] { step } else { peak };
-    let peak = first + (0..alone.len()).fold(0, later);
+    let likelier = |peak, step| if chances[step] > chances[peak] { step } else { peak };
+    let peak = first + (0..chances.len()).fold(0, likelier);
+
     let sum = forecast.sum(first..last + 1, level);
     CriticalWindow {
         start: forecast.time(first),

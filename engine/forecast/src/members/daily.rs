@@ -28,8 +28,13 @@ pub(crate) struct Daily {
 }
 
 impl Daily {
-    fn differences(z: &[f64], season: usize, spread: f64) -> Vec<f64> {
-        z.iter().skip(season).zip(z).map(|(now, before)| (now - before) / spread).collect()
+    fn differences(values: &[f64], season: usize, spread: f64) -> Vec<f64> {
+        values
+            .iter()
+            .skip(season)
+            .zip(values)
+            .map(|(now, before)| (now - before) / spread)
+            .collect()
     }
 }
 
@@ -46,28 +51,31 @@ impl Member for Daily {
         if spread <= 0.0 {
             return None;
         }
-        let x = Self::differences(past.z, short, spread);
+
+        let differences = Self::differences(past.z, short, spread);
         let days = [short - 1, short, short + 1, 2 * short, 3 * short, 4 * short, 5 * short];
         let candidates = (1..=RECENT_LAGS).chain(days).chain([long - short, long]);
-        let lags = lags(candidates, x.len());
-        let design = DesignMatrix::autoregression(&x, &lags)?;
+        let lags = lags(candidates, differences.len());
+
+        let design = DesignMatrix::autoregression(&differences, &lags)?;
         let priors = vec![Prior { strength: RIDGE, mean: 0.0 }; lags.len()];
         let coefficients = design.solve_robustly(&priors, ROUNDS)?;
-        let max_abs = x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
+        let max_abs = differences.iter().map(|difference| difference.abs()).fold(0.0, f64::max);
         Some(Self { season: short, spread, lags, coefficients, max_abs })
     }
 
     fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let longest = self.lags.last().copied().unwrap_or(0);
         let recent = past.last(longest + self.season);
-        let mut z = recent.to_vec();
-        let mut x = Self::differences(recent, self.season, self.spread);
+        let mut values = recent.to_vec();
+        let mut differences = Self::differences(recent, self.season, self.spread);
+
         for _ in 0..horizon {
-            let next = predict_next(&x, &self.lags, &self.coefficients);
+            let next = predict_next(&differences, &self.lags, &self.coefficients);
             let next = next.clamp(-self.max_abs, self.max_abs);
-            x.push(next);
-            z.push(z[z.len() - self.season] + self.spread * next);
+            differences.push(next);
+            values.push(values[values.len() - self.season] + self.spread * next);
         }
-        z.split_off(recent.len())
+        values.split_off(recent.len())
     }
 }

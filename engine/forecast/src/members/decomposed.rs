@@ -27,18 +27,19 @@ pub(crate) struct Decomposed {
 
 /// Returns the index of the first average and the centred moving average over `season` steps. For
 /// an even `season`, both ends get half weight.
-pub(crate) fn moving_average(z: &[f64], season: usize) -> (usize, Vec<f64>) {
+pub(crate) fn moving_average(values: &[f64], season: usize) -> (usize, Vec<f64>) {
     let half = season / 2;
     let even = season.is_multiple_of(2);
     let width = if even { season + 1 } else { season };
-    if z.len() < width {
+    if values.len() < width {
         return (half, Vec::new());
     }
+
     // Each window is summed from scratch, so rounding errors do not accumulate.
-    let averages = z.windows(width).map(|w| {
-        let all: f64 = w.iter().sum();
-        let ends = if even { (w[0] + w[width - 1]) / 2.0 } else { 0.0 };
-        (all - ends) / season as f64
+    let averages = values.windows(width).map(|window| {
+        let sum: f64 = window.iter().sum();
+        let ends = if even { (window[0] + window[width - 1]) / 2.0 } else { 0.0 };
+        (sum - ends) / season as f64
     });
     (half, averages.collect())
 }
@@ -53,9 +54,12 @@ impl Decomposed {
         for (i, average) in averages.iter().enumerate() {
             steps[past.long(first + i)].push(past.z[first + i] - average);
         }
+
         let mut shape: Vec<f64> = steps.into_iter().map(median).collect();
         let centre = mean(&shape);
-        shape.iter_mut().for_each(|s| *s -= centre);
+        for deviation in &mut shape {
+            *deviation -= centre;
+        }
         shape
     }
 
@@ -77,30 +81,36 @@ impl Member for Decomposed {
     fn fit(past: &Observations<'_>) -> Option<Self> {
         let Seasons { short, long } = past.seasons;
         let shape = Self::shape(past);
-        let (x, _) = Self::remainder(&shape, past, 0);
-        let variance = x.iter().map(|x| x * x).sum::<f64>() / x.len() as f64;
+        let (remainder, _) = Self::remainder(&shape, past, 0);
+        let squares: f64 = remainder.iter().map(|value| value * value).sum();
+        let variance = squares / remainder.len() as f64;
         if variance <= 0.0 {
             return None;
         }
-        let lags = lags([1, 2, short, short + 1, 2 * short, long], x.len());
-        let design = DesignMatrix::autoregression(&x, &lags)?;
+
+        let lags = lags([1, 2, short, short + 1, 2 * short, long], remainder.len());
+        let design = DesignMatrix::autoregression(&remainder, &lags)?;
         let priors = vec![Prior { strength: RIDGE * variance, mean: 0.0 }; lags.len()];
         let coefficients = design.solve(&priors, &[])?;
-        let max_abs = MAX_REMAINDER_RATIO * x.iter().fold(0.0, |m: f64, x| m.max(x.abs()));
+        let largest = remainder.iter().map(|value| value.abs()).fold(0.0, f64::max);
+        let max_abs = MAX_REMAINDER_RATIO * largest;
         Some(Self { shape, lags, coefficients, max_abs })
     }
 
     fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let longest = self.lags.last().copied().unwrap_or(0);
         let from = past.z.len().saturating_sub(longest);
-        let (mut x, level) = Self::remainder(&self.shape, past, from);
-        let known = x.len();
+        let (mut remainder, level) = Self::remainder(&self.shape, past, from);
+        let known = remainder.len();
         for _ in 0..horizon {
-            let next = predict_next(&x, &self.lags, &self.coefficients);
-            x.push(next.clamp(-self.max_abs, self.max_abs));
+            let next = predict_next(&remainder, &self.lags, &self.coefficients);
+            remainder.push(next.clamp(-self.max_abs, self.max_abs));
         }
-        let added =
-            |(step, x): (usize, &f64)| level + self.shape[past.long(past.z.len() + step)] + x;
-        x[known..].iter().enumerate().map(added).collect()
+
+        remainder[known..]
+            .iter()
+            .enumerate()
+            .map(|(step, value)| level + self.shape[past.long(past.z.len() + step)] + value)
+            .collect()
     }
 }

@@ -44,29 +44,30 @@ impl Lagged {
 
     fn harmonics(past: &Observations<'_>, at: usize) -> impl Iterator<Item = f64> {
         let turn = TAU * past.long(at) as f64 / past.seasons.long as f64;
-        (1..=HARMONICS).flat_map(move |k| {
-            let angle = turn * k as f64;
+        (1..=HARMONICS).flat_map(move |harmonic| {
+            let angle = turn * harmonic as f64;
             [angle.sin(), angle.cos()]
         })
     }
 }
 
+/// Returns the coefficient towards which `lag`, one of `all` lags, is shrunk.
 fn prior(lag: usize, seasons: Seasons, all: &[usize]) -> f64 {
     let Seasons { short, long } = seasons;
     if !all.contains(&long) {
         // The series is too short for the long season, so use the previous day instead.
         return match lag {
             1 => 0.6,
-            l if l == short => 0.7,
-            l if l == short + 1 => -0.4,
+            _ if lag == short => 0.7,
+            _ if lag == short + 1 => -0.4,
             _ => 0.0,
         };
     }
     match lag {
-        l if l == long => 0.75,
-        l if l == long + 1 => -0.45,
-        l if l == short => 0.25,
-        l if l == short + 1 => -0.15,
+        _ if lag == long => 0.75,
+        _ if lag == long + 1 => -0.45,
+        _ if lag == short => 0.25,
+        _ if lag == short + 1 => -0.15,
         1 => 0.6,
         _ => 0.0,
     }
@@ -81,51 +82,64 @@ impl Member for Lagged {
 
     fn fit(past: &Observations<'_>) -> Option<Self> {
         let Seasons { short, long } = past.seasons;
-        let (centre, spread) = (median(past.z.iter().copied()), std_dev(past.z));
+        let centre = median(past.z.iter().copied());
+        let spread = std_dev(past.z);
         if spread <= 0.0 {
             return None;
         }
-        let x: Vec<f64> = past.z.iter().map(|z| (z - centre) / spread).collect();
+        let standardized: Vec<f64> = past.z.iter().map(|z| (z - centre) / spread).collect();
+
         let candidates = [1, 2, 3, short - 1, short, short + 1, 2 * short, 3 * short];
         let candidates = candidates.into_iter().chain([long - short, long - 1, long, long + 1]);
-        let lags = lags(candidates, x.len());
+        let lags = lags(candidates, standardized.len());
         let longest = *lags.last()?;
+
         let hours = short.min(HOURS);
         let columns = lags.len() + 2 * HARMONICS + 1 + hours;
-        let mut design = DesignMatrix::new(columns, x.len() - longest);
-        for at in longest..x.len() {
+        let mut design = DesignMatrix::new(columns, standardized.len() - longest);
+        for at in longest..standardized.len() {
             let hour = Self::hour(past, hours, at);
-            let before = lags.iter().map(|lag| x[at - lag]);
-            let indicators = (0..hours).map(|h| f64::from(u8::from(h == hour)));
-            let row = before.chain(Self::harmonics(past, at)).chain([1.0]).chain(indicators);
-            design.push(row, x[at]);
+            let lagged = lags.iter().map(|lag| standardized[at - lag]);
+            let indicators = (0..hours).map(|column| f64::from(u8::from(column == hour)));
+            let row = lagged.chain(Self::harmonics(past, at)).chain([1.0]).chain(indicators);
+            design.push(row, standardized[at]);
         }
+
         let mut priors = vec![Prior { strength: RIDGE, mean: 0.0 }; columns];
         for (column, lag) in priors.iter_mut().zip(&lags) {
             column.mean = prior(*lag, past.seasons, &lags);
         }
         priors[lags.len() + 2 * HARMONICS].strength = RIDGE_INTERCEPT;
+
         let coefficients = design.solve(&priors, &[])?;
-        let (low, high) = range(&x);
+        let (low, high) = range(&standardized);
         Some(Self { centre, spread, lags, hours, coefficients, low, high })
     }
 
     fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
         let longest = self.lags.last().copied().unwrap_or(0);
         let recent = past.last(longest);
-        let mut x: Vec<f64> = recent.iter().map(|z| (z - self.centre) / self.spread).collect();
-        x.reserve(horizon);
+        let mut standardized: Vec<f64> =
+            recent.iter().map(|z| (z - self.centre) / self.spread).collect();
+        standardized.reserve(horizon);
+
         let (lag_weights, rest) = self.coefficients.split_at(self.lags.len());
         let (harmonic_weights, rest) = rest.split_at(2 * HARMONICS);
+        let intercept = rest[0];
+        let hour_weights = &rest[1..];
+
         for step in 0..horizon {
             let at = past.z.len() + step;
             let hour = Self::hour(past, self.hours, at);
-            let waves: f64 =
-                Self::harmonics(past, at).zip(harmonic_weights).map(|(w, c)| w * c).sum();
-            let before = predict_next(&x, &self.lags, lag_weights);
-            let next = before + waves + rest[0] + rest[1 + hour];
-            x.push(next.clamp(self.low, self.high));
+            let waves: f64 = Self::harmonics(past, at)
+                .zip(harmonic_weights)
+                .map(|(wave, weight)| wave * weight)
+                .sum();
+            let lagged = predict_next(&standardized, &self.lags, lag_weights);
+            let next = lagged + waves + intercept + hour_weights[hour];
+            standardized.push(next.clamp(self.low, self.high));
         }
-        x[recent.len()..].iter().map(|x| self.centre + self.spread * x).collect()
+
+        standardized[recent.len()..].iter().map(|value| self.centre + self.spread * value).collect()
     }
 }

@@ -33,6 +33,7 @@ pub(crate) struct Profile {
 }
 
 impl Profile {
+    /// Returns the recent level without the profile, in which newer values weigh more.
     fn level(&self, past: &Observations<'_>) -> f64 {
         let short = past.seasons.short;
         let recent = past.last(WEEKS * past.seasons.long);
@@ -43,6 +44,18 @@ impl Profile {
         });
         mean(&weighted_quantiles(weighted.collect(), &QUANTILES))
     }
+}
+
+/// Returns the mean squared standard error of the hours' `medians`, each over `days` values.
+fn estimation_variance(hours: &[Vec<f64>], medians: &[f64], days: usize) -> f64 {
+    let root = (days as f64).sqrt();
+    let variances: Vec<f64> = hours
+        .iter()
+        .zip(medians)
+        .map(|(hour, median)| MEDIAN_ERROR * MAD_TO_SD * absolute_deviation(hour, *median) / root)
+        .map(|error| error * error)
+        .collect();
+    mean(&variances)
 }
 
 impl Member for Profile {
@@ -57,6 +70,8 @@ impl Member for Profile {
         let recent = past.last(WEEKS * past.seasons.long);
         let days = recent.len() / short;
         let from = past.z.len() - days * short;
+
+        // Each hour's deviations from the median of their day.
         let mut hours = vec![Vec::with_capacity(days); short];
         for (day, values) in past.z[from..].chunks_exact(short).enumerate() {
             let level = median(values.iter().copied());
@@ -64,18 +79,18 @@ impl Member for Profile {
                 hours[past.short(from + day * short + i)].push(z - level);
             }
         }
-        let raw: Vec<f64> = hours.iter().map(|h| median(h.iter().copied())).collect();
-        let centre = median(raw.iter().copied());
-        let mut shape: Vec<f64> = raw.iter().map(|r| r - centre).collect();
-        let root = (days as f64).sqrt();
-        let error = |(hour, raw): (&Vec<f64>, &f64)| {
-            let error = MEDIAN_ERROR * MAD_TO_SD * absolute_deviation(hour, *raw) / root;
-            error * error
-        };
-        let noise = mean(&hours.iter().zip(&raw).map(error).collect::<Vec<f64>>());
-        let signal = mean(&shape.iter().map(|s| s * s).collect::<Vec<f64>>());
+
+        let medians: Vec<f64> = hours.iter().map(|hour| median(hour.iter().copied())).collect();
+        let centre = median(medians.iter().copied());
+        let mut shape: Vec<f64> = medians.iter().map(|median| median - centre).collect();
+
+        let noise = estimation_variance(&hours, &medians, days);
+        let squares: Vec<f64> = shape.iter().map(|offset| offset * offset).collect();
+        let signal = mean(&squares);
         let retained = if signal > 0.0 { (1.0 - SHRINKAGE * noise / signal).max(0.0) } else { 0.0 };
-        shape.iter_mut().for_each(|s| *s *= retained);
+        for offset in &mut shape {
+            *offset *= retained;
+        }
         Some(Self { shape })
     }
 

@@ -8,9 +8,10 @@
 
 use crate::member::{Member, Observations};
 use crate::series::Seasons;
-use crate::stats::mean;
+use crate::stats::{RunningMean, mean};
 use serde::{Deserialize, Serialize};
 
+// Candidate gains of the level and of the two seasons.
 const LEVEL: [f64; 4] = [0.002, 0.01, 0.04, 0.1];
 const SHORT: [f64; 4] = [0.01, 0.05, 0.15, 0.3];
 const LONG: [f64; 4] = [0.03, 0.1, 0.25, 0.45];
@@ -35,6 +36,13 @@ pub(crate) struct Smoothed {
     sets: [Params; BEST],
 }
 
+/// The shares of an error that go to each state, for `N` parameter sets.
+struct Gains<const N: usize> {
+    level: [f64; N],
+    short: [f64; N],
+    long: [f64; N],
+}
+
 /// The states of `N` parameter sets, laid out so that one pass over the values updates them all.
 struct States<const N: usize> {
     level: [f64; N],
@@ -51,52 +59,74 @@ impl<const N: usize> States<N> {
         let Seasons { short, long } = past.seasons;
         let first = &past.z[..past.z.len().min(2 * long)];
         let centre = mean(first);
-        let mut shorts = vec![(0.0, 0u32); short];
+
+        let mut daily = vec![RunningMean::default(); short];
         for (at, z) in first.iter().enumerate() {
-            let sum = &mut shorts[past.short(at)];
-            *sum = (sum.0 + z - centre, sum.1 + 1);
+            let position = &mut daily[past.short(at)];
+            position.sum = position.sum + z - centre;
+            position.count += 1;
         }
-        let short: Vec<f64> = shorts.into_iter().map(average).collect();
-        let mut longs = vec![(0.0, 0u32); long];
+
+        // The long season gets what the short one does not explain.
+        let mut weekly = vec![RunningMean::default(); long];
         for (at, z) in first.iter().enumerate() {
-            let sum = &mut longs[past.long(at)];
-            *sum = (sum.0 + z - centre - short[past.short(at)], sum.1 + 1);
+            let position = &mut weekly[past.long(at)];
+            position.sum = position.sum + z - centre - daily[past.short(at)].mean();
+            position.count += 1;
         }
+
         Self {
             level: [mean(&past.z[..past.z.len().min(long)]); N],
-            short: short.into_iter().map(|s| [s; N]).collect(),
-            long: longs.into_iter().map(average).map(|s| [s; N]).collect(),
+            short: daily.iter().map(|position| [position.mean(); N]).collect(),
+            long: weekly.iter().map(|position| [position.mean(); N]).collect(),
             error: [0.0; N],
         }
     }
 
     /// Updates the states with the next value and returns the errors of the previous step.
-    fn step(&mut self, z: f64, short: usize, long: usize, gains: &[[f64; N]; 3]) -> [f64; N] {
-        let (daily, weekly) = (&mut self.short[short], &mut self.long[long]);
+    fn step(&mut self, z: f64, short: usize, long: usize, gains: &Gains<N>) -> [f64; N] {
+        let daily = &mut self.short[short];
+        let weekly = &mut self.long[long];
         let before = self.error;
         for i in 0..N {
             let error = z - self.level[i] - daily[i] - weekly[i];
-            self.level[i] += gains[0][i] * error;
-            daily[i] += gains[1][i] * error;
-            weekly[i] += gains[2][i] * error;
+            self.level[i] += gains.level[i] * error;
+            daily[i] += gains.short[i] * error;
+            weekly[i] += gains.long[i] * error;
             self.error[i] = error;
         }
         before
     }
 }
 
-fn average((sum, count): (f64, u32)) -> f64 {
-    sum / f64::from(count.max(1))
+/// Returns every combination of the candidate gains.
+fn grid() -> Gains<SETS> {
+    Gains {
+        level: std::array::from_fn(|set| LEVEL[set / (SHORT.len() * LONG.len())]),
+        short: std::array::from_fn(|set| SHORT[set / LONG.len() % SHORT.len()]),
+        long: std::array::from_fn(|set| LONG[set % LONG.len()]),
+    }
 }
 
-fn grid() -> [[f64; SETS]; 3] {
-    let mut gains = [[0.0; SETS]; 3];
-    for i in 0..SETS {
-        gains[0][i] = LEVEL[i / (SHORT.len() * LONG.len())];
-        gains[1][i] = SHORT[i / LONG.len() % SHORT.len()];
-        gains[2][i] = LONG[i % LONG.len()];
+/// Returns the summed absolute one-step errors, by candidate autocorrelation and set of gains.
+fn losses(past: &Observations<'_>, gains: &Gains<SETS>) -> [[f64; SETS]; CARRY.len()] {
+    let long = past.seasons.long;
+    let burn_in = if past.z.len() < 3 * long { long } else { 2 * long };
+
+    let mut states = States::<SETS>::start(past);
+    let mut losses = [[0.0; SETS]; CARRY.len()];
+    for (at, z) in past.z.iter().enumerate() {
+        let before = states.step(*z, past.short(at), past.long(at), gains);
+        if at < burn_in {
+            continue;
+        }
+        for (carry, losses) in CARRY.iter().zip(&mut losses) {
+            for i in 0..SETS {
+                losses[i] += (states.error[i] - carry * before[i]).abs();
+            }
+        }
     }
-    gains
+    losses
 }
 
 impl Member for Smoothed {
@@ -107,53 +137,48 @@ impl Member for Smoothed {
     }
 
     fn fit(past: &Observations<'_>) -> Option<Self> {
-        let long = past.seasons.long;
-        let burn_in = if past.z.len() < 3 * long { long } else { 2 * long };
         let gains = grid();
-        let mut states = States::<SETS>::start(past);
-        let mut losses = [[0.0; SETS]; CARRY.len()];
-        for (at, z) in past.z.iter().enumerate() {
-            let before = states.step(*z, past.short(at), past.long(at), &gains);
-            if at < burn_in {
-                continue;
-            }
-            for (carry, losses) in CARRY.iter().zip(&mut losses) {
-                for i in 0..SETS {
-                    losses[i] += (states.error[i] - carry * before[i]).abs();
-                }
+        let mut candidates = Vec::with_capacity(SETS * CARRY.len());
+        for (carry, losses) in CARRY.into_iter().zip(losses(past, &gains)) {
+            for (set, loss) in losses.into_iter().enumerate() {
+                let params = Params {
+                    level: gains.level[set],
+                    short: gains.short[set],
+                    long: gains.long[set],
+                    carry,
+                };
+                candidates.push((loss, params));
             }
         }
-        let mut candidates: Vec<(f64, Params)> = Vec::with_capacity(SETS * CARRY.len());
-        for (carry, losses) in CARRY.iter().zip(&losses) {
-            let set = |i: usize| Params {
-                level: gains[0][i],
-                short: gains[1][i],
-                long: gains[2][i],
-                carry: *carry,
-            };
-            candidates.extend((0..SETS).map(|i| (losses[i], set(i))));
-        }
+
         // The sort is stable, so ties resolve deterministically in grid order.
-        candidates.sort_by(|a, b| a.0.total_cmp(&b.0));
+        candidates.sort_by(|(loss, _), (other, _)| loss.total_cmp(other));
         let mut sets = [Params::default(); BEST];
-        sets.iter_mut().zip(&candidates).for_each(|(set, (_, best))| *set = *best);
+        for (set, (_, params)) in sets.iter_mut().zip(candidates) {
+            *set = params;
+        }
         Some(Self { sets })
     }
 
     fn forecast(&self, past: &Observations<'_>, horizon: usize) -> Vec<f64> {
-        let gains =
-            [self.sets.map(|s| s.level), self.sets.map(|s| s.short), self.sets.map(|s| s.long)];
+        let gains = Gains {
+            level: self.sets.map(|set| set.level),
+            short: self.sets.map(|set| set.short),
+            long: self.sets.map(|set| set.long),
+        };
         let mut states = States::<BEST>::start(past);
         for (at, z) in past.z.iter().enumerate() {
             states.step(*z, past.short(at), past.long(at), &gains);
         }
+
         let mut carried = states.error;
         let level = mean(&states.level);
         let mut forecast = Vec::with_capacity(horizon);
         for at in past.z.len()..past.z.len() + horizon {
-            carried.iter_mut().zip(&self.sets).for_each(|(c, set)| *c *= set.carry);
-            let (short, long) = (past.short(at), past.long(at));
-            let season = mean(&states.short[short]) + mean(&states.long[long]);
+            for (error, set) in carried.iter_mut().zip(&self.sets) {
+                *error *= set.carry;
+            }
+            let season = mean(&states.short[past.short(at)]) + mean(&states.long[past.long(at)]);
             forecast.push(level + season + mean(&carried));
         }
         forecast

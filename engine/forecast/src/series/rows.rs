@@ -68,6 +68,14 @@ pub struct RowStats {
     pub not_a_number: usize,
 }
 
+/// A row that the policy has accepted.
+struct Sample {
+    step: i64,
+    value: f64,
+    /// Zero-based index in input order.
+    row: usize,
+}
+
 impl Series {
     /// Builds a series from rows in any order. Each row belongs to the step that contains its time.
     ///
@@ -82,35 +90,41 @@ impl Series {
         if rows.len() > MAX_ROWS {
             return Err(Error::TooMany { unit: "rows", found: rows.len(), max: MAX_ROWS });
         }
+
         let mut stats = RowStats::default();
-        let mut accepted: Vec<(i64, f64, usize)> = Vec::with_capacity(rows.len());
+        let mut samples = Vec::with_capacity(rows.len());
         let mut unobserved = BTreeSet::new();
         for (row, (time, value)) in rows.iter().enumerate() {
             let step = grid.step_of(*time);
             match accept(row, *value, policy, &mut stats)? {
-                Some(value) => accepted.push((step, value, row)),
-                None => _ = unobserved.insert(step),
+                Some(value) => samples.push(Sample { step, value, row }),
+                None => {
+                    unobserved.insert(step);
+                }
             }
         }
         // Sort by value within a step, so that the floating-point sum is independent of row order.
-        accepted
-            .sort_unstable_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2)));
-        let (Some(first), Some(last)) = (accepted.first(), accepted.last()) else {
-            return Err(Error::Empty);
-        };
-        let (first, steps) = (first.0, last.0.abs_diff(first.0).saturating_add(1));
+        samples.sort_unstable_by(|a, b| {
+            a.step.cmp(&b.step).then(a.value.total_cmp(&b.value)).then(a.row.cmp(&b.row))
+        });
+
+        let first = samples.first().ok_or(Error::Empty)?.step;
+        let last = samples.last().ok_or(Error::Empty)?.step;
+        let steps = last.abs_diff(first).saturating_add(1);
         if steps > MAX_STEPS as u64 {
             let found = usize::try_from(steps).unwrap_or(usize::MAX);
             return Err(Error::TooMany { unit: "steps", found, max: MAX_STEPS });
         }
+
         let mut values = vec![None; steps as usize];
-        for group in accepted.chunk_by(|a, b| a.0 == b.0) {
+        for group in samples.chunk_by(|a, b| a.step == b.step) {
             stats.duplicates += group.len() - 1;
             let value = join(group, policy.duplicates)?;
-            check(group[0].2, value)?;
-            values[group[0].0.abs_diff(first) as usize] = Some(value);
+            check(group[0].row, value)?;
+            values[group[0].step.abs_diff(first) as usize] = Some(value);
         }
-        stats.gaps = values.iter().filter(|v| v.is_none()).count();
+
+        stats.gaps = values.iter().filter(|value| value.is_none()).count();
         if policy.gaps == GapPolicy::Zero {
             for (step, value) in (first..).zip(&mut values) {
                 if !unobserved.contains(&step) {
@@ -149,17 +163,17 @@ fn accept(
 }
 
 /// Merges the rows of one step, which must be sorted by value.
-fn join(group: &[(i64, f64, usize)], duplicates: DuplicatePolicy) -> Result<f64, Error> {
-    let sum: f64 = group.iter().map(|r| r.1).sum();
+fn join(group: &[Sample], duplicates: DuplicatePolicy) -> Result<f64, Error> {
+    let sum: f64 = group.iter().map(|sample| sample.value).sum();
     match duplicates {
         DuplicatePolicy::Sum => Ok(sum),
         DuplicatePolicy::Mean => Ok(sum / group.len() as f64),
-        DuplicatePolicy::Largest => Ok(group[group.len() - 1].1),
+        DuplicatePolicy::Largest => Ok(group[group.len() - 1].value),
         DuplicatePolicy::Refuse if group.len() == 1 => Ok(sum),
         DuplicatePolicy::Refuse => {
-            let later = group.iter().max_by_key(|r| r.2).unwrap_or(&group[0]);
+            let later = group.iter().max_by_key(|sample| sample.row).unwrap_or(&group[0]);
             let problem = "is a second value for the same time step";
-            Err(Error::Row { row: later.2, value: later.1, problem })
+            Err(Error::Row { row: later.row, value: later.value, problem })
         }
     }
 }
@@ -167,20 +181,19 @@ fn join(group: &[(i64, f64, usize)], duplicates: DuplicatePolicy) -> Result<f64,
 /// Imputes missing values. Returns all values and the indices of the imputed ones.
 fn impute(values: &[Option<f64>], season: usize) -> (Vec<f64>, Vec<usize>) {
     let nearest = nearest(values);
-    let mut filled = Vec::new();
-    let all = values.iter().enumerate().map(|(at, value)| {
-        value.unwrap_or_else(|| {
-            filled.push(at);
-            let before = at.checked_sub(season).and_then(|b| values[b]);
-            let after = values.get(at + season).copied().flatten();
-            match (before, after) {
-                (Some(a), Some(b)) => mean(&[a, b]),
-                (Some(one), None) | (None, Some(one)) => one,
-                (None, None) => nearest[at],
-            }
-        })
-    });
-    (all.collect(), filled)
+    let estimate = |at: usize| {
+        let season_before = at.checked_sub(season).and_then(|earlier| values[earlier]);
+        let season_after = values.get(at + season).copied().flatten();
+        match (season_before, season_after) {
+            (Some(before), Some(after)) => mean(&[before, after]),
+            (Some(only), None) | (None, Some(only)) => only,
+            (None, None) => nearest[at],
+        }
+    };
+
+    let complete = (0..values.len()).map(|at| values[at].unwrap_or_else(|| estimate(at))).collect();
+    let filled = (0..values.len()).filter(|at| values[*at].is_none()).collect();
+    (complete, filled)
 }
 
 /// Returns, for each index, the mean of the nearest observed values on both sides.
@@ -191,10 +204,13 @@ fn nearest(values: &[Option<f64>]) -> Vec<f64> {
         seen = value.or(seen);
         after[at] = seen;
     }
-    let mut seen = None;
-    let both = values.iter().zip(after).map(|(value, after)| {
-        seen = value.or(seen);
-        mean(&[seen.or(after).unwrap_or(0.0), after.or(seen).unwrap_or(0.0)])
-    });
-    both.collect()
+
+    let mut before = None;
+    let mut means = Vec::with_capacity(values.len());
+    for (value, after) in values.iter().zip(after) {
+        before = value.or(before);
+        // At either end of the series, the only neighbour counts twice.
+        means.push(mean(&[before.or(after).unwrap_or(0.0), after.or(before).unwrap_or(0.0)]));
+    }
+    means
 }

@@ -34,8 +34,11 @@ fn bound_blends_signed_absolute_and_normal_quantiles() {
 fn exceedance_includes_pseudo_residual() {
     // The possible values are 8, 10, 12, 14 and 16. Two exceed 12, by 2 and 4.
     let spread = spread(Scale::Identity, (0.0, 100.0), 2.0);
-    assert_eq!(spread.above(0, 10.0, 12.0), (2.5 / 6.0, 6.0 / 5.0));
-    assert_eq!(spread.above(0, 10.0, 1_000.0), (0.5 / 6.0, 0.0));
+    assert_eq!(
+        spread.above(0, 10.0, 12.0),
+        Exceedance { probability: 2.5 / 6.0, excess: 6.0 / 5.0 }
+    );
+    assert_eq!(spread.above(0, 10.0, 1_000.0), Exceedance { probability: 0.5 / 6.0, excess: 0.0 });
 }
 
 #[test]
@@ -49,8 +52,8 @@ fn joint_exceedance_uses_consecutive_residuals() {
     near(spread.any_above(0, &[10.0, 10.0], &[15.0, 99.0]), 1.5 / 6.0);
     near(spread.any_above(0, &[10.0, 10.0], &[13.0, 13.0]), 2.5 / 5.0);
     // A single step gives the single-step probability, as does a range longer than any run.
-    near(spread.any_above(0, &[10.0], &[12.0]), spread.above(0, 10.0, 12.0).0);
-    near(spread.any_above(0, &[10.0; 6], &[12.0; 6]), spread.above(0, 10.0, 12.0).0);
+    near(spread.any_above(0, &[10.0], &[12.0]), spread.above(0, 10.0, 12.0).probability);
+    near(spread.any_above(0, &[10.0; 6], &[12.0; 6]), spread.above(0, 10.0, 12.0).probability);
 }
 
 #[test]
@@ -68,8 +71,8 @@ fn no_residuals_yields_point_mass() {
         paths: Vec::new(),
         ..spread(Scale::Identity, (0.0, 9.0), 1.0)
     };
-    assert_eq!(none.above(0, 5.0, 4.0), (1.0, 1.0));
-    assert_eq!(none.above(0, 5.0, 6.0), (0.0, 0.0));
+    assert_eq!(none.above(0, 5.0, 4.0), Exceedance { probability: 1.0, excess: 1.0 });
+    assert_eq!(none.above(0, 5.0, 6.0), Exceedance { probability: 0.0, excess: 0.0 });
 }
 
 #[test]
@@ -81,7 +84,7 @@ fn bounds_are_clamped_to_range_plus_margin() {
     let (low, high) = spread.interval(0, 20.0, 0.8);
     assert!(low > 0.0 && low < 1.0);
     near(high, 20.4);
-    assert_eq!(spread.above(0, 8.0, 11.0).1, 0.0);
+    assert_eq!(spread.above(0, 8.0, 11.0).excess, 0.0);
 }
 
 #[test]

@@ -38,18 +38,21 @@ fn ratio(part: usize, all: usize) -> Option<f64> {
 
 /// Returns the harmonic mean, or `None` if either input is missing.
 fn harmonic(precision: Option<f64>, recall: Option<f64>) -> Option<f64> {
-    let (p, r) = (precision?, recall?);
-    Some(if p + r > 0.0 { 2.0 * p * r / (p + r) } else { 0.0 })
+    let precision = precision?;
+    let recall = recall?;
+    let sum = precision + recall;
+    Some(if sum > 0.0 { 2.0 * precision * recall / sum } else { 0.0 })
 }
 
 impl WindowTally {
     /// Counts one origin. An outcome is `None` if its step was not observed.
     pub fn from_origin(predicted: &[bool], outcomes: &[Option<bool>], gap: usize) -> Self {
-        let critical: Vec<bool> = outcomes.iter().map(|c| *c == Some(true)).collect();
+        let critical: Vec<bool> = outcomes.iter().map(|outcome| *outcome == Some(true)).collect();
         let observed = |step: &usize| outcomes.get(*step).is_some_and(Option::is_some);
         let any_critical = |first: usize, last: usize| {
             critical.iter().take(last + 1).skip(first).any(|critical| *critical)
         };
+
         let windows = merge_runs(predicted, gap);
         let mut tally = Self::default();
         for (first, last) in windows.iter().copied() {
@@ -59,14 +62,17 @@ impl WindowTally {
                 tally.windows_right += usize::from(right);
             }
         }
+
         for (first, last) in merge_runs(&critical, gap) {
             tally.episodes += 1;
-            let covered = |step: &usize| windows.iter().any(|w| (w.0..=w.1).contains(step));
+            let covered =
+                |step: &usize| windows.iter().any(|&(from, to)| (from..=to).contains(step));
             if let Some(step) = (first..=last).find(covered) {
                 tally.episodes_found += 1;
                 tally.leads.push(step);
             }
         }
+
         for step in (0..predicted.len()).filter(observed) {
             tally.steps_predicted += usize::from(predicted[step]);
             tally.steps_critical += usize::from(critical[step]);
@@ -164,8 +170,9 @@ pub fn last_season(history: &Series, thresholds: &[f64]) -> Vec<bool> {
         let at = (history.len() + step % long).checked_sub(long)?;
         history.values().get(at).copied()
     };
-    let passes = |(step, threshold): (usize, &f64)| before(step).is_some_and(|v| v > *threshold);
-    thresholds.iter().enumerate().map(passes).collect()
+    let exceeded =
+        |(step, threshold): (usize, &f64)| before(step).is_some_and(|value| value > *threshold);
+    thresholds.iter().enumerate().map(exceeded).collect()
 }
 
 #[cfg(test)]
