@@ -84,6 +84,24 @@ pub struct Cycle<'a> {
     pub trials: usize,
 }
 
+/// A class that has enough rows for training.
+struct DueClass<'a> {
+    class: EventClass,
+    /// The rows that are presumed benign, in time order.
+    rows: Vec<&'a SampleRow>,
+    /// The number of rows excluded as suspected attacks.
+    suspected: usize,
+}
+
+/// New models that have yet to pass their trial.
+struct Candidate {
+    models: ClassModels,
+    /// The number of training rows.
+    rows: usize,
+    /// The number of those that came from labels.
+    labelled: usize,
+}
+
 impl Cycle<'_> {
     /// Returns the outcome for each class with enough rows, and a new bundle if any class improved.
     ///
@@ -93,37 +111,48 @@ impl Cycle<'_> {
         &self,
         proceed: &mut dyn FnMut(&str) -> bool,
     ) -> Result<(Vec<ClassOutcome>, Option<Bundle>), Error> {
-        let rows = |class| (class, benign(self.recent, class, self.suspects));
-        let mut due: Vec<_> = self.recent.classes().into_iter().map(rows).collect();
-        due.retain(|(_, (rows, _))| split_by_time(rows).0.len() >= FIRST_BUNDLE_ROWS);
+        let due = self.due_classes();
         let mut classes = self.old.map(|old| old.classes.clone()).unwrap_or_default();
         let mut outcomes = Vec::new();
-        for &(class, (ref rows, suspected)) in &due {
+        for &DueClass { class, ref rows, suspected } in &due {
             let (earlier, later) = split_by_time(rows);
             let recipe = self.tune(class, earlier, proceed).ok_or(Error::Cancelled)?;
             if !proceed(&format!("training on {} events", class.name())) {
                 return Err(Error::Cancelled);
             }
-            let Some((new, rows, labelled)) = self.train(class, earlier, recipe) else { continue };
-            let Some(evidence) = self.trial(class, later, &new) else { continue };
+
+            let Some(candidate) = self.train(class, earlier, recipe) else { continue };
+            let Some(evidence) = self.trial(class, later, &candidate.models) else { continue };
             let ruling = evidence.decision(due.len());
             if ruling == TrialDecision::Better {
-                classes.insert(class, new);
+                classes.insert(class, candidate.models);
             }
-            let outcome = ClassOutcome {
+            outcomes.push(ClassOutcome {
                 class,
-                rows,
-                labelled,
+                rows: candidate.rows,
+                labelled: candidate.labelled,
                 suspected,
                 recipe,
                 evidence,
                 ruling,
                 federation: None,
-            };
-            outcomes.push(outcome);
+            });
         }
+
         let bundle = next_bundle(self.number, self.old, classes, &outcomes)?;
         Ok((outcomes, bundle))
+    }
+
+    fn due_classes(&self) -> Vec<DueClass<'_>> {
+        let mut due = Vec::new();
+        for class in self.recent.classes() {
+            let (rows, suspected) = benign(self.recent, class, self.suspects);
+            let (training, _) = split_by_time(&rows);
+            if training.len() >= FIRST_BUNDLE_ROWS {
+                due.push(DueClass { class, rows, suspected });
+            }
+        }
+        due
     }
 
     /// Compares `new` with the current models on the `later` rows.
@@ -133,8 +162,10 @@ impl Cycle<'_> {
         later: &[&SampleRow],
         new: &ClassModels,
     ) -> Option<TrialEvidence> {
-        let (mut unusual, start) = (self.recent.rows(class, true), later.first()?.time);
+        let start = later.first()?.time;
+        let mut unusual = self.recent.rows(class, true);
         unusual.retain(|row| row.time >= start);
+
         let Self { suspects, labels, budget, number: seed, .. } = *self;
         let trial =
             Trial { class, benign: later, unusual: &unusual, suspects, labels, budget, seed };
@@ -149,47 +180,74 @@ impl Cycle<'_> {
         rows: &[&SampleRow],
         proceed: &mut dyn FnMut(&str) -> bool,
     ) -> Option<SamplingRecipe> {
-        let ((earlier, later), seed) = (split_by_time(rows), self.number);
-        let result = |point| {
-            let drawn =
-                block(class, &SamplingRecipe::from_point(point).draw(earlier, TUNING_ROWS, seed))?;
-            let models = train_class(class, drawn.clone(), None, seed)?;
-            let caught =
-                detects_perturbation(Some(&models), &block(class, later)?, &self.budget, seed);
-            Some(true_fraction(&caught))
-        };
         // If all rows fit, every recipe draws the same sample.
         let trials = if rows.len() > MAX_TRAINING_ROWS { self.trials } else { 0 };
         let stage = format!("tuning the training sample of {} events", class.name());
-        let trial = |point| proceed(&stage).then(|| result(point).unwrap_or_default());
-        maximise(SamplingRecipe::DEFAULT_POINT, trials, seed, trial).map(SamplingRecipe::from_point)
+        let objective = |point| {
+            if !proceed(&stage) {
+                return None;
+            }
+            let recipe = SamplingRecipe::from_point(point);
+            Some(self.rate_recipe(class, rows, recipe).unwrap_or_default())
+        };
+
+        let best = maximise(SamplingRecipe::DEFAULT_POINT, trials, self.number, objective)?;
+        Some(SamplingRecipe::from_point(best))
     }
 
-    /// Trains new models. Also returns the number of training rows and the number of those that
-    /// came from labels.
+    /// Returns the fraction of synthetic anomalies in the later `rows` that models detect after
+    /// training on a small sample of the earlier ones.
+    fn rate_recipe(
+        &self,
+        class: EventClass,
+        rows: &[&SampleRow],
+        recipe: SamplingRecipe,
+    ) -> Option<f64> {
+        let seed = self.number;
+        let (earlier, later) = split_by_time(rows);
+        let sample = block(class, &recipe.draw(earlier, TUNING_ROWS, seed))?;
+        let models = train_class(class, sample, None, seed)?;
+
+        let caught = detects_perturbation(Some(&models), &block(class, later)?, &self.budget, seed);
+        Some(true_fraction(&caught))
+    }
+
+    /// Trains new models on a sample of `rows` and the latest labelled false positives.
     fn train(
         &self,
         class: EventClass,
         rows: &[&SampleRow],
         recipe: SamplingRecipe,
-    ) -> Option<(ClassModels, usize, usize)> {
-        let window = (rows.first()?.time, rows.last()?.time);
+    ) -> Option<Candidate> {
+        let start = rows.first()?.time;
+        let end = rows.last()?.time;
         let mut drawn = recipe.draw(rows, MAX_TRAINING_ROWS, self.number);
-        let false_positives =
-            self.labels.iter().filter(|it| it.classification == Classification::FalsePositive);
-        let mut labelled: Vec<SampleRow> =
-            false_positives.flat_map(|label| examples(label, class)).collect();
+
+        let mut labelled: Vec<SampleRow> = self
+            .labels
+            .iter()
+            .filter(|label| label.classification == Classification::FalsePositive)
+            .flat_map(|label| examples(label, class))
+            .collect();
         // Later examples are reserved for the trial and the next cycle.
-        labelled.retain(|row| row.time <= window.1);
+        labelled.retain(|row| row.time <= end);
         labelled.sort_by_key(|row| std::cmp::Reverse(row.time));
         labelled.truncate(drawn.len() / ROWS_PER_LABELLED);
+
         // Insert at random positions, so that the calibration holdout gets a proportional share.
         let mut rng = Rng::fork(self.number, "labelled");
-        labelled.iter().for_each(|row| drawn.insert(rng.below(drawn.len()), row));
+        for row in &labelled {
+            drawn.insert(rng.below(drawn.len()), row);
+        }
+
         let models = train_class(class, block(class, &drawn)?, None, self.number)?;
         // A daily budget depends on the number of events that the sample represents.
-        let rows = self.recent.estimate_events(class, window.1);
-        Some((ClassModels { rows, window, ..models }, drawn.len(), labelled.len()))
+        let events = self.recent.estimate_events(class, end);
+        Some(Candidate {
+            models: ClassModels { rows: events, window: (start, end), ..models },
+            rows: drawn.len(),
+            labelled: labelled.len(),
+        })
     }
 }
 
@@ -200,7 +258,7 @@ pub(crate) fn next_bundle(
     classes: BTreeMap<EventClass, ClassModels>,
     outcomes: &[ClassOutcome],
 ) -> Result<Option<Bundle>, Error> {
-    if outcomes.iter().all(|it| it.ruling != TrialDecision::Better) {
+    if outcomes.iter().all(|outcome| outcome.ruling != TrialDecision::Better) {
         return Ok(None);
     }
     let version = old.map_or(1, |old| old.version.saturating_add(1));

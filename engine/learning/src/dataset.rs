@@ -39,18 +39,20 @@ impl Suspects {
             Some(Classification::TruePositive) => true,
             None => finding.severity >= Severity::High,
         };
-        let mut until = finding.seen.1.plus_secs(DAY_SECS);
+
+        let (first_seen, last_seen) = finding.seen;
+        let from = first_seen.plus_secs(-DAY_SECS);
+        let mut until = last_seen.plus_secs(DAY_SECS);
         if is_severe {
             until = until.max(finding.closed.unwrap_or(Timestamp::from_micros(i64::MAX)));
         }
-        let from = finding.seen.0.plus_secs(-DAY_SECS);
         self.0.entry(finding.entity).or_default().push((from, until));
     }
 
     /// Returns whether `row` may be part of an attack.
     pub fn contains(&self, row: &SampleRow) -> bool {
-        let all = row.parties.iter().chain([&row.entity]);
-        let mut spans = all.filter_map(|entity| self.0.get(entity)).flatten();
+        let entities = row.parties.iter().chain([&row.entity]);
+        let mut spans = entities.filter_map(|entity| self.0.get(entity)).flatten();
         spans.any(|(from, until)| (*from..=*until).contains(&row.time))
     }
 }
@@ -81,7 +83,8 @@ pub(crate) fn benign<'a>(
 pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<SampleRow> {
     let own = label.examples.iter().filter(|example| example.class == class);
     let rows = own.filter_map(|example| {
-        let (schema, mut inputs) = (schemas::for_class(class), example.replay.clone());
+        let schema = schemas::for_class(class);
+        let mut inputs = example.replay.clone();
         inputs.categories.resize(schema.categories.len(), 0);
         let fits = inputs.numeric.len() == schema.numeric.len();
         fits.then(|| SampleRow::plain(EntityId(0), example.time, inputs))
@@ -103,6 +106,7 @@ impl SamplingRecipe {
     /// The default recipe, as a point in the unit square.
     pub(crate) const DEFAULT_POINT: [f64; 2] = [0.6, 0.5];
 
+    /// Maps a point in the unit square to a recipe with a half-life of 1 to 32 days.
     pub(crate) fn from_point([age, evenness]: [f64; 2]) -> Self {
         Self { half_life: 32f32.powf(age as f32), evenness: evenness as f32 }
     }
@@ -116,33 +120,51 @@ impl SamplingRecipe {
     ) -> Vec<&'a SampleRow> {
         let Some(last) = rows.last() else { return Vec::new() };
         let mut counts: BTreeMap<EntityId, usize> = BTreeMap::new();
-        rows.iter().for_each(|row| *counts.entry(row.entity).or_default() += 1);
-        let mut rng = Rng::fork(seed, "recipe");
-        // The first arrivals of exponential clocks form a weighted sample without replacement.
-        let arrival = |(at, row): (usize, &&SampleRow)| {
-            let halved = last.time.since(row.time) / DAY_SECS / f64::from(self.half_life);
-            let crowd = (counts[&row.entity] as f64).powf(self.evenness.into());
-            (rng.exponential(crowd).log2() + halved, at)
-        };
-        let mut order: Vec<(f64, usize)> = rows.iter().enumerate().map(arrival).collect();
-        order.sort_by(|a, b| a.0.total_cmp(&b.0));
-        let drawn = |entity_cap: usize| {
-            counts.values().map(|count| entity_cap.min(*count)).sum::<usize>().min(limit)
-        };
-        let mut entity_cap = limit;
-        while entity_cap > drawn(entity_cap).div_ceil(ENTITY_CAP_DIVISOR.min(counts.len())) {
-            entity_cap = drawn(entity_cap).div_ceil(ENTITY_CAP_DIVISOR.min(counts.len()));
+        for row in rows {
+            *counts.entry(row.entity).or_default() += 1;
         }
-        counts.clear();
-        let has_room = |at: &usize| {
-            let taken = counts.entry(rows[*at].entity).or_default();
-            *taken += 1;
-            *taken <= entity_cap
-        };
-        let mut indices: Vec<usize> =
-            order.into_iter().map(|(_, at)| at).filter(has_room).take(limit).collect();
+
+        // The first arrivals of exponential clocks form a weighted sample without replacement.
+        let mut rng = Rng::fork(seed, "recipe");
+        let mut arrivals = Vec::with_capacity(rows.len());
+        for (index, row) in rows.iter().enumerate() {
+            let half_lives = last.time.since(row.time) / DAY_SECS / f64::from(self.half_life);
+            let mean_delay = (counts[&row.entity] as f64).powf(self.evenness.into());
+            arrivals.push((rng.exponential(mean_delay).log2() + half_lives, index));
+        }
+        arrivals.sort_by(|(time, _), (other, _)| time.total_cmp(other));
+
+        let cap = entity_cap(&counts, limit);
+        let mut taken: BTreeMap<EntityId, usize> = BTreeMap::new();
+        let mut indices = Vec::new();
+        for (_, index) in arrivals {
+            if indices.len() == limit {
+                break;
+            }
+            let of_entity = taken.entry(rows[index].entity).or_default();
+            if *of_entity < cap {
+                *of_entity += 1;
+                indices.push(index);
+            }
+        }
+
         indices.sort_unstable();
-        indices.into_iter().map(|at| rows[at]).collect()
+        indices.into_iter().map(|index| rows[index]).collect()
+    }
+}
+
+/// Returns the most rows that one entity may have in a sample of up to `limit`. A cap shrinks the
+/// sample, which lowers the permitted share again, so this iterates to a fixed point.
+fn entity_cap(counts: &BTreeMap<EntityId, usize>, limit: usize) -> usize {
+    let divisor = ENTITY_CAP_DIVISOR.min(counts.len());
+    let mut cap = limit;
+    loop {
+        let available: usize = counts.values().map(|count| cap.min(*count)).sum();
+        let share = available.min(limit).div_ceil(divisor);
+        if cap <= share {
+            return cap;
+        }
+        cap = share;
     }
 }
 

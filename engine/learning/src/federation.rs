@@ -74,6 +74,20 @@ pub struct Contribution {
     window: (Timestamp, Timestamp),
 }
 
+impl Contribution {
+    fn events_per_sec(&self) -> f64 {
+        let (start, end) = self.window;
+        self.events as f64 / end.since(start).max(1.0)
+    }
+}
+
+/// The contributions to one class, and the regions that made them, in the same order.
+struct DueClass<'a> {
+    class: EventClass,
+    regions: Vec<&'a Text>,
+    contributions: Vec<Contribution>,
+}
+
 /// Answers a request from the rows of one region, which are the inputs of `cycle`. Returns `None`
 /// if it has nothing to do with the class.
 pub fn respond(cycle: &Cycle<'_>, class: EventClass, request: &Request) -> Option<Response> {
@@ -84,17 +98,19 @@ pub fn respond(cycle: &Cycle<'_>, class: EventClass, request: &Request) -> Optio
     if drawn.len() < MIN_REGION_ROWS {
         return cycle.old?.classes.contains_key(&class).then_some(Response::TooFewRows);
     }
+
     let (training, holdout) = split(&block(class, &drawn)?);
     let candidate = |bytes| Bundle::decode(bytes).ok()?.classes.remove(&class);
     Some(match request {
         Request::Fit => {
-            let window = (earlier.first()?.time, earlier.last()?.time);
+            let start = earlier.first()?.time;
+            let end = earlier.last()?.time;
             Response::Fitted(Contribution {
                 density: Density::fit(&training),
                 rows: drawn.len() as u32,
                 suspected: suspected as u32,
-                events: cycle.recent.estimate_events(class, window.1),
-                window,
+                events: cycle.recent.estimate_events(class, end),
+                window: (start, end),
             })
         }
         Request::Calibrate(bytes) => {
@@ -121,6 +137,7 @@ pub fn train(class: EventClass, regions: &[Block], seed: u64) -> Option<Combined
     let parts: Vec<_> = regions.iter().map(split).collect();
     let densities: Vec<_> = parts.iter().map(|(training, _)| Density::fit(training)).collect();
     let mut combined = combine(class, &regions.first()?.schema, &densities, seed)?;
+
     let fit = |(_, holdout): &(_, Block)| Calibration::fit(&combined.models, holdout, seed);
     let calibrations: Vec<_> = parts.iter().filter_map(fit).collect();
     Calibration::apply_median(&calibrations, &mut combined.models)?;
@@ -149,58 +166,90 @@ impl FederatedCycle<'_> {
             if !proceed("collecting the regions' models") {
                 return Err(Error::Cancelled);
             }
-            let (mut contributions, mut is_in_use) = (Vec::new(), false);
-            for region in self.regions {
-                match (self.call)(region, class, &Request::Fit) {
-                    Some(Response::Fitted(it)) => contributions.push((region, it)),
-                    Some(Response::TooFewRows) => is_in_use = true,
-                    _ => {}
-                }
-            }
-            // Its outcome keeps a first bundle without the class from replacing the nodes' models.
-            due.extend((is_in_use || !contributions.is_empty()).then_some((class, contributions)));
+            due.extend(self.collect(class));
         }
-        let mut classes = self.active.map(|it| it.classes.clone()).unwrap_or_default();
-        let (mut outcomes, tests) = (Vec::new(), due.len());
-        for (class, contributions) in due {
+
+        let mut classes = self.active.map(|bundle| bundle.classes.clone()).unwrap_or_default();
+        let mut outcomes = Vec::new();
+        for due_class in &due {
+            let class = due_class.class;
             if !proceed(&format!("combining the regions' models of {} events", class.name())) {
                 return Err(Error::Cancelled);
             }
-            let (regions, contributions): (Vec<_>, Vec<_>) = contributions.into_iter().unzip();
-            let (mut outlier, mut discarded, mut evidence) = Default::default();
-            if let Some(Combined { mut models, discarded: shares }) =
-                self.combine(class, &contributions)
+            let (outcome, models) = self.train_and_test(due_class, due.len());
+            if let Some(models) = models
+                && outcome.ruling == TrialDecision::Better
             {
-                let most = regions.iter().zip(shares).max_by(|a, b| a.1.total_cmp(&b.1));
-                (outlier, discarded) = most.map(|it| (Text::clone(it.0), it.1)).unwrap_or_default();
-                evidence = self.test(class, &regions, &mut models).unwrap_or_default();
-                if TrialEvidence::decision(&evidence, tests) == TrialDecision::Better {
-                    classes.insert(class, models);
-                }
+                classes.insert(class, models);
             }
-            outcomes.push(ClassOutcome {
-                class,
-                rows: contributions.iter().map(|it| it.rows as usize).sum(),
-                labelled: 0,
-                suspected: contributions.iter().map(|it| it.suspected as usize).sum(),
-                recipe: SamplingRecipe::from_point(SamplingRecipe::DEFAULT_POINT),
-                ruling: TrialEvidence::decision(&evidence, tests),
-                evidence,
-                federation: Some(Participation { regions: regions.len(), outlier, discarded }),
-            });
+            outcomes.push(outcome);
         }
+
         let bundle = next_bundle(self.number, self.active, classes, &outcomes)?;
         Ok((outcomes, bundle))
     }
 
-    fn combine(&self, class: EventClass, all: &[Contribution]) -> Option<Combined> {
-        let densities: Vec<_> = all.iter().map(|it| it.density.clone()).collect();
+    /// Asks every region for its density. Returns `None` if none has to do with the class.
+    fn collect(&self, class: EventClass) -> Option<DueClass<'_>> {
+        let mut due = DueClass { class, regions: Vec::new(), contributions: Vec::new() };
+        let mut is_in_use = false;
+        for region in self.regions {
+            match (self.call)(region, class, &Request::Fit) {
+                Some(Response::Fitted(contribution)) => {
+                    due.regions.push(region);
+                    due.contributions.push(contribution);
+                }
+                Some(Response::TooFewRows) => is_in_use = true,
+                _ => {}
+            }
+        }
+
+        // A class that is in use needs an outcome even without contributions. That keeps a first
+        // bundle without the class from replacing the nodes' models.
+        (is_in_use || !due.contributions.is_empty()).then_some(due)
+    }
+
+    /// Returns the outcome for one of `class_count` classes, and its models if there are any.
+    fn train_and_test(
+        &self,
+        due: &DueClass<'_>,
+        class_count: usize,
+    ) -> (ClassOutcome, Option<ClassModels>) {
+        let mut combined = self.combine(due.class, &due.contributions);
+        let mut participation =
+            Participation { regions: due.regions.len(), outlier: Text::default(), discarded: 0.0 };
+        let mut evidence = TrialEvidence::default();
+        if let Some(Combined { models, discarded }) = &mut combined {
+            let shares = due.regions.iter().zip(discarded);
+            if let Some((region, share)) = shares.max_by(|(_, a), (_, b)| a.total_cmp(b)) {
+                participation.outlier = Text::clone(region);
+                participation.discarded = *share;
+            }
+            evidence = self.test(due.class, &due.regions, models).unwrap_or_default();
+        }
+
+        let outcome = ClassOutcome {
+            class: due.class,
+            rows: due.contributions.iter().map(|region| region.rows as usize).sum(),
+            labelled: 0,
+            suspected: due.contributions.iter().map(|region| region.suspected as usize).sum(),
+            recipe: SamplingRecipe::from_point(SamplingRecipe::DEFAULT_POINT),
+            ruling: evidence.decision(class_count),
+            evidence,
+            federation: Some(participation),
+        };
+        (outcome, combined.map(|combined| combined.models))
+    }
+
+    fn combine(&self, class: EventClass, contributions: &[Contribution]) -> Option<Combined> {
+        let densities: Vec<_> = contributions.iter().map(|region| region.density.clone()).collect();
         let schema = Arc::new(schemas::for_class(class));
         let mut combined = combine(class, &schema, &densities, self.number)?;
+
         // A daily budget turns the event rate into a threshold, so no region may inflate the rate.
-        let rate = |it: &&Contribution| it.events as f64 / it.window.1.since(it.window.0).max(1.0);
-        let typical = median(all.iter(), |a, b| rate(a).total_cmp(&rate(b)))?;
-        combined.models.rows = typical.events.saturating_mul(all.len() as u64);
+        let typical =
+            median(contributions.iter(), |a, b| a.events_per_sec().total_cmp(&b.events_per_sec()))?;
+        combined.models.rows = typical.events.saturating_mul(contributions.len() as u64);
         combined.models.window = typical.window;
         Some(combined)
     }
@@ -216,6 +265,7 @@ impl FederatedCycle<'_> {
         let encode = |models: &ClassModels| {
             Bundle::new(0, self.number, "", [(class, models.clone())].into()).ok()?.encode().ok()
         };
+
         let request = Request::Calibrate(encode(models)?);
         let calibrate = |region: &&Text| match (self.call)(region, class, &request)? {
             Response::Calibrated(calibration) => Some(calibration),
@@ -223,6 +273,7 @@ impl FederatedCycle<'_> {
         };
         let calibrations = regions.iter().map(calibrate).collect::<Option<Vec<_>>>()?;
         Calibration::apply_median(&calibrations, models)?;
+
         let request = Request::Evaluate(encode(models)?);
         let evaluate = |region: &&Text| match (self.call)(region, class, &request)? {
             Response::Evaluated(evidence) => Some(evidence),
@@ -234,15 +285,17 @@ impl FederatedCycle<'_> {
 
 /// Combines the regions' trials so that models are better only if a majority finds them so, and
 /// worse if any region does.
-fn combine_evidence(all: &[TrialEvidence]) -> Option<TrialEvidence> {
-    let caught = |side: usize| median(all.iter().map(|it| it.caught[side]), f32::total_cmp);
-    let alarms = |side: usize| all.iter().map(|it| it.alarms[side]).fold(0, u32::saturating_add);
+fn combine_evidence(trials: &[TrialEvidence]) -> Option<TrialEvidence> {
+    let caught =
+        |side: usize| median(trials.iter().map(|trial| trial.caught[side]), f32::total_cmp);
+    let alarms =
+        |side: usize| trials.iter().map(|trial| trial.alarms[side]).fold(0, u32::saturating_add);
     Some(TrialEvidence {
         caught: [caught(0)?, caught(1)?],
         alarms: [alarms(0), alarms(1)],
-        lost: all.iter().map(|it| it.lost).max()?,
-        better: median(all.iter().map(|it| it.better), f32::total_cmp)?,
-        worse: all.iter().map(|it| it.worse).fold(0.0, f32::max),
+        lost: trials.iter().map(|trial| trial.lost).max()?,
+        better: median(trials.iter().map(|trial| trial.better), f32::total_cmp)?,
+        worse: trials.iter().map(|trial| trial.worse).fold(0.0, f32::max),
         ..TrialEvidence::default()
     })
 }

@@ -38,12 +38,19 @@ impl EProcess {
 
 /// Per-event differences, averaged by entity and hour.
 #[derive(Clone, Debug, Default)]
-pub struct PairedDifferences(BTreeMap<(i64, EntityId), (f64, f64)>);
+pub struct PairedDifferences(BTreeMap<(i64, EntityId), Total>);
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Total {
+    sum: f64,
+    count: f64,
+}
 
 impl PairedDifferences {
     pub fn add(&mut self, entity: EntityId, time: Timestamp, difference: f64) {
-        let (sum, count) = self.0.entry((time.hour(), entity)).or_default();
-        (*sum, *count) = (*sum + difference, *count + 1.0);
+        let total = self.0.entry((time.hour(), entity)).or_default();
+        total.sum += difference;
+        total.count += 1.0;
     }
 
     /// Returns the e-value for the mean being above `value`.
@@ -58,7 +65,9 @@ impl PairedDifferences {
 
     fn wealth(&self, gain: impl Fn(f64) -> f64) -> f64 {
         let mut bet = EProcess::default();
-        self.0.values().for_each(|(sum, count)| bet.add(gain(sum / count)));
+        for total in self.0.values() {
+            bet.add(gain(total.sum / total.count));
+        }
         bet.wealth()
     }
 }

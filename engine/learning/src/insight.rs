@@ -50,70 +50,106 @@ pub struct FeatureInsight {
 
 /// Returns the insights for each class that has models and rows.
 pub fn insights(bundle: &Bundle, recent: &RecentSamples, budget: &Budget) -> Vec<ClassInsight> {
-    let one = |(&class, models): (&EventClass, &ClassModels)| {
-        let rows = recent.rows(class, false);
-        let (earlier, later) = split_by_time(&rows);
-        let earlier: Vec<_> =
-            earlier.iter().copied().step_by(earlier.len().checked_div(later.len())?).collect();
-        let latest = block(class, later)?;
-        let scores: Vec<f32> =
-            score_rows(Some(models), &latest, budget).iter().map(|it| it.score).collect();
-        let mut unusual = PairedDifferences::default();
-        for (row, score) in later.iter().zip(&scores) {
-            unusual.add(row.entity, row.time, f64::from(*score >= UNUSUAL_SCORE));
-        }
-        let blocks = [&block(class, &earlier)?, &latest].map(|rows| encoded(rows, &models.encoder));
-        Some(ClassInsight {
-            class,
-            rows: later.len(),
-            unusual: scores.iter().filter(|s| **s >= UNUSUAL_SCORE).count() as f32
-                / scores.len() as f32,
-            drifted: unusual.above(DRIFT_THRESHOLD)
-                >= E_VALUE_THRESHOLD * bundle.classes.len() as f64,
-            features: features(&blocks, &importance(models, &blocks[1], &scores)),
-        })
-    };
-    bundle.classes.iter().filter_map(one).collect()
+    // Every class is a test of its own, hence the Bonferroni correction.
+    let min_e_value = E_VALUE_THRESHOLD * bundle.classes.len() as f64;
+    bundle
+        .classes
+        .iter()
+        .filter_map(|(&class, models)| class_insight(class, models, recent, budget, min_e_value))
+        .collect()
 }
 
+fn class_insight(
+    class: EventClass,
+    models: &ClassModels,
+    recent: &RecentSamples,
+    budget: &Budget,
+    min_e_value: f64,
+) -> Option<ClassInsight> {
+    let rows = recent.rows(class, false);
+    let (earlier, later) = split_by_time(&rows);
+    // Thin the earlier rows to about as many as the later ones.
+    let stride = earlier.len().checked_div(later.len())?;
+    let earlier: Vec<_> = earlier.iter().copied().step_by(stride).collect();
+
+    let latest = block(class, later)?;
+    let scores: Vec<f32> =
+        score_rows(Some(models), &latest, budget).iter().map(|scored| scored.score).collect();
+    let unusual_rows = scores.iter().filter(|score| **score >= UNUSUAL_SCORE).count();
+    let mut unusual = PairedDifferences::default();
+    for (row, score) in later.iter().zip(&scores) {
+        unusual.add(row.entity, row.time, f64::from(*score >= UNUSUAL_SCORE));
+    }
+
+    let earlier = encoded(&block(class, &earlier)?, &models.encoder);
+    let latest = encoded(&latest, &models.encoder);
+    Some(ClassInsight {
+        class,
+        rows: later.len(),
+        unusual: unusual_rows as f32 / scores.len() as f32,
+        drifted: unusual.above(DRIFT_THRESHOLD) >= min_e_value,
+        features: features(&earlier, &latest, &importance(models, &latest, &scores)),
+    })
+}
+
+/// Returns each column's share of the positive contributions to the highest scores.
 fn importance(models: &ClassModels, rows: &Block, scores: &[f32]) -> Vec<f32> {
     let mut highest: Vec<usize> = (0..rows.len()).collect();
     highest.sort_by(|a, b| scores[*b].total_cmp(&scores[*a]));
+
     let mut shares = vec![0.0; rows.encoded.ncols()];
     for row in highest.into_iter().take(EXPLAINED_ROWS) {
         for (_, model, _) in &models.models {
             let mut raising = model.explain(rows, row).contributions;
-            raising.retain(|(_, by)| *by > 0.0);
-            let sum: f32 = raising.iter().map(|(_, by)| by).sum();
-            raising.into_iter().for_each(|(column, by)| shares[column] += by / sum);
+            raising.retain(|(_, contribution)| *contribution > 0.0);
+            let sum: f32 = raising.iter().map(|(_, contribution)| contribution).sum();
+            for (column, contribution) in raising {
+                shares[column] += contribution / sum;
+            }
         }
     }
+
     let sum = shares.iter().sum::<f32>().max(f32::MIN_POSITIVE);
     shares.into_iter().map(|share| share / sum).collect()
 }
 
-fn features(blocks: &[Block; 2], importance: &[f32]) -> Vec<FeatureInsight> {
-    let [m, n] = blocks.each_ref().map(|it| it.entity.iter().collect::<BTreeSet<_>>().len() as f32);
-    let feature = |(column, &importance): (usize, &f32)| {
-        let distance = ks_distance(blocks.each_ref().map(|it| it.encoded.column(column).to_vec()));
-        let p_value = 2.0 * (-2.0 * distance.powi(2) * m * n / (m + n)).exp();
-        let name = blocks[0].schema.column(column).into();
-        FeatureInsight { name, importance, distance, p_value }
-    };
-    let mut all: Vec<FeatureInsight> = importance.iter().enumerate().map(feature).collect();
-    all.sort_by(|a, b| a.p_value.total_cmp(&b.p_value));
-    let mut min_p_value = 1f32;
-    for (rank, feature) in all.iter_mut().enumerate().rev() {
-        min_p_value =
-            min_p_value.min(feature.p_value * importance.len() as f32 / (rank + 1) as f32);
-        feature.p_value = min_p_value;
+/// Compares each feature between two encoded blocks. Returns the most important first.
+fn features(earlier: &Block, later: &Block, importance: &[f32]) -> Vec<FeatureInsight> {
+    let entities = |block: &Block| block.entity.iter().collect::<BTreeSet<_>>().len() as f32;
+    let earlier_size = entities(earlier);
+    let later_size = entities(later);
+
+    let mut features = Vec::new();
+    for (column, &importance) in importance.iter().enumerate() {
+        let distance =
+            ks_distance([earlier, later].map(|side| side.encoded.column(column).to_vec()));
+        let exponent =
+            -2.0 * distance.powi(2) * earlier_size * later_size / (earlier_size + later_size);
+        let name = earlier.schema.column(column).into();
+        features.push(FeatureInsight { name, importance, distance, p_value: 2.0 * exponent.exp() });
     }
-    all.sort_by(|a, b| b.importance.total_cmp(&a.importance));
-    all
+
+    correct_p_values(&mut features);
+    features.sort_by(|a, b| b.importance.total_cmp(&a.importance));
+    features
 }
 
+/// Applies the Benjamini-Hochberg correction, which sorts the features by p-value.
+fn correct_p_values(features: &mut [FeatureInsight]) {
+    features.sort_by(|a, b| a.p_value.total_cmp(&b.p_value));
+    let tests = features.len() as f32;
+    let mut min_p_value = 1f32;
+    for (rank, feature) in features.iter_mut().enumerate().rev() {
+        min_p_value = min_p_value.min(feature.p_value * tests / (rank + 1) as f32);
+        feature.p_value = min_p_value;
+    }
+}
+
+/// Returns the largest gap between the empirical distribution functions of two samples.
 fn ks_distance(mut sides: [Vec<f32>; 2]) -> f32 {
-    sides.iter_mut().for_each(|side| side.sort_by(f32::total_cmp));
+    for side in &mut sides {
+        side.sort_by(f32::total_cmp);
+    }
     let up_to =
         |side: &[f32], x| side.partition_point(|value| value <= x) as f32 / side.len() as f32;
     let gaps = sides.iter().flatten().map(|x| (up_to(&sides[0], x) - up_to(&sides[1], x)).abs());
@@ -139,20 +175,30 @@ pub fn detection_rate(
     classification: Classification,
     budget: &Budget,
 ) -> DetectionRate {
-    let raises = |label: &Label| {
-        let classes = bundle.classes.iter().filter_map(|(&class, models)| {
-            let rows = examples(label, class);
-            let later: Vec<_> = rows.iter().filter(|row| row.time > models.window.1).collect();
-            later.first()?;
-            let scored = score_rows(Some(models), &block(class, &later)?, budget);
-            Some(scored.iter().any(|it| it.flagged))
-        });
-        classes.max()
-    };
-    let all: Vec<bool> =
-        labels.iter().filter(|it| it.classification == classification).filter_map(raises).collect();
-    let (raised, total) = (all.iter().filter(|is| **is).count(), all.len());
+    let verdicts: Vec<bool> = labels
+        .iter()
+        .filter(|label| label.classification == classification)
+        .filter_map(|label| is_flagged(bundle, label, budget))
+        .collect();
+    let raised = verdicts.iter().filter(|flagged| **flagged).count();
+    let total = verdicts.len();
     DetectionRate { raised, total, interval: Confusion::wilson(raised, total) }
+}
+
+/// Returns whether the models flag one of a label's examples, or `None` if none of them is newer
+/// than the training data.
+fn is_flagged(bundle: &Bundle, label: &Label, budget: &Budget) -> Option<bool> {
+    let by_class = bundle.classes.iter().filter_map(|(&class, models)| {
+        let (_, trained_until) = models.window;
+        let rows = examples(label, class);
+        let later: Vec<_> = rows.iter().filter(|row| row.time > trained_until).collect();
+        if later.is_empty() {
+            return None;
+        }
+        let scored = score_rows(Some(models), &block(class, &later)?, budget);
+        Some(scored.iter().any(|row| row.flagged))
+    });
+    by_class.max()
 }
 
 #[cfg(test)]

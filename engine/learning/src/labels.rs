@@ -47,7 +47,7 @@ pub struct LabelledRows {
 impl LabelledRows {
     /// Returns the indices of the attack rows, or of the benign rows if `attack` is false.
     pub fn indices(&self, attack: bool) -> Vec<usize> {
-        (0..self.labels.len()).filter(|&r| (self.labels[r] > 0) == attack).collect()
+        (0..self.labels.len()).filter(|&row| (self.labels[row] > 0) == attack).collect()
     }
 }
 
@@ -78,10 +78,10 @@ pub struct SupervisedFit {
 
 /// Trains the catalogue's labelled detector on benign rows and attacks.
 pub fn train(benign: &Block, attacks: &Block, seed: u64) -> Option<Arc<dyn Model>> {
-    let entry = CATALOGUE.iter().find(|e| e.kind == DetectorKind::Labelled)?;
+    let entry = CATALOGUE.iter().find(|entry| entry.kind == DetectorKind::Labelled)?;
     let Trainer::Labelled(train) = entry.train else { return None };
     let both = Block::concat(&[benign.clone(), attacks.clone()])?;
-    let attack: Vec<bool> = (0..both.len()).map(|r| r >= benign.len()).collect();
+    let attack: Vec<bool> = (0..both.len()).map(|row| row >= benign.len()).collect();
     train(&both, &attack, &TrainOptions { seed }).ok()
 }
 
@@ -95,11 +95,13 @@ pub fn fit_supervised(input: &SupervisedInput<'_>, seed: u64) -> Option<Supervis
     if input.attacks.len() < MIN_LABELLED_ATTACKS {
         return None;
     }
+
     let model = train(input.training, input.attacks, seed)?;
-    let holdout_tails = scores(&model, input.holdout)?;
-    let calibrator = Calibrator::fit(&holdout_tails).ok()?;
+    let holdout_scores = scores(&model, input.holdout)?;
+    let calibrator = Calibrator::fit(&holdout_scores).ok()?;
     let share = best_weight(input, seed)?.min(max_weight(input.attack_tails));
-    let holdout_tails = holdout_tails.into_iter().map(|s| Some(calibrator.tail(s))).collect();
+    let holdout_tails =
+        holdout_scores.into_iter().map(|score| Some(calibrator.tail(score))).collect();
     Some(SupervisedFit { calibrator, share, holdout_tails })
 }
 
@@ -107,27 +109,29 @@ pub fn fit_supervised(input: &SupervisedInput<'_>, seed: u64) -> Option<Supervis
 /// when benign traffic changes, so labels count only to the extent that the unsupervised detectors
 /// miss attacks.
 fn max_weight(attacks: &[Tails]) -> f32 {
-    let is_missed = |t: &&Tails| t.second_highest().is_none_or(|tail| tail < DETECTED_TAIL);
+    let is_missed = |tails: &&Tails| tails.second_highest().is_none_or(|tail| tail < DETECTED_TAIL);
     attacks.iter().filter(is_missed).count() as f32 / attacks.len() as f32 / FULL_WEIGHT_MISS_RATE
 }
 
 /// Returns the cross-validation schemes, each of which assigns a fold to every attack.
 fn schemes(input: &SupervisedInput<'_>) -> Option<Vec<Vec<usize>>> {
     let entities = &input.attacks.entity;
-    let by_entity = groups(entities.iter().map(|e| e.0));
-    let has_entities = input.training.entity.iter().any(|e| *e != input.training.entity[0]);
-    match by_entity.len() {
+    let by_entity = groups(entities.iter().map(|entity| entity.0));
+    let has_entities =
+        input.training.entity.iter().any(|entity| *entity != input.training.entity[0]);
+    if by_entity.len() == 1 && has_entities {
         // Only one of several entities attacks, so generalization cannot be tested.
-        1 if has_entities => return None,
-        n if n > 1 => {
-            let folds = assign_folds(&by_entity, entities.len());
-            let left = |fold| folds.iter().filter(|p| **p != fold).count();
-            return (0..FOLDS).all(|fold| left(fold) >= MIN_LABELLED_ATTACKS).then(|| vec![folds]);
-        }
-        _ => {}
+        return None;
     }
-    let mut schemes = vec![(0..entities.len()).map(|r| r % FOLDS).collect()];
-    let by_name = groups(input.names.iter().map(|n| u64::from(*n)));
+    if by_entity.len() > 1 {
+        let folds = assign_folds(&by_entity, entities.len());
+        let remaining = |held_out| folds.iter().filter(|fold| **fold != held_out).count();
+        let has_enough = (0..FOLDS).all(|fold| remaining(fold) >= MIN_LABELLED_ATTACKS);
+        return has_enough.then(|| vec![folds]);
+    }
+
+    let mut schemes = vec![(0..entities.len()).map(|row| row % FOLDS).collect()];
+    let by_name = groups(input.names.iter().map(|name| u64::from(*name)));
     if by_name.len() > 1 {
         schemes.push(assign_folds(&by_name, input.names.len()));
     }
@@ -137,16 +141,20 @@ fn schemes(input: &SupervisedInput<'_>) -> Option<Vec<Vec<usize>>> {
 /// Groups row indices by key, largest group first.
 fn groups(keys: impl Iterator<Item = u64>) -> Vec<Vec<usize>> {
     let mut by_key: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
-    keys.enumerate().for_each(|(row, key)| by_key.entry(key).or_default().push(row));
-    let mut all: Vec<Vec<usize>> = by_key.into_values().collect();
-    all.sort_by_key(|g| std::cmp::Reverse(g.len()));
-    all
+    for (row, key) in keys.enumerate() {
+        by_key.entry(key).or_default().push(row);
+    }
+    let mut groups: Vec<Vec<usize>> = by_key.into_values().collect();
+    groups.sort_by_key(|group| std::cmp::Reverse(group.len()));
+    groups
 }
 
 fn assign_folds(groups: &[Vec<usize>], rows: usize) -> Vec<usize> {
     let mut folds = vec![0; rows];
     for (i, group) in groups.iter().enumerate() {
-        group.iter().for_each(|&row| folds[row] = i % FOLDS);
+        for &row in group {
+            folds[row] = i % FOLDS;
+        }
     }
     folds
 }
@@ -154,39 +162,55 @@ fn assign_folds(groups: &[Vec<usize>], rows: usize) -> Vec<usize> {
 /// Returns the weight that detects the most held-out attacks, or `None` if a fold leaves too few to
 /// train on.
 fn best_weight(input: &SupervisedInput<'_>, seed: u64) -> Option<f32> {
-    let mut found = [0.0f64; CANDIDATE_WEIGHTS.len()];
+    let mut qualities = [0.0f64; CANDIDATE_WEIGHTS.len()];
     for folds in schemes(input)? {
-        let used: Vec<usize> = (0..FOLDS).filter(|p| folds.contains(p)).collect();
+        let used: Vec<usize> = (0..FOLDS).filter(|fold| folds.contains(fold)).collect();
         for &fold in &used {
-            let (out, train_rows): (Vec<usize>, Vec<usize>) =
-                (0..folds.len()).partition(|&row| folds[row] == fold);
-            let model = train(input.training, &input.attacks.select(&train_rows), seed)?;
-            let benign_scores = scores(&model, input.holdout)?;
-            let attack_scores = scores(&model, &input.attacks.select(&out))?;
-            let calibrator = Calibrator::fit(&benign_scores).ok()?;
-            let tail = |s: f32| Some(calibrator.tail(s));
-            let tails =
-                input.holdout_tails.iter().chain(out.iter().map(|&r| &input.attack_tails[r]));
-            let labelled = benign_scores.into_iter().chain(attack_scores).map(tail);
-            let rows: Vec<(&Tails, Option<f32>)> = tails.zip(labelled).collect();
-            for (share, found) in CANDIDATE_WEIGHTS.into_iter().zip(&mut found) {
-                *found += quality(&rows, input.holdout_tails.len(), share) / used.len() as f64;
+            let rows = validate_fold(input, &folds, fold, seed)?;
+            for (share, total) in CANDIDATE_WEIGHTS.into_iter().zip(&mut qualities) {
+                *total += quality(&rows, input.holdout_tails.len(), share) / used.len() as f64;
             }
         }
     }
-    let better = |best: usize, at: usize| if found[at] > found[best] { at } else { best };
+
+    let better = |best: usize, at: usize| if qualities[at] > qualities[best] { at } else { best };
     let best = (1..CANDIDATE_WEIGHTS.len()).fold(0, better);
     Some(CANDIDATE_WEIGHTS[best])
 }
 
+/// Trains without the attacks of one fold. Returns the tails of the benign holdout rows and then
+/// of those attacks, each with the tail of the labelled detector.
+fn validate_fold(
+    input: &SupervisedInput<'_>,
+    folds: &[usize],
+    fold: usize,
+    seed: u64,
+) -> Option<Vec<Tails>> {
+    let (held_out, train_rows): (Vec<usize>, Vec<usize>) =
+        (0..folds.len()).partition(|&row| folds[row] == fold);
+    let model = train(input.training, &input.attacks.select(&train_rows), seed)?;
+
+    let benign_scores = scores(&model, input.holdout)?;
+    let attack_scores = scores(&model, &input.attacks.select(&held_out))?;
+    let calibrator = Calibrator::fit(&benign_scores).ok()?;
+
+    let attack_tails = held_out.iter().map(|&row| &input.attack_tails[row]);
+    let rows = input
+        .holdout_tails
+        .iter()
+        .chain(attack_tails)
+        .zip(benign_scores.into_iter().chain(attack_scores))
+        .map(|(tails, score)| Tails { labelled: Some(calibrator.tail(score)), ..tails.clone() });
+    Some(rows.collect())
+}
+
 /// Returns the sum of the AUC and the true positive rate at 1% false positives.
-fn quality(rows: &[(&Tails, Option<f32>)], benign: usize, share: f32) -> f64 {
-    let decisive = |(tails, labelled): &(&Tails, Option<f32>)| {
-        Tails { labelled: *labelled, ..(*tails).clone() }.decision_statistic(share).unwrap_or(0.0)
-    };
-    let scores: Vec<f32> = rows.iter().map(decisive).collect();
+fn quality(rows: &[Tails], benign: usize, share: f32) -> f64 {
+    let scores: Vec<f32> =
+        rows.iter().map(|tails| tails.decision_statistic(share).unwrap_or(0.0)).collect();
     let attack: Vec<bool> = (0..scores.len()).map(|row| row >= benign).collect();
-    RankingMetrics::from_scores(&scores, &attack).map_or(0.0, |s| s.auc + s.hits_at_one_percent)
+    RankingMetrics::from_scores(&scores, &attack)
+        .map_or(0.0, |metrics| metrics.auc + metrics.hits_at_one_percent)
 }
 
 #[cfg(test)]

@@ -23,25 +23,26 @@ const MAX_ROWS: usize = 4_096;
 pub fn perturb(block: &Block, seed: u64) -> Block {
     let step = block.len().div_ceil(MAX_ROWS).max(1);
     let rows: Vec<usize> = (0..block.len()).step_by(step).collect();
-    let mut out = block.select(&rows);
+    let mut perturbed = block.select(&rows);
+
     let mut rng = Rng::fork(seed, "training/disturbed");
-    for row in 0..out.len() {
-        let other = |rng: &mut Rng| rng.chance(SWAP_FRACTION).then(|| rng.below(block.len()));
-        for c in 0..block.raw.ncols() {
-            if let Some(from) = other(&mut rng) {
-                out.raw[(row, c)] = block.raw[(from, c)];
+    for row in 0..perturbed.len() {
+        let draw_donor = |rng: &mut Rng| rng.chance(SWAP_FRACTION).then(|| rng.below(block.len()));
+        for column in 0..block.raw.ncols() {
+            if let Some(donor) = draw_donor(&mut rng) {
+                perturbed.raw[(row, column)] = block.raw[(donor, column)];
             }
         }
-        for c in 0..block.categories.ncols() {
-            if let Some(from) = other(&mut rng) {
-                out.categories[(row, c)] = block.categories[(from, c)];
+        for column in 0..block.categories.ncols() {
+            if let Some(donor) = draw_donor(&mut rng) {
+                perturbed.categories[(row, column)] = block.categories[(donor, column)];
             }
         }
-        if let Some(from) = other(&mut rng) {
-            out.token[row] = block.token[from];
+        if let Some(donor) = draw_donor(&mut rng) {
+            perturbed.token[row] = block.token[donor];
         }
     }
-    out
+    perturbed
 }
 
 /// Returns (2·AUC − 1)² for separating perturbed from benign rows, or 0 if the model fails or is no
@@ -51,9 +52,10 @@ pub fn weight(model: &Arc<dyn Model>, benign: &Block, perturbed: &Block) -> f32 
     let (Some(mut scores), Some(perturbed_scores)) = (scored(benign), scored(perturbed)) else {
         return 0.0;
     };
+
     let attack: Vec<bool> =
         (0..scores.len() + perturbed_scores.len()).map(|i| i >= scores.len()).collect();
     scores.extend(perturbed_scores);
-    let auc = RankingMetrics::from_scores(&scores, &attack).map_or(0.5, |s| s.auc);
+    let auc = RankingMetrics::from_scores(&scores, &attack).map_or(0.5, |metrics| metrics.auc);
     (2.0 * auc - 1.0).max(0.0).powi(2) as f32
 }

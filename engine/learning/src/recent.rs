@@ -57,8 +57,41 @@ pub struct SampleRow {
 impl SampleRow {
     /// Creates a row with no metadata beyond its entity and time.
     pub(crate) fn plain(entity: EntityId, time: Timestamp, inputs: Replay) -> Self {
-        let (name, parties) = (Text::default(), [entity; 2]);
-        Self { entity, name, parties, alarm: false, repeated: false, time, inputs }
+        Self {
+            entity,
+            name: Text::default(),
+            parties: [entity; 2],
+            alarm: false,
+            repeated: false,
+            time,
+            inputs,
+        }
+    }
+
+    /// Copies the row `at` of one of the blocks of `features`.
+    fn scored(
+        features: &FeatureBatch,
+        block: &Block,
+        at: usize,
+        verdict: &Verdict,
+        repeated: bool,
+    ) -> Self {
+        let entity = block.entity[at];
+        let event = &features.batch.events[verdict.event as usize];
+        let account = event.user.clone().map_or(entity, |user| Entity::User(user).id());
+        let name = event.entity().to_string();
+        // Store all columns, including those that an older bundle does not read.
+        let categories = block.categories.row(at).to_vec();
+
+        Self {
+            entity,
+            name: name[..name.floor_char_boundary(MAX_NAME_BYTES)].into(),
+            parties: [event.actor().id(), account],
+            alarm: verdict.flagged,
+            repeated,
+            time: block.time[at],
+            inputs: Replay { categories, ..replay(block, at) },
+        }
     }
 }
 
@@ -88,35 +121,28 @@ impl RecentSamples {
     pub fn observe(&mut self, features: &FeatureBatch, verdicts: &[Verdict], now: Timestamp) {
         for (class, block, indices) in &features.blocks {
             for (at, &index) in indices.iter().enumerate() {
-                let (verdict, time) = (&verdicts[index as usize], block.time[at]);
+                let verdict = &verdicts[index as usize];
+                let time = block.time[at];
                 if !verdict.rules.is_empty() || time.since(now) > DAY_SECS {
                     continue;
                 }
+
                 let entity = block.entity[at];
                 let hash = mix64(verdict.inputs ^ mix64(entity.0 ^ time.micros() as u64));
-                let (alarm, repeated) =
-                    (verdict.flagged, features.repeats[index as usize] >= REPEAT_LIMIT);
-                let row = || {
-                    let event = &features.batch.events[verdict.event as usize];
-                    let account = event.user.clone().map_or(entity, |it| Entity::User(it).id());
-                    let (name, parties) =
-                        (event.entity().to_string(), [event.actor().id(), account]);
-                    // Store all columns, including those that an older bundle does not read.
-                    let categories = block.categories.row(at).to_vec();
-                    let inputs = Replay { categories, ..replay(block, at) };
-                    let name = name[..name.floor_char_boundary(MAX_NAME_BYTES)].into();
-                    SampleRow { entity, name, parties, alarm, repeated, time, inputs }
-                };
+                let repeated = features.repeats[index as usize] >= REPEAT_LIMIT;
+                let row = || SampleRow::scored(features, block, at, verdict, repeated);
+
                 let key =
                     SampleKey { class: *class, unusual: false, day: time.hour().div_euclid(24) };
                 self.put(key, hash, row);
-                if !repeated && (alarm || verdict.score >= UNUSUAL_SCORE) {
+                if !repeated && (verdict.flagged || verdict.score >= UNUSUAL_SCORE) {
                     self.put(SampleKey { unusual: true, ..key }, hash, row);
                 }
             }
         }
     }
 
+    /// Offers a row to a sample, and builds it only if it is taken. A new day evicts the oldest.
     pub(crate) fn put(&mut self, key: SampleKey, hash: u64, row: impl FnOnce() -> SampleRow) {
         let capacity = if key.unusual { UNUSUAL_ROWS } else { DAY_ROWS };
         if let Entry::Vacant(new) = self.samples.entry(key) {
@@ -128,10 +154,12 @@ impl RecentSamples {
                 self.changed.remove(&oldest);
             }
         }
+
         let Some(rows) = self.samples.get_mut(&key) else { return };
         if rows.len() >= capacity && rows.last_key_value().is_some_and(|(last, _)| hash >= *last) {
             return;
         }
+
         let rows = Arc::make_mut(rows);
         rows.insert(hash, Arc::new(row()));
         if rows.len() > capacity {
@@ -209,7 +237,9 @@ impl RecentSamples {
         let (key, schema, rows): (SampleKey, [u8; 32], Vec<(u64, SampleRow)>) =
             codec::decode(FORMAT, bytes)?;
         if schema == schemas::for_class(key.class).hash() {
-            rows.into_iter().for_each(|(hash, row)| self.put(key, hash, || row));
+            for (hash, row) in rows {
+                self.put(key, hash, || row);
+            }
         }
         Ok(())
     }
@@ -227,6 +257,7 @@ pub(crate) fn block(class: EventClass, rows: &[&SampleRow]) -> Option<Block> {
         }
         history
     };
+
     Some(Block {
         raw: Array2::from_shape_vec((rows.len(), schema.numeric.len()), numeric).ok()?,
         categories: Array2::from_shape_vec((rows.len(), schema.categories.len()), kinds).ok()?,

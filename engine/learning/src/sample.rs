@@ -63,7 +63,7 @@ impl TrainingSample {
 
     /// Returns the number of rows seen per class.
     pub fn seen(&self) -> BTreeMap<EventClass, u64> {
-        self.classes.iter().map(|(&c, r)| (c, r.seen)).collect()
+        self.classes.iter().map(|(&class, rows)| (class, rows.seen)).collect()
     }
 
     /// Returns the number of rows seen in the largest class.
@@ -73,7 +73,7 @@ impl TrainingSample {
 
     /// Returns the sample as unencoded blocks.
     pub fn blocks(&self) -> BTreeMap<EventClass, Block> {
-        self.classes.iter().filter_map(|(&c, r)| Some((c, r.block()?))).collect()
+        self.classes.iter().filter_map(|(&class, rows)| Some((class, rows.block()?))).collect()
     }
 }
 
@@ -85,6 +85,7 @@ impl Rows {
         if !is_sampled {
             return;
         }
+
         self.schema.get_or_insert_with(|| Arc::clone(&block.schema));
         self.numeric.extend(block.raw.row(row));
         self.categories.extend(block.categories.row(row));
@@ -92,6 +93,7 @@ impl Rows {
         self.token.push(block.token[row]);
         self.history.push(block.history[row]);
         self.time.push(block.time[row]);
+
         if self.entity.len() >= CLASS_ROWS {
             self.thin(block.raw.ncols(), block.categories.ncols());
             self.stride = stride * 2;
@@ -99,23 +101,23 @@ impl Rows {
     }
 
     fn thin(&mut self, numeric: usize, categories: usize) {
-        let n = self.entity.len();
-        keep_even(&mut self.numeric, n, numeric);
-        keep_even(&mut self.categories, n, categories);
-        keep_even(&mut self.entity, n, 1);
-        keep_even(&mut self.token, n, 1);
-        keep_even(&mut self.history, n, 1);
-        keep_even(&mut self.time, n, 1);
+        let rows = self.entity.len();
+        keep_even(&mut self.numeric, rows, numeric);
+        keep_even(&mut self.categories, rows, categories);
+        keep_even(&mut self.entity, rows, 1);
+        keep_even(&mut self.token, rows, 1);
+        keep_even(&mut self.history, rows, 1);
+        keep_even(&mut self.time, rows, 1);
     }
 
     fn block(&self) -> Option<Block> {
         let schema = Arc::clone(self.schema.as_ref()?);
-        let n = self.entity.len();
+        let rows = self.entity.len();
         let categories = self.categories.clone();
         Some(Block {
-            raw: Array2::from_shape_vec((n, schema.numeric.len()), self.numeric.clone()).ok()?,
-            categories: Array2::from_shape_vec((n, schema.categories.len()), categories).ok()?,
-            encoded: Array2::zeros((n, 0)),
+            raw: Array2::from_shape_vec((rows, schema.numeric.len()), self.numeric.clone()).ok()?,
+            categories: Array2::from_shape_vec((rows, schema.categories.len()), categories).ok()?,
+            encoded: Array2::zeros((rows, 0)),
             schema,
             entity: self.entity.clone(),
             token: self.token.clone(),

@@ -63,9 +63,10 @@ impl Schedule {
             Some(CycleTrigger::Labels)
         } else if hours >= MIN_DRIFT_INTERVAL_HOURS && drifts {
             Some(CycleTrigger::Drift)
+        } else if hours >= f64::from(self.hours).max(MIN_INTERVAL_HOURS) {
+            Some(CycleTrigger::Schedule)
         } else {
-            (hours >= f64::from(self.hours).max(MIN_INTERVAL_HOURS))
-                .then_some(CycleTrigger::Schedule)
+            None
         }
     }
 

@@ -21,24 +21,27 @@ pub fn score_rows(
     let Some(models) = models else {
         return vec![benign; block.len()];
     };
+
     let block = encoded(block, &models.encoder);
-    let (mut all, mut scores) = (vec![Tails::default(); block.len()], Vec::new());
+    let mut rows = vec![Tails::default(); block.len()];
+    let mut scores = Vec::new();
     for (kind, model, calibrator) in &models.models {
         if Arc::clone(model).scorer().score(&block, &mut scores).is_err() {
             continue;
         }
-        for (tails, score) in all.iter_mut().zip(&scores) {
-            match (kind, score) {
-                (_, RowScore::Abstain) => {}
-                (DetectorKind::Labelled, RowScore::Score(s)) => {
-                    tails.labelled = Some(calibrator.tail(*s))
-                }
-                (_, RowScore::Score(s)) => tails.voters.push((*kind, calibrator.tail(*s))),
+        for (tails, score) in rows.iter_mut().zip(&scores) {
+            let RowScore::Score(score) = score else { continue };
+            let tail = calibrator.tail(*score);
+            if *kind == DetectorKind::Labelled {
+                tails.labelled = Some(tail);
+            } else {
+                tails.voters.push((*kind, tail));
             }
         }
     }
+
     let limits = thresholds(models, budget);
-    all.iter().map(|tails| models.ensemble.decide(tails, limits).unwrap_or(benign)).collect()
+    rows.iter().map(|tails| models.ensemble.decide(tails, limits).unwrap_or(benign)).collect()
 }
 
 /// Returns a model's score for each row, which is `None` where it abstains.
@@ -48,7 +51,10 @@ pub fn model_scores(
 ) -> Option<impl Iterator<Item = Option<f32>> + use<>> {
     let mut scores = Vec::new();
     Arc::clone(model).scorer().score(block, &mut scores).ok()?;
-    Some(scores.into_iter().map(|s| if let RowScore::Score(s) = s { Some(s) } else { None }))
+    Some(scores.into_iter().map(|score| match score {
+        RowScore::Score(value) => Some(value),
+        RowScore::Abstain => None,
+    }))
 }
 
 pub fn encoded(block: &Block, encoder: &Encoder) -> Block {

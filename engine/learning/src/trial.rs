@@ -88,40 +88,64 @@ pub(crate) struct Trial<'a> {
     pub seed: u64,
 }
 
+/// Whether the old and the new models alert on one entity in one hour.
+struct EntityHour<'a> {
+    first_row: &'a SampleRow,
+    old: bool,
+    new: bool,
+}
+
 impl Trial<'_> {
     pub fn run(&self, old: Option<&ClassModels>, new: &ClassModels) -> Option<TrialEvidence> {
-        let (sides, benign) = ([old, Some(new)], block(self.class, self.benign)?);
+        let sides = [old, Some(new)];
+        let benign = block(self.class, self.benign)?;
         let caught =
             sides.map(|models| detects_perturbation(models, &benign, &self.budget, self.seed));
-        let mut catching = PairedDifferences::default();
-        for (row, (old, new)) in self.benign.iter().zip(caught[0].iter().zip(&caught[1])) {
-            catching.add(row.entity, row.time, f64::from(*new) - f64::from(*old));
+        let [caught_by_old, caught_by_new] = &caught;
+        let mut detection_gain = PairedDifferences::default();
+        for (row, (old, new)) in self.benign.iter().zip(caught_by_old.iter().zip(caught_by_new)) {
+            detection_gain.add(row.entity, row.time, f64::from(*new) - f64::from(*old));
         }
+
         let mut evidence = TrialEvidence {
-            caught: caught.map(|all| true_fraction(&all) as f32),
+            caught: caught.map(|rows| true_fraction(&rows) as f32),
             ..TrialEvidence::default()
         };
-        let rows = self.unusual.iter().chain(self.benign).copied().filter(|row| !row.repeated);
-        let (quiet, is_complete) =
-            self.count_alerts(sides, &rows.collect::<Vec<_>>(), &mut evidence)?;
-        for label in
-            self.labels.iter().filter(|it| it.classification == Classification::TruePositive)
-        {
-            let rows = examples(label, self.class);
-            if !rows.is_empty() {
-                let rows = block(self.class, &rows.iter().collect::<Vec<_>>())?;
-                let finds =
-                    |models| score_rows(models, &rows, &self.budget).iter().any(|it| it.flagged);
-                evidence.lost += u32::from(sides.map(finds) == [true, false]);
-            }
-        }
+        let rows: Vec<_> =
+            self.unusual.iter().chain(self.benign).copied().filter(|row| !row.repeated).collect();
+        let (reduction, is_complete) = self.count_alerts(sides, &rows, &mut evidence)?;
+        evidence.lost = self.count_lost_attacks(old, new)?;
+
         // Unlabelled old alerts are not known to be false, so they form no pairs. New alerts count
         // against the new models only if those alert more overall.
-        let louder = if evidence.alarms[1] > evidence.alarms[0] { quiet.below(0.0) } else { 0.0 };
-        let quieter = if is_complete { quiet.above(0.0) } else { 0.0 };
-        evidence.better = catching.above(0.0).midpoint(quieter) as f32;
-        evidence.worse = catching.below(-MARGIN).max(louder) as f32;
+        let [old_alarms, new_alarms] = evidence.alarms;
+        let more_alerts = if new_alarms > old_alarms { reduction.below(0.0) } else { 0.0 };
+        let fewer_alerts = if is_complete { reduction.above(0.0) } else { 0.0 };
+        evidence.better = detection_gain.above(0.0).midpoint(fewer_alerts) as f32;
+        evidence.worse = detection_gain.below(-MARGIN).max(more_alerts) as f32;
         Some(evidence)
+    }
+
+    /// Counts the confirmed attacks that only the old models detect.
+    fn count_lost_attacks(&self, old: Option<&ClassModels>, new: &ClassModels) -> Option<u32> {
+        let mut lost = 0;
+        for label in self.labels {
+            if label.classification != Classification::TruePositive {
+                continue;
+            }
+            let rows = examples(label, self.class);
+            if rows.is_empty() {
+                continue;
+            }
+
+            let rows = block(self.class, &rows.iter().collect::<Vec<_>>())?;
+            let detects =
+                |models| score_rows(models, &rows, &self.budget).iter().any(|row| row.flagged);
+            if detects(old) && !detects(Some(new)) {
+                lost += 1;
+            }
+        }
+        Some(lost)
     }
 
     /// Counts alerts and returns the paired reduction in false positives. Also returns whether the
@@ -135,26 +159,32 @@ impl Trial<'_> {
     ) -> Option<(PairedDifferences, bool)> {
         let all = block(self.class, rows)?;
         let [old, new] = sides.map(|models| score_rows(models, &all, &self.budget));
+
         let mut hours = BTreeMap::new();
         for (row, (old, new)) in rows.iter().zip(old.iter().zip(&new)) {
-            let hour = hours.entry((row.time.hour(), row.entity)).or_insert((row, false, false));
-            (hour.1, hour.2) = (hour.1 || old.flagged, hour.2 || new.flagged);
+            let no_alerts = EntityHour { first_row: row, old: false, new: false };
+            let hour = hours.entry((row.time.hour(), row.entity)).or_insert(no_alerts);
+            hour.old |= old.flagged;
+            hour.new |= new.flagged;
         }
-        let mut quiet = PairedDifferences::default();
-        for (row, old, new) in hours.into_values() {
-            evidence.alarms =
-                [evidence.alarms[0] + u32::from(old), evidence.alarms[1] + u32::from(new)];
+
+        let mut reduction = PairedDifferences::default();
+        let [old_alarms, new_alarms] = &mut evidence.alarms;
+        for EntityHour { first_row: row, old, new } in hours.into_values() {
+            *old_alarms += u32::from(old);
+            *new_alarms += u32::from(new);
             let names = if old { &mut evidence.removed } else { &mut evidence.added };
             if old != new && names.len() < MAX_EXAMPLES {
                 names.insert(row.name.replace(char::is_control, "?").into());
             }
             if !self.suspects.contains(row) {
-                quiet.add(row.entity, row.time, f64::from(old) - f64::from(new));
+                reduction.add(row.entity, row.time, f64::from(old) - f64::from(new));
             }
         }
+
         let is_complete =
             !old.iter().zip(&new).any(|(old, new)| new.flagged && old.score < UNUSUAL_SCORE);
-        Some((quiet, is_complete))
+        Some((reduction, is_complete))
     }
 }
 
@@ -165,11 +195,11 @@ pub(crate) fn detects_perturbation(
     budget: &Budget,
     seed: u64,
 ) -> Vec<bool> {
-    let [original, perturbed] =
-        [benign, &perturb(benign, seed)].map(|rows| score_rows(models, rows, budget));
+    let original = score_rows(models, benign, budget);
+    let perturbed = score_rows(models, &perturb(benign, seed), budget);
     original.iter().zip(perturbed).map(|(row, perturbed)| perturbed.score > row.score).collect()
 }
 
-pub(crate) fn true_fraction(all: &[bool]) -> f64 {
-    all.iter().filter(|is| **is).count() as f64 / all.len().max(1) as f64
+pub(crate) fn true_fraction(flags: &[bool]) -> f64 {
+    flags.iter().filter(|flag| **flag).count() as f64 / flags.len().max(1) as f64
 }

@@ -19,6 +19,9 @@ const NOISES: [f64; 3] = [0.001, 0.01, 0.1];
 /// Number of candidates for the next trial. Every fifth is near the best point so far.
 const CANDIDATES: usize = 500;
 
+/// The standard deviation of a step to a nearby point.
+const STEP_SIZE: f64 = 0.1;
+
 /// Returns the best point found in up to `trials` trials, starting at `first`. Returns `None` if
 /// `objective` does, which cancels the search.
 pub fn maximise<const D: usize>(
@@ -28,15 +31,19 @@ pub fn maximise<const D: usize>(
     mut objective: impl FnMut([f64; D]) -> Option<f64>,
 ) -> Option<[f64; D]> {
     let mut rng = Rng::fork(seed, "tuner");
-    let (mut points, mut results, mut best) = (Vec::new(), Vec::new(), 0);
+    let mut points = Vec::new();
+    let mut results = Vec::new();
+    let mut best = 0;
     for trial in 0..trials {
         let point = match trial {
             0 => first,
             1..INITIAL_TRIALS => first.map(|_| rng.unit()),
             _ if trial >= MIN_TRIALS && trial > best + MAX_STALLED_TRIALS => break,
+            // Every fourth trial searches locally, without the surrogate model.
             _ if trial % 4 == 3 => near(points[best], &mut rng),
             _ => best_candidate(&points, &results, best, &mut rng)?,
         };
+
         points.push(point);
         results.push(objective(point)?);
         if results[trial] > results[best] {
@@ -47,34 +54,43 @@ pub fn maximise<const D: usize>(
 }
 
 fn near<const D: usize>(point: [f64; D], rng: &mut Rng) -> [f64; D] {
-    point.map(|x| (x + 0.1 * rng.normal()).clamp(0.0, 1.0))
+    point.map(|coordinate| (coordinate + STEP_SIZE * rng.normal()).clamp(0.0, 1.0))
 }
 
 /// A logistic distribution with this slope is within 0.01 of the normal distribution and has closed
 /// forms.
 const SLOPE: f64 = 1.702;
 
+/// Replaces each result with the approximate normal quantile of its rank. Ties share a rank.
+fn normal_scores(results: &[f64]) -> Vec<f64> {
+    let score = |own: &f64| {
+        let below = results.iter().filter(|result| *result < own).count();
+        let up_to = results.iter().filter(|result| *result <= own).count();
+        let rank = (below + up_to) as f64 / (2 * results.len()) as f64;
+        (rank / (1.0 - rank)).ln() / SLOPE
+    };
+    results.iter().map(score).collect()
+}
+
+/// Returns the random point with the highest expected improvement.
 fn best_candidate<const D: usize>(
     points: &[[f64; D]],
     results: &[f64],
     best: usize,
     rng: &mut Rng,
 ) -> Option<[f64; D]> {
-    let score = |own: &f64| {
-        let count = |is: fn(&f64, &f64) -> bool| results.iter().filter(|r| is(r, own)).count();
-        let rank = (count(f64::lt) + count(f64::le)) as f64 / (2 * results.len()) as f64;
-        (rank / (1.0 - rank)).ln() / SLOPE
-    };
-    let scores: Vec<f64> = results.iter().map(score).collect();
+    let scores = normal_scores(results);
     let fits = SCALES
         .iter()
-        .flat_map(|&s| NOISES.map(|noise| GaussianProcess::fit(points, &scores, s, noise)));
+        .flat_map(|&scale| NOISES.map(|noise| GaussianProcess::fit(points, &scores, scale, noise)));
     let process = fits.max_by(|a, b| a.likelihood().total_cmp(&b.likelihood()))?;
-    let candidates = (0..CANDIDATES).map(|n| {
-        let point = if n % 5 == 0 { near(points[best], rng) } else { [(); D].map(|()| rng.unit()) };
+
+    let candidates = (0..CANDIDATES).map(|index| {
+        let point =
+            if index % 5 == 0 { near(points[best], rng) } else { [(); D].map(|()| rng.unit()) };
         (process.improvement(&point, scores[best]), point)
     });
-    candidates.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, point)| point)
+    candidates.max_by(|(a, _), (b, _)| a.total_cmp(b)).map(|(_, point)| point)
 }
 
 struct GaussianProcess<'a, const D: usize> {
@@ -88,16 +104,17 @@ struct GaussianProcess<'a, const D: usize> {
 
 impl<'a, const D: usize> GaussianProcess<'a, D> {
     fn fit(points: &'a [[f64; D]], scores: &[f64], scale: f64, noise: f64) -> Self {
-        let mut it = Self { points, scale, factor: Vec::new(), whitened: Vec::new() };
+        let mut process = Self { points, scale, factor: Vec::new(), whitened: Vec::new() };
         for point in points {
-            let mut row = it.project(point);
+            let mut row = process.project(point);
             row.push((1.0 + noise - dot(&row, &row)).max(noise).sqrt());
-            it.factor.push(row);
+            process.factor.push(row);
         }
-        it.whitened = it.solve(scores.iter().copied());
-        it
+        process.whitened = process.solve(scores.iter().copied());
+        process
     }
 
+    /// Multiplies `values` by L⁻¹, by forward substitution.
     fn solve(&self, values: impl Iterator<Item = f64>) -> Vec<f64> {
         let mut solved = Vec::new();
         for (row, value) in self.factor.iter().zip(values) {
@@ -106,6 +123,7 @@ impl<'a, const D: usize> GaussianProcess<'a, D> {
         solved
     }
 
+    /// Returns L⁻¹ times the covariances between `point` and the known points.
     fn project(&self, point: &[f64; D]) -> Vec<f64> {
         self.solve(self.points.iter().map(|other| {
             let square: f64 = point.iter().zip(other).map(|(a, b)| (a - b).powi(2)).sum();
@@ -114,11 +132,13 @@ impl<'a, const D: usize> GaussianProcess<'a, D> {
         }))
     }
 
+    /// Returns the log marginal likelihood, up to a constant.
     fn likelihood(&self) -> f64 {
         let spread: f64 = self.factor.iter().filter_map(|row| Some(row.last()?.ln())).sum();
         -0.5 * dot(&self.whitened, &self.whitened) - spread
     }
 
+    /// Returns the expected improvement over `best`. For a logistic distribution, it is a softplus.
     fn improvement(&self, point: &[f64; D], best: f64) -> f64 {
         let projected = self.project(point);
         let spread = (1.0 - dot(&projected, &projected)).max(1e-12).sqrt() / SLOPE;

@@ -23,6 +23,27 @@ pub struct Baseline {
     pub threshold: f32,
 }
 
+impl Baseline {
+    /// Scores the `test` rows, and derives the threshold from the scores of the `benign` ones.
+    fn new(
+        name: &'static str,
+        score: impl Fn(&[f32]) -> f32,
+        benign: ArrayView2<'_, f32>,
+        test: ArrayView2<'_, f32>,
+        false_rate: f64,
+    ) -> Self {
+        let score_all = |rows: ArrayView2<'_, f32>| -> Vec<f32> {
+            rows.outer_iter().map(|row| score(&row.to_vec())).collect()
+        };
+
+        let mut benign_scores = score_all(benign);
+        benign_scores.sort_by(|a, b| b.total_cmp(a));
+        let tolerated = (benign_scores.len() as f64 * false_rate) as usize;
+        let threshold = benign_scores.get(tolerated).copied().unwrap_or(f32::MIN);
+        Self { name, scores: score_all(test), threshold }
+    }
+}
+
 /// Fits PCA and k-means on the benign rows of `train`, and a logistic regression if it also has
 /// attacks. `false_rate` is the share of benign rows that each may flag.
 pub fn score_baselines(
@@ -37,24 +58,26 @@ pub fn score_baselines(
         sample.iter().copied().filter(|row| !is_attack[*row]).take(MAX_ROWS).collect();
     let benign: Array2<f32> = train.select(Axis(0), &benign);
     sample.truncate(MAX_ROWS);
-    let baseline = |name, score: &dyn Fn(&[f32]) -> f32| {
-        let score_all = |rows: ArrayView2<'_, f32>| -> Vec<f32> {
-            rows.outer_iter().map(|row| score(&row.to_vec())).collect()
-        };
-        let mut usual = score_all(benign.view());
-        usual.sort_by(|a, b| b.total_cmp(a));
-        let threshold = usual.get((usual.len() as f64 * false_rate) as usize).copied();
-        Baseline { name, scores: score_all(test), threshold: threshold.unwrap_or(f32::MIN) }
-    };
+
     let components = (train.ncols() / COLUMNS_PER_COMPONENT).clamp(1, MAX_COMPONENTS);
     let subspace = Subspace::fit(benign.view(), components);
     let centroids = Centroids::fit(benign.view(), CLUSTERS, seed);
     let labels: Vec<bool> = sample.iter().map(|row| is_attack[*row]).collect();
     let logistic = Logistic::fit(train.select(Axis(0), &sample).view(), &labels);
-    let mut all = vec![
+
+    let baseline = |name, score: &dyn Fn(&[f32]) -> f32| {
+        Baseline::new(name, score, benign.view(), test, false_rate)
+    };
+    let centroid_distance = |row: &[f32]| {
+        let (_, distance) = centroids.nearest(row);
+        distance
+    };
+    let mut baselines = vec![
         baseline("linfa-pca", &|row| subspace.distance(row)),
-        baseline("linfa-kmeans", &|row| centroids.nearest(row).1),
+        baseline("linfa-kmeans", &centroid_distance),
     ];
-    all.extend(logistic.map(|model| baseline("linfa-logistic", &|row| model.log_odds(row))));
-    all
+    if let Some(model) = logistic {
+        baselines.push(baseline("linfa-logistic", &|row| model.log_odds(row)));
+    }
+    baselines
 }

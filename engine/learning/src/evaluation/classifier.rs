@@ -24,16 +24,9 @@ impl AttackClassifier {
     /// Returns an [`Error`] if there are more labels than the posterior supports.
     pub fn train(block: &Block, labels: &[&str]) -> Result<Self, Error> {
         let columns = block.encoded.columns().into_iter().take(MAX_FEATURES);
-        let deciles = |column: ArrayView1<'_, f32>| {
-            let mut sorted = column.to_vec();
-            sorted.sort_unstable_by(f32::total_cmp);
-            let decile = |i| sorted.get(i * sorted.len() / BINS).copied();
-            let mut edges: Vec<f32> = (1..BINS).filter_map(decile).collect();
-            edges.dedup();
-            edges
-        };
         let edges: Vec<Vec<f32>> = columns.map(deciles).collect();
-        let bins = edges.iter().map(|e| e.len() as u32 + 1).collect();
+        let bins = edges.iter().map(|column| column.len() as u32 + 1).collect();
+
         let mut classifier = Self { posterior: Posterior::new(bins)?, edges };
         for (row, label) in labels.iter().enumerate() {
             let evidence = classifier.evidence(block, row);
@@ -42,10 +35,14 @@ impl AttackClassifier {
         Ok(classifier)
     }
 
+    /// Returns the bin of each of a row's values.
     fn evidence(&self, block: &Block, row: usize) -> Vec<u32> {
         let values = block.encoded.row(row);
-        let bin = |(edges, value): (&Vec<f32>, &f32)| edges.partition_point(|e| e <= value) as u32;
-        self.edges.iter().zip(values).map(bin).collect()
+        self.edges
+            .iter()
+            .zip(values)
+            .map(|(edges, value)| edges.partition_point(|edge| edge <= value) as u32)
+            .collect()
     }
 
     /// Returns the most likely label for a row of an encoded block.
@@ -56,6 +53,16 @@ impl AttackClassifier {
         let beliefs = self.posterior.posterior(&self.evidence(block, row))?;
         Ok(beliefs.into_iter().next())
     }
+}
+
+/// Returns the distinct deciles of a column.
+fn deciles(column: ArrayView1<'_, f32>) -> Vec<f32> {
+    let mut sorted = column.to_vec();
+    sorted.sort_unstable_by(f32::total_cmp);
+    let lower_edge = |bin| sorted.get(bin * sorted.len() / BINS).copied();
+    let mut edges: Vec<f32> = (1..BINS).filter_map(lower_edge).collect();
+    edges.dedup();
+    edges
 }
 
 #[cfg(test)]

@@ -43,8 +43,11 @@ impl Evaluator {
     }
 
     fn decide(&mut self, features: &FeatureBatch) -> (DetectorResults, Vec<Verdict>) {
-        let score = |s: &mut Scorers| (s.kind(), s.score(features).map_err(|_| Absence::Failed));
-        let scores: DetectorResults = self.scorers.iter_mut().map(score).collect();
+        let scores: DetectorResults = self
+            .scorers
+            .iter_mut()
+            .map(|scorers| (scorers.kind(), scorers.score(features).map_err(|_| Absence::Failed)))
+            .collect();
         let verdicts = self.ensemble.decide(features, &scores, Vec::new());
         (scores, verdicts)
     }
@@ -55,7 +58,8 @@ impl Evaluator {
         let rows: Vec<usize> = (0..block.len()).collect();
         for rows in rows.chunks(MAX_BATCH_EVENTS) {
             let features = self.features(class, block.select(rows));
-            all.extend(self.decide(&features).1);
+            let (_, verdicts) = self.decide(&features);
+            all.extend(verdicts);
         }
         all
     }
@@ -63,17 +67,19 @@ impl Evaluator {
     /// Scores each row of a batch whose features were extracted with this bundle.
     pub fn score_batch(&mut self, features: &FeatureBatch) -> Vec<ScoredRow> {
         let (scores, verdicts) = self.decide(features);
-        let row = |(verdict, &repeats): (Verdict, &_)| {
+        let mut rows = Vec::with_capacity(verdicts.len());
+        for (verdict, &repeats) in verdicts.into_iter().zip(&features.repeats) {
             let voted = verdict.votes.iter().filter_map(|vote| match vote.ballot {
                 Ballot::Voted { tail, .. } => Some((vote.detector, tail)),
                 _ => None,
             });
             let labelled = self.supervised_tail(features, &scores, verdict.event);
             let tails = voted.chain(labelled.map(|tail| (DetectorKind::Labelled, tail))).collect();
+
             let repeat = repeats >= REPEAT_LIMIT;
-            ScoredRow { score: verdict.score, flagged: verdict.flagged, repeat, tails }
-        };
-        verdicts.into_iter().zip(&features.repeats).map(row).collect()
+            rows.push(ScoredRow { score: verdict.score, flagged: verdict.flagged, repeat, tails });
+        }
+        rows
     }
 
     /// Scores each row of an unencoded block, in order. Calls `progress` with the number scored so
@@ -102,7 +108,7 @@ impl Evaluator {
     ) -> Option<f32> {
         let scores = scores_by_detector.get(&DetectorKind::Labelled)?.as_ref().ok()?;
         features.blocks.iter().zip(scores).find_map(|((class, _, indices), scores)| {
-            let row = indices.iter().position(|&p| features.rows[p as usize] == event)?;
+            let row = indices.iter().position(|&index| features.rows[index as usize] == event)?;
             let (_, calibrator) = self.bundle.classes.get(class)?.model(DetectorKind::Labelled)?;
             match scores.as_ref()?.get(row)? {
                 RowScore::Score(score) => Some(calibrator.tail(*score)),

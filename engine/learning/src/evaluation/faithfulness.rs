@@ -3,7 +3,7 @@
 
 use super::evaluator::Evaluator;
 use detection::block::Block;
-use detection::bundle::Bundle;
+use detection::bundle::{Bundle, ClassModels};
 use detection::calibration::Budget;
 use detection::counterfactual::{FeatureValue, typical_value};
 use detection::dossier::{decide, dossier};
@@ -54,67 +54,97 @@ pub fn measure_faithfulness(
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let mut evaluator = Evaluator::new(Arc::clone(bundle), budget);
     let verdicts = evaluator.verdicts(class, block);
-    let flagged: Vec<usize> = (0..verdicts.len()).filter(|&r| verdicts[r].flagged).collect();
+    let flagged: Vec<usize> = (0..verdicts.len()).filter(|&row| verdicts[row].flagged).collect();
     let step = flagged.len().div_ceil(MAX_EXPLAINED_ROWS).max(1);
+
+    let rescorer = Rescorer { bundle, class, models, budget };
     let mut rng = Rng::fork(seed, "evaluation/reasons");
-    let mut out = Faithfulness::default();
+    let mut metrics = Faithfulness::default();
     let width = block.schema.width();
     for &row in flagged.iter().step_by(step) {
         let replay = replay(block, row);
-        let one = evaluator.encode(class, block.select(&[row]));
-        let shares = contributions(models, &one, 0, &verdicts[row], &[]);
-        let named: Vec<usize> = (0..TOP_FEATURES.min(shares.len()))
-            .filter_map(|i| (0..width).find(|&c| block.schema.column(c) == shares[i].feature))
+        let encoded_row = evaluator.encode(class, block.select(&[row]));
+        let shares = contributions(models, &encoded_row, 0, &verdicts[row], &[]);
+        let named: Vec<usize> = shares
+            .iter()
+            .take(TOP_FEATURES)
+            .filter_map(|share| (0..width).find(|&at| block.schema.column(at) == share.feature))
             .collect();
-        let score = |replay: &Replay| -> Result<f64, Error> {
-            Ok(decide(bundle, class, replay, &budget)?.map_or(0.0, |a| f64::from(a.score)))
-        };
-        let full = score(&replay)?;
-        let without = |columns: &[usize]| -> Result<f64, Error> {
-            let mut changed = replay.clone();
-            for &column in columns {
-                let to = typical_value(&models.encoder, replay.numeric.len(), column);
-                to.into_iter().for_each(|to| set(&mut changed, column, to));
-            }
-            Ok(full - score(&changed)?)
-        };
-        out.named += without(&named)?;
+
+        let full_score = rescorer.score_without(&replay, &[])?;
+        metrics.named += full_score - rescorer.score_without(&replay, &named)?;
         for _ in 0..CONTROL_DRAWS {
-            let mut all: Vec<usize> = (0..width).collect();
-            rng.shuffle(&mut all);
-            all.truncate(named.len());
-            out.random += without(&all)? / CONTROL_DRAWS as f64;
+            let mut random: Vec<usize> = (0..width).collect();
+            rng.shuffle(&mut random);
+            random.truncate(named.len());
+            let score_drop = full_score - rescorer.score_without(&replay, &random)?;
+            metrics.random += score_drop / CONTROL_DRAWS as f64;
         }
-        out.unattributed += unattributed(models, &one);
-        if let Some(changes) = dossier(bundle, class, &replay, &budget)?.counterfactual {
-            out.stated += 1;
-            let mut changed = replay.clone();
-            changes.iter().for_each(|change| set(&mut changed, change.column, change.to));
-            let flips = decide(bundle, class, &changed, &budget)?.is_none_or(|a| !a.flagged);
-            out.flipped += usize::from(flips);
+
+        metrics.unattributed += unattributed(models, &encoded_row);
+        if let Some(flips) = rescorer.test_counterfactual(&replay)? {
+            metrics.stated += 1;
+            metrics.flipped += usize::from(flips);
         }
-        out.rows += 1;
+        metrics.rows += 1;
     }
-    let rows = out.rows.max(1) as f64;
-    for sum in [&mut out.named, &mut out.random, &mut out.unattributed] {
-        *sum /= rows;
+
+    let rows = metrics.rows.max(1) as f64;
+    metrics.named /= rows;
+    metrics.random /= rows;
+    metrics.unattributed /= rows;
+    Ok(metrics)
+}
+
+/// Scores a row again after some of its features were changed.
+struct Rescorer<'a> {
+    bundle: &'a Arc<Bundle>,
+    class: EventClass,
+    models: &'a ClassModels,
+    budget: Budget,
+}
+
+impl Rescorer<'_> {
+    /// Returns the row's score with typical values in `columns`.
+    fn score_without(&self, replay: &Replay, columns: &[usize]) -> Result<f64, Error> {
+        let mut changed = replay.clone();
+        for &column in columns {
+            if let Some(value) = typical_value(&self.models.encoder, replay.numeric.len(), column) {
+                set(&mut changed, column, value);
+            }
+        }
+        let decision = decide(self.bundle, self.class, &changed, &self.budget)?;
+        Ok(decision.map_or(0.0, |decision| f64::from(decision.score)))
     }
-    Ok(out)
+
+    /// Returns whether the row's counterfactual flips its verdict, or `None` if it has none.
+    fn test_counterfactual(&self, replay: &Replay) -> Result<Option<bool>, Error> {
+        let dossier = dossier(self.bundle, self.class, replay, &self.budget)?;
+        let Some(changes) = dossier.counterfactual else { return Ok(None) };
+
+        let mut changed = replay.clone();
+        for change in &changes {
+            set(&mut changed, change.column, change.to);
+        }
+        let decision = decide(self.bundle, self.class, &changed, &self.budget)?;
+        Ok(Some(decision.is_none_or(|decision| !decision.flagged)))
+    }
 }
 
 /// Returns the fraction of the score that no column explains, averaged over the models.
-fn unattributed(models: &detection::bundle::ClassModels, one: &Block) -> f64 {
+fn unattributed(models: &ClassModels, row: &Block) -> f64 {
     let parts = models.models.iter().map(|(_, model, _)| {
-        let e = model.explain(one, 0);
-        let whole = f64::from((e.score - e.base).abs()).max(f64::from(e.unattributed.abs()));
-        if whole > 0.0 { f64::from(e.unattributed.abs()) / whole } else { 0.0 }
+        let explanation = model.explain(row, 0);
+        let unexplained = f64::from(explanation.unattributed.abs());
+        let whole = f64::from((explanation.score - explanation.base).abs()).max(unexplained);
+        if whole > 0.0 { unexplained / whole } else { 0.0 }
     });
     parts.sum::<f64>() / models.models.len().max(1) as f64
 }
 
 fn set(replay: &mut Replay, column: usize, value: FeatureValue) {
     match value {
-        FeatureValue::Number(x) => replay.numeric[column] = x,
+        FeatureValue::Number(number) => replay.numeric[column] = number,
         FeatureValue::Category(hash) => replay.categories[column - replay.numeric.len()] = hash,
     }
 }

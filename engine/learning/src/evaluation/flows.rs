@@ -30,7 +30,7 @@ impl Extractor {
 /// flows.
 pub fn block(batches: &[Arc<EventBatch>]) -> Option<Block> {
     let mut extractor = Extractor::new();
-    let blocks = batches.iter().flat_map(|b| extractor.extract(b, None).blocks);
+    let blocks = batches.iter().flat_map(|batch| extractor.extract(batch, None).blocks);
     let flows = blocks.filter(|(class, ..)| *class == EventClass::Flow);
     Block::concat(&flows.map(|(_, block, _)| block).collect::<Vec<_>>())
 }

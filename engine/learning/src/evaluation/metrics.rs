@@ -46,8 +46,11 @@ pub struct RankingMetrics {
     pub hits_at_one_percent: f64,
 }
 
-/// A row as `(score, is_attack, weight)`.
-type WeightedRow = (f32, bool, f64);
+struct WeightedRow {
+    score: f32,
+    is_attack: bool,
+    weight: f64,
+}
 
 /// Returns the ROC curve, highest threshold first. Fails if the lengths differ or only one class is
 /// present.
@@ -55,31 +58,41 @@ pub fn roc_curve(scores: &[f32], attack: &[bool]) -> Result<Vec<RocPoint>, Error
     if scores.len() != attack.len() {
         return Err(Error::Length { scores: scores.len(), rows: attack.len() });
     }
-    let mut rows: Vec<WeightedRow> =
-        scores.iter().zip(attack).map(|(&s, &a)| (s, a, 1.0)).collect();
-    rows.sort_by(|a, b| b.0.total_cmp(&a.0));
+
+    let mut rows: Vec<WeightedRow> = scores
+        .iter()
+        .zip(attack)
+        .map(|(&score, &is_attack)| WeightedRow { score, is_attack, weight: 1.0 })
+        .collect();
+    rows.sort_by(|a, b| b.score.total_cmp(&a.score));
     roc_curve_sorted(&rows)
 }
 
 fn roc_curve_sorted(rows: &[WeightedRow]) -> Result<Vec<RocPoint>, Error> {
-    let attacks: f64 = rows.iter().filter(|r| r.1).map(|r| r.2).sum();
-    let benign: f64 = rows.iter().filter(|r| !r.1).map(|r| r.2).sum();
+    let attacks: f64 = rows.iter().filter(|row| row.is_attack).map(|row| row.weight).sum();
+    let benign: f64 = rows.iter().filter(|row| !row.is_attack).map(|row| row.weight).sum();
     if attacks == 0.0 || benign == 0.0 {
         return Err(Error::OneSided(if attacks == 0.0 { "benign" } else { "attacks" }));
     }
-    let (mut hits, mut alarms) = (0.0, 0.0);
+
+    let mut hits = 0.0;
+    let mut false_alarms = 0.0;
     let mut steps = Vec::new();
     // Compare with `==` so that 0 and −0 are the same score.
-    for same in rows.chunk_by(|a, b| a.0 == b.0) {
-        for &(_, attack, weight) in same {
-            *(if attack { &mut hits } else { &mut alarms }) += weight;
+    for tied in rows.chunk_by(|a, b| a.score == b.score) {
+        for row in tied {
+            if row.is_attack {
+                hits += row.weight;
+            } else {
+                false_alarms += row.weight;
+            }
         }
-        if hits + alarms > 0.0 {
+        if hits + false_alarms > 0.0 {
             steps.push(RocPoint {
-                score: same[0].0,
-                false_rate: alarms / benign,
+                score: tied[0].score,
+                false_rate: false_alarms / benign,
                 hit_rate: hits / attacks,
-                precision: hits / (hits + alarms),
+                precision: hits / (hits + false_alarms),
             });
         }
     }
@@ -93,17 +106,35 @@ impl RankingMetrics {
     }
 
     fn from_curve(steps: &[RocPoint]) -> Self {
-        let (mut auc, mut precision, mut hits) = (0.0, 0.0, 0.0f64);
-        let (mut x, mut y) = (0.0, 0.0);
-        for s in steps {
-            auc += (s.false_rate - x) * (s.hit_rate + y) / 2.0;
-            precision += (s.hit_rate - y) * s.precision;
-            (x, y) = (s.false_rate, s.hit_rate);
-            if x <= ONE_PERCENT {
-                hits = y;
+        let mut metrics = Self { auc: 0.0, precision: 0.0, hits_at_one_percent: 0.0 };
+        let mut last_false_rate = 0.0;
+        let mut last_hit_rate = 0.0;
+        for &RocPoint { false_rate, hit_rate, precision, .. } in steps {
+            metrics.auc += (false_rate - last_false_rate) * (hit_rate + last_hit_rate) / 2.0;
+            metrics.precision += (hit_rate - last_hit_rate) * precision;
+            if false_rate <= ONE_PERCENT {
+                metrics.hits_at_one_percent = hit_rate;
             }
+
+            last_false_rate = false_rate;
+            last_hit_rate = hit_rate;
         }
-        Self { auc, precision, hits_at_one_percent: hits }
+        metrics
+    }
+
+    /// Returns a quantile of each metric among `samples`, or `fallback` where it has none.
+    fn quantile(samples: &[Self], share: f64, fallback: f64) -> Self {
+        let quantile_of = |metric: fn(&Self) -> f64| {
+            let mut values: Vec<f64> = samples.iter().map(metric).collect();
+            values.sort_by(f64::total_cmp);
+            let rank = ((values.len() - 1) as f64 * share).round() as usize;
+            values.get(rank).copied().unwrap_or(fallback)
+        };
+        Self {
+            auc: quantile_of(|sample| sample.auc),
+            precision: quantile_of(|sample| sample.precision),
+            hits_at_one_percent: quantile_of(|sample| sample.hits_at_one_percent),
+        }
     }
 }
 
@@ -117,6 +148,7 @@ pub fn bootstrap_interval(
     RankingMetrics::from_scores(scores, attack)?;
     let mut order: Vec<usize> = (0..scores.len()).collect();
     order.sort_by(|&a, &b| scores[b].total_cmp(&scores[a]).then(a.cmp(&b)));
+
     let mut rng = Rng::fork(seed, "metrics/bootstrap");
     let mut drawn: Vec<RankingMetrics> = Vec::with_capacity(RESAMPLES);
     let mut counts = vec![0.0; scores.len()];
@@ -127,8 +159,14 @@ pub fn bootstrap_interval(
         for _ in 0..scores.len() {
             counts[rng.below(scores.len())] += 1.0;
         }
-        let rows: Vec<WeightedRow> =
-            order.iter().map(|&r| (scores[r], attack[r], counts[r])).collect();
+        let rows: Vec<WeightedRow> = order
+            .iter()
+            .map(|&row| WeightedRow {
+                score: scores[row],
+                is_attack: attack[row],
+                weight: counts[row],
+            })
+            .collect();
         if let Ok(steps) = roc_curve_sorted(&rows) {
             drawn.push(RankingMetrics::from_curve(&steps));
         }
@@ -136,16 +174,10 @@ pub fn bootstrap_interval(
             break;
         }
     }
-    let ends = |value: fn(&RankingMetrics) -> f64| {
-        let mut all: Vec<f64> = drawn.iter().map(value).collect();
-        all.sort_by(f64::total_cmp);
-        let at = |q: f64| all.get(((all.len() - 1) as f64 * q).round() as usize).copied();
-        (at(0.025).unwrap_or(0.0), at(0.975).unwrap_or(1.0))
-    };
-    let (auc, precision) = (ends(|s| s.auc), ends(|s| s.precision));
-    let hits = ends(|s| s.hits_at_one_percent);
-    let end = |auc, precision, hits| RankingMetrics { auc, precision, hits_at_one_percent: hits };
-    Ok((end(auc.0, precision.0, hits.0), end(auc.1, precision.1, hits.1)))
+
+    let low = RankingMetrics::quantile(&drawn, 0.025, 0.0);
+    let high = RankingMetrics::quantile(&drawn, 0.975, 1.0);
+    Ok((low, high))
 }
 
 /// Confusion counts at one threshold.
@@ -161,17 +193,17 @@ pub struct Confusion {
 
 impl Confusion {
     pub fn from_verdicts(verdicts: impl IntoIterator<Item = bool>, attack: &[bool]) -> Self {
-        let mut c = Self::default();
+        let mut counts = Self::default();
         for (verdict, &attack) in verdicts.into_iter().zip(attack) {
             if attack {
-                c.attacks += 1;
-                c.hits += usize::from(verdict);
+                counts.attacks += 1;
+                counts.hits += usize::from(verdict);
             } else {
-                c.benign += 1;
-                c.false_alarms += usize::from(verdict);
+                counts.benign += 1;
+                counts.false_alarms += usize::from(verdict);
             }
         }
-        c
+        counts
     }
 
     /// Returns the true positive rate, or 0 if there are no attacks.
@@ -190,7 +222,9 @@ impl Confusion {
         if whole == 0 {
             return (0.0, 1.0);
         }
-        let (n, p) = (whole as f64, part as f64 / whole as f64);
+
+        let n = whole as f64;
+        let p = part as f64 / n;
         let middle = (p + Z * Z / (2.0 * n)) / (1.0 + Z * Z / n);
         let half = Z / (1.0 + Z * Z / n) * (p * (1.0 - p) / n + Z * Z / (4.0 * n * n)).sqrt();
         ((middle - half).max(0.0), (middle + half).min(1.0))
@@ -202,12 +236,12 @@ impl Confusion {
 pub fn downsample(steps: &[RocPoint]) -> Vec<RocPoint> {
     let min_distance = 2.0 / CURVE_POINTS as f64;
     let mut points: Vec<RocPoint> = Vec::new();
-    for (i, &s) in steps.iter().enumerate() {
-        let moved = points.last().is_none_or(|k| {
-            (s.false_rate - k.false_rate) + (s.hit_rate - k.hit_rate) >= min_distance
+    for (i, &point) in steps.iter().enumerate() {
+        let moved = points.last().is_none_or(|last| {
+            (point.false_rate - last.false_rate) + (point.hit_rate - last.hit_rate) >= min_distance
         });
         if moved || i + 1 == steps.len() {
-            points.push(s);
+            points.push(point);
         }
     }
     points

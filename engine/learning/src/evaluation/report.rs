@@ -8,6 +8,7 @@ use super::metrics::{
 };
 use detection::calibration::Budget;
 use domain::DetectorKind;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 /// Tail spacing between the points of a calibration curve.
@@ -63,36 +64,27 @@ impl Evaluation {
         if scored.len() != labels.len() {
             return Err(Error::Length { scores: scored.len(), rows: labels.len() });
         }
-        let attack: Vec<bool> = labels.iter().map(|l| *l != benign).collect();
-        let attacks = attack.iter().filter(|a| **a).count();
-        let verdicts = scored.iter().map(|j| j.flagged);
-        let scores = scored.iter().map(|j| j.score).collect();
+
+        let attack: Vec<bool> = labels.iter().map(|label| *label != benign).collect();
+        let verdicts = scored.iter().map(|row| row.flagged);
+        let scores = scored.iter().map(|row| row.score).collect();
         let mut scorers = vec![measure("ensemble", scores, verdicts, &attack, seed)];
         let threshold = budget.threshold_tail(None);
         for kind in DetectorKind::PER_EVENT {
-            let tail = |j: &ScoredRow| j.tails.iter().find(|t| t.0 == kind).map(|t| t.1);
-            if scored.iter().any(|j| tail(j).is_some()) {
-                let scores: Vec<f32> = scored.iter().map(|j| tail(j).unwrap_or(0.0)).collect();
-                let verdicts: Vec<bool> = scores.iter().map(|s| *s >= threshold).collect();
-                scorers.push(measure(kind.name(), scores, verdicts, &attack, seed));
-            }
+            let Some(scores) = detector_tails(scored, kind) else { continue };
+            let verdicts: Vec<bool> = scores.iter().map(|score| *score >= threshold).collect();
+            scorers.push(measure(kind.name(), scores, verdicts, &attack, seed));
         }
-        let mut detections: BTreeMap<&str, (usize, usize)> = BTreeMap::new();
-        for (j, label) in scored.iter().zip(labels).filter(|(_, l)| **l != benign) {
-            let counts = detections.entry(label).or_default();
-            counts.0 += usize::from(j.flagged);
-            counts.1 += 1;
-        }
-        let flatten = |(label, (hits, rows)): (&str, _)| (label.to_owned(), hits, rows);
-        let mut detections: Vec<(String, usize, usize)> =
-            detections.into_iter().map(flatten).collect();
-        detections.sort_by(|a, b| b.2.cmp(&a.2).then(a.0.cmp(&b.0)));
-        let rows_by_truth =
-            |attacks: bool| scored.iter().zip(&attack).filter(move |(_, a)| **a == attacks);
-        let repeats = |attacks| rows_by_truth(attacks).filter(|(j, _)| j.repeat).count();
-        let repeats = (repeats(false), repeats(true));
-        let rows = (attack.len() - attacks, attacks);
-        Ok(Self { budget, rows, repeats, scorers, baselines: Vec::new(), detections })
+
+        let repeats = Confusion::from_verdicts(scored.iter().map(|row| row.repeat), &attack);
+        Ok(Self {
+            budget,
+            rows: (repeats.benign, repeats.attacks),
+            repeats: (repeats.false_alarms, repeats.hits),
+            scorers,
+            baselines: Vec::new(),
+            detections: detections_by_label(scored, labels, benign),
+        })
     }
 
     /// Measures a baseline on the same rows, of which `attack` marks the attacks.
@@ -102,6 +94,53 @@ impl Evaluation {
         let metrics = measure(name, scores, verdicts, attack, seed);
         self.baselines.push(ScorerMetrics { calibration: Vec::new(), ..metrics });
     }
+}
+
+/// Returns a detector's tail for each row, with 0 where it abstained, or `None` if it always did.
+fn detector_tails(scored: &[ScoredRow], kind: DetectorKind) -> Option<Vec<f32>> {
+    let tail = |row: &ScoredRow| {
+        row.tails.iter().find(|(detector, _)| *detector == kind).map(|(_, tail)| *tail)
+    };
+    if scored.iter().all(|row| tail(row).is_none()) {
+        return None;
+    }
+    Some(scored.iter().map(|row| tail(row).unwrap_or(0.0)).collect())
+}
+
+/// Computes [`Evaluation::detections`].
+fn detections_by_label(
+    scored: &[ScoredRow],
+    labels: &[&str],
+    benign: &str,
+) -> Vec<(String, usize, usize)> {
+    let mut counts: BTreeMap<&str, Confusion> = BTreeMap::new();
+    for (row, label) in scored.iter().zip(labels).filter(|(_, label)| **label != benign) {
+        let count = counts.entry(label).or_default();
+        count.hits += usize::from(row.flagged);
+        count.attacks += 1;
+    }
+
+    let mut counts = Vec::from_iter(counts);
+    counts.sort_by_key(|&(label, count)| (Reverse(count.attacks), label));
+    counts.into_iter().map(|(label, count)| (label.to_owned(), count.hits, count.attacks)).collect()
+}
+
+/// Computes [`ScorerMetrics::calibration`].
+fn calibration_curve(scores: &[f32], attack: &[bool]) -> Vec<(f64, f64)> {
+    let benign: Vec<f32> = scores
+        .iter()
+        .zip(attack)
+        .filter(|(_, is_attack)| !**is_attack)
+        .map(|(score, _)| *score)
+        .collect();
+
+    let point = |step: u32| {
+        let tail = step as f32 * TAIL_STEP;
+        let nominal = 10f64.powf(f64::from(-tail));
+        let above = benign.iter().filter(|score| **score >= tail).count();
+        (nominal, above as f64 / benign.len().max(1) as f64)
+    };
+    (1..=(MAX_TAIL / TAIL_STEP) as u32).map(point).collect()
 }
 
 fn measure(
@@ -115,20 +154,12 @@ fn measure(
         let (low, high) = bootstrap_interval(&scores, attack, seed)?;
         Ok([RankingMetrics::from_scores(&scores, attack)?, low, high])
     };
-    let benign: Vec<f32> =
-        scores.iter().zip(attack).filter(|(_, a)| !**a).map(|(s, _)| *s).collect();
-    let points = (MAX_TAIL / TAIL_STEP) as u32;
-    let calibration = (1..=points).map(|i| {
-        let tail = i as f32 * TAIL_STEP;
-        let above = benign.iter().filter(|s| **s >= tail).count();
-        (10f64.powf(f64::from(-tail)), above as f64 / benign.len().max(1) as f64)
-    });
     ScorerMetrics {
         name,
         ranking: ranking().ok(),
         confusion: Confusion::from_verdicts(verdicts, attack),
-        curve: roc_curve(&scores, attack).map(|s| downsample(&s)).unwrap_or_default(),
-        calibration: calibration.collect(),
+        curve: roc_curve(&scores, attack).map(|curve| downsample(&curve)).unwrap_or_default(),
+        calibration: calibration_curve(&scores, attack),
     }
 }
 

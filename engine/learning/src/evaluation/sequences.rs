@@ -23,13 +23,15 @@ struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
 impl<'a> Alphabet<'a> {
     fn new(sessions: &'a [Session]) -> Result<Self, Error> {
-        let mut all: BTreeMap<&str, Token> =
+        let mut tokens: BTreeMap<&str, Token> =
             sessions.iter().flatten().map(|event| (event.as_str(), 0)).collect();
-        if all.len() > usize::from(Token::MAX) - 2 {
-            return Err(Error::Alphabet(all.len()));
+        if tokens.len() > usize::from(Token::MAX) - 2 {
+            return Err(Error::Alphabet(tokens.len()));
         }
-        all.values_mut().zip(1..).for_each(|(token, i)| *token = i);
-        Ok(Self(all))
+        for (token, number) in tokens.values_mut().zip(1..) {
+            *token = number;
+        }
+        Ok(Self(tokens))
     }
 
     fn size(&self) -> Token {
@@ -37,9 +39,9 @@ impl<'a> Alphabet<'a> {
     }
 
     fn tokens(&self, session: &[String]) -> Vec<Token> {
-        let other = self.size() - 1;
-        let known = |event: &String| self.0.get(event.as_str()).copied().unwrap_or(other);
-        session.iter().map(known).chain([0]).collect()
+        let unknown = self.size() - 1;
+        let token = |event: &String| self.0.get(event.as_str()).copied().unwrap_or(unknown);
+        session.iter().map(token).chain([0]).collect()
     }
 }
 
@@ -55,27 +57,31 @@ fn rows<'a>(
         categories: Vec::new(),
         tokens: alphabet.size(),
     };
-    let (mut unit, mut token, mut history) = (Vec::new(), Vec::new(), Vec::new());
+
+    let mut session_of_row = Vec::new();
+    let mut tokens = Vec::new();
+    let mut history = Vec::new();
     for (number, session) in sessions.enumerate() {
         let mut past = History::default();
-        for t in alphabet.tokens(session) {
-            unit.push(number);
-            token.push(t);
+        for token in alphabet.tokens(session) {
+            session_of_row.push(number);
+            tokens.push(token);
             history.push(past);
-            past.push(t);
+            past.push(token);
         }
     }
+
     let block = Block {
         schema: Arc::new(schema),
-        raw: Array2::zeros((unit.len(), 0)),
-        categories: Array2::zeros((unit.len(), 0)),
-        encoded: Array2::zeros((unit.len(), 0)),
-        entity: unit.iter().map(|&u| EntityId(u as u64)).collect(),
-        token,
+        raw: Array2::zeros((session_of_row.len(), 0)),
+        categories: Array2::zeros((session_of_row.len(), 0)),
+        encoded: Array2::zeros((session_of_row.len(), 0)),
+        entity: session_of_row.iter().map(|&session| EntityId(session as u64)).collect(),
+        token: tokens,
         history,
-        time: vec![Timestamp::default(); unit.len()],
+        time: vec![Timestamp::default(); session_of_row.len()],
     };
-    (block, unit)
+    (block, session_of_row)
 }
 
 /// Trains on benign `training` sessions and scores the `test` sessions. The threshold is calibrated
@@ -92,26 +98,29 @@ pub fn evaluate(
 ) -> Result<ScoredUnits, Error> {
     let alphabet = Alphabet::new(training)?;
     let learn = |train_indices: &[usize]| -> Result<_, Error> {
-        let (block, _) = rows(train_indices.iter().map(|&s| &training[s]), &alphabet);
+        let (block, _) = rows(train_indices.iter().map(|&session| &training[session]), &alphabet);
         units::train(DetectorKind::Sequence, &block, seed)
     };
     let scores = |model, sessions: &[&Session]| -> Result<Vec<f32>, Error> {
-        let (block, unit) = rows(sessions.iter().copied(), &alphabet);
-        units::score(model, &block, &unit, sessions.len())
+        let (block, session_of_row) = rows(sessions.iter().copied(), &alphabet);
+        units::score(model, &block, &session_of_row, sessions.len())
     };
+
     let (train_indices, holdout) = hold_out(training.len());
-    let holdout: Vec<&Session> = holdout.iter().map(|&s| &training[s]).collect();
-    let first = learn(&train_indices)?;
-    let mut benign_scores = scores(&first, &holdout)?;
+    let holdout: Vec<&Session> = holdout.iter().map(|&session| &training[session]).collect();
+    let calibration_model = learn(&train_indices)?;
+    let mut benign_scores = scores(&calibration_model, &holdout)?;
+
     let all: Vec<usize> = (0..training.len()).collect();
     let model = learn(&all)?;
     // The final model is trained on slightly more sessions. If many sessions are alike, that small
     // difference could lift all of them over a threshold that lies among them.
-    for (benign_scores, now) in benign_scores.iter_mut().zip(scores(&model, &holdout)?) {
-        *benign_scores = benign_scores.max(now);
+    for (score, final_score) in benign_scores.iter_mut().zip(scores(&model, &holdout)?) {
+        *score = score.max(final_score);
     }
-    let found = scores(&model, &test.iter().collect::<Vec<_>>())?;
-    units::decide(&benign_scores, found, budget)
+
+    let test_scores = scores(&model, &test.iter().collect::<Vec<_>>())?;
+    units::decide(&benign_scores, test_scores, budget)
 }
 
 #[cfg(test)]

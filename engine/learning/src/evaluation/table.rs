@@ -80,7 +80,7 @@ impl Sheet {
         let (names, hints): (Vec<String>, Vec<ColumnHint>) =
             columns.into_iter().map(|(name, hint)| (name.trim().to_owned(), hint)).unzip();
         let mut seen = BTreeSet::new();
-        match names.iter().find(|n| n.is_empty() || !seen.insert(n.as_str())) {
+        match names.iter().find(|name| name.is_empty() || !seen.insert(name.as_str())) {
             Some(bad) => Err(Error::Header(bad.clone())),
             None => Ok(Self { names, hints, ..Self::default() }),
         }
@@ -92,13 +92,15 @@ impl Sheet {
         line: u64,
         cells: impl ExactSizeIterator<Item = &'a str>,
     ) -> Result<(), Error> {
-        let (found, expected) = (cells.len(), self.names.len());
+        let found = cells.len();
+        let expected = self.names.len();
         if found != expected {
             return Err(Error::Cells { line, found, expected });
         }
         if self.ends.len() + found > MAX_CELLS {
             return Err(Error::TooLarge(line));
         }
+
         for cell in cells {
             self.text.push_str(cell.trim());
             self.ends.push(self.text.len());
@@ -132,16 +134,50 @@ impl Sheet {
     /// Returns the index of a column, or [`Error::Column`] if it does not exist.
     pub fn column(&self, name: &str) -> Result<usize, Error> {
         let missing = || Error::Column { name: name.to_owned(), available: self.names.join(", ") };
-        self.names.iter().position(|n| n == name).ok_or_else(missing)
+        self.names.iter().position(|column| column == name).ok_or_else(missing)
     }
 
     fn column_with_hint(&self, hint: ColumnHint) -> Option<String> {
-        self.hints.iter().position(|u| *u == hint).map(|index| self.names[index].clone())
+        self.hints.iter().position(|column| *column == hint).map(|index| self.names[index].clone())
+    }
+
+    /// Reads `columns` as numbers. Also returns the lines on which one of them has other text.
+    fn numbers(&self, columns: &[usize]) -> (Array2<f32>, Vec<u64>) {
+        let mut invalid_lines = Vec::new();
+        let mut numbers = Array2::zeros((self.len(), columns.len()));
+        for ((row, feature), value) in numbers.indexed_iter_mut() {
+            let cell = self.cell(row, columns[feature]);
+            if let Some(parsed) = number(cell) {
+                *value = parsed;
+            } else if !cell.is_empty() && invalid_lines.last() != Some(&self.line(row)) {
+                invalid_lines.push(self.line(row));
+            }
+        }
+        (numbers, invalid_lines)
+    }
+
+    /// Reads `columns` as hashed categories, with 0 for an empty cell.
+    fn categories(&self, columns: &[usize]) -> Array2<u64> {
+        Array2::from_shape_fn((self.len(), columns.len()), |(row, feature)| {
+            let cell = self.cell(row, columns[feature]);
+            if cell.is_empty() { 0 } else { hash_bytes(cell.as_bytes()) }
+        })
+    }
+
+    /// Reads a row's time. Without one, the row's index preserves the order.
+    fn time(&self, row: usize, column: Option<usize>) -> Timestamp {
+        let secs = column.and_then(|column| self.cell(row, column).parse::<f64>().ok());
+        secs.and_then(Timestamp::from_secs_f64)
+            .unwrap_or_else(|| Timestamp::from_micros(row as i64))
+    }
+
+    fn entity(&self, row: usize, column: Option<usize>) -> EntityId {
+        EntityId(column.map_or(0, |column| hash_bytes(self.cell(row, column).as_bytes())))
     }
 }
 
 fn number(cell: &str) -> Option<f32> {
-    cell.parse::<f64>().ok().filter(|x| x.is_finite()).map(|x| x as f32)
+    cell.parse::<f64>().ok().filter(|value| value.is_finite()).map(|value| value as f32)
 }
 
 /// The inferred roles of a table's columns.
@@ -169,29 +205,30 @@ impl TableLayout {
         overrides: ColumnOverrides<'_>,
     ) -> Result<Self, Error> {
         sheet.column(label)?;
-        let mut named = overrides.ignored.iter().chain(overrides.features);
-        named.try_for_each(|name| sheet.column(name).map(|_| ()))?;
-        let name = |index: usize| sheet.names[index].clone();
-        let (mut numeric, mut categories, mut excluded) = (Vec::new(), Vec::new(), Vec::new());
-        for column in 0..sheet.names.len() {
+        for name in overrides.ignored.iter().chain(overrides.features) {
+            sheet.column(name)?;
+        }
+
+        let mut numeric = Vec::new();
+        let mut categories = Vec::new();
+        let mut excluded = Vec::new();
+        for (column, name) in sheet.names.iter().cloned().enumerate() {
             let group = FeatureGroup::Core;
             match role(sheet, column, label, overrides) {
-                Role::Number => numeric.push(NumericFeature {
-                    name: name(column),
-                    group,
-                    unit: String::new(),
-                    volume: true,
-                }),
-                Role::Category => categories.push(CategoricalFeature { name: name(column), group }),
-                Role::Excluded(reason) => excluded.push((name(column), reason)),
+                Role::Number => {
+                    numeric.push(NumericFeature { name, group, unit: String::new(), volume: true });
+                }
+                Role::Category => categories.push(CategoricalFeature { name, group }),
+                Role::Excluded(reason) => excluded.push((name, reason)),
             }
         }
         if numeric.is_empty() && categories.is_empty() {
             return Err(Error::NoFeatures);
         }
+
         let schema = Schema { name: "table".into(), version: 1, numeric, categories, tokens: 0 };
-        let (time, entity) =
-            (sheet.column_with_hint(ColumnHint::Time), sheet.column_with_hint(ColumnHint::Entity));
+        let time = sheet.column_with_hint(ColumnHint::Time);
+        let entity = sheet.column_with_hint(ColumnHint::Entity);
         Ok(Self { schema: Arc::new(schema), time, entity, excluded })
     }
 
@@ -199,43 +236,25 @@ impl TableLayout {
     /// numeric column. Such values count as missing, which is 0.
     pub fn block(&self, sheet: &Sheet) -> Result<(Block, Vec<u64>), Error> {
         let indices = |names: Vec<&String>| -> Result<Vec<usize>, Error> {
-            names.into_iter().map(|n| sheet.column(n)).collect()
+            names.into_iter().map(|name| sheet.column(name)).collect()
         };
-        let numeric = indices(self.schema.numeric.iter().map(|n| &n.name).collect())?;
-        let kinds = indices(self.schema.categories.iter().map(|c| &c.name).collect())?;
-        let time = self.time.as_ref().map(|n| sheet.column(n)).transpose()?;
-        let entity = self.entity.as_ref().map(|n| sheet.column(n)).transpose()?;
+        let numeric = indices(self.schema.numeric.iter().map(|feature| &feature.name).collect())?;
+        let categorical =
+            indices(self.schema.categories.iter().map(|feature| &feature.name).collect())?;
+        let time = self.time.as_ref().map(|name| sheet.column(name)).transpose()?;
+        let entity = self.entity.as_ref().map(|name| sheet.column(name)).transpose()?;
+
         let rows = sheet.len();
-        let mut invalid_lines = Vec::new();
-        let raw = Array2::from_shape_fn((rows, numeric.len()), |(row, c)| {
-            let cell = sheet.cell(row, numeric[c]);
-            number(cell).unwrap_or_else(|| {
-                if !cell.is_empty() && invalid_lines.last() != Some(&sheet.line(row)) {
-                    invalid_lines.push(sheet.line(row));
-                }
-                0.0
-            })
-        });
-        let categories = Array2::from_shape_fn((rows, kinds.len()), |(row, c)| {
-            let cell = sheet.cell(row, kinds[c]);
-            if cell.is_empty() { 0 } else { hash_bytes(cell.as_bytes()) }
-        });
-        let time_at = |row: usize| {
-            let secs = time.and_then(|c| sheet.cell(row, c).parse::<f64>().ok());
-            secs.and_then(Timestamp::from_secs_f64)
-                .unwrap_or_else(|| Timestamp::from_micros(row as i64))
-        };
-        let entity_at =
-            |row: usize| EntityId(entity.map_or(0, |c| hash_bytes(sheet.cell(row, c).as_bytes())));
+        let (raw, invalid_lines) = sheet.numbers(&numeric);
         let block = Block {
             schema: Arc::clone(&self.schema),
             raw,
-            categories,
+            categories: sheet.categories(&categorical),
             encoded: Array2::zeros((rows, 0)),
-            entity: (0..rows).map(entity_at).collect(),
+            entity: (0..rows).map(|row| sheet.entity(row, entity)).collect(),
             token: vec![0; rows],
             history: vec![History::default(); rows],
-            time: (0..rows).map(time_at).collect(),
+            time: (0..rows).map(|row| sheet.time(row, time)).collect(),
         };
         Ok((block, invalid_lines))
     }
@@ -256,17 +275,23 @@ fn role(sheet: &Sheet, column: usize, label: &str, overrides: ColumnOverrides<'_
         ColumnHint::Excluded(reason) if !forced => return Role::Excluded(reason),
         _ => {}
     }
-    let present = || (0..sheet.len()).map(|r| sheet.cell(r, column)).filter(|c| !c.is_empty());
-    let (cells, numbers) = present().fold((0usize, 0usize), |(cells, numbers), cell| {
+
+    let present =
+        || (0..sheet.len()).map(|row| sheet.cell(row, column)).filter(|cell| !cell.is_empty());
+    let mut cells = 0usize;
+    let mut numbers = 0usize;
+    for cell in present() {
+        cells += 1;
         // An infinite value is unusable, but still counts as numeric here.
-        (cells + 1, numbers + usize::from(cell.parse::<f64>().is_ok()))
-    });
+        numbers += usize::from(cell.parse::<f64>().is_ok());
+    }
     if cells == 0 {
         return Role::Excluded("always empty");
     }
     if (cells - numbers) as f64 <= MAX_NON_NUMERIC_SHARE * cells as f64 {
         return Role::Number;
     }
+
     let distinct: BTreeSet<&str> = present().collect();
     let identifier = distinct.len() as f64 > IDENTIFIER_SHARE * sheet.len() as f64;
     if identifier && sheet.len() > 2 && !forced {

@@ -40,8 +40,8 @@ pub fn decide(holdout: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Scor
     let calibrator = Calibrator::fit(holdout)?;
     let threshold = calibrator.score_at(budget.threshold_tail(None));
     Ok(ScoredUnits {
-        tails: scores.iter().map(|&s| calibrator.tail(s)).collect(),
-        verdicts: scores.iter().map(|&s| s >= threshold).collect(),
+        tails: scores.iter().map(|&score| calibrator.tail(score)).collect(),
+        verdicts: scores.iter().map(|&score| score >= threshold).collect(),
         held_out: holdout.len(),
         scores,
     })
@@ -49,7 +49,7 @@ pub fn decide(holdout: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Scor
 
 /// Trains an unsupervised detector from the catalogue.
 pub fn train(kind: DetectorKind, block: &Block, seed: u64) -> Result<Arc<dyn Model>, Error> {
-    match CATALOGUE.iter().find(|e| e.kind == kind).map(|e| e.train) {
+    match CATALOGUE.iter().find(|entry| entry.kind == kind).map(|entry| entry.train) {
         Some(Trainer::Benign(train)) => Ok(train(block, &TrainOptions { seed })?),
         // No labels are available for a supervised detector.
         Some(Trainer::Labelled(_)) | None => Err(Error::NoDetector(kind.name())),
@@ -64,10 +64,11 @@ pub fn score(
     unit: &[usize],
     units: usize,
 ) -> Result<Vec<f32>, Error> {
-    let mut out = Vec::new();
-    Arc::clone(model).scorer().score(block, &mut out)?;
+    let mut scores = Vec::new();
+    Arc::clone(model).scorer().score(block, &mut scores)?;
+
     let mut highest: Vec<Option<f32>> = vec![None; units];
-    for (score, &unit) in out.iter().zip(unit) {
+    for (score, &unit) in scores.iter().zip(unit) {
         if let RowScore::Score(score) = score {
             highest[unit] = Some(highest[unit].unwrap_or(f32::MIN).max(*score));
         }

@@ -58,26 +58,40 @@ impl AccountCommands {
     }
 }
 
+/// The scores of one block, or the limits for them.
+#[derive(Clone, Copy)]
+struct BlockScores {
+    whole: f32,
+    worst_window: f32,
+}
+
 /// Maps commands to tokens. Commands from clean blocks are numbered first, so that later ones do
 /// not affect the model. Commands share token 0 once the tokens run out.
 struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
 impl<'a> Alphabet<'a> {
     fn new(accounts: &'a [AccountCommands]) -> Result<Self, Error> {
-        let clean = accounts.iter().flat_map(|a| a.clean().into_iter().map(|b| &a.blocks[b]));
-        let mut all: BTreeMap<&str, Token> =
+        let clean = accounts
+            .iter()
+            .flat_map(|account| account.clean().into_iter().map(|block| &account.blocks[block]));
+        let mut tokens: BTreeMap<&str, Token> =
             clean.flatten().map(|command| (command.as_str(), 0)).collect();
-        if all.len() >= usize::from(Token::MAX) {
-            return Err(Error::Alphabet(all.len()));
+        if tokens.len() >= usize::from(Token::MAX) {
+            return Err(Error::Alphabet(tokens.len()));
         }
-        all.values_mut().zip(1..).for_each(|(token, i)| *token = i);
-        for command in accounts.iter().flat_map(|a| a.blocks[..a.end()].iter().flatten()) {
-            let next = all.len() as Token + 1;
+        for (token, number) in tokens.values_mut().zip(1..) {
+            *token = number;
+        }
+
+        for command in
+            accounts.iter().flat_map(|account| account.blocks[..account.end()].iter().flatten())
+        {
+            let next = tokens.len() as Token + 1;
             if next < Token::MAX {
-                all.entry(command).or_insert(next);
+                tokens.entry(command).or_insert(next);
             }
         }
-        Ok(Self(all))
+        Ok(Self(tokens))
     }
 }
 
@@ -91,32 +105,38 @@ fn rows(accounts: &[AccountCommands], selected: &[Vec<usize>], alphabet: &Alphab
         categories: vec![account],
         tokens: alphabet.0.len() as Token + 1,
     };
-    let (mut entity, mut names, mut token, mut history) = (vec![], vec![], vec![], vec![]);
+
+    let mut entity = Vec::new();
+    let mut names = Vec::new();
+    let mut tokens = Vec::new();
+    let mut history = Vec::new();
     for (account, blocks) in accounts.iter().zip(selected) {
         let id = Entity::User(account.name.as_str().into()).id();
         let mut past = History::default();
         for (i, &block) in blocks.iter().enumerate() {
+            // The history does not carry over a gap.
             if i > 0 && blocks[i - 1] + 1 != block {
                 past = History::default();
             }
             for command in &account.blocks[block] {
-                let t = alphabet.0.get(command.as_str()).copied().unwrap_or(0);
+                let token = alphabet.0.get(command.as_str()).copied().unwrap_or(0);
                 entity.push(id);
                 names.push(hash_bytes(account.name.as_bytes()));
-                token.push(t);
+                tokens.push(token);
                 history.push(past);
-                past.push(t);
+                past.push(token);
             }
         }
     }
-    let rows = token.len();
+
+    let rows = tokens.len();
     Block {
         schema: Arc::new(schema),
         raw: Array2::zeros((rows, 0)),
-        categories: Array2::from_shape_fn((rows, 1), |(r, _)| names[r]),
+        categories: Array2::from_shape_fn((rows, 1), |(row, _)| names[row]),
         encoded: Array2::zeros((rows, 0)),
         entity,
-        token,
+        token: tokens,
         history,
         time: vec![Timestamp::default(); rows],
     }
@@ -138,54 +158,73 @@ pub fn evaluate(
         Users::train(&rows(accounts, learnt, &alphabet), &TrainOptions { seed })
     };
     let clean: Vec<Vec<usize>> = accounts.iter().map(AccountCommands::clean).collect();
-    let first: Vec<Vec<usize>> =
-        clean.iter().map(|b| b[..b.len().div_ceil(WARMUP_DIVISOR)].to_vec()).collect();
-    let (early, model) = (train(&first)?, train(&clean)?);
+    let warmup: Vec<Vec<usize>> = clean
+        .iter()
+        .map(|blocks| blocks[..blocks.len().div_ceil(WARMUP_DIVISOR)].to_vec())
+        .collect();
+    let warmup_model = train(&warmup)?;
+    let model = train(&clean)?;
+
+    // These blocks are known to be clean, so all of them are learned.
+    let no_limits = BlockScores { whole: f32::INFINITY, worst_window: f32::INFINITY };
     let mut holdout = Vec::new();
-    for ((account, first), clean) in accounts.iter().zip(&first).zip(&clean) {
-        let all = (f32::INFINITY, f32::INFINITY);
-        holdout.extend(score_online(&early, account, first.len()..clean.len(), &alphabet, all));
+    let mut worst_windows = Vec::new();
+    for ((account, warmup), clean) in accounts.iter().zip(&warmup).zip(&clean) {
+        let blocks = warmup.len()..clean.len();
+        for scored in score_online(&warmup_model, account, blocks, &alphabet, no_limits) {
+            holdout.push(scored.whole);
+            worst_windows.push(scored.worst_window);
+        }
     }
-    let (holdout, worst): (Vec<f32>, Vec<f32>) = holdout.into_iter().unzip();
-    let own = |scores, tail| Calibrator::fit(scores).map(|it| it.score_at(tail));
-    let own = (own(&holdout, MAX_LEARNED_TAIL)?, own(&worst, MAX_WINDOW_TAIL)?);
+    let limits = BlockScores {
+        whole: Calibrator::fit(&holdout)?.score_at(MAX_LEARNED_TAIL),
+        worst_window: Calibrator::fit(&worst_windows)?.score_at(MAX_WINDOW_TAIL),
+    };
+
     let mut scores = Vec::new();
     for account in accounts {
         let later = account.clean..account.end();
-        let all = later.clone().zip(score_online(&model, account, later, &alphabet, own));
-        scores.extend(all.filter(|(block, _)| account.test_blocks.contains(block)).map(|b| b.1.0));
+        let later_scores = score_online(&model, account, later.clone(), &alphabet, limits);
+        for (block, scored) in later.zip(later_scores) {
+            if account.test_blocks.contains(&block) {
+                scores.push(scored.whole);
+            }
+        }
     }
     units::decide(&holdout, scores, budget)
 }
 
-/// Scores an account's blocks in order, returning each block's score and its worst window score.
-/// Commands below both the block and the window limit in `limits` are learned.
+/// Scores an account's blocks in order. Commands that stay below both `limits` are learned.
 fn score_online(
     model: &Users,
     account: &AccountCommands,
     blocks: Range<usize>,
     alphabet: &Alphabet<'_>,
-    limits: (f32, f32),
-) -> Vec<(f32, f32)> {
+    limits: BlockScores,
+) -> Vec<BlockScores> {
     let mut profile = AdaptiveProfile::new(model);
-    let scores = blocks.map(|block| {
+    let mut scores = Vec::new();
+    for block in blocks {
         let block = rows(std::slice::from_ref(account), &[vec![block]], alphabet);
-        let score = profile.score(&block).unwrap_or(0.0);
-        let (mut worst, mut learnt) = (score, (0..block.len()).collect::<Vec<_>>());
+        let whole = profile.score(&block).unwrap_or(0.0);
+
+        let mut worst_window = whole;
+        let mut learnt: Vec<usize> = (0..block.len()).collect();
         for start in (0..block.len().saturating_sub(WINDOW / 2)).step_by(WINDOW / 2) {
             let window: Vec<usize> = (start..block.len().min(start + WINDOW)).collect();
             let score = profile.score(&block.select(&window)).unwrap_or(0.0);
-            worst = worst.max(score);
-            if score >= limits.1 {
+            worst_window = worst_window.max(score);
+            if score >= limits.worst_window {
                 learnt.retain(|row| !window.contains(row));
             }
         }
-        if score < limits.0 {
+
+        if whole < limits.whole {
             profile.learn(&block.select(&learnt));
         }
-        (score, worst)
-    });
-    scores.collect()
+        scores.push(BlockScores { whole, worst_window });
+    }
+    scores
 }
 
 #[cfg(test)]

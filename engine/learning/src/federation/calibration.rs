@@ -32,33 +32,39 @@ impl Calibration {
 
     /// Gives `models` the median of each quantile and weight, which no single region can raise
     /// above the value of another.
-    pub fn apply_median(all: &[Self], models: &mut ClassModels) -> Option<()> {
+    pub fn apply_median(regions: &[Self], models: &mut ClassModels) -> Option<()> {
         let mut weights = Vec::new();
         for (kind, _, calibrator) in &mut models.models {
-            let regional = all.iter().map(|it| it.detectors.get(kind));
+            let regional = regions.iter().map(|region| region.detectors.get(kind));
             *calibrator = median_calibrator(&regional.collect::<Option<Vec<_>>>()?)?;
-            let weight = |it: &Self| {
-                it.ensemble.weights.iter().find(|weight| weight.0 == *kind).map_or(0.0, |it| it.1)
-            };
-            weights.push((*kind, median(all.iter().map(weight), f32::total_cmp)?));
+            let regional_weights = regions.iter().map(|region| region.weight(*kind));
+            weights.push((*kind, median(regional_weights, f32::total_cmp)?));
         }
+
         let ensemble = |part: fn(&Self) -> &Calibrator| {
-            median_calibrator(&all.iter().map(part).collect::<Vec<_>>())
+            median_calibrator(&regions.iter().map(part).collect::<Vec<_>>())
         };
-        let (decision, rank) =
-            (ensemble(|it| &it.ensemble.decision)?, ensemble(|it| &it.ensemble.rank)?);
+        let decision = ensemble(|region| &region.ensemble.decision)?;
+        let rank = ensemble(|region| &region.ensemble.rank)?;
+
         models.metrics = weight_metrics(&weights);
         models.ensemble = Blend { weights, labels: 0.0, decision, rank };
         Some(())
     }
+
+    fn weight(&self, kind: DetectorKind) -> f32 {
+        let found = self.ensemble.weights.iter().find(|(detector, _)| *detector == kind);
+        found.map_or(0.0, |(_, weight)| *weight)
+    }
 }
 
-fn median_calibrator(all: &[&Calibrator]) -> Option<Calibrator> {
-    let rows = median(all.iter().map(|it| it.rows()), Ord::cmp)?;
-    let count = rows.saturating_mul(all.len() as u64).min(MAX_QUANTILES);
+/// Fits a calibrator to the regions' median score at each of many evenly spaced quantiles.
+fn median_calibrator(regions: &[&Calibrator]) -> Option<Calibrator> {
+    let rows = median(regions.iter().map(|region| region.rows()), Ord::cmp)?;
+    let count = rows.saturating_mul(regions.len() as u64).min(MAX_QUANTILES);
     let quantile = |rank: u64| {
         let tail = ((count + 1) as f64 / rank as f64).log10() as f32;
-        median(all.iter().map(|it| it.score_at(tail)), f32::total_cmp)
+        median(regions.iter().map(|region| region.score_at(tail)), f32::total_cmp)
     };
     Calibrator::fit(&(1..=count).map(quantile).collect::<Option<Vec<_>>>()?).ok()
 }

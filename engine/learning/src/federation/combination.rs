@@ -24,6 +24,16 @@ pub struct Combined {
     pub discarded: Vec<f32>,
 }
 
+/// The rows drawn from one region's density, and the models trained on them alone.
+struct SyntheticRegion {
+    /// The position of its density.
+    index: usize,
+    rows: Block,
+    /// The component that each row was drawn from.
+    origins: Vec<usize>,
+    models: ClassModels,
+}
+
 /// Trains models on the behaviour that regions have in common. Returns `None` if there are too few
 /// valid densities, or they have too little in common.
 pub fn combine(
@@ -33,21 +43,29 @@ pub fn combine(
     seed: u64,
 ) -> Option<Combined> {
     let mut rng = Rng::fork(seed, "federation");
-    let draw = |(region, density): (usize, &Density)| {
-        let (rows, origins) = density.draw(schema, REGION_ROWS, &mut rng)?;
-        Some((region, train_synthetic(class, &rows, seed)?, rows, origins))
-    };
-    let regions: Vec<_> = densities.iter().enumerate().filter_map(draw).collect();
+    let mut regions = Vec::new();
+    for (index, density) in densities.iter().enumerate() {
+        let Some((rows, origins)) = density.draw(schema, REGION_ROWS, &mut rng) else { continue };
+        let Some(models) = train_synthetic(class, &rows, seed) else { continue };
+        regions.push(SyntheticRegion { index, rows, origins, models });
+    }
     if regions.len() < MIN_REGIONS {
         return None;
     }
-    let (mut discarded, mut blocks) = (vec![1.0; densities.len()], Vec::new());
-    for (region, _, rows, origins) in &regions {
-        let others: Vec<_> = regions.iter().filter(|it| it.0 != *region).map(|it| &it.1).collect();
+
+    let mut discarded = vec![1.0; densities.len()];
+    let mut blocks = Vec::new();
+    for SyntheticRegion { index, rows, origins, .. } in &regions {
+        let others: Vec<_> = regions
+            .iter()
+            .filter(|other| other.index != *index)
+            .map(|other| &other.models)
+            .collect();
         let retained = corroborated(rows, origins, &others);
-        discarded[*region] = 1.0 - retained.len() as f32 / rows.len() as f32;
+        discarded[*index] = 1.0 - retained.len() as f32 / rows.len() as f32;
         blocks.push(rows.select(&retained));
     }
+
     let rows = Block::concat(&blocks).filter(|rows| rows.len() >= CLASS_MIN_ROWS)?;
     Some(Combined { models: train_synthetic(class, &rows, seed)?, discarded })
 }
@@ -60,9 +78,13 @@ fn corroborated(rows: &Block, origins: &[usize], others: &[&ClassModels]) -> Vec
     let mut votes = vec![0; rows.len()];
     for models in others {
         let scores = score_rows(Some(models), rows, &budget);
-        votes.iter_mut().zip(scores).for_each(|(votes, it)| *votes += usize::from(!it.flagged));
+        for (votes, scored) in votes.iter_mut().zip(scores) {
+            *votes += usize::from(!scored.flagged);
+        }
     }
     let is_ordinary = |row: usize| 2 * votes[row] >= others.len();
+
+    // Each component's ordinary rows minus its unusual ones.
     let mut balance: BTreeMap<usize, i64> = BTreeMap::new();
     for (row, origin) in origins.iter().enumerate() {
         *balance.entry(*origin).or_default() += if is_ordinary(row) { 1 } else { -1 };
