@@ -141,12 +141,11 @@ impl ShardDispatcher {
             self.flush().await;
             self.models.wait_ready(self.dispatched, self.events).await;
         }
-        let (bundle, rules) =
-            (self.models.bundle_for(self.dispatched, self.wait_for_models), self.rules());
-        if self
-            .pending
-            .as_ref()
-            .is_some_and(|it| !it.is_compatible(&batch, bundle.as_ref(), &rules))
+
+        let bundle = self.models.bundle_for(self.dispatched, self.wait_for_models);
+        let rules = self.rules();
+        if let Some(pending) = &self.pending
+            && !pending.is_compatible(&batch, bundle.as_ref(), &rules)
         {
             self.flush().await;
         }
@@ -161,53 +160,78 @@ impl ShardDispatcher {
 
         let weight: usize = batch.events.iter().map(weight).sum();
         let scale = if self.wait_for_models { FINITE_JOIN_FACTOR } else { 1 };
-        let (first, mut context) = match &mut self.pending {
-            Some(pending) => {
-                pending.reserve(scale);
-                (pending.context.len(), std::mem::take(&mut pending.context))
-            }
-            None => (0, Vec::new()),
-        };
-        self.cross_shard.observe_into(&batch, &mut context);
-        for (event, context) in batch.events.iter().zip(&mut context[first..]) {
-            if let Some(values) = global.get(&event.position.offset) {
-                values.apply(&mut context.window);
-            }
-        }
+        let context = self.observe(&batch, global, scale);
         match &mut self.pending {
             Some(pending) => {
                 pending.batch.join(batch);
-                (pending.context, pending.weight) = (context, pending.weight + weight);
+                pending.context = context;
+                pending.weight += weight;
             }
             None => {
                 self.pending = Some(PendingBatch { batch, context, weight, bundle, rules, read_at })
             }
         }
+
         if self.pending.as_ref().is_some_and(|pending| pending.is_full(scale)) {
             self.flush().await;
         }
     }
 
+    /// Takes the contexts of the pending events, and returns them followed by those of `batch`.
+    fn observe(
+        &mut self,
+        batch: &EventBatch,
+        global: &BTreeMap<u64, GlobalWindows>,
+        scale: usize,
+    ) -> Vec<EventContext> {
+        let mut contexts = match &mut self.pending {
+            Some(pending) => {
+                pending.reserve(scale);
+                std::mem::take(&mut pending.context)
+            }
+            None => Vec::new(),
+        };
+        let first_new = contexts.len();
+
+        self.cross_shard.observe_into(batch, &mut contexts);
+        for (event, context) in batch.events.iter().zip(&mut contexts[first_new..]) {
+            if let Some(values) = global.get(&event.position.offset) {
+                values.apply(&mut context.window);
+            }
+        }
+        contexts
+    }
+
+    /// Sends each shard its rows of the pending batches.
     pub async fn flush(&mut self) {
         let Some(PendingBatch { batch, context, bundle, rules, read_at, .. }) = self.pending.take()
         else {
             return;
         };
-        let mut rows: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
+
+        let mut rows_by_shard: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
         for (row, event) in (0u32..).zip(&batch.events) {
-            rows.entry(self.shard(event.entity_id())).or_default().push(row);
+            rows_by_shard.entry(self.shard(event.entity_id())).or_default().push(row);
         }
-        let (batch, contexts, parts) = (Arc::new(batch), Arc::new(context), rows.len());
-        for (shard, rows) in rows {
-            let (batch, contexts) = (Arc::clone(&batch), Arc::clone(&contexts));
-            let (bundle, rules) = (bundle.clone(), Arc::clone(&rules));
-            let discarded = self.cross_shard.take_losses();
-            let shard_batch =
-                ShardBatch { batch, contexts, discarded, rows, parts, bundle, rules, read_at };
-            let to = &self.shards[shard];
-            if let Err(refused) = to.try_send(FeaturesMessage::Process(shard_batch)) {
+
+        let batch = Arc::new(batch);
+        let contexts = Arc::new(context);
+        let parts = rows_by_shard.len();
+        for (shard, rows) in rows_by_shard {
+            let shard_batch = ShardBatch {
+                batch: Arc::clone(&batch),
+                contexts: Arc::clone(&contexts),
+                discarded: self.cross_shard.take_losses(),
+                rows,
+                parts,
+                bundle: bundle.clone(),
+                rules: Arc::clone(&rules),
+                read_at,
+            };
+            let inbox = &self.shards[shard];
+            if let Err(refused) = inbox.try_send(FeaturesMessage::Process(shard_batch)) {
                 self.stalls += 1;
-                to.send(refused.into_message()).await;
+                inbox.send(refused.into_message()).await;
             }
         }
     }

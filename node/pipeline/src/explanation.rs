@@ -66,20 +66,21 @@ pub fn explain(
 ) -> Result<Vec<ExplainedVerdict>, Error> {
     // Cache the bundles: a finding uses few, and each is slow to load.
     let mut bundles = BTreeMap::new();
-    let mut all = Vec::new();
+    let mut explained = Vec::new();
     for example in store.view()?.examples(id)? {
-        let id = example.verdict.bundle;
-        if id != 0 && !bundles.contains_key(&id) {
-            bundles.insert(id, find_bundle(store, id)?);
+        let bundle_id = example.verdict.bundle;
+        if bundle_id != 0 && !bundles.contains_key(&bundle_id) {
+            bundles.insert(bundle_id, find_bundle(store, bundle_id)?);
         }
-        let models = match bundles.get(&id) {
+
+        let models = match bundles.get(&bundle_id) {
             None => ModelExplanation::Learning,
             Some(None) => ModelExplanation::Gone,
             Some(Some(bundle)) => explain_example(bundle, &example, options)?,
         };
-        all.push(ExplainedVerdict { example, models });
+        explained.push(ExplainedVerdict { example, models });
     }
-    Ok(all)
+    Ok(explained)
 }
 
 fn explain_example(
@@ -98,6 +99,7 @@ fn explain_example(
         let verified = options.verify.then(|| windows::verify(&snapshot.models, &row, verdict));
         return Ok(ModelExplanation::Decided { dossier, verified });
     }
+
     if !bundle.classes.contains_key(class) {
         return Ok(ModelExplanation::OtherClass);
     }

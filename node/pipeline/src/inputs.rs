@@ -53,15 +53,32 @@ enum Reader {
     Datagrams(UdpReceiver),
 }
 
+impl Reader {
+    /// Appends up to one chunk to `bytes`. It may block.
+    fn read(&mut self, bytes: &mut Vec<u8>) -> Result<Step, Error> {
+        match self {
+            Self::Once(source) => Ok(Step::Data(source.read_chunk(bytes)?)),
+            Self::Follow(follower) => Ok(follower.poll(bytes)?),
+            Self::Datagrams(datagrams) => datagrams.poll(bytes).map_err(Error::Datagrams),
+        }
+    }
+}
+
+/// The position after a batch.
+struct Position {
+    decoder: Checkpoint,
+    segment: Option<Arc<Segment>>,
+    /// The counts of earlier segments.
+    earlier: IntakeCounts,
+}
+
 /// A decoded batch with the position after it.
 pub struct ReadyBatch {
     /// The batch, which has no sequence number yet.
     pub batch: EventBatch,
     /// The batch's start time, for merging with other inputs.
     pub start_time: Option<Timestamp>,
-    at: Checkpoint,
-    segment: Option<Arc<Segment>>,
-    earlier: IntakeCounts,
+    position: Position,
 }
 
 /// The result of [`Input::advance`].
@@ -94,7 +111,8 @@ pub struct Input {
     pub ready: Option<ReadyBatch>,
     /// The time before which an idle input is not polled again.
     pub idle_until: Duration,
-    dispatched: Option<(Checkpoint, Option<Arc<Segment>>, IntakeCounts)>,
+    /// The position after the last batch that was taken.
+    dispatched: Option<Position>,
     ended: bool,
     /// Set once the current segment is fully read, with the reason for any gap after it. The next
     /// segment starts after its last batch is dispatched.
@@ -160,6 +178,7 @@ impl Input {
             let follower = Follower::new(path);
             return Ok(Self::new(id, name, options, Reader::Follow(Box::new(follower))));
         };
+
         let stored: StoredPosition = serde_json::from_slice(stored).map_err(position_error)?;
         let follower = match &stored.follow {
             Some(at) => {
@@ -167,6 +186,7 @@ impl Input {
             }
             None => Follower::new(path),
         };
+
         let mut input = Self::new(id, name, options, Reader::Follow(Box::new(follower)));
         let mut at = stored.decoder;
         at.source = id;
@@ -227,13 +247,14 @@ impl Input {
     /// blocking read panics. Other read errors are recorded in `problems`.
     pub async fn advance(&mut self, flush: bool) -> Result<InputPoll, Error> {
         loop {
-            let whole = self.ended || self.segment_end.is_some();
-            if self.ready.is_some() || self.decode_batch(whole) {
+            let is_fully_read = self.ended || self.segment_end.is_some();
+            if self.ready.is_some() || self.decode_batch(is_fully_read) {
                 return Ok(InputPoll::Ready);
             }
             if self.ended {
                 return Ok(InputPoll::Ended);
             }
+
             if let Some(gap) = self.segment_end.take() {
                 self.next_segment(gap);
             }
@@ -242,8 +263,8 @@ impl Input {
             }
             match self.read().await? {
                 Step::Idle | Step::Waiting(_) => {
-                    let rest = flush && self.decode_batch(true);
-                    return Ok(if rest { InputPoll::Ready } else { InputPoll::Idle });
+                    let has_rest = flush && self.decode_batch(true);
+                    return Ok(if has_rest { InputPoll::Ready } else { InputPoll::Idle });
                 }
                 Step::NextSegment { gap } => {
                     self.decoder.finish();
@@ -286,19 +307,23 @@ impl Input {
         Ok(true)
     }
 
+    /// Makes the next batch ready, and returns whether there was one.
     fn decode_batch(&mut self, flush: bool) -> bool {
         let batch = match &mut self.sorter {
             Some(sorter) => sorter.next_batch(&mut self.decoder, flush),
             None => self.decoder.next_batch(flush),
         };
         let Some(mut batch) = batch else { return false };
-        batch.segment = self.segment.as_ref().map_or(0, |s| s.number());
+
+        batch.segment = self.segment.as_ref().map_or(0, |segment| segment.number());
         self.ready = Some(ReadyBatch {
             start_time: batch.merge_time(),
             batch,
-            at: self.decoder.checkpoint().clone(),
-            segment: self.segment.clone(),
-            earlier: self.earlier,
+            position: Position {
+                decoder: self.decoder.checkpoint().clone(),
+                segment: self.segment.clone(),
+                earlier: self.earlier,
+            },
         });
         true
     }
@@ -314,6 +339,7 @@ impl Input {
             let (bytes, step) = self.read_chunk().await?;
             self.ahead.push_back((spawn_blocking(move || predecoder.decode(bytes)), step));
         }
+
         match self.ahead.pop_front() {
             Some((chunk, step)) => Ok((chunk.await.map_err(|_| Error::Panicked)?, step)),
             None => self.read_chunk().await.map(|(bytes, step)| (bytes.into(), step)),
@@ -325,18 +351,11 @@ impl Input {
         let Some(mut reader) = self.reader.take() else { return Ok((Vec::new(), Ok(Step::Idle))) };
         let work = spawn_blocking(move || {
             let mut bytes = Vec::new();
-            let step = match &mut reader {
-                Reader::Once(source) => {
-                    source.read_chunk(&mut bytes).map(Step::Data).map_err(Error::from)
-                }
-                Reader::Follow(follower) => follower.poll(&mut bytes).map_err(Error::from),
-                Reader::Datagrams(datagrams) => {
-                    datagrams.poll(&mut bytes).map_err(Error::Datagrams)
-                }
-            };
+            let step = reader.read(&mut bytes);
             (reader, bytes, step)
         });
         let (reader, bytes, step) = work.await.map_err(|_| Error::Panicked)?;
+
         match &reader {
             Reader::Once(source) => self.consumed = source.consumed(),
             Reader::Datagrams(datagrams) => {
@@ -351,8 +370,11 @@ impl Input {
                 }
             }
         }
+
         if let (Reader::Once(source), Ok(Step::Data(0)) | Err(_)) = (&reader, &step) {
-            source.problems().into_iter().for_each(|problem| self.add_problem(problem));
+            for problem in source.problems() {
+                self.add_problem(problem);
+            }
         }
         self.reader = Some(reader);
         Ok((bytes, step))
@@ -370,22 +392,26 @@ impl Input {
                 Ok(Step::Data(0))
             }
             Ok(step) => Ok(step),
-            Err(error) => {
-                let message = reason(&self.name, &error);
-                if matches!(self.reader, Some(Reader::Follow(_))) {
-                    // The failure may be temporary, as with a network mount.
-                    if self.problems.last() != Some(&message) {
-                        tracing::warn!(input = self.name, error = message, "cannot read input");
-                        self.add_problem(message.clone());
-                    }
-                    return Ok(Step::Waiting(message));
-                }
-                self.decoder.abort(&message);
-                self.add_problem(message);
-                self.ended = true;
-                Ok(Step::Data(0))
-            }
+            Err(error) => Ok(self.handle_read_error(&error)),
         }
+    }
+
+    /// Records a failed read. A followed log is polled again, and any other input ends.
+    fn handle_read_error(&mut self, error: &Error) -> Step {
+        let message = reason(&self.name, error);
+        if matches!(self.reader, Some(Reader::Follow(_))) {
+            // The failure may be temporary, as with a network mount.
+            if self.problems.last() != Some(&message) {
+                tracing::warn!(input = self.name, error = message, "cannot read input");
+                self.add_problem(message.clone());
+            }
+            return Step::Waiting(message);
+        }
+
+        self.decoder.abort(&message);
+        self.add_problem(message);
+        self.ended = true;
+        Step::Data(0)
     }
 
     /// Returns whether a read may block indefinitely, as on a pipe.
@@ -402,8 +428,8 @@ impl Input {
 
     /// Takes the ready batch and advances the position past it.
     pub fn take_batch(&mut self) -> Option<EventBatch> {
-        let ReadyBatch { batch, at, segment, earlier, .. } = self.ready.take()?;
-        self.dispatched = Some((at, segment, earlier));
+        let ReadyBatch { batch, position, .. } = self.ready.take()?;
+        self.dispatched = Some(position);
         self.quality.observe(&batch);
         self.kinds.observe(&batch);
         self.relays.observe(&batch);
@@ -439,10 +465,16 @@ impl Input {
 
     /// Returns the encoded position after the last dispatched batch, if any.
     pub fn position(&self) -> Result<Option<Vec<u8>>, Error> {
-        let Some((at, segment, earlier)) = &self.dispatched else { return Ok(None) };
-        let follow = segment.as_ref().map(|s| s.checkpoint(at.offset).to_bytes()).transpose();
-        let follow = follow.map_err(position_error)?;
-        let stored = StoredPosition { follow, decoder: at.clone(), earlier: *earlier };
+        let Some(Position { decoder, segment, earlier }) = &self.dispatched else {
+            return Ok(None);
+        };
+        let follow = segment
+            .as_ref()
+            .map(|segment| segment.checkpoint(decoder.offset).to_bytes())
+            .transpose()
+            .map_err(position_error)?;
+
+        let stored = StoredPosition { follow, decoder: decoder.clone(), earlier: *earlier };
         serde_json::to_vec(&stored).map(Some).map_err(position_error)
     }
 

@@ -9,7 +9,7 @@ use detection::dossier::decide;
 use detection::ensemble::thresholds;
 use detection::explain::rescore;
 use detection::labels::{apply_labels, has_feedback};
-use domain::{DetectorKind, EventClass, Label};
+use domain::{DetectorKind, EventClass, Example, Label};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use store::Store;
@@ -26,6 +26,12 @@ pub struct LabelEffect {
     pub threshold: [f32; 2],
 }
 
+/// A bundle as trained and with the labels applied.
+struct BundlePair {
+    trained: Bundle,
+    labelled: Bundle,
+}
+
 /// Rescores a label's examples without labels and with `all`, if their original bundles are stored.
 pub fn label_effects(
     store: &Store,
@@ -33,47 +39,48 @@ pub fn label_effects(
     all: &[Label],
     budget: &Budget,
 ) -> Result<Vec<LabelEffect>, Error> {
-    let mut bundles: BTreeMap<u64, Option<[Bundle; 2]>> = BTreeMap::new();
+    let mut bundles: BTreeMap<u64, Option<BundlePair>> = BTreeMap::new();
     let mut effects = Vec::new();
     for example in &label.examples {
         let id = example.verdict.bundle;
         if let Entry::Vacant(entry) = bundles.entry(id) {
             entry.insert(bundle_pair(store, id, all)?);
         }
-        let Some(Some(pair)) = bundles.get(&id) else { continue };
-        let [Some(without), Some(with)] = pair.each_ref().map(|b| b.classes.get(&example.class))
-        else {
-            continue;
-        };
+        let Some(Some(BundlePair { trained, labelled })) = bundles.get(&id) else { continue };
+        let Some(without) = trained.classes.get(&example.class) else { continue };
+        let Some(with) = labelled.classes.get(&example.class) else { continue };
+
         let ensemble = |bundle| -> Result<_, Error> {
             let decision = decide(bundle, example.class, &example.replay, budget)?;
-            Ok(decision.map(|a| (a.score, a.flagged)))
-        };
-        let bayes = |bundle| -> Result<_, Error> {
-            let (scores, _) = rescore(bundle, example.class, &example.replay)?;
-            let score = scores.iter().find(|s| s.0 == DetectorKind::Bayes);
-            Ok(score.and_then(|(_, s)| if let RowScore::Score(s) = s { Some(*s) } else { None }))
+            Ok(decision.map(|decision| (decision.score, decision.flagged)))
         };
         effects.push(LabelEffect {
             summary: example.summary.clone(),
             class: example.class,
-            ensemble: [ensemble(&pair[0])?, ensemble(&pair[1])?],
-            bayes: [bayes(&pair[0])?, bayes(&pair[1])?],
+            ensemble: [ensemble(trained)?, ensemble(labelled)?],
+            bayes: [bayes_score(trained, example)?, bayes_score(labelled, example)?],
             threshold: [thresholds(without, budget).0, thresholds(with, budget).0],
         });
     }
     Ok(effects)
 }
 
-/// Returns a bundle as trained and with the labels applied.
-fn bundle_pair(store: &Store, id: u64, labels: &[Label]) -> Result<Option<[Bundle; 2]>, Error> {
+fn bayes_score(bundle: &Bundle, example: &Example) -> Result<Option<f32>, Error> {
+    let (scores, _) = rescore(bundle, example.class, &example.replay)?;
+    match scores.iter().find(|(kind, _)| *kind == DetectorKind::Bayes) {
+        Some((_, RowScore::Score(score))) => Ok(Some(*score)),
+        _ => Ok(None),
+    }
+}
+
+fn bundle_pair(store: &Store, id: u64, labels: &[Label]) -> Result<Option<BundlePair>, Error> {
     let Some(mut bundle) = find_bundle(store, id)? else { return Ok(None) };
     if has_feedback(&bundle) {
         let Some(trained) = base_bundle(store, &bundle)? else { return Ok(None) };
         bundle = trained;
     }
     let labelled = apply_labels(&bundle, labels)?.unwrap_or_else(|| bundle.clone());
-    Ok(Some([bundle, labelled]))
+    Ok(Some(BundlePair { trained: bundle, labelled }))
 }
 
 /// Finds the trained bundle from which `labelled` was derived.
@@ -82,16 +89,20 @@ fn base_bundle(store: &Store, labelled: &Bundle) -> Result<Option<Bundle>, Error
     for entry in view.bundles()?.iter().rev() {
         let Some(bytes) = view.blob(entry.hash)? else { continue };
         let Ok(bundle) = Bundle::decode(&bytes) else { continue };
-        let same = (bundle.version, bundle.seed, &bundle.created_from)
-            == (labelled.version, labelled.seed, &labelled.created_from)
-            && bundle.classes.iter().all(|(class, models)| {
-                labelled.classes.get(class).is_some_and(|t| t.encoder == models.encoder)
-            });
-        if same && !has_feedback(&bundle) {
+        if is_same_training(&bundle, labelled) && !has_feedback(&bundle) {
             return Ok(Some(bundle));
         }
     }
     Ok(None)
+}
+
+fn is_same_training(bundle: &Bundle, other: &Bundle) -> bool {
+    bundle.version == other.version
+        && bundle.seed == other.seed
+        && bundle.created_from == other.created_from
+        && bundle.classes.iter().all(|(class, models)| {
+            other.classes.get(class).is_some_and(|others| others.encoder == models.encoder)
+        })
 }
 
 /// A failure to compute the effect of a label.

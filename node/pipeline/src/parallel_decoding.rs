@@ -22,12 +22,15 @@ pub async fn push(decoder: &mut Decoder, bytes: &[u8]) {
     if threads < MIN_THREADS || pieces < 2 {
         return decoder.push(bytes);
     }
+
     let spawn = |piece: &[u8]| {
-        let (predecoder, piece) = (decoder.predecoder(), piece.to_vec());
+        let predecoder = decoder.predecoder();
+        let piece = piece.to_vec();
         spawn_blocking(move || predecoder.decode(piece))
     };
     let pieces = bytes.chunks(bytes.len().div_ceil(pieces));
     let tasks: Vec<_> = pieces.clone().map(spawn).collect();
+
     for (task, piece) in tasks.into_iter().zip(pieces) {
         // If a parser panicked, it does so again in the caller's task, as without this step.
         decoder.push_decoded(task.await.unwrap_or_else(|_| piece.to_vec().into()));

@@ -12,7 +12,7 @@ use domain::{EventClass, IntakeCounts, Timestamp};
 use flow::reorder::MAX_REORDER_BYTES;
 use host::DatagramStats;
 use host::follow::POLL_INTERVAL;
-use parsers::RecentRecords;
+use parsers::{Decoder, RecentRecords};
 use quality::QualityIssue;
 use serde::Serialize;
 use std::collections::{BTreeMap, VecDeque};
@@ -133,20 +133,9 @@ impl InputReader {
                     // The sender is gone, so stop.
                     changed = stop.changed() => if changed.is_err() { break } else { continue },
                 };
+
                 match choice {
-                    NextStep::Input(index) => {
-                        if let Some(batch) =
-                            self.inputs[index].take_new_events(&self.period, &mut self.recent)
-                            && !batch.events.is_empty()
-                        {
-                            self.dispatcher.dispatch(batch).await;
-                            if self.inputs.iter().any(Input::can_block) {
-                                self.dispatcher.flush().await;
-                            }
-                            self.barrier_if_due().await?;
-                            self.publish();
-                        }
-                    }
+                    NextStep::Input(index) => self.dispatch_ready(index).await?,
                     NextStep::Retry => {}
                     NextStep::Ended => break,
                     NextStep::Idle => {
@@ -160,28 +149,49 @@ impl InputReader {
                     }
                 }
             }
+
             self.barrier().await?;
             self.publish();
             Ok(self.dispatcher.dispatched)
         })
     }
 
+    /// Dispatches the new events in the ready batch of the input at `index`.
+    async fn dispatch_ready(&mut self, index: usize) -> Result<(), Error> {
+        let batch = self.inputs[index].take_new_events(&self.period, &mut self.recent);
+        let Some(batch) = batch.filter(|batch| !batch.events.is_empty()) else { return Ok(()) };
+
+        self.dispatcher.dispatch(batch).await;
+        // Otherwise, the batch would stay buffered for as long as the next read blocks.
+        if self.inputs.iter().any(Input::can_block) {
+            self.dispatcher.flush().await;
+        }
+
+        self.barrier_if_due().await?;
+        self.publish();
+        Ok(())
+    }
+
     /// Selects the input whose next batch starts earliest.
     async fn choose(&mut self) -> Result<NextStep, Error> {
         self.open();
-        let mut idle = false;
-        let mut ended = Vec::new();
+
         // Followed inputs are dispatched on arrival; files are merged by event time.
         let flush = !self.dispatcher.wait_for_models;
-        let (now, all) = (self.clock.now(), self.inputs.len());
-        let mut ready = self.inputs.iter().filter(|input| input.ready.is_some()).count();
+        let now = self.clock.now();
+        let open_inputs = self.inputs.len();
         if flush {
-            self.scan_start = (self.scan_start + 1) % all.max(1);
+            self.scan_start = (self.scan_start + 1) % open_inputs.max(1);
         }
+        let parallel_chunks = parallel_chunks(self.dispatcher.shards.len(), open_inputs);
+
+        let mut ready = self.inputs.iter().filter(|input| input.ready.is_some()).count();
         let mut buffered: usize = self.inputs.iter().map(Input::buffered_bytes).sum();
-        let parallel_chunks = parallel_chunks(self.dispatcher.shards.len(), all);
-        let mut first: Option<(Timestamp, usize)> = None;
-        for index in (self.scan_start..all).chain(0..self.scan_start) {
+        let mut earliest: Option<(Timestamp, usize)> = None;
+        let mut idle = false;
+        let mut ended = Vec::new();
+
+        for index in (self.scan_start..open_inputs).chain(0..self.scan_start) {
             let input = &mut self.inputs[index];
             if input.ready.is_none() {
                 // Polling too often would cut short the grace period of a rotated log.
@@ -191,45 +201,55 @@ impl InputReader {
                 }
                 ready += 1;
             }
+
             if flush {
                 input.update_reference_date(self.clock.wall());
             }
+            // All inputs share one limit for sorting.
             buffered -= input.buffered_bytes();
             input.set_buffer_limit(MAX_REORDER_BYTES.saturating_sub(buffered));
             input.parallel_chunks = parallel_chunks;
             let next = input.advance(flush).await?;
             buffered += input.buffered_bytes();
+
             match next {
                 InputPoll::Ready => {
-                    let time = input.ready.as_ref().and_then(|r| r.start_time);
+                    let time = input.ready.as_ref().and_then(|batch| batch.start_time);
                     // An empty batch only advances a position, so it goes first.
                     let time = time.unwrap_or(Timestamp::from_micros(i64::MIN));
-                    if first.is_none_or(|(t, _)| time < t) {
-                        first = Some((time, index));
+                    if earliest.is_none_or(|(earliest_time, _)| time < earliest_time) {
+                        earliest = Some((time, index));
                     }
                 }
                 InputPoll::Idle => {
                     input.idle_until = now + input.poll_interval();
-                    (idle, ready) = (true, ready - 1);
+                    idle = true;
+                    ready -= 1;
                 }
                 InputPoll::Ended => ended.push(index),
             }
         }
+
         if !ended.is_empty() {
-            ended.sort_unstable();
-            for index in ended.into_iter().rev() {
-                let input = self.inputs.remove(index);
-                self.finished_bytes += input.consumed;
-                let late = self.dispatcher.cross_shard.late_count(input.id);
-                self.finished.push(summarize(&input, late));
-            }
+            self.close(ended);
             return Ok(NextStep::Retry);
         }
-        Ok(match first {
+        Ok(match earliest {
             Some((_, index)) => NextStep::Input(index),
             None if idle => NextStep::Idle,
             None => NextStep::Ended,
         })
+    }
+
+    /// Replaces the inputs at these indexes with their summaries.
+    fn close(&mut self, mut indexes: Vec<usize>) {
+        indexes.sort_unstable();
+        for index in indexes.into_iter().rev() {
+            let input = self.inputs.remove(index);
+            self.finished_bytes += input.consumed;
+            let late = self.dispatcher.cross_shard.late_count(input.id);
+            self.finished.push(summarize(&input, late));
+        }
     }
 
     /// Opens waiting inputs up to the limit. One that fails to open is recorded as finished.
@@ -274,11 +294,13 @@ impl InputReader {
                 positions.insert(input.name.clone(), position);
             }
         }
+
         self.last_barrier = self.clock.now();
-        let barrier = (self.dispatcher.dispatched, Arc::new(positions));
+        let positions = Arc::new(positions);
+        let barrier = (self.dispatcher.dispatched, Arc::clone(&positions));
         // Skip unchanged barriers, since even an empty one costs a disk write.
         if self.last_positions.as_ref() != Some(&barrier) {
-            self.dispatcher.barrier(Arc::clone(&barrier.1)).await;
+            self.dispatcher.barrier(positions).await;
             self.last_positions = Some(barrier);
         }
         Ok(())
@@ -286,11 +308,21 @@ impl InputReader {
 
     fn publish(&mut self) {
         let mut counts = IntakeCounts::default();
-        self.inputs.iter().for_each(|input| counts.add(&input.counts()));
-        self.finished.iter().for_each(|summary| counts.add(&summary.counts));
-        let consumed = self.finished_bytes + self.inputs.iter().map(|i| i.consumed).sum::<u64>();
-        let (ended, held_back) = (self.finished.len(), self.dispatcher.stalls);
-        self.observed.publish(ReadProgress { counts, consumed, ended, held_back });
+        let mut consumed = self.finished_bytes;
+        for input in &self.inputs {
+            counts.add(&input.counts());
+            consumed += input.consumed;
+        }
+        for summary in &self.finished {
+            counts.add(&summary.counts);
+        }
+
+        self.observed.publish(ReadProgress {
+            counts,
+            consumed,
+            ended: self.finished.len(),
+            held_back: self.dispatcher.stalls,
+        });
     }
 }
 
@@ -299,13 +331,11 @@ fn parallel_chunks(shards: usize, inputs: usize) -> usize {
     if shards < crate::parallel_decoding::MIN_THREADS { 0 } else { (shards / inputs.max(1)).max(2) }
 }
 
-fn summarize(input: &Input, late: u64) -> InputSummary {
-    let decoder = input.decoder();
-    if decoder.predecoded() > 0 {
-        tracing::info!(input = input.name, records = decoder.predecoded(), "parsed in parallel");
-    }
-    let (counts, mut problems) = (input.counts(), input.problems.clone());
-    problems.extend(input.sorter.as_ref().and_then(|s| s.problem(late, counts.events)));
+/// Describes the problems of an input as a whole. `late` of its events arrived out of order.
+fn describe_problems(input: &Input, late: u64) -> Vec<String> {
+    let counts = input.counts();
+    let mut problems = input.problems.clone();
+    problems.extend(input.sorter.as_ref().and_then(|sorter| sorter.problem(late, counts.events)));
     if input.repeats() > 0 {
         let records = text::plural(input.repeats(), "record", "records");
         problems.push(format!("skipped {records} with the ID of an earlier one"));
@@ -314,21 +344,39 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
         let records = text::plural(input.outside_period(), "record", "records");
         problems.push(format!("skipped {records} outside of --since and --until"));
     }
+
     // Report a file that is not a log, such as a licence, once instead of per record.
-    if decoder.format().is_none() && counts.events == 0 && counts.quarantined > 0 {
-        let reasons = decoder.quarantine().reasons();
-        let unknown = parsers::Error::Unknown.to_string();
-        let top_reason =
-            reasons.into_iter().filter(|(cause, _)| **cause != *unknown).max_by_key(|r| r.1);
-        let problem = top_reason.map(|(cause, _)| format!("no records were analyzed: {cause}"));
-        problems.insert(0, problem.unwrap_or_else(|| NOT_A_LOG.to_owned()));
+    if input.decoder().format().is_none() && counts.events == 0 && counts.quarantined > 0 {
+        problems.insert(0, describe_unrecognized(input.decoder()));
     }
+    problems
+}
+
+/// Explains why no record was decoded, by the most common specific reason if there is one.
+fn describe_unrecognized(decoder: &Decoder) -> String {
+    let reasons = decoder.quarantine().reasons();
+    let unknown = parsers::Error::Unknown.to_string();
+    let specific = reasons.into_iter().filter(|(cause, _)| **cause != *unknown);
+    match specific.max_by_key(|(_, count)| *count) {
+        Some((cause, _)) => format!("no records were analyzed: {cause}"),
+        None => NOT_A_LOG.to_owned(),
+    }
+}
+
+fn summarize(input: &Input, late: u64) -> InputSummary {
+    let decoder = input.decoder();
+    if decoder.predecoded() > 0 {
+        tracing::info!(input = input.name, records = decoder.predecoded(), "parsed in parallel");
+    }
+
     let samples = decoder.quarantine().records.iter().take(MAX_QUARANTINE_SAMPLES);
-    let samples = samples.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string()));
+    let samples = samples.map(|record| {
+        (record.position.line, record.reason.to_string(), record.excerpt.to_string())
+    });
     InputSummary {
         name: input.name.clone(),
         format: decoder.format_name().unwrap_or("unknown").to_owned(),
-        counts,
+        counts: input.counts(),
         received: input.received,
         quality: input.quality.issues(),
         quality_dropped: input.quality.dropped_issues(),
@@ -336,7 +384,7 @@ fn summarize(input: &Input, late: u64) -> InputSummary {
         kinds: input.kinds.clone(),
         relays: input.relays.clone(),
         end: input.end_checkpoint(),
-        problems,
+        problems: describe_problems(input, late),
         quarantined: samples.collect(),
     }
 }

@@ -10,7 +10,8 @@ use text::truncate;
 const MAX_KINDS: usize = 256;
 
 /// The product and service under which all further programs are counted.
-const OVERFLOW: (&str, &str) = ("other", "programs");
+const OVERFLOW_PRODUCT: &str = "other";
+const OVERFLOW_SERVICE: &str = "programs";
 
 /// Characters of a program's name in reports and metrics.
 const NAME_CHARS: usize = 80;
@@ -49,27 +50,38 @@ pub fn is_routine(name: &str) -> bool {
     ROUTINE_PROGRAMS.iter().any(|prefix| name.starts_with(prefix))
 }
 
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Program {
+    product: Text,
+    service: Text,
+}
+
 /// Counts of the events without a class, by product and service.
 #[derive(Clone, Debug, Default)]
 pub struct UntypedCounts {
-    counts: BTreeMap<(Text, Text), u64>,
+    counts: BTreeMap<Program, u64>,
 }
 
 impl UntypedCounts {
     pub fn observe(&mut self, batch: &EventBatch) {
         for event in batch.events.iter().filter(|event| event.class() == EventClass::Generic) {
-            self.count((event.origin.product.clone(), event.origin.service.clone()), 1);
+            let Origin { product, service, .. } = &event.origin;
+            self.count(Program { product: product.clone(), service: service.clone() }, 1);
         }
     }
 
     pub fn add(&mut self, other: Self) {
-        other.counts.into_iter().for_each(|(kind, count)| self.count(kind, count));
+        for (program, count) in other.counts {
+            self.count(program, count);
+        }
     }
 
-    fn count(&mut self, kind: (Text, Text), count: u64) {
-        let has_room = self.counts.len() < MAX_KINDS || self.counts.contains_key(&kind);
-        let kind = if has_room { kind } else { (OVERFLOW.0.into(), OVERFLOW.1.into()) };
-        *self.counts.entry(kind).or_default() += count;
+    fn count(&mut self, mut program: Program, count: u64) {
+        if self.counts.len() >= MAX_KINDS && !self.counts.contains_key(&program) {
+            program =
+                Program { product: OVERFLOW_PRODUCT.into(), service: OVERFLOW_SERVICE.into() };
+        }
+        *self.counts.entry(program).or_default() += count;
     }
 
     /// Returns whether all events had a class.
@@ -79,11 +91,17 @@ impl UntypedCounts {
 
     /// Returns the programs that no parser or rule covers with their counts, most frequent first.
     pub fn unsupported(&self, rules: &RuleSet) -> Vec<(String, u64)> {
-        let unknown = self.counts.iter().filter(|((p, s), _)| !is_covered(p, s, rules));
-        let name = |product, service| truncate(&format!("{product} {service}"), NAME_CHARS);
-        let mut named: Vec<_> = unknown.map(|((p, s), count)| (name(p, s), *count)).collect();
-        named.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
-        named
+        let mut programs = Vec::new();
+        for (Program { product, service }, count) in &self.counts {
+            if !is_covered(product, service, rules) {
+                programs.push((truncate(&format!("{product} {service}"), NAME_CHARS), *count));
+            }
+        }
+
+        programs.sort_by(|(name, count), (other_name, other_count)| {
+            other_count.cmp(count).then_with(|| name.cmp(other_name))
+        });
+        programs
     }
 }
 

@@ -32,6 +32,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::{Arc, Mutex};
 use store::{LedgerEntry, Store};
+use windows::SaveStamp;
 
 pub const SOURCE_CHECKPOINT: &str = "source/";
 
@@ -51,12 +52,18 @@ pub struct StoreRecorder {
     state: Mutex<RecorderState>,
 }
 
+/// One file of an input.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct SegmentKey {
+    source: usize,
+    segment: u64,
+}
+
 struct RecorderState {
     commits: CommitBuilder,
     /// The ledger's end offset, by source and segment.
-    ends: BTreeMap<(usize, u64), u64>,
-    /// The start of the run in microseconds, and the number of records since.
-    stamp: (u64, u64),
+    ends: BTreeMap<SegmentKey, u64>,
+    stamp: SaveStamp,
 }
 
 impl StoreRecorder {
@@ -73,7 +80,7 @@ impl StoreRecorder {
         let state = Mutex::new(RecorderState {
             commits,
             ends: BTreeMap::new(),
-            stamp: (started.micros() as u64, 0),
+            stamp: SaveStamp { epoch: started.micros() as u64, sequence: 0 },
         });
         Self { store, run, sources, state }
     }
@@ -91,24 +98,19 @@ impl StoreRecorder {
         self.sources.get(source).map_or("?", String::as_str)
     }
 
+    /// Sums a record's receipts into one ledger entry per segment, and advances `ends` past them.
     fn ledger(
         &self,
         record: &DetectionRecord,
-        ends: &mut BTreeMap<(usize, u64), u64>,
+        ends: &mut BTreeMap<SegmentKey, u64>,
     ) -> Result<Vec<LedgerEntry>, Error> {
-        let mut sums: BTreeMap<(usize, u64), (LedgerEntry, blake3::Hasher)> = BTreeMap::new();
+        let mut sums: BTreeMap<SegmentKey, (LedgerEntry, blake3::Hasher)> = BTreeMap::new();
         for batch in &record.receipts {
-            let key = (batch.source.0 as usize, batch.segment);
+            let key = SegmentKey { source: batch.source.0 as usize, segment: batch.segment };
             let (sum, hash) = match sums.entry(key) {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => {
-                    let source = self.ledger_key(key);
-                    let start = match ends.get(&key) {
-                        Some(end) => *end,
-                        None => self.stored_end(&source)?,
-                    };
-                    let (events, flagged, verdicts) = (0, 0, [0; 32]);
-                    let sum = LedgerEntry { source, start, end: start, events, flagged, verdicts };
+                    let sum = self.empty_entry(key, ends)?;
                     entry.insert((sum, blake3::Hasher::new()))
                 }
             };
@@ -117,6 +119,7 @@ impl StoreRecorder {
             sum.flagged += batch.flagged.len() as u64;
             hash.update(&batch.verdicts.to_le_bytes());
         }
+
         let mut entries = Vec::with_capacity(sums.len());
         for (key, (mut sum, hash)) in sums {
             ends.insert(key, sum.end);
@@ -126,7 +129,21 @@ impl StoreRecorder {
         Ok(entries)
     }
 
-    fn ledger_key(&self, (source, segment): (usize, u64)) -> String {
+    /// Returns an entry without events at the end of a segment's ledger.
+    fn empty_entry(
+        &self,
+        key: SegmentKey,
+        ends: &BTreeMap<SegmentKey, u64>,
+    ) -> Result<LedgerEntry, Error> {
+        let source = self.ledger_key(key);
+        let start = match ends.get(&key) {
+            Some(end) => *end,
+            None => self.stored_end(&source)?,
+        };
+        Ok(LedgerEntry { source, start, end: start, events: 0, flagged: 0, verdicts: [0; 32] })
+    }
+
+    fn ledger_key(&self, SegmentKey { source, segment }: SegmentKey) -> String {
         let name = self.name(source);
         match &self.run {
             Some(run) => format!("{run}{name}"),
@@ -138,18 +155,19 @@ impl StoreRecorder {
     fn stored_end(&self, ledger: &str) -> Result<u64, Error> {
         let Some(store) = &self.store else { return Ok(0) };
         let end = store.view().and_then(|view| view.ledger_end(ledger));
-        end.map_err(|e| Error::Storage(e.to_string()))
+        end.map_err(|error| Error::Storage(error.to_string()))
     }
 
     fn write(&self, mut record: DetectionRecord) -> Result<(), Error> {
         let state = &mut *lock(&self.state);
         let ledger = self.ledger(&record, &mut state.ends)?;
         let name = |id: domain::SourceId| self.name(id.0 as usize).to_owned();
-        state.stamp.1 += 1;
+        state.stamp.sequence += 1;
         let entities = windows::to_stored(std::mem::take(&mut record.windows), state.stamp);
         let commit = store::Commit { entities, ..state.commits.build(record, ledger, name)? };
+
         let Some(store) = &self.store else { return Ok(()) };
-        store.commit(&commit).map(drop).map_err(|e| Error::Storage(e.to_string()))
+        store.commit(&commit).map(drop).map_err(|error| Error::Storage(error.to_string()))
     }
 }
 
@@ -171,7 +189,7 @@ impl Recorder for RecorderHandle {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
             let written = platform::task::spawn_blocking(move || this.write(record)).await;
-            written.map_err(|e| Error::Panicked(e.to_string()))?
+            written.map_err(|error| Error::Panicked(error.to_string()))?
         })
     }
 }
@@ -189,8 +207,9 @@ impl Recorder for NullRecorder {
 /// Loads the findings of an earlier process that are still open.
 pub fn load_open_findings(store: &Store, losses: &Losses) -> Result<Vec<Finding>, store::Error> {
     let view = store.view()?;
-    let newest = view.checkpoint(NEWEST_CHECKPOINT)?.and_then(|b| b.try_into().ok());
-    let newest = newest.map(|b| Timestamp::from_micros(i64::from_le_bytes(b)));
+    let newest = view.checkpoint(NEWEST_CHECKPOINT)?.and_then(|bytes| bytes.try_into().ok());
+    let newest = newest.map(|bytes| Timestamp::from_micros(i64::from_le_bytes(bytes)));
+
     let query = store::FindingQuery {
         order: store::FindingOrder::Latest,
         limit: MAX_RESUMED_FINDINGS,
@@ -198,7 +217,7 @@ pub fn load_open_findings(store: &Store, losses: &Losses) -> Result<Vec<Finding>
     };
     let mut findings = view.findings(&query)?;
     // Expired findings were already closed and reported, unless the last events came in a burst.
-    findings.retain(|t| newest.is_none_or(|n| !is_expired(t, n)));
+    findings.retain(|finding| newest.is_none_or(|newest| !is_expired(finding, newest)));
     losses.record(Loss::FindingResumeLimit, u64::from(findings.len() == MAX_RESUMED_FINDINGS));
     Ok(findings)
 }

@@ -214,27 +214,28 @@ pub struct Node {
 /// Returns the specification of the supervision tree, for cluster or standalone mode.
 pub fn tree_spec(shards: usize, in_cluster: bool) -> TreeSpec {
     let detectors = DetectorKind::PER_EVENT.map(|kind| TreeSpec::worker(kind.name()));
-    let shard = |i: usize| {
+    let shard = |index: usize| {
         let detectors = TreeSpec::supervisor("detectors", DETECTOR_POLICY, detectors.clone());
         let children = [TreeSpec::worker("ensemble"), TreeSpec::worker("features"), detectors];
-        TreeSpec::supervisor(format!("shard[{i}]"), ESCALATE, children)
+        TreeSpec::supervisor(format!("shard[{index}]"), ESCALATE, children)
     };
     let voters = DetectorKind::PER_WINDOW.map(|kind| TreeSpec::worker(kind.name()));
     let voters = TreeSpec::supervisor("detectors", DETECTOR_POLICY, voters);
     let children = [TreeSpec::worker("threats"), voters].into_iter().chain((0..shards).map(shard));
     let detection = TreeSpec::supervisor("detection", ESCALATE, children);
-    let branches = match in_cluster {
-        false => vec![detection],
-        true => vec![
-            TreeSpec::worker("consensus"),
-            TreeSpec::supervisor("cluster", CLUSTER_POLICY, SERVICES.map(service_spec)),
-            detection,
-            TreeSpec::supervisor("response", RESTART_FOREVER, [TreeSpec::worker("forecaster")]),
-            TreeSpec::supervisor("learning", RESTART_FOREVER, LEARNING.map(TreeSpec::worker)),
-            TreeSpec::worker("dealer"),
-            TreeSpec::supervisor("edge", RESTART_FOREVER, EDGE.map(service_spec)),
-        ],
-    };
+    if !in_cluster {
+        return TreeSpec::supervisor("node", ESCALATE, [detection]);
+    }
+
+    let branches = [
+        TreeSpec::worker("consensus"),
+        TreeSpec::supervisor("cluster", CLUSTER_POLICY, SERVICES.map(service_spec)),
+        detection,
+        TreeSpec::supervisor("response", RESTART_FOREVER, [TreeSpec::worker("forecaster")]),
+        TreeSpec::supervisor("learning", RESTART_FOREVER, LEARNING.map(TreeSpec::worker)),
+        TreeSpec::worker("dealer"),
+        TreeSpec::supervisor("edge", RESTART_FOREVER, EDGE.map(service_spec)),
+    ];
     TreeSpec::supervisor("node", ESCALATE, branches)
 }
 
@@ -274,7 +275,8 @@ struct IdleStatus {
 
 /// Returns the declared policy of the supervisor of the actor at `path`.
 pub fn supervisor_policy(path: &str) -> Option<SupervisorPolicy> {
-    let (mut spec, mut policy) = (tree_spec(1, true), None);
+    let mut spec = tree_spec(1, true);
+    let mut policy = None;
     for step in path.split('/').skip(1) {
         let name = step.split('[').next();
         let NodeKind::Supervisor(own) = spec.kind else { return None };
@@ -299,8 +301,8 @@ pub fn is_stoppable(path: &str) -> bool {
 /// Returns whether the node needs the actor at `path` in order to analyze and acknowledge events.
 pub fn is_required(path: &str) -> bool {
     let service = path.strip_prefix("node/cluster/");
-    !is_restartable(path) && !matches!(path, "node/learning" | "node/response")
-        || matches!(service, Some("listener" | "coordinator" | "copies" | "checkpoints"))
+    let stops_node = !is_restartable(path) && !matches!(path, "node/learning" | "node/response");
+    stops_node || matches!(service, Some("listener" | "coordinator" | "copies" | "checkpoints"))
 }
 
 /// The inboxes of one shard. They outlive actor restarts.
@@ -331,7 +333,8 @@ pub struct ActorHandles {
 impl ActorHandles {
     pub fn new(shards: usize) -> Self {
         let shards: Vec<ShardInboxes> = (0..shards).map(|_| ShardInboxes::new()).collect();
-        let shard_inputs = shards.iter().map(|s| s.features.credited(SHARD_CREDITS)).collect();
+        let shard_inputs =
+            shards.iter().map(|shard| shard.features.credited(SHARD_CREDITS)).collect();
         Self { directory: Directory::new(), shard_inputs, findings: Inbox::new(), shards }
     }
 }
@@ -352,38 +355,32 @@ pub fn start_all(
         let context =
             ActorContext { clock: Arc::clone(&deps.clock), directory: directory.clone(), seed: 1 };
         let abandoned = Arc::new(AbandonedThreads::default());
-        let detection = {
-            let (deps, findings, abandoned) =
-                (deps.clone(), findings.clone(), Arc::clone(&abandoned));
-            Child::supervisor("detection", ESCALATE, move || {
-                let voters = std::array::from_fn(|_| Inbox::new());
-                let mut children =
-                    vec![findings_child(&deps, &findings, &voters), voters_child(&deps, &voters)];
-                for (i, shard) in shards.iter().enumerate() {
-                    children.push(shard_child(i, shard, &deps, &findings, &abandoned));
-                }
-                children
-            })
-        };
+
+        let detection =
+            detection_branch(deps.clone(), shards, findings.clone(), Arc::clone(&abandoned));
         let response = deps.forecasts.clone().map(|forecasts| response_branch(forecasts, &deps));
-        let (cluster, others) = services
-            .map(|ClusterServices { consensus, cluster, learning, dispatcher, edge }| {
-                let cluster = Service::supervisor("cluster", CLUSTER_POLICY, cluster);
-                let (learning, edge) =
-                    (group("learning", learning.into()), group("edge", edge.into()));
-                (
-                    [consensus, cluster].map(|it| it.child()),
-                    [learning, dispatcher, edge].map(|it| it.child()),
-                )
-            })
-            .unzip();
-        // Children stop in reverse order, so the cluster services outlive the last verdict.
-        let others = others.into_iter().flatten();
-        let branches =
-            cluster.into_iter().flatten().chain([detection]).chain(response).chain(others);
-        let (root, terminated) = spawn_root("node", ESCALATE, branches.collect(), context).await?;
+        let mut branches = vec![detection];
+        branches.extend(response);
+        if let Some(services) = services {
+            branches = with_cluster_services(branches, services);
+        }
+
+        let (root, terminated) = spawn_root("node", ESCALATE, branches, context).await?;
         Ok(Node { directory, shards: shard_inputs, findings, abandoned, root, terminated })
     })
+}
+
+/// Returns all children of a cluster node's root, in start order.
+fn with_cluster_services(pipeline: Vec<Child>, services: ClusterServices) -> Vec<Child> {
+    let cluster = Service::supervisor("cluster", CLUSTER_POLICY, services.cluster);
+    let learning = group("learning", services.learning.into());
+    let edge = group("edge", services.edge.into());
+
+    // Children stop in reverse order, so the cluster services outlive the last verdict.
+    let mut branches = vec![services.consensus.child(), cluster.child()];
+    branches.extend(pipeline);
+    branches.extend([learning.child(), services.dispatcher.child(), edge.child()]);
+    branches
 }
 
 impl Node {
@@ -391,8 +388,8 @@ impl Node {
     pub fn exit_reason(&self) -> String {
         let failures = self.directory.list().into_iter().filter_map(|listed| {
             let last = listed.failures.into_iter().next_back()?;
-            let own = !listed.supervisor || last.reason == ExitReason::Killed;
-            own.then(|| (last.at, format!("{} {}", listed.path, last.reason)))
+            let is_own_failure = !listed.supervisor || last.reason == ExitReason::Killed;
+            is_own_failure.then(|| (last.at, format!("{} {}", listed.path, last.reason)))
         });
         let last = failures.max_by_key(|(at, _)| *at);
         last.map_or_else(|| "no cause was recorded".into(), |(_, reason)| reason)
@@ -415,10 +412,30 @@ impl Drop for Node {
     }
 }
 
+fn detection_branch(
+    deps: PipelineDeps,
+    shards: Vec<ShardInboxes>,
+    findings: Inbox<FindingsMessage>,
+    abandoned: Arc<AbandonedThreads>,
+) -> Child {
+    Child::supervisor("detection", ESCALATE, move || {
+        let voters = std::array::from_fn(|_| Inbox::new());
+        let mut children =
+            vec![findings_child(&deps, &findings, &voters), voters_child(&deps, &voters)];
+        for (index, shard) in shards.iter().enumerate() {
+            children.push(shard_child(index, shard, &deps, &findings, &abandoned));
+        }
+        children
+    })
+}
+
 fn response_branch(forecasts: ForecastDeps, deps: &PipelineDeps) -> Child {
-    let (clock, threads) = (Arc::clone(&deps.clock), deps.threads);
+    let clock = Arc::clone(&deps.clock);
+    let threads = deps.threads;
+
     Child::supervisor("response", RESTART_FOREVER, move || {
-        let (ForecastDeps { hours, inbox }, clock) = (forecasts.clone(), Arc::clone(&clock));
+        let ForecastDeps { hours, inbox } = forecasts.clone();
+        let clock = Arc::clone(&clock);
         vec![Child::worker("forecaster", &inbox.clone(), move |ctx| {
             let observed = Observed::new(Arc::clone(&clock), Default::default());
             ctx.context.directory.attach(&ctx.path, observed.clone());
@@ -458,6 +475,7 @@ fn findings_child(
         memory: deps.memory,
     };
     let deps = deps.clone();
+
     Child::worker("threats", inbox, move |ctx| {
         let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
         ctx.context.directory.attach(&ctx.path, observed.clone());
@@ -487,19 +505,27 @@ fn shard_child(
     findings: &Inbox<FindingsMessage>,
     abandoned: &Arc<AbandonedThreads>,
 ) -> Child {
-    let (shard, deps, findings) = (shard.clone(), deps.clone(), findings.clone());
+    let shard = shard.clone();
+    let deps = deps.clone();
+    let findings = findings.clone();
     let abandoned = Arc::clone(abandoned);
+
     Child::supervisor(format!("shard[{index}]"), ESCALATE, move || {
-        let detectors = {
-            let (shard, deps, abandoned) = (shard.clone(), deps.clone(), Arc::clone(&abandoned));
-            Child::supervisor("detectors", DETECTOR_POLICY, move || {
-                let child = |(&kind, inbox)| {
-                    detector_child(kind, index, inbox, &shard.ensemble, &deps, &abandoned)
-                };
-                shard.detectors.iter().map(child).collect()
-            })
-        };
+        let detectors = detectors_child(index, shard.clone(), deps.clone(), Arc::clone(&abandoned));
         vec![ensemble_child(&shard, &deps, &findings), features_child(&shard, &deps), detectors]
+    })
+}
+
+fn detectors_child(
+    index: usize,
+    shard: ShardInboxes,
+    deps: PipelineDeps,
+    abandoned: Arc<AbandonedThreads>,
+) -> Child {
+    Child::supervisor("detectors", DETECTOR_POLICY, move || {
+        let child =
+            |(&kind, inbox)| detector_child(kind, index, inbox, &shard.ensemble, &deps, &abandoned);
+        shard.detectors.iter().map(child).collect()
     })
 }
 
@@ -508,8 +534,11 @@ fn ensemble_child(
     deps: &PipelineDeps,
     findings: &Inbox<FindingsMessage>,
 ) -> Child {
-    let (inbox, shard, deps, findings) =
-        (shard.ensemble.clone(), shard.clone(), deps.clone(), findings.clone());
+    let inbox = shard.ensemble.clone();
+    let shard = shard.clone();
+    let deps = deps.clone();
+    let findings = findings.clone();
+
     Child::worker("ensemble", &inbox.clone(), move |ctx| {
         let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
         ctx.context.directory.attach(&ctx.path, observed.clone());
@@ -539,7 +568,9 @@ fn breaker_config(stall_timeout: Duration) -> breaker::BreakerConfig {
 }
 
 fn features_child(shard: &ShardInboxes, deps: &PipelineDeps) -> Child {
-    let (ensemble, deps) = (shard.ensemble.clone(), deps.clone());
+    let ensemble = shard.ensemble.clone();
+    let deps = deps.clone();
+
     Child::worker("features", &shard.features, move |ctx| {
         let observed = Observed::new(Arc::clone(&deps.clock), Default::default());
         ctx.context.directory.attach(&ctx.path, observed.clone());
@@ -561,10 +592,14 @@ fn detector_child(
     deps: &PipelineDeps,
     abandoned: &Arc<AbandonedThreads>,
 ) -> Child {
-    let (ensemble, deps, abandoned) = (ensemble.clone(), deps.clone(), Arc::clone(abandoned));
+    let ensemble = ensemble.clone();
+    let deps = deps.clone();
+    let abandoned = Arc::clone(abandoned);
+
     Child::worker(kind.name(), inbox, move |ctx| {
         let observed = Observed::new(Arc::clone(&deps.clock), None);
         ctx.context.directory.attach(&ctx.path, observed.clone());
+        let timings = ctx.context.directory.timings();
         let actor = DetectorActor {
             kind,
             name: format!("{}-{shard}", kind.name()),
@@ -573,12 +608,7 @@ fn detector_child(
             abandoned: Arc::clone(&abandoned),
             buggify: Arc::clone(&deps.buggify),
             threads: deps.threads,
-            inference: ctx
-                .context
-                .directory
-                .timings()
-                .inference
-                .with_labels(&[("model", kind.name())]),
+            inference: timings.inference.with_labels(&[("model", kind.name())]),
             observed,
         };
         (actor, ())

@@ -17,14 +17,19 @@ pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
         "time\tstring\taddr\tport\taddr\tport\tenum\tstring\tinterval\tcount\tcount\tstring";
     let mut text = format!("#separator \\x09\n#unset_field\t-\n#path\tconn\n#fields\t{fields}\n");
     writeln!(text, "#types\t{types}").unwrap();
+
     let mut rng = domain::entropy::Rng::new(seed);
     let mut below = |n: u64| rng.next_u64() % n;
     for n in 0..count {
-        let (time, host, server) = (1_767_600_000.0 + n as f64 / 5.0, below(200), below(4));
+        let time = 1_767_600_000.0 + n as f64 / 5.0;
+        let host = below(200);
+        let server = below(4);
         let (port, service) =
             [(443, "ssl"), (80, "http"), (25, "smtp"), (22, "ssh")][server as usize];
-        let (from, duration) = (49_152 + below(16_000), 0.05 + below(2_000) as f64 / 1e3);
-        let (up, down) = (300 + below(1_500), 2_000 + below(40_000));
+        let from = 49_152 + below(16_000);
+        let duration = 0.05 + below(2_000) as f64 / 1e3;
+        let up = 300 + below(1_500);
+        let down = 2_000 + below(40_000);
         writeln!(
             text,
             "{time:.6}\tC{n}\t10.0.0.{host}\t{from}\t10.0.1.{server}\t{port}\ttcp\t{service}\t\
@@ -32,16 +37,18 @@ pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
         )
         .unwrap();
     }
+
     let mut decoder = parsers::Decoder::new(domain::SourceId(0), Default::default());
     decoder.push(text.as_bytes());
     decoder.finish();
     let batches: Vec<_> = std::iter::from_fn(|| decoder.next_batch(true)).collect();
-    assert_eq!(batches.iter().map(|b| b.events.len() as u64).sum::<u64>(), count);
+    assert_eq!(batches.iter().map(|batch| batch.events.len() as u64).sum::<u64>(), count);
     batches
 }
 
 fn train(seed: u64, rows: u64, before: Option<&Bundle>) -> Bundle {
-    let (mut cross_shard, mut sample) = (CrossShardState::default(), TrainingSample::default());
+    let mut cross_shard = CrossShardState::default();
+    let mut sample = TrainingSample::default();
     let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
     for batch in flows(seed, rows) {
         let batch = Arc::new(batch);
@@ -49,8 +56,13 @@ fn train(seed: u64, rows: u64, before: Option<&Bundle>) -> Bundle {
         let rows = (0..batch.events.len() as u32).collect();
         sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
     }
-    let (version, origin, class_rows) = (1, "a test".to_owned(), CLASS_MIN_ROWS);
-    let settings = TrainingConfig { seed, version, origin, class_rows };
+
+    let settings = TrainingConfig {
+        seed,
+        version: 1,
+        origin: "a test".to_owned(),
+        class_rows: CLASS_MIN_ROWS,
+    };
     learning::train(sample.blocks(), &settings, before).unwrap()
 }
 

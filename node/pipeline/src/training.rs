@@ -34,6 +34,14 @@ pub struct TrainedBundle {
     pub warnings: Vec<String>,
 }
 
+/// The time at which an input continues, by which inputs are merged.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct InputTime {
+    time: Timestamp,
+    /// The input's index in the locations.
+    number: usize,
+}
+
 /// Trains a bundle on all events in `locations`.
 pub fn train_bundle<'a>(
     locations: &'a [InputLocation],
@@ -47,7 +55,9 @@ pub fn train_bundle<'a>(
         let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
         let mut sample = TrainingSample::default();
         let mut monitor = Monitor::new(IncidentBudget::default(), settings.seed);
-        let (mut events, mut starts) = (0, Vec::new());
+        let mut events = 0;
+        let mut starts: Vec<InputTime> = Vec::new();
+
         for (number, location) in locations.iter().enumerate() {
             let input_error = |source| Error::Input { name: location.to_string(), source };
             let id = SourceId(number as u32);
@@ -57,11 +67,14 @@ pub fn train_bundle<'a>(
                 tables.follow_proxies(&mut batch.events, networks.networks());
                 cross_shard.mark_internal(&mut batch, networks);
                 tables.enrich(&mut batch.events);
+
+                // Windows need their events in order, so several inputs take a second pass.
                 if locations.len() == 1 {
                     observe(&mut monitor, &batch);
-                } else if starts.last().is_none_or(|(_, last)| *last != number) {
-                    starts.extend(batch.merge_time().map(|start| (start, number)));
+                } else if starts.last().is_none_or(|last| last.number != number) {
+                    starts.extend(batch.merge_time().map(|time| InputTime { time, number }));
                 }
+
                 let batch = Arc::new(batch);
                 let context = cross_shard.observe(&batch);
                 let rows = (0..batch.events.len() as u32).collect();
@@ -70,12 +83,15 @@ pub fn train_bundle<'a>(
                 events += batch.events.len() as u64;
             }
         }
+
         let (files, pipes): (Vec<_>, Vec<_>) =
-            starts.into_iter().partition(|it| locations[it.1].is_regular_file());
+            starts.into_iter().partition(|start| locations[start.number].is_regular_file());
         let mark = |batch: &mut EventBatch| cross_shard.mark_internal(batch, networks);
         observe_merged(&mut monitor, locations, files, options, mark).await?;
         let windows = monitor.snapshot(SiteId::default());
-        let mut warnings: Vec<_> = pipes.iter().map(|it| pipe_warning(&locations[it.1])).collect();
+        let mut warnings: Vec<_> =
+            pipes.iter().map(|pipe| pipe_warning(&locations[pipe.number])).collect();
+
         let blocks = sample.blocks();
         let trained =
             platform::task::spawn_blocking(move || learning::train(blocks, &settings, None)).await;
@@ -116,14 +132,15 @@ fn observe(monitor: &mut Monitor, batch: &EventBatch) {
 async fn observe_merged(
     monitor: &mut Monitor,
     locations: &[InputLocation],
-    starts: Vec<(Timestamp, usize)>,
+    starts: Vec<InputTime>,
     options: &DecoderOptions,
     mark_internal: impl Fn(&mut EventBatch),
 ) -> Result<(), Error> {
     // An input is opened when its turn comes, so that a month of hourly files needs few at once.
     let mut queue: BTreeMap<_, Option<(Input, EventBatch)>> =
-        starts.into_iter().map(|it| (it, None)).collect();
-    while let Some(((_, number), open)) = queue.pop_first() {
+        starts.into_iter().map(|start| (start, None)).collect();
+
+    while let Some((InputTime { number, .. }, open)) = queue.pop_first() {
         let location = &locations[number];
         let input_error = |source| Error::Input { name: location.to_string(), source };
         let mut input = match open {
@@ -133,11 +150,12 @@ async fn observe_merged(
             }
             None => Input::open(SourceId(number as u32), location, options).map_err(input_error)?,
         };
+
         while matches!(input.advance(false).await.map_err(input_error)?, InputPoll::Ready) {
             let Some(mut batch) = input.take_batch() else { continue };
             mark_internal(&mut batch);
             let Some(time) = batch.merge_time() else { continue };
-            queue.insert((time, number), Some((input, batch)));
+            queue.insert(InputTime { time, number }, Some((input, batch)));
             break;
         }
     }

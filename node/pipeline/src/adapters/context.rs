@@ -13,6 +13,9 @@ const SUFFIX: &str = ".table";
 /// The largest table, several times the size of the largest GeoIP2 database.
 const MAX_BYTES: u64 = 1 << 30;
 
+/// The magic bytes of gzip, and the method "deflate".
+const GZIP_HEADER: [u8; 3] = [0x1f, 0x8b, 0x08];
+
 /// A failure to read or store a table.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -42,12 +45,14 @@ pub fn table_of_document(document: &str) -> Option<&str> {
 /// Returns the content of a file, which may be compressed with gzip.
 fn read_bytes(path: &Path) -> Result<Vec<u8>, Error> {
     let read = || -> io::Result<Vec<u8>> {
-        let (mut file, mut bytes) = (BufReader::new(host::sealed::open(path)?), Vec::new());
-        let content: Box<dyn Read> = match file.fill_buf()? {
-            [0x1f, 0x8b, 0x08, ..] => Box::new(MultiGzDecoder::new(file)),
-            _ => Box::new(file),
-        };
-        if content.take(MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > MAX_BYTES {
+        let mut file = BufReader::new(host::sealed::open(path)?);
+        let is_compressed = file.fill_buf()?.starts_with(&GZIP_HEADER);
+        let content: Box<dyn Read> =
+            if is_compressed { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) };
+
+        let mut bytes = Vec::new();
+        let length = content.take(MAX_BYTES + 1).read_to_end(&mut bytes)?;
+        if length as u64 > MAX_BYTES {
             return Err(io::Error::other(format!("larger than {MAX_BYTES} bytes")));
         }
         bytes.shrink_to_fit();
@@ -67,7 +72,9 @@ pub struct TableStore<'a>(pub &'a Path);
 impl TableStore<'_> {
     fn path(&self, name: &str) -> Result<PathBuf, Error> {
         let document = document_name(name);
-        table_of_document(&document).ok_or_else(|| Error::Name(name.to_owned()))?;
+        if table_of_document(&document).is_none() {
+            return Err(Error::Name(name.to_owned()));
+        }
         Ok(self.0.join(document))
     }
 
@@ -78,21 +85,26 @@ impl TableStore<'_> {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
             entries => entries.map_err(|error| Error::Io(dir, error))?,
         };
+
         let named = |entry: fs::DirEntry| {
             let document = format!("{DOCUMENT_PREFIX}{}", entry.file_name().to_str()?);
             Some((table_of_document(&document)?.to_owned(), entry.path()))
         };
-        let mut all: Vec<_> = entries.into_iter().filter_map(named).collect();
-        all.sort();
-        Ok(all)
+        let mut tables: Vec<_> = entries.into_iter().filter_map(named).collect();
+        tables.sort();
+        Ok(tables)
     }
 
     /// Validates the file `source` and stores it atomically. Also returns whether it replaced a
     /// table.
     pub fn add(&self, name: &str, source: &Path) -> Result<(TableSummary, bool), Error> {
-        let (path, bytes) = (self.path(name)?, read_bytes(source)?);
-        let table = Table::parse(bytes.clone()).and_then(|table| table.verify().map(|()| table));
-        let table = table.map_err(|error| Error::Content(source.to_owned(), error))?;
+        let path = self.path(name)?;
+        let bytes = read_bytes(source)?;
+
+        let invalid = |error| Error::Content(source.to_owned(), error);
+        let table = Table::parse(bytes.clone()).map_err(invalid)?;
+        table.verify().map_err(invalid)?;
+
         let is_replaced = path.exists();
         host::files::write(&path, &bytes, false)?;
         Ok((table.summary, is_replaced))
@@ -119,11 +131,11 @@ pub type TableStamps = Vec<(PathBuf, Option<(SystemTime, u64)>)>;
 
 impl TableSources {
     fn paths(&self) -> Result<Vec<PathBuf>, Error> {
-        let mut all = self.files.clone();
+        let mut paths = self.files.clone();
         for state in &self.states {
-            all.extend(TableStore(state).all()?.into_iter().map(|(_, path)| path));
+            paths.extend(TableStore(state).all()?.into_iter().map(|(_, path)| path));
         }
-        Ok(all)
+        Ok(paths)
     }
 
     pub fn load(&self) -> Result<ContextTables, Error> {
@@ -133,7 +145,7 @@ impl TableSources {
 
     pub fn stamps(&self) -> TableStamps {
         let stamp = |path: PathBuf| {
-            let stamp = fs::metadata(&path).and_then(|it| Ok((it.modified()?, it.len())));
+            let stamp = fs::metadata(&path).and_then(|meta| Ok((meta.modified()?, meta.len())));
             (path, stamp.ok())
         };
         self.paths().unwrap_or_default().into_iter().map(stamp).collect()

@@ -125,7 +125,10 @@ impl DocumentStore {
 
     /// Returns a document's content if it is stored with this hash.
     pub fn text(&self, name: &str, hash: &str) -> Option<Vec<u8>> {
-        self.has(name, hash).then(|| sealed::read(&self.dir.join(name)).ok())?
+        if !self.has(name, hash) {
+            return None;
+        }
+        sealed::read(&self.dir.join(name)).ok()
     }
 
     /// Reads the name and content of each document without secrets, one at a time.
@@ -163,8 +166,10 @@ impl DocumentStore {
         if !is_valid_name(name) && !is_private {
             return Err(Error::Content { path, reason: "unsupported kind of file".into() });
         }
+
         let text = decompress(compressed).map_err(io)?;
         fs::create_dir_all(path.parent().unwrap_or(&self.dir)).map_err(io)?;
+
         // Unlist the document while it is being replaced.
         self.index.remove(name);
         self.save_index()?;
@@ -186,11 +191,16 @@ impl DocumentStore {
         let lists = fs::read_dir(self.dir.join(LISTS)).into_iter().flatten().flatten();
         let lists = lists.filter_map(|list| Some(format!("{LISTS}{}", list.file_name().to_str()?)));
         let tables = super::context::TableStore(&self.dir).all().unwrap_or_default();
-        let lists = lists.chain(tables.iter().map(|it| super::context::document_name(&it.0)));
-        let all =
-            lists.chain([RULES.to_owned(), PARSERS.to_owned()]).filter(|name| is_valid_name(name));
-        let present: Vec<String> = all.filter(|name| self.dir.join(name).exists()).collect();
-        present.iter().try_for_each(|name| self.quarantine(name))?;
+        let tables = tables.iter().map(|(name, _)| super::context::document_name(name));
+        let present: Vec<String> = lists
+            .chain(tables)
+            .chain([RULES.to_owned(), PARSERS.to_owned()])
+            .filter(|name| is_valid_name(name) && self.dir.join(name).exists())
+            .collect();
+
+        for name in &present {
+            self.quarantine(name)?;
+        }
         Ok(present.len())
     }
 
@@ -199,14 +209,16 @@ impl DocumentStore {
         let names: Vec<&str> = names.collect();
         let stale: Vec<String> =
             self.index.keys().filter(|name| !names.contains(&name.as_str())).cloned().collect();
-        stale.iter().try_for_each(|name| self.remove(name))?;
+        for name in &stale {
+            self.remove(name)?;
+        }
         Ok(!stale.is_empty())
     }
 
     fn save_index(&self) -> Result<(), Error> {
         let path = self.dir.join(INDEX);
         let text = serde_json::to_vec(&self.index)
-            .map_err(|e| Error::Content { path: path.clone(), reason: e.to_string() })?;
+            .map_err(|error| Error::Content { path: path.clone(), reason: error.to_string() })?;
         sealed::write(&path, &text, Content::Data)
     }
 }
@@ -230,8 +242,8 @@ pub fn channel_of_document(document: &str) -> Option<&str> {
 
 /// Returns whether `name` is a valid channel name. It becomes part of file names.
 pub fn is_channel_name(name: &str) -> bool {
-    let fits = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-' || c == b'_';
-    (1..=MAX_CHANNEL_NAME_BYTES).contains(&name.len()) && name.bytes().all(fits)
+    let is_allowed = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-' || c == b'_';
+    (1..=MAX_CHANNEL_NAME_BYTES).contains(&name.len()) && name.bytes().all(is_allowed)
 }
 
 #[cfg(test)]

@@ -52,6 +52,7 @@ impl ExampleStore {
                 Err(error) => _ = self.read_error.set(error.to_string()),
             }
         }
+
         if all.is_empty() {
             return Cow::Borrowed(recent);
         }
@@ -98,10 +99,12 @@ impl ExampleStore {
             Some(file) => file,
             none => none.insert(tempfile::tempfile()?),
         };
+
         while let Some(entry) = self.recent.first_entry() {
             let bytes = codec::encode_varint(FORMAT, entry.get()).map_err(io::Error::other)?;
             file.write_all_at(&bytes, self.file_len)?;
-            self.spilled.insert((entry.remove_entry().0, self.file_len), bytes.len());
+            let (id, _) = entry.remove_entry();
+            self.spilled.insert((id, self.file_len), bytes.len());
             self.file_len += bytes.len() as u64;
         }
         self.added_since_spill = 0;

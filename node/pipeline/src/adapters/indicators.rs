@@ -75,7 +75,6 @@ struct ListHeader {
 
 /// Passes each indicator in a file or directory to `emit`. Compressed files are supported.
 pub fn read(path: &Path, emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport, Error> {
-    let mut all = ImportReport::default();
     let found = walk(&[path.to_owned()]);
     if let Some(problem) = found.problems.first() {
         let source = io::Error::other(problem.reason.clone());
@@ -87,16 +86,20 @@ pub fn read(path: &Path, emit: &mut dyn FnMut(Indicator)) -> Result<ImportReport
         }
         return Err(Error::NoFiles(path.to_owned()));
     }
+
+    let mut report = ImportReport::default();
     for input in found.inputs {
-        let (name, (bytes, problems)) = (input.location.to_string(), read_text(&input.location)?);
+        let name = input.location.to_string();
+        let (bytes, problems) = read_text(&input.location)?;
         for first in problems {
-            let skipped = all.skipped.entry(DAMAGED.into());
+            let skipped = report.skipped.entry(DAMAGED.into());
             skipped.or_insert(SkippedEntries { count: 0, first }).count += 1;
         }
+
         let read = indicators::read(&bytes, emit);
-        all.add(read.map_err(|source| Error::NoIndicators { path: name, source })?);
+        report.add(read.map_err(|source| Error::NoIndicators { path: name, source })?);
     }
-    Ok(all)
+    Ok(report)
 }
 
 /// Returns the text of a file, and a description of each part that was skipped.
@@ -108,6 +111,7 @@ fn read_text(location: &InputLocation) -> Result<(Vec<u8>, Vec<String>), Error> 
     };
     let text = Unpacked::with_max_zeros(Source::Stream(source), MAX_ZEROS);
     let mut text = text.map_err(|error| Error::Read(name.clone(), error))?;
+
     let mut bytes = Vec::new();
     let read = (&mut text).take(MAX_BYTES + 1).read_to_end(&mut bytes);
     read.map_err(io_error(Path::new(&name)))?;
@@ -118,9 +122,10 @@ fn read_text(location: &InputLocation) -> Result<(Vec<u8>, Vec<String>), Error> 
 }
 
 pub fn is_valid_name(name: &str) -> bool {
-    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
-    let fits = (1..=MAX_NAME_BYTES).contains(&name.len()) && name.bytes().all(plain);
-    fits && !name.starts_with('.')
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+    (1..=MAX_NAME_BYTES).contains(&name.len())
+        && name.bytes().all(is_allowed)
+        && !name.starts_with('.')
 }
 
 /// The indicator lists in a state directory.
@@ -150,15 +155,16 @@ impl IndicatorLists {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
             entries => entries.map_err(io_error(&self.0))?,
         };
-        let mut all = Vec::new();
+
+        let mut lists = Vec::new();
         for entry in entries {
             let path = entry.map_err(io_error(&self.0))?.path();
             if path.extension().is_some_and(|extension| extension == EXTENSION) {
-                all.push(text(&path).and_then(|text| Ok(parse_header(&text, &path)?.0)));
+                lists.push(read_info(&path));
             }
         }
-        all.sort_by_cached_key(|list| list.as_ref().ok().map(|list| list.name.clone()));
-        Ok(all)
+        lists.sort_by_cached_key(|list| list.as_ref().ok().map(|list| list.name.clone()));
+        Ok(lists)
     }
 
     pub fn add(&self, name: &str, source: &Path) -> Result<IndicatorListInfo, Error> {
@@ -176,7 +182,7 @@ impl IndicatorLists {
         }
         match source {
             Some(source) => self.import(name, source),
-            None => self.import(name, &parse_header(&text(&path)?, &path)?.0.source),
+            None => self.import(name, &read_info(&path)?.source),
         }
     }
 
@@ -189,49 +195,43 @@ impl IndicatorLists {
     }
 
     fn unknown(&self, name: &str) -> Error {
-        let all: Vec<String> =
+        let names: Vec<String> =
             self.each().into_iter().flatten().flatten().map(|list| list.name).collect();
-        let hint =
-            if all.is_empty() { String::new() } else { format!("; available: {}", all.join(", ")) };
+        let hint = if names.is_empty() {
+            String::new()
+        } else {
+            format!("; available: {}", names.join(", "))
+        };
         Error::Unknown(name.to_owned(), hint)
     }
 
     fn import(&self, name: &str, source: &Path) -> Result<IndicatorListInfo, Error> {
         let path = self.path(name)?;
         let source = fs::canonicalize(source).map_err(io_error(source))?;
-        let mut all = Vec::new();
-        let account = read(&source, &mut |indicator| all.push(indicator))?;
-        if all.is_empty() {
+
+        let mut indicators = Vec::new();
+        let account = read(&source, &mut |indicator| indicators.push(indicator))?;
+        if indicators.is_empty() {
             let lines =
                 account.skipped_lines(text::number).map(|line| format!("; skipped: {line}"));
             return Err(Error::Empty(source, visible(&lines.collect::<String>())));
         }
+
         let updated = SystemClock::start().wall();
         let list = IndicatorListInfo { name: name.to_owned(), source, updated, account };
         let header = ListHeader { version: VERSION, list };
         fs::create_dir_all(&self.0).map_err(io_error(&self.0))?;
-        let new = path.with_extension("new");
-        let write = || {
-            let mut file = BufWriter::new(File::create(&new)?);
-            serde_json::to_writer(&mut file, &header)?;
-            for indicator in &all {
-                file.write_all(b"\n")?;
-                serde_json::to_writer(&mut file, indicator)?;
-            }
-            file.write_all(b"\n")?;
-            file.into_inner()?.sync_all()?;
-            fs::rename(&new, &path)
-        };
-        write().map_err(io_error(&path))?;
+        write_list(&path, &header, &indicators).map_err(io_error(&path))?;
         Ok(header.list)
     }
 
     pub fn load(&self, builder: &mut IndicatorSetBuilder) -> Result<(), Error> {
         for list in self.all()? {
             let path = self.path(&list.name)?;
-            let text = text(&path)?;
+            let text = read_list(&path)?;
             builder.start_list(&list.name);
-            for line in parse_header(&text, &path)?.1.lines() {
+            let (_, body) = parse_header(&text, &path)?;
+            for line in body.lines() {
                 let indicator = serde_json::from_str(line);
                 builder.add(indicator.map_err(|_| Error::Format(path.clone()))?);
             }
@@ -245,7 +245,27 @@ fn io_error(path: &Path) -> impl Fn(io::Error) -> Error + use<> {
     move |source| Error::Io { path: path.clone(), source }
 }
 
-fn text(path: &Path) -> Result<String, Error> {
+/// Replaces a stored list atomically.
+fn write_list(path: &Path, header: &ListHeader, indicators: &[Indicator]) -> io::Result<()> {
+    let new = path.with_extension("new");
+    let mut file = BufWriter::new(File::create(&new)?);
+    serde_json::to_writer(&mut file, header)?;
+    for indicator in indicators {
+        file.write_all(b"\n")?;
+        serde_json::to_writer(&mut file, indicator)?;
+    }
+    file.write_all(b"\n")?;
+
+    file.into_inner()?.sync_all()?;
+    fs::rename(&new, path)
+}
+
+fn read_info(path: &Path) -> Result<IndicatorListInfo, Error> {
+    let (info, _) = parse_header(&read_list(path)?, path)?;
+    Ok(info)
+}
+
+fn read_list(path: &Path) -> Result<String, Error> {
     host::sealed::read_to_string(path).map_err(io_error(path))
 }
 

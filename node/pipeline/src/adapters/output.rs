@@ -42,14 +42,16 @@ impl FindingsOutput {
             let length = file.metadata()?.len();
             return Ok(Self::from_file(path, file, length));
         };
+
         let mut file =
             OpenOptions::new().create(true).write(true).read(true).truncate(false).open(path)?;
         let file_len = file.metadata()?.len();
-        let mut before = [b'\n'];
+        let mut last_byte = [b'\n'];
         if 0 < length && length < file_len {
-            file.read_exact_at(&mut before, length - 1)?;
+            file.read_exact_at(&mut last_byte, length - 1)?;
         }
-        let length = if before == *b"\n" { length.min(file_len) } else { file_len };
+
+        let length = if last_byte == *b"\n" { length.min(file_len) } else { file_len };
         file.set_len(length)?;
         file.seek(SeekFrom::Start(length))?;
         Ok(Self::from_file(path, file, length))
@@ -70,17 +72,27 @@ impl FindingsOutput {
         if lines.is_empty() {
             return Ok(());
         }
-        let written = self.handle_rotation().and_then(|()| match &mut self.file {
-            Some(file) => file.write_all(lines.as_bytes()).and_then(|()| sync(file)),
-            None => {
-                let mut out = io::stdout().lock();
-                out.write_all(text::escape_controls(lines).as_bytes()).and_then(|()| out.flush())
-            }
-        });
+
+        let written = self.write_durably(lines);
         let name = if self.file.is_some() { &self.name } else { "standard output" };
-        written.map_err(|e| io::Error::new(e.kind(), format!("{name}: {e}")))?;
+        written.map_err(|error| io::Error::new(error.kind(), format!("{name}: {error}")))?;
         self.length += lines.len() as u64;
         Ok(())
+    }
+
+    fn write_durably(&mut self, lines: &str) -> io::Result<()> {
+        self.handle_rotation()?;
+        match &mut self.file {
+            Some(file) => {
+                file.write_all(lines.as_bytes())?;
+                sync(file)
+            }
+            None => {
+                let mut out = io::stdout().lock();
+                out.write_all(text::escape_controls(lines).as_bytes())?;
+                out.flush()
+            }
+        }
     }
 
     /// Moves to the end of the file now at the path. Keeps the old one until a new one opens.
@@ -90,12 +102,14 @@ impl FindingsOutput {
         if !own.is_file() {
             return Ok(());
         }
+
         if fs::metadata(&self.path).is_ok_and(|at_path| id(&at_path) == id(&own)) {
             if own.len() < self.length {
                 self.length = file.seek(SeekFrom::End(0))?;
             }
             return Ok(());
         }
+
         let open = OpenOptions::new().create(true).write(true).truncate(false).open(&self.path);
         let Ok(mut next) = open else { return Ok(()) };
         self.length = next.seek(SeekFrom::End(0))?;
@@ -107,7 +121,7 @@ impl FindingsOutput {
 /// Fsyncs a file. Pipes and terminals need no sync.
 fn sync(file: &File) -> io::Result<()> {
     match file.sync_data() {
-        Err(e) if e.kind() == io::ErrorKind::InvalidInput => Ok(()),
+        Err(error) if error.kind() == io::ErrorKind::InvalidInput => Ok(()),
         other => other,
     }
 }

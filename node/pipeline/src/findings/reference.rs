@@ -35,7 +35,7 @@ impl FindingRef {
     pub fn matches(&self, id: FindingId) -> bool {
         match self {
             Self::Id(own) => *own == id,
-            Self::Prefix(p) => id.to_string().starts_with(p.as_str()),
+            Self::Prefix(prefix) => id.to_string().starts_with(prefix.as_str()),
         }
     }
 }
@@ -45,25 +45,30 @@ impl FindingRef {
 pub fn parse_finding_id(text: &str) -> Result<FindingRef, Error> {
     let text = text.trim();
     if text.starts_with('{') {
-        if text.len() > MAX_JSON_BYTES {
-            return Err(Error::TooLong(text.len()));
-        }
-        let value: Value = serde_json::from_str(text)?;
-        let uid = value.pointer("/finding_info/uid").and_then(Value::as_str).ok_or(Error::NoUid)?;
-        return match parse_hex(uid) {
-            Some(id @ FindingRef::Id(_)) => Ok(id),
-            _ => Err(Error::NoUid),
-        };
+        return parse_json(text);
     }
     let digits = text.strip_prefix("f-").unwrap_or(text);
     parse_hex(digits).ok_or_else(|| Error::NotAnId(text.chars().take(80).collect()))
 }
 
+fn parse_json(text: &str) -> Result<FindingRef, Error> {
+    if text.len() > MAX_JSON_BYTES {
+        return Err(Error::TooLong(text.len()));
+    }
+
+    let value: Value = serde_json::from_str(text)?;
+    let uid = value.pointer("/finding_info/uid").and_then(Value::as_str).ok_or(Error::NoUid)?;
+    match parse_hex(uid) {
+        Some(id @ FindingRef::Id(_)) => Ok(id),
+        _ => Err(Error::NoUid),
+    }
+}
+
 fn parse_hex(digits: &str) -> Option<FindingRef> {
-    let hex = digits.bytes().all(|b| b.is_ascii_hexdigit());
+    let is_hex = digits.bytes().all(|b| b.is_ascii_hexdigit());
     match digits.len() {
-        32 if hex => digits.parse().ok().map(FindingRef::Id),
-        MIN_PREFIX_DIGITS..32 if hex => Some(FindingRef::Prefix(digits.to_ascii_lowercase())),
+        32 if is_hex => digits.parse().ok().map(FindingRef::Id),
+        MIN_PREFIX_DIGITS..32 if is_hex => Some(FindingRef::Prefix(digits.to_ascii_lowercase())),
         _ => None,
     }
 }

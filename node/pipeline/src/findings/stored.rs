@@ -43,36 +43,36 @@ pub struct StoredReplay {
 }
 
 impl From<&Replay> for StoredReplay {
-    fn from(r: &Replay) -> Self {
+    fn from(replay: &Replay) -> Self {
         Self {
-            numeric: r.numeric.clone(),
-            categories: r.categories.iter().map(|c| hex(*c)).collect(),
-            token: r.token,
-            history: r.history.clone(),
+            numeric: replay.numeric.clone(),
+            categories: replay.categories.iter().map(|category| hex(*category)).collect(),
+            token: replay.token,
+            history: replay.history.clone(),
         }
     }
 }
 
-fn hex(n: u64) -> String {
-    format!("{n:016x}")
+fn hex(value: u64) -> String {
+    format!("{value:016x}")
 }
 
 impl From<&Example> for StoredVerdict {
-    fn from(e: &Example) -> Self {
+    fn from(example: &Example) -> Self {
         Self {
-            micros: e.time.micros(),
-            class: e.class,
-            source: e.source.to_string(),
-            line: e.position.line,
-            offset: e.position.offset,
-            decided_by: e.verdict.source,
-            score: e.verdict.score,
-            votes: e.verdict.votes,
-            bundle: hex(e.verdict.bundle),
-            inputs: hex(e.verdict.inputs),
-            rules: e.verdict.rules.clone(),
-            replay: (&e.replay).into(),
-            context: e.context.clone(),
+            micros: example.time.micros(),
+            class: example.class,
+            source: example.source.to_string(),
+            line: example.position.line,
+            offset: example.position.offset,
+            decided_by: example.verdict.source,
+            score: example.verdict.score,
+            votes: example.verdict.votes,
+            bundle: hex(example.verdict.bundle),
+            inputs: hex(example.verdict.inputs),
+            rules: example.verdict.rules.clone(),
+            replay: (&example.replay).into(),
+            context: example.context.clone(),
         }
     }
 }

@@ -67,27 +67,27 @@ struct EntityView {
 }
 
 impl From<&ReplicatedFinding> for FindingView {
-    fn from(r: &ReplicatedFinding) -> Self {
-        let state = r.triage().cloned().unwrap_or_default();
+    fn from(record: &ReplicatedFinding) -> Self {
+        let state = record.triage().cloned().unwrap_or_default();
         Self {
-            id: r.id,
-            entity: EntityView { kind: r.entity.kind(), name: r.entity.to_string() },
-            class: r.class.name(),
-            technique: r.technique.clone(),
-            severity: severity_name(r.effective_severity()),
-            severity_of_verdicts: severity_name(r.severity),
-            score: r.score,
-            first_seen: time(r.first_seen),
-            last_seen: time(r.last_seen),
-            verdicts: r.verdicts(),
-            voters: voters(r),
-            targets: r.targets.clone(),
-            distinct_targets: r.targets.distinct(),
-            rules: r.rules.clone(),
-            status: status_name(r.status()),
+            id: record.id,
+            entity: EntityView { kind: record.entity.kind(), name: record.entity.to_string() },
+            class: record.class.name(),
+            technique: record.technique.clone(),
+            severity: severity_name(record.effective_severity()),
+            severity_of_verdicts: severity_name(record.severity),
+            score: record.score,
+            first_seen: time(record.first_seen),
+            last_seen: time(record.last_seen),
+            verdicts: record.verdicts(),
+            voters: voters(record),
+            targets: record.targets.clone(),
+            distinct_targets: record.targets.distinct(),
+            rules: record.rules.clone(),
+            status: status_name(record.status()),
             assignee: state.assignee.get().cloned().flatten(),
             classification: state.classification.get().copied().flatten(),
-            handled: r.triage().cloned(),
+            handled: record.triage().cloned(),
         }
     }
 }
@@ -120,7 +120,7 @@ pub const fn classification_name(label: Option<Classification>) -> &'static str 
 }
 
 /// Returns the detectors that flagged at least one of a finding's events.
-pub fn voters(r: &ReplicatedFinding) -> Vec<&'static str> {
-    let voted = |d: &&DetectorKind| r.voters & (1 << **d as u16) != 0;
-    DetectorKind::ALL.iter().filter(voted).map(|d| d.name()).collect()
+pub fn voters(record: &ReplicatedFinding) -> Vec<&'static str> {
+    let voted = |detector: &&DetectorKind| record.voters & (1 << **detector as u16) != 0;
+    DetectorKind::ALL.iter().filter(voted).map(|detector| detector.name()).collect()
 }

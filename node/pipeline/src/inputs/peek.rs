@@ -8,7 +8,9 @@ use parsers::{Decoder, DecoderOptions};
 /// Returns the time of a file's first records, unless they have none or it can only be read once.
 pub fn start_time(location: &InputLocation, options: &DecoderOptions) -> Option<Timestamp> {
     let InputLocation::File(path) = location else { return None };
+    // A pipe has no length.
     length(path).ok()??;
+
     let mut bytes = Vec::new();
     ByteSource::open(location).ok()?.read_chunk(&mut bytes).ok()?;
     let mut decoder = Decoder::new(SourceId::default(), options.clone());

@@ -21,8 +21,11 @@ impl Input {
     pub fn end_checkpoint(&self) -> Option<(String, Vec<u8>)> {
         let Some(Reader::Once(source)) = &self.reader else { return None };
         let is_whole = self.ended && self.ready.is_none() && self.buffered_bytes() == 0;
-        let file: &Segment = self.file.as_ref().filter(|_| is_whole)?;
-        (source.packing() == Packing::Plain).then_some(())?;
+        if !is_whole || source.packing() != Packing::Plain {
+            return None;
+        }
+        let file: &Segment = self.file.as_ref()?;
+
         let mut decoder = self.decoder.checkpoint().clone();
         // The reader drops a byte order mark, and the follower counts it.
         decoder.offset = decoder.offset.max(self.consumed);
@@ -42,6 +45,8 @@ pub fn follow_position(store: &Store, path: &Path) -> Result<Option<Vec<u8>>, st
     Ok(finite.and_then(|finite| adopt(path, &finite, own.as_deref())).or(own))
 }
 
+/// Converts the end of a finite run to a follower's position, if it is ahead of the follower's
+/// `own` and still in the file at `path`.
 fn adopt(path: &Path, finite: &[u8], own: Option<&[u8]>) -> Option<Vec<u8>> {
     let (mut stored, mut end) = parse(finite)?;
     if let Some(own) = own {
@@ -50,9 +55,13 @@ fn adopt(path: &Path, finite: &[u8], own: Option<&[u8]>) -> Option<Vec<u8>> {
         if (at.dev, at.inode) != (end.dev, end.inode) || at.offset >= end.offset {
             return None;
         }
-        (end.segment, stored.earlier) = (at.segment, own.earlier);
+        end.segment = at.segment;
+        stored.earlier = own.earlier;
     }
-    end.is_in(path).then_some(())?;
+    if !end.is_in(path) {
+        return None;
+    }
+
     stored.follow = Some(end.to_bytes().ok()?);
     serde_json::to_vec(&stored).ok()
 }

@@ -62,6 +62,7 @@ impl Sorter {
             if let Some(batch) = self.order.pop() {
                 return Some(batch);
             }
+            // The caller continues with `read_reversed`.
             if !last && self.is_reversed() && matches!(self.reverse, ReverseState::Possible(_)) {
                 return None;
             }
@@ -87,7 +88,8 @@ impl Sorter {
                 let found = spawn_blocking(move || ReverseReader::scan(&path, id, &options)).await;
                 // On failure, continue with the records already read.
                 if let Ok(Some((parts, whole))) = found.map_err(|_| Error::Panicked)? {
-                    (self.order, *decoder) = (ReorderBuffer::new(weight), whole);
+                    self.order = ReorderBuffer::new(weight);
+                    *decoder = whole;
                     self.reverse = ReverseState::Active(parts);
                 }
                 Ok(ReverseStep::More)
@@ -98,7 +100,8 @@ impl Sorter {
                 let (Some(part), parts) = read.map_err(|_| Error::Panicked)?? else {
                     return Ok(ReverseStep::Ended);
                 };
-                (self.order, self.reverse) = (part, ReverseState::Active(parts));
+                self.order = part;
+                self.reverse = ReverseState::Active(parts);
                 Ok(ReverseStep::More)
             }
             reverse => {

@@ -37,6 +37,38 @@ fn is_for_windows(metadata: &serde_json::Value) -> bool {
     metadata["classes"].as_object().is_some_and(|classes| classes.is_empty())
 }
 
+/// Only bundles of the same kind evict each other.
+#[derive(PartialEq)]
+struct BundleKind {
+    is_labelled: bool,
+    is_from_cluster: bool,
+    is_for_windows: bool,
+}
+
+impl BundleKind {
+    fn of(metadata: &serde_json::Value) -> Self {
+        Self {
+            is_labelled: metadata[LABELLED] == true,
+            is_from_cluster: metadata[FROM_CLUSTER] == true,
+            is_for_windows: is_for_windows(metadata),
+        }
+    }
+
+    const fn max_retained(&self) -> usize {
+        if self.is_labelled {
+            MAX_LABELLED_BUNDLES
+        } else if self.is_for_windows {
+            MAX_WINDOW_BUNDLES
+        } else {
+            MAX_BUNDLES - MAX_LABELLED_BUNDLES
+        }
+    }
+}
+
+fn parse_metadata(entry: &store::BundleEntry) -> serde_json::Value {
+    serde_json::from_str(&entry.metadata).unwrap_or_default()
+}
+
 /// Stores bundles for `explain`, or discards them if there is no store.
 pub struct Bundles(pub Option<Arc<Store>>);
 
@@ -47,15 +79,15 @@ impl BundleStore for Bundles {
             let Some(store) = store else { return Ok(()) };
             let stored =
                 platform::task::spawn_blocking(move || store_bundle(&store, &bundle)).await;
-            stored.map_err(|e| Error::Panicked(e.to_string()))?
+            stored.map_err(|error| Error::Panicked(error.to_string()))?
         })
     }
 }
 
 /// Stores a bundle under the next free version, unless it is already stored.
 pub fn store_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
-    let bytes = bundle.encode().map_err(|e| Error::Corrupt(e.to_string()))?;
-    put(store, describe(bundle), &bytes, &[]).map_err(|e| Error::Storage(e.to_string()))
+    let bytes = bundle.encode().map_err(|error| Error::Corrupt(error.to_string()))?;
+    put(store, describe(bundle), &bytes, &[]).map_err(|error| Error::Storage(error.to_string()))
 }
 
 /// Stores a cluster bundle. `explain` can find it, but a restarting node does not mistake it for a
@@ -71,6 +103,7 @@ pub fn store_cluster_bundle(
     put(store, metadata, bytes, pinned)
 }
 
+/// Stores a bundle unless one has the same metadata, and evicts the oldest of its kind.
 fn put(
     store: &Store,
     metadata: serde_json::Value,
@@ -79,27 +112,25 @@ fn put(
 ) -> Result<(), store::Error> {
     let _guard = lock(&WRITE_LOCK);
     let stored = store.view()?.bundles()?;
-    let kind = |it: &serde_json::Value| {
-        (it[LABELLED] == true, it[FROM_CLUSTER] == true, is_for_windows(it))
-    };
-    let (own, metadata) = (kind(&metadata), metadata.to_string());
-    if stored.iter().any(|b| b.metadata == metadata) {
+    let kind = BundleKind::of(&metadata);
+    let metadata = metadata.to_string();
+    if stored.iter().any(|entry| entry.metadata == metadata) {
         return Ok(());
     }
-    let version = stored.iter().map(|b| b.version).max().unwrap_or(0) + 1;
+
+    let version = stored.iter().map(|entry| entry.version).max().unwrap_or(0) + 1;
     let created = Timestamp::default();
     store.put_bundle(store::BundleEntry { version, hash: [0; 32], metadata, created }, bytes)?;
-    let evictable = |b: &&store::BundleEntry| {
-        let metadata: serde_json::Value = serde_json::from_str(&b.metadata).unwrap_or_default();
-        kind(&metadata) == own && !pinned.contains(&b.hash)
-    };
-    let evictable: Vec<&store::BundleEntry> = stored.iter().filter(evictable).collect();
-    let limit = match own {
-        (true, ..) => MAX_LABELLED_BUNDLES,
-        (.., true) => MAX_WINDOW_BUNDLES,
-        _ => MAX_BUNDLES - MAX_LABELLED_BUNDLES,
-    };
-    for bundle in evictable.iter().take(evictable.len().saturating_sub(limit - 1)) {
+
+    let evictable: Vec<&store::BundleEntry> = stored
+        .iter()
+        .filter(|entry| {
+            BundleKind::of(&parse_metadata(entry)) == kind && !pinned.contains(&entry.hash)
+        })
+        .collect();
+    // `stored` does not include the new bundle.
+    let excess = (evictable.len() + 1).saturating_sub(kind.max_retained());
+    for bundle in evictable.iter().take(excess) {
         store.remove_bundle(bundle.version)?;
     }
     Ok(())
@@ -107,12 +138,14 @@ fn put(
 
 /// Returns a bundle's metadata, which is deterministic.
 pub fn describe(bundle: &Bundle) -> serde_json::Value {
-    let classes = bundle.classes.iter().map(|(class, m)| {
-        let kinds: Vec<&str> = m.models.iter().map(|(kind, ..)| kind.name()).collect();
-        let window = [m.window.0.micros(), m.window.1.micros()];
-        (class.name(), serde_json::json!({"rows": m.rows, "models": kinds, "window": window}))
+    let classes = bundle.classes.iter().map(|(class, trained)| {
+        let kinds: Vec<&str> = trained.models.iter().map(|(kind, ..)| kind.name()).collect();
+        let (start, end) = trained.window;
+        let window = [start.micros(), end.micros()];
+        (class.name(), serde_json::json!({"rows": trained.rows, "models": kinds, "window": window}))
     });
     let classes: BTreeMap<&str, serde_json::Value> = classes.collect();
+
     let mut metadata = serde_json::json!({
         "id": format!("{:016x}", bundle.id()),
         "version": bundle.version,
@@ -130,15 +163,17 @@ pub fn describe(bundle: &Bundle) -> serde_json::Value {
 }
 
 pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
-    let failed = |e: store::Error| Error::Storage(e.to_string());
+    let failed = |error: store::Error| Error::Storage(error.to_string());
     let view = store.view().map_err(failed)?;
     let wanted = format!("{id:016x}");
+
     for entry in view.bundles().map_err(failed)? {
-        let metadata: serde_json::Value = serde_json::from_str(&entry.metadata).unwrap_or_default();
+        let metadata = parse_metadata(&entry);
         if metadata["id"] == wanted.as_str()
             && let Some(bytes) = view.blob(entry.hash).map_err(failed)?
         {
-            let bundle = Bundle::decode(&bytes).map_err(|e| Error::Corrupt(e.to_string()))?;
+            let bundle =
+                Bundle::decode(&bytes).map_err(|error| Error::Corrupt(error.to_string()))?;
             return Ok(Some(bundle));
         }
     }
@@ -149,7 +184,7 @@ pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
 pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
     let view = store.view()?;
     for entry in view.bundles()?.iter().rev() {
-        let metadata: serde_json::Value = serde_json::from_str(&entry.metadata).unwrap_or_default();
+        let metadata = parse_metadata(entry);
         if metadata[FROM_CLUSTER] == true || is_for_windows(&metadata) {
             continue;
         }

@@ -42,16 +42,20 @@ impl CommitBuilder {
         let changes = self.feed.changes(&record);
         let mut commit = Commit { durable: is_streaming || record.is_last, ..Commit::default() };
         for writer in &mut self.writers {
-            writer.write(&changes).map_err(|e| Error::Storage(e.to_string()))?;
+            writer.write(&changes).map_err(|error| Error::Storage(error.to_string()))?;
             commit.checkpoints.push(writer.position());
         }
         drop(changes);
         self.feed.forget(&record.closed);
+
         if is_streaming {
-            let position = |(source, at)| (format!("{SOURCE_CHECKPOINT}{source}"), at);
-            commit.checkpoints.extend(record.checkpoints.into_iter().map(position));
-            let newest = record.watermark.map(|t| t.micros().to_le_bytes().to_vec());
-            commit.checkpoints.extend(newest.map(|at| (NEWEST_CHECKPOINT.to_owned(), at)));
+            for (source, position) in record.checkpoints {
+                commit.checkpoints.push((format!("{SOURCE_CHECKPOINT}{source}"), position));
+            }
+            if let Some(watermark) = record.watermark {
+                let newest = watermark.micros().to_le_bytes().to_vec();
+                commit.checkpoints.push((NEWEST_CHECKPOINT.to_owned(), newest));
+            }
             // Events already in the ledger were counted by another node.
             if !ledger.is_empty() {
                 commit.hours = self.hours.rows(&record.hours, name);
@@ -67,9 +71,12 @@ impl CommitBuilder {
                 commit.peer_hours = self.hours.rows(&self.totals, name);
             }
         }
-        (commit.suppressed, commit.filings) = (record.suppressed, record.filings);
-        (commit.ledger, commit.findings, commit.examples) =
-            (ledger, record.findings, record.examples);
+
+        commit.suppressed = record.suppressed;
+        commit.filings = record.filings;
+        commit.ledger = ledger;
+        commit.findings = record.findings;
+        commit.examples = record.examples;
         commit.matches = record.matches;
         commit.findings.extend(record.closed);
         Ok(commit)

@@ -45,6 +45,7 @@ pub fn write_findings(
 ) -> io::Result<()> {
     let mut sorted: Vec<&Finding> = findings.iter().collect();
     sorted.sort_by_key(|finding| (finding.first_seen, finding.id));
+
     for chunk in sorted.chunks(FINDINGS_PER_WRITE) {
         let change = |finding| FindingChange::new(Activity::Create, finding, examples);
         match writer.write(&chunk.iter().copied().map(change).collect::<Vec<_>>()) {
@@ -95,12 +96,25 @@ pub struct ReportData {
 /// Hourly counts retained per run: eleven years of one class. It bounds the cost of wrong dates.
 pub(super) const MAX_HOURLY_COUNTS: usize = 100_000;
 
+/// The part of a finding whose rise is reported as an update. Severity is compared first.
+#[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
+struct Importance {
+    severity: Severity,
+    matched_rules: usize,
+}
+
+impl Importance {
+    fn of(finding: &Finding) -> Self {
+        Self { severity: finding.severity, matched_rules: finding.rules.counts.len() }
+    }
+}
+
 /// Derives the change feed from detection records.
 #[derive(Debug)]
 pub struct ChangeFeed {
     reporting: ReportingMode,
     /// The last seen severity and rule count of each finding.
-    reported: BTreeMap<FindingId, (Severity, usize)>,
+    reported: BTreeMap<FindingId, Importance>,
     retained: ReportData,
 }
 
@@ -111,7 +125,7 @@ impl ChangeFeed {
 
     /// Restores the findings that an earlier process reported.
     pub fn resume(&mut self, known: &[Finding]) {
-        self.reported.extend(known.iter().map(|t| (t.id, (t.severity, t.rules.counts.len()))));
+        self.reported.extend(known.iter().map(|finding| (finding.id, Importance::of(finding))));
     }
 
     pub fn take_report_data(&mut self) -> ReportData {
@@ -124,35 +138,44 @@ impl ChangeFeed {
         if self.reporting == ReportingMode::AtEnd {
             return Vec::new();
         }
+
         let Self { reported, retained, .. } = self;
         let change = |finding, activity| FindingChange::new(activity, finding, &retained.examples);
-        let mut all = Vec::new();
+        let mut changes = Vec::new();
         for finding in &record.findings {
-            let now = (finding.severity, finding.rules.counts.len());
+            let now = Importance::of(finding);
             let before = reported.insert(finding.id, now);
             if record.new.contains(&finding.id) {
-                all.push(change(finding, Activity::Create));
+                changes.push(change(finding, Activity::Create));
             } else if before.is_none_or(|before| before < now) {
-                all.push(change(finding, Activity::Update));
+                changes.push(change(finding, Activity::Update));
             }
         }
-        all.extend(record.closed.iter().map(|finding| change(finding, Activity::Close)));
-        all
+        changes.extend(record.closed.iter().map(|finding| change(finding, Activity::Close)));
+        changes
     }
 
+    /// Keeps the parts of a record that later changes and the report need.
     fn retain(&mut self, record: &DetectionRecord) {
-        let (retained, is_finite) = (&mut self.retained, self.reporting == ReportingMode::AtEnd);
+        let retained = &mut self.retained;
+        let is_finite = self.reporting == ReportingMode::AtEnd;
+
         for (id, _, example) in &record.examples {
             retained.examples.extend(*id, [example.clone()]);
         }
-        // A signal has no finding whose closing would drop it.
-        for (id, filing) in record.filings.iter().filter(|it| is_finite || it.1.signal.is_none()) {
-            retained.filings.entry(*id).or_default().join(filing);
+        for (id, filing) in record.filings.iter() {
+            // A signal has no finding whose closing would drop it.
+            if is_finite || filing.signal.is_none() {
+                retained.filings.entry(*id).or_default().join(filing);
+            }
         }
+
         if !is_finite {
             let changed = record.findings.iter().chain(&record.closed);
-            return retained.findings.extend(changed.map(|it| (it.id, it.clone())));
+            retained.findings.extend(changed.map(|finding| (finding.id, finding.clone())));
+            return;
         }
+
         retained.examples.spill_if_large();
         for ((_, hour, counted), count) in &record.hours {
             *retained.hours.entry((*hour, *counted)).or_default() += count;

@@ -25,9 +25,12 @@ impl HourlyCounter {
         let max_hour = self.clock.as_ref().map_or(i64::MAX, |clock| clock.wall().hour() + 1);
         for ((source, hour, counted), count) in counts {
             let hour = (*hour).min(max_hour);
-            let (node, region) = (self.node, &self.region);
-            let fresh = || HourCounts { hour, node, region: region.clone(), ..Default::default() };
-            let counts = hours.entry(hour).or_insert_with(fresh);
+            let counts = hours.entry(hour).or_insert_with(|| HourCounts {
+                hour,
+                node: self.node,
+                region: self.region.clone(),
+                ..Default::default()
+            });
             counts.add(&name(*source), *counted, *count);
         }
         hours.into_values().collect()

@@ -11,17 +11,23 @@ const WORKLOAD: u32 = u32::MAX;
 /// entities, and are deleted.
 const MAX_ENTRIES: usize = 40_000;
 
+/// Orders the saves of all runs.
+#[derive(Clone, Copy)]
+pub(super) struct SaveStamp {
+    /// The start of the run in microseconds.
+    pub epoch: u64,
+    /// The number of records since.
+    pub sequence: u64,
+}
+
 /// Returns the stored form of `entries`. A later save must have a greater `stamp`.
-pub(super) fn to_stored(
-    entries: Vec<StateEntry>,
-    (epoch, sequence): (u64, u64),
-) -> Vec<EntityState> {
+pub(super) fn to_stored(entries: Vec<StateEntry>, stamp: SaveStamp) -> Vec<EntityState> {
     let stored = |StateEntry { kind, key, owner, bytes, .. }| EntityState {
         workload: WORKLOAD,
         kind,
         key,
-        epoch,
-        sequence,
+        epoch: stamp.epoch,
+        sequence: stamp.sequence,
         owner,
         bytes,
     };
@@ -33,11 +39,14 @@ pub fn load_windows(store: &Store, continues: bool) -> Result<Vec<StateEntry>, s
     let mut states = Vec::new();
     store.view()?.for_each_entity(WORKLOAD, |state| states.push(state))?;
     states.sort_by_key(EntityState::stamp);
+
     let stale = states.len().saturating_sub(if continues { MAX_ENTRIES } else { 0 });
     if stale > 0 {
-        let remove_entities = states.drain(..stale).map(|it| (WORKLOAD, it.kind, it.key)).collect();
+        let remove_entities =
+            states.drain(..stale).map(|state| (WORKLOAD, state.kind, state.key)).collect();
         store.commit(&Commit { remove_entities, ..Commit::default() })?;
     }
+
     let site = SiteId::default();
     let entry =
         |EntityState { kind, key, owner, bytes, .. }| StateEntry { site, kind, key, owner, bytes };

@@ -43,8 +43,11 @@ impl ReverseReader {
         if source.packing() != Packing::Plain {
             return Ok(None);
         }
+
         let mut decoder = Decoder::new(id, options.clone());
-        let (mut parts, mut bytes, mut ended): (Vec<Part>, _, _) = (Vec::new(), Vec::new(), false);
+        let mut parts = Vec::new();
+        let mut bytes = Vec::new();
+        let mut ended = false;
         while !ended {
             ended = source.read_chunk(&mut bytes)? == 0;
             decoder.push(&bytes);
@@ -52,19 +55,9 @@ impl ReverseReader {
             if ended {
                 decoder.finish();
             }
-            loop {
-                let start = decoder.checkpoint().clone();
-                let Some(batch) = decoder.next_batch(ended) else { break };
-                let (start_time, end) = (batch.merge_time(), batch.end_offset);
-                match parts.last_mut() {
-                    Some(part) if end - part.start.offset <= PART_BYTES => {
-                        part.start_time = part.start_time.into_iter().chain(start_time).min();
-                        part.end = end;
-                    }
-                    _ => parts.push(Part { start_time, start, end }),
-                }
-            }
+            extend_parts(&mut parts, &mut decoder, ended);
         }
+
         // The sort is stable: among ties, the last part in the file is the earliest.
         parts.sort_by_key(|part| Reverse(part.start_time));
         let file = Self { path: path.to_owned(), options: options.clone(), parts };
@@ -75,21 +68,24 @@ impl ReverseReader {
     pub fn next_part(&mut self) -> Result<Option<ReorderBuffer>, Error> {
         let Some(Part { start, end, .. }) = self.parts.pop() else { return Ok(None) };
         let mut decoder = Decoder::resume(self.options.clone(), &start);
-        let (mut order, mut at, mut ended) = (ReorderBuffer::new(weight), start.offset, false);
+        let mut order = ReorderBuffer::new(weight);
+        let mut offset = start.offset;
+        let mut ended = false;
+
         loop {
             // The bytes after the part determine where its last batch ends.
             match decoder.next_batch(ended) {
                 Some(batch) => {
-                    let last = batch.end_offset >= end;
+                    let is_last = batch.end_offset >= end;
                     order.push(batch, usize::MAX);
-                    if last {
+                    if is_last {
                         return Ok(Some(order));
                     }
                 }
                 None if ended => return Ok(Some(order)),
                 None => {
-                    let bytes = read_range(&self.path, at, PART_BYTES)?;
-                    at += bytes.len() as u64;
+                    let bytes = read_range(&self.path, offset, PART_BYTES)?;
+                    offset += bytes.len() as u64;
                     ended = bytes.is_empty();
                     decoder.push(&bytes);
                     if ended {
@@ -97,6 +93,24 @@ impl ReverseReader {
                     }
                 }
             }
+        }
+    }
+}
+
+/// Adds the decoder's batches to the last part, and starts another whenever that is full.
+fn extend_parts(parts: &mut Vec<Part>, decoder: &mut Decoder, flush: bool) {
+    loop {
+        let start = decoder.checkpoint().clone();
+        let Some(batch) = decoder.next_batch(flush) else { break };
+        let start_time = batch.merge_time();
+        let end = batch.end_offset;
+
+        match parts.last_mut() {
+            Some(part) if end - part.start.offset <= PART_BYTES => {
+                part.start_time = part.start_time.into_iter().chain(start_time).min();
+                part.end = end;
+            }
+            _ => parts.push(Part { start_time, start, end }),
         }
     }
 }
