@@ -38,7 +38,8 @@ impl VaultConfig {
     }
 
     pub(crate) fn sources(&self) -> usize {
-        let is_set = [self.key_file.is_some(), self.credential.is_some(), !self.command.is_empty()];
-        is_set.into_iter().filter(|it| *it).count()
+        usize::from(self.key_file.is_some())
+            + usize::from(self.credential.is_some())
+            + usize::from(!self.command.is_empty())
     }
 }

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, Weak};
 use store::Store;
-use vault::{KeyVersion, MasterKeys, Policy, Scope, Vault};
+use vault::{KeyVersion, MasterKeys, OpenFile, Policy, Scope, Vault};
 
 const STATE_FILE: &str = "vault.json";
 const STORE_FILE: &str = "events.redb";
@@ -68,6 +68,13 @@ pub struct TenantFiles {
     pub store: Weak<Store>,
 }
 
+/// A tenant whose files are to be migrated.
+pub(crate) struct Tenant {
+    pub files: TenantFiles,
+    /// The blobs that hold its credentials.
+    pub secrets: Vec<Hash>,
+}
+
 impl NodeVault {
     /// Loads and checks the keys, and mounts the vault. It writes nothing to the data directory.
     pub fn open(setup: VaultSetup) -> Result<Arc<Self>, Error> {
@@ -75,7 +82,7 @@ impl NodeVault {
         let is_explicit = setup.config.sources() > 0 || setup.config.seal.is_some();
         let least = if is_explicit || setup.is_new { Scope::Secrets } else { Scope::Nothing };
         let scope = state.scope.max(setup.config.seal.unwrap_or(least));
-        let (generation, is_unused) = (state.generation, state.keys.is_empty());
+
         let this = Self {
             source: KeySource::new(&setup.config, &setup.default_key_file, &setup.data),
             vault: Vault::mount(&[setup.data.clone(), setup.archive.clone()], Policy::default()),
@@ -85,6 +92,7 @@ impl NodeVault {
             tenants: Mutex::default(),
             setup,
         };
+
         if scope == Scope::Nothing {
             // An archive elsewhere may be newer than a restored data directory.
             this.vault.set_policy(Policy {
@@ -93,9 +101,10 @@ impl NodeVault {
             });
             return Ok(Arc::new(this));
         }
+
         match this.load_keys(this.setup.is_new) {
             Ok(keys) => {
-                let policy = Policy { keys, scope, generation };
+                let policy = Policy { keys, scope, generation: state.generation };
                 *lock(&this.state) = advance(&state, &policy);
                 if this.setup.is_new {
                     *lock(&this.purged) = policy.version(Content::Secret);
@@ -103,7 +112,7 @@ impl NodeVault {
                 this.vault.set_policy(policy);
             }
             // Configurations from before the vault must still start. The actor retries and warns.
-            Err(_) if is_unused && !is_explicit => {}
+            Err(_) if state.keys.is_empty() && !is_explicit => {}
             Err(error) => return Err(error),
         }
         Ok(Arc::new(this))
@@ -114,9 +123,12 @@ impl NodeVault {
         let needed = lock(&self.state).keys.clone();
         if needed.is_empty() {
             self.source.check_outside(&self.setup.data)?;
-            may_create.then(|| self.source.create_default()).transpose()?;
+            if may_create {
+                self.source.create_default()?;
+            }
             return self.source.load();
         }
+
         let keys = self.source.load().map_err(|error| Error::MissingKey(error.into()))?;
         let found: Vec<String> = keys.ids().map(|id| id.to_string()).collect();
         match needed.into_iter().find(|id| !found.contains(id)) {
@@ -145,11 +157,14 @@ impl NodeVault {
 
     /// Applies the cluster's scope and generation to new files, if either has risen.
     pub(crate) fn apply(&self, scope: Scope, generation: u64) -> Result<(), Error> {
-        let (state, current) = (lock(&self.state).clone(), self.vault.policy());
-        let (scope, generation) = (scope.max(state.scope), generation.max(state.generation));
+        let state = lock(&self.state).clone();
+        let current = self.vault.policy();
+        let scope = scope.max(state.scope);
+        let generation = generation.max(state.generation);
         if scope == Scope::Nothing || (scope, generation) == (current.scope, current.generation) {
             return Ok(());
         }
+
         let policy = Policy { keys: self.load_keys(true)?, scope, generation };
         // First, so that a restart demands the new key as soon as any file may need it.
         self.store(advance(&state, &policy))?;
@@ -163,67 +178,98 @@ impl NodeVault {
     }
 
     pub(crate) fn default_tenant(&self, store: &Arc<Store>) -> TenantFiles {
-        let (data, archive) = (self.setup.data.clone(), self.setup.archive.clone());
-        TenantFiles { data, archive, store: Arc::downgrade(store) }
+        TenantFiles {
+            data: self.setup.data.clone(),
+            archive: self.setup.archive.clone(),
+            store: Arc::downgrade(store),
+        }
     }
 
-    /// Rewrites the stale files. Each tenant comes with the blobs that hold its credentials.
-    pub(crate) fn migrate(&self, tenants: &[(TenantFiles, Vec<Hash>)]) -> Result<(), Error> {
-        let (mut state, policy) = (lock(&self.state).clone(), self.vault.policy());
+    /// Rewrites the stale files.
+    pub(crate) fn migrate(&self, tenants: &[Tenant]) -> Result<(), Error> {
+        let mut state = lock(&self.state).clone();
+        let policy = self.vault.policy();
         if policy.scope == Scope::Nothing {
             return Ok(());
         }
+
         let purged = self.reseal_secrets(tenants, state.is_complete);
-        let mut listing = files::Listing::default();
-        tenants.iter().try_for_each(|(it, _)| files::list(&it.data, &it.archive, &mut listing))?;
-        self.vault.exclusively(|| listing.temporary.iter().try_for_each(|it| files::remove(it)))?;
-        let (mut stale, mut result) = (Vec::new(), Ok(()));
-        for (path, content) in listing.files {
-            match if_found(sealed::is_stale(&path, content), &path) {
-                Ok(is_stale) => stale.extend((is_stale == Some(true)).then_some((path, content))),
-                Err(error) => result = Err(error),
-            }
-        }
-        let mut open = self.vault.open_files();
-        open.retain(|it| {
-            it.upgrade().is_some_and(|it| policy.is_stale(Content::Data, it.version()))
-        });
-        self.pending.store(open.len() + stale.len(), Ordering::Relaxed);
-        // One file that cannot be rewritten must not keep the others plain.
-        let mut count = |rewritten: Result<bool, _>| match rewritten {
-            Ok(is_done) => _ = self.pending.fetch_sub(is_done.into(), Ordering::Relaxed),
-            Err(error) => result = Err(error),
-        };
-        for file in open.iter().filter_map(|file| file.upgrade()) {
-            let rewrite = |()| file.rewrite().map_err(io_error(file.path()));
-            count(check_space(file.path()).and_then(rewrite).map(|()| true));
-        }
-        stale.iter().for_each(|(path, content)| count(self.reseal(path, *content)));
-        result?;
+        let files = self.list_files(tenants)?;
+        let stale_files = self.rewrite_stale(files, &policy)?;
         purged?;
+
         // A file may have been renamed during the listing, so only a pass without work is final.
-        if !state.is_complete && open.is_empty() && stale.is_empty() {
+        if !state.is_complete && stale_files == 0 {
             state.keys.truncate(1);
             self.store(State { is_complete: true, ..state })?;
         }
         Ok(())
     }
 
-    fn reseal_secrets(
-        &self,
-        tenants: &[(TenantFiles, Vec<Hash>)],
-        is_complete: bool,
-    ) -> Result<(), Error> {
-        for (store, secrets) in
-            tenants.iter().filter_map(|(it, all)| Some((it.store.upgrade()?, all)))
-        {
-            secrets.iter().try_for_each(|hash| store.reseal_secret_blob(*hash))?;
+    /// Lists the tenants' files, and deletes those that interrupted writes have left.
+    fn list_files(&self, tenants: &[Tenant]) -> Result<Vec<(PathBuf, Content)>, Error> {
+        let mut listing = files::Listing::default();
+        for tenant in tenants {
+            files::list(&tenant.files.data, &tenant.files.archive, &mut listing)?;
         }
-        let (policy, mut purged) = (self.vault.policy(), lock(&self.purged));
+        self.vault
+            .exclusively(|| listing.temporary.iter().try_for_each(|path| files::remove(path)))?;
+        Ok(listing.files)
+    }
+
+    /// Rewrites the stale ones among `files` and the open databases, and returns their number.
+    fn rewrite_stale(
+        &self,
+        files: Vec<(PathBuf, Content)>,
+        policy: &Policy,
+    ) -> Result<usize, host::files::Error> {
+        let mut result = Ok(());
+        let mut stale = Vec::new();
+        for (path, content) in files {
+            match if_found(sealed::is_stale(&path, content), &path) {
+                Ok(Some(true)) => stale.push((path, content)),
+                Ok(_) => {}
+                Err(error) => result = Err(error),
+            }
+        }
+        let mut open = self.vault.open_files();
+        open.retain(|file| {
+            file.upgrade().is_some_and(|file| policy.is_stale(Content::Data, file.version()))
+        });
+        let stale_files = open.len() + stale.len();
+        self.pending.store(stale_files, Ordering::Relaxed);
+
+        // One file that cannot be rewritten must not keep the others plain.
+        let mut record = |rewritten: Result<bool, _>| match rewritten {
+            Ok(is_done) => _ = self.pending.fetch_sub(is_done.into(), Ordering::Relaxed),
+            Err(error) => result = Err(error),
+        };
+        for file in open.iter().filter_map(|file| file.upgrade()) {
+            record(rewrite(&*file).map(|()| true));
+        }
+        for (path, content) in &stale {
+            record(self.reseal(path, *content));
+        }
+        result.map(|()| stale_files)
+    }
+
+    /// Seals the tenants' credentials under the current key, and purges their earlier copies.
+    fn reseal_secrets(&self, tenants: &[Tenant], is_complete: bool) -> Result<(), Error> {
+        for tenant in tenants {
+            let Some(store) = tenant.files.store.upgrade() else { continue };
+            for hash in &tenant.secrets {
+                store.reseal_secret_blob(*hash)?;
+            }
+        }
+
+        let policy = self.vault.policy();
+        let mut purged = lock(&self.purged);
         let version = policy.version(Content::Secret);
         // Free pages still hold the earlier blobs, unless the whole file is rewritten anyway.
         if !is_complete && policy.scope == Scope::Secrets && *purged != version {
-            tenants.iter().try_for_each(|(it, _)| self.compact(&it.data, &[STORE_FILE]))?;
+            for tenant in tenants {
+                self.compact(&tenant.files.data, &[STORE_FILE])?;
+            }
             *purged = version;
         }
         Ok(())
@@ -231,19 +277,23 @@ impl NodeVault {
 
     /// Rewrites the open databases with these names in `dir`, which drops their deleted records.
     pub fn compact(&self, dir: &Path, names: &[&str]) -> Result<(), Error> {
-        let (all, dir) = (self.vault.open_files(), files::resolve(dir));
-        for file in all.iter().filter_map(|file| file.upgrade()) {
+        let open = self.vault.open_files();
+        let dir = files::resolve(dir);
+        for file in open.iter().filter_map(|file| file.upgrade()) {
             let is_named = names.iter().any(|name| file.path().ends_with(name));
-            if is_named && file.path().parent().is_some_and(|it| files::resolve(it) == dir) {
-                check_space(file.path())?;
-                file.rewrite().map_err(io_error(file.path()))?;
+            if is_named && file.path().parent().is_some_and(|parent| files::resolve(parent) == dir)
+            {
+                rewrite(&*file)?;
             }
         }
         Ok(())
     }
 
+    /// Rewrites one file. Returns `false` if that is left to a later pass or to the archive.
     fn reseal(&self, path: &Path, content: Content) -> Result<bool, host::files::Error> {
-        if self.setup.is_archiving && path.extension().is_some_and(|it| it == "journal") {
+        if self.setup.is_archiving
+            && path.extension().is_some_and(|extension| extension == "journal")
+        {
             return Ok(false);
         }
         check_space(path)?;
@@ -251,11 +301,17 @@ impl NodeVault {
     }
 }
 
+fn rewrite(file: &dyn OpenFile) -> Result<(), host::files::Error> {
+    check_space(file.path())?;
+    file.rewrite().map_err(io_error(file.path()))
+}
+
 /// Returns the state after a change to `policy`.
 fn advance(state: &State, policy: &Policy) -> State {
     let mut keys: Vec<String> = policy.keys.ids().take(1).map(|id| id.to_string()).collect();
     let earlier: Vec<String> = state.keys.iter().filter(|id| !keys.contains(id)).cloned().collect();
     keys.extend(earlier);
+
     let next = State { scope: policy.scope, generation: policy.generation, keys, ..state.clone() };
     State { is_complete: state.is_complete && next == *state, ..next }
 }
@@ -263,7 +319,7 @@ fn advance(state: &State, policy: &Policy) -> State {
 fn read_state(path: &Path) -> Result<State, host::files::Error> {
     let Some(text) = if_found(sealed::read(path), path)? else { return Ok(State::default()) };
     let invalid = |reason| host::files::Error::Content { path: path.to_owned(), reason };
-    let state: State = serde_json::from_slice(&text).map_err(|it| invalid(it.to_string()))?;
+    let state: State = serde_json::from_slice(&text).map_err(|error| invalid(error.to_string()))?;
     match state.format {
         STATE_FORMAT => Ok(state),
         _ => Err(invalid("the file was written by a newer release".into())),

@@ -1,6 +1,6 @@
 //! The actor that follows the cluster's vault flags, and the requests of operators.
 
-use crate::local::{NodeVault, TenantFiles};
+use crate::local::{NodeVault, Tenant};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::service::Service;
@@ -61,10 +61,12 @@ pub struct VaultService {
     error: Mutex<Option<String>>,
 }
 
+/// Returns the scope and the generation that the cluster's flags demand.
 fn target(log: &ControlLog) -> (Scope, u64) {
     let flag = |name: &str| log.settings().flags().get(name).map(|value| value.as_str());
-    let scope =
-        [Scope::Secrets, Scope::All].into_iter().find(|it| Some(it.name()) == flag(SCOPE_FLAG));
+    let scope = [Scope::Secrets, Scope::All]
+        .into_iter()
+        .find(|scope| Some(scope.name()) == flag(SCOPE_FLAG));
     let generation = flag(GENERATION_FLAG).and_then(|value| value.parse().ok());
     (scope.unwrap_or_default(), generation.unwrap_or(0))
 }
@@ -86,13 +88,14 @@ impl VaultService {
     }
 
     pub fn status(&self) -> VaultStatus {
-        let (state, policy) = (lock(&self.local.state).clone(), self.local.vault.policy());
+        let state = lock(&self.local.state).clone();
+        let policy = self.local.vault.policy();
         let pending_files = self.local.pending.load(Ordering::Relaxed);
         VaultStatus {
             scope: policy.scope,
             generation: policy.generation,
             key_source: self.local.source.to_string(),
-            complete: state.scope == Scope::Nothing || state.is_complete && pending_files == 0,
+            complete: state.scope == Scope::Nothing || (state.is_complete && pending_files == 0),
             keys: state.keys,
             pending_files,
             error: lock(&self.error).clone(),
@@ -100,21 +103,27 @@ impl VaultService {
     }
 
     /// Returns the files and secrets of all tenants, or `None` while one is starting.
-    fn tenants(&self, log: &ControlLog) -> Option<Vec<(TenantFiles, Vec<Hash>)>> {
+    fn tenants(&self, log: &ControlLog) -> Option<Vec<Tenant>> {
         let started = lock(&self.local.tenants);
-        let others = log.tenants().all().iter();
-        let others =
-            others.map(|(name, it)| Some((started.get(&**name)?.clone(), secrets(&it.log))));
-        others.chain([Some((self.local.default_tenant(&self.store), secrets(log)))]).collect()
+        let mut tenants = Vec::new();
+        for (name, tenant) in log.tenants().all() {
+            let files = started.get(&**name)?.clone();
+            tenants.push(Tenant { files, secrets: secrets(&tenant.log) });
+        }
+
+        let files = self.local.default_tenant(&self.store);
+        tenants.push(Tenant { files, secrets: secrets(log) });
+        Some(tenants)
     }
 
     fn reconcile(&self, is_check_due: bool) -> Result<(), crate::Error> {
         let Some((scope, generation)) = self.log.read(target) else { return Ok(()) };
         self.local.apply(scope, generation)?;
+
         let status = self.status();
-        if is_check_due || !status.complete || status.error.is_some() {
-            let tenants = self.log.read(|log| self.tenants(log)).flatten();
-            tenants.map(|tenants| self.local.migrate(&tenants)).transpose()?;
+        let needs_pass = is_check_due || !status.complete || status.error.is_some();
+        if needs_pass && let Some(tenants) = self.log.read(|log| self.tenants(log)).flatten() {
+            self.local.migrate(&tenants)?;
         }
         Ok(())
     }

@@ -31,32 +31,36 @@ pub(crate) struct Listing {
     pub temporary: Vec<PathBuf>,
 }
 
-/// Adds the files of one tenant to `all`.
-pub(crate) fn list(data: &Path, archive: &Path, all: &mut Listing) -> Result<(), Error> {
-    let documents = documents_dir(data);
+/// Adds the files of one tenant to `listing`.
+pub(crate) fn list(data: &Path, archive: &Path, listing: &mut Listing) -> Result<(), Error> {
     for (name, content) in FILES {
         let path = data.join(name);
         let temporary = [path.with_extension("new"), path.with_added_extension(RESEALING)];
-        all.temporary.extend(temporary.into_iter().filter(|path| path.exists()));
-        all.files.push((path, content));
+        listing.temporary.extend(temporary.into_iter().filter(|path| path.exists()));
+        listing.files.push((path, content));
     }
+
+    let documents = documents_dir(data);
     let mut dirs = Vec::from(DIRS.map(|name| data.join(name)));
     dirs.extend([documents.clone(), archive.to_owned()]);
     while let Some(dir) = dirs.pop() {
         let entries = fs::read_dir(&dir).and_then(Iterator::collect::<io::Result<Vec<_>>>);
         for path in if_found(entries, &dir)?.into_iter().flatten().map(|entry| entry.path()) {
-            let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
-            let document = path.strip_prefix(&documents).ok().and_then(Path::to_str);
-            let content =
-                if document.is_some_and(is_private) { Content::Secret } else { Content::Data };
             // The archive may be on a volume that holds other things.
-            let is_foreign = dir == archive && !is_archive_file(&path);
-            match extension {
-                _ if is_foreign => {}
-                _ if path.is_dir() => dirs.push(path),
-                _ if TEMPORARY.contains(&extension) => all.temporary.push(path),
-                OUTPUT => {}
-                _ => all.files.push((path, content)),
+            if dir == archive && !is_archive_file(&path) {
+                continue;
+            }
+
+            let extension = path.extension().and_then(OsStr::to_str).unwrap_or_default();
+            if path.is_dir() {
+                dirs.push(path);
+            } else if TEMPORARY.contains(&extension) {
+                listing.temporary.push(path);
+            } else if extension != OUTPUT {
+                let document = path.strip_prefix(&documents).ok().and_then(Path::to_str);
+                let content =
+                    if document.is_some_and(is_private) { Content::Secret } else { Content::Data };
+                listing.files.push((path, content));
             }
         }
     }
@@ -67,7 +71,8 @@ pub(crate) fn list(data: &Path, archive: &Path, all: &mut Listing) -> Result<(),
 fn is_archive_file(path: &Path) -> bool {
     let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
     let time = name.split_once('-').map(|(time, _)| time);
-    name.starts_with("gaps.") || time.is_some_and(|it| it.len() == 16 && it.parse::<u64>().is_ok())
+    name.starts_with("gaps.")
+        || time.is_some_and(|time| time.len() == 16 && time.parse::<u64>().is_ok())
 }
 
 /// Returns `None` for a file that its owner has deleted or never written.

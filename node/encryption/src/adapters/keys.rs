@@ -33,6 +33,7 @@ pub fn create_key_file(path: &Path) -> Result<(), host::files::Error> {
     if path.try_exists().map_err(io_error(path))? {
         return Ok(());
     }
+
     // Unlike a rename, a link never replaces a key that another caller has just created.
     let draft = path.with_added_extension(format!("{:x}.draft", host::entropy::random()));
     host::files::write(&draft, vault::generate_key().as_bytes(), true)?;
@@ -40,6 +41,7 @@ pub fn create_key_file(path: &Path) -> Result<(), host::files::Error> {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Ok(()),
         linked => linked,
     };
+
     let dir = Path::new(".").join(path.parent().unwrap_or(path));
     let synced =
         fs::remove_file(&draft).and_then(|()| platform::disk::sync_all(&fs::File::open(dir)?));
@@ -67,7 +69,9 @@ impl KeySource {
 
     fn file(&self) -> Option<&Path> {
         match self {
-            Self::Default(paths) => Some(paths.iter().find(|it| it.exists()).unwrap_or(&paths[0])),
+            Self::Default(paths) => {
+                Some(paths.iter().find(|path| path.exists()).unwrap_or(&paths[0]))
+            }
             Self::File(path) => Some(path),
             Self::Credential(_) | Self::Command(..) => None,
         }
@@ -92,14 +96,13 @@ impl KeySource {
     /// Creates the default key file if it is the source and does not exist.
     pub fn create_default(&self) -> Result<(), Error> {
         let (Self::Default([_, fallback]), Some(path)) = (self, self.file()) else { return Ok(()) };
-        create_key_file(path).or_else(|error| create_key_file(fallback).or(Err(error))).map_err(
-            |error| {
-                self.error(format!(
-                    "{error}; create it with `watchfire vault keygen {}`",
-                    path.display()
-                ))
-            },
-        )
+        let Err(error) = create_key_file(path) else { return Ok(()) };
+        if create_key_file(fallback).is_ok() {
+            return Ok(());
+        }
+
+        let path = path.display();
+        Err(self.error(format!("{error}; create it with `watchfire vault keygen {path}`")))
     }
 
     pub fn load(&self) -> Result<MasterKeys, Error> {
@@ -107,17 +110,21 @@ impl KeySource {
             Self::Default([path, _]) | Self::File(path) => {
                 fs::File::open(self.file().unwrap_or(path)).and_then(read_limited)
             }
-            Self::Credential(name) => match platform::process::variable_os("CREDENTIALS_DIRECTORY")
-            {
-                Some(dir) => fs::File::open(Path::new(&dir).join(name)).and_then(read_limited),
-                None => Err(io::Error::other(
-                    "CREDENTIALS_DIRECTORY is not set; add `LoadCredential=` to the systemd unit",
-                )),
-            },
+            Self::Credential(name) => read_credential(name),
             Self::Command(program, arguments) => run(program, arguments),
         };
-        MasterKeys::parse(&text.map_err(|error| self.error(error))?).map_err(|it| self.error(it))
+        let text = text.map_err(|error| self.error(error))?;
+        MasterKeys::parse(&text).map_err(|error| self.error(error))
     }
+}
+
+fn read_credential(name: &str) -> io::Result<String> {
+    let Some(dir) = platform::process::variable_os("CREDENTIALS_DIRECTORY") else {
+        return Err(io::Error::other(
+            "CREDENTIALS_DIRECTORY is not set; add `LoadCredential=` to the systemd unit",
+        ));
+    };
+    read_limited(fs::File::open(Path::new(&dir).join(name))?)
 }
 
 fn read_limited(source: impl Read) -> io::Result<String> {
@@ -130,12 +137,17 @@ fn read_limited(source: impl Read) -> io::Result<String> {
 fn run(program: &str, arguments: &[String]) -> io::Result<String> {
     let mut command = Command::new(program);
     let mut child = command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).spawn()?;
-    let (stdout, (sender, output)) = (child.stdout.take(), mpsc::channel());
+
+    // A read of a pipe has no timeout, so another thread does it.
+    let stdout = child.stdout.take();
+    let (sender, output) = mpsc::channel();
     thread::spawn(move || sender.send(stdout.map(read_limited)));
     let Ok(Some(text)) = output.recv_timeout(COMMAND_TIMEOUT) else {
-        child.kill().and_then(|()| child.wait())?;
+        child.kill()?;
+        child.wait()?;
         return Err(io::Error::other(format!("it did not finish within {COMMAND_TIMEOUT:?}")));
     };
+
     let status = child.wait()?;
     if status.success() { text } else { Err(io::Error::other(format!("it failed ({status})"))) }
 }
