@@ -25,7 +25,9 @@ const MAX_MALFORMED_SHOWN: usize = 5;
 
 static BUILT_IN_RULES: LazyLock<RuleCatalog> = LazyLock::new(|| {
     let mut catalog = RuleCatalog::default();
-    PACK.iter().for_each(|(_, yaml)| catalog.add_file(yaml, BUILT_IN));
+    for (_, yaml) in PACK.iter() {
+        catalog.add_file(yaml, BUILT_IN);
+    }
     catalog
 });
 
@@ -65,12 +67,32 @@ pub struct RuleTest {
     pub counted: BTreeMap<String, u64>,
 }
 
+/// A Sigma filter with its text.
+#[derive(Clone)]
+struct Filter {
+    rule: FilterRule,
+    yaml: String,
+}
+
+impl Filter {
+    /// Returns the names of the rules that it applies to, or none if it applies to all.
+    fn targets(&self) -> &[String] {
+        match &self.rule.rules {
+            FilterRuleTarget::Specific(names) => names,
+            FilterRuleTarget::Any => &[],
+        }
+    }
+
+    fn applies_to(&self, rule: &Rule) -> bool {
+        self.targets().is_empty() || self.targets().iter().any(|name| rule.is_named(name))
+    }
+}
+
 /// The built-in and added rules, with their edits.
 #[derive(Clone, Default)]
 pub struct RuleCatalog {
     pub rules: Vec<Rule>,
-    /// Sigma filters, each with its text.
-    filters: Vec<(FilterRule, String)>,
+    filters: Vec<Filter>,
     store: RuleStore,
     /// The version of the cluster's document, if it has one.
     pub version: Option<u64>,
@@ -80,60 +102,83 @@ impl RuleCatalog {
     pub fn new(store: RuleStore, version: Option<u64>) -> Self {
         let mut catalog = Self { version, ..BUILT_IN_RULES.clone() };
         for (name, source) in &store.sources {
-            source.texts(name).for_each(|(_, yaml)| catalog.add_file(&yaml, name));
+            for (_, yaml) in source.texts(name) {
+                catalog.add_file(&yaml, name);
+            }
         }
         let mut seen = BTreeSet::new();
         catalog.rules.retain(|rule| seen.insert(rule.id.clone()));
-        for rule in &mut catalog.rules {
-            let edit = store.edits.get(&rule.id).filter(|_| rule.is_editable());
-            if let Some(edited) = edit.and_then(|yaml| parse_edit(rule, yaml).ok()) {
+
+        catalog.apply_changes(&store);
+        if !store.sources.is_empty() {
+            catalog.retain_loadable(&store);
+        }
+        catalog.mark_building_blocks();
+        Self { store, ..catalog }
+    }
+
+    /// Applies the valid edits, and enables the rules that are not turned off.
+    fn apply_changes(&mut self, store: &RuleStore) {
+        for rule in &mut self.rules {
+            if let Some(yaml) = store.edits.get(&rule.id)
+                && let Ok(edited) = parse_edit(rule, yaml)
+            {
                 *rule = edited;
             }
             rule.enabled = !store.off.contains(&rule.id);
         }
-        if !store.sources.is_empty() {
-            // Nodes skip added rules that do not compile.
-            let (set, _) = RuleSet::load_eager(true, &store.files().collect::<Vec<_>>());
-            let loaded: BTreeSet<&str> = set.rules().map(|rule| rule.id).collect();
-            catalog.rules.retain(|rule| rule.edited || loaded.contains(rule.id.as_str()));
-        }
+    }
+
+    /// Drops the added rules that do not compile, because nodes skip them.
+    fn retain_loadable(&mut self, store: &RuleStore) {
+        let (set, _) = RuleSet::load_eager(true, &store.files().collect::<Vec<_>>());
+        let loaded: BTreeSet<&str> = set.rules().map(|rule| rule.id).collect();
+        self.rules.retain(|rule| rule.edited || loaded.contains(rule.id.as_str()));
+    }
+
+    /// Marks the rules that correlations count, unless one of those lets them report too.
+    fn mark_building_blocks(&mut self) {
         let mut reports = BTreeMap::<String, bool>::new();
-        for correlation in &catalog.rules {
-            for counted in catalog.counted_by(correlation) {
+        for correlation in &self.rules {
+            for counted in self.counted_by(correlation) {
                 *reports.entry(counted.id.clone()).or_default() |= correlation.generate;
             }
         }
-        for rule in &mut catalog.rules {
+        for rule in &mut self.rules {
             rule.building_block = reports.get(&rule.id) == Some(&false);
         }
-        Self { store, ..catalog }
     }
 
     fn add_file(&mut self, yaml: &str, source: &str) {
         for document in split(yaml) {
             let Ok(parsed) = parse_within_budget(document) else { continue };
             self.rules.extend(Rule::from_document(&parsed, document, source));
-            self.filters.extend(parsed.filters.into_iter().map(|it| (it, document.to_owned())));
+            for rule in parsed.filters {
+                self.filters.push(Filter { rule, yaml: document.to_owned() });
+            }
         }
     }
 
     /// Finds a rule by its ID, its title or an earlier title.
     pub fn find(&self, name: &str) -> Result<&Rule, RuleError> {
         let current = self.rules.iter().find(|rule| rule.id == name || rule.title == name);
-        let had_title = |rule: &&Rule| rule.titles.iter().any(|it| it.eq_ignore_ascii_case(name));
+        let had_title =
+            |rule: &&Rule| rule.titles.iter().any(|title| title.eq_ignore_ascii_case(name));
         let found = current.or_else(|| self.rules.iter().find(had_title));
         found.ok_or_else(|| RuleError::Unknown(name.into()))
     }
 
     /// Returns the rules that a correlation counts.
     pub fn counted_by<'c>(&'c self, rule: &'c Rule) -> impl Iterator<Item = &'c Rule> {
-        rule.references.iter().filter_map(|name| self.rules.iter().find(|it| it.is_named(name)))
+        rule.references.iter().filter_map(|name| self.rules.iter().find(|rule| rule.is_named(name)))
     }
 
     /// Returns the content of the cluster's document after a change to the named rule, or `None`
     /// if the change has no effect.
     pub fn change(&self, name: &str, change: &RuleChange) -> Result<Option<Vec<u8>>, RuleError> {
-        let (rule, mut store) = (self.find(name)?, self.store.clone());
+        let rule = self.find(name)?;
+        let mut store = self.store.clone();
+
         if let Some(yaml) = &change.yaml {
             match &change.revision {
                 None => return Err(RuleError::Invalid("`yaml` requires `revision`".into())),
@@ -143,26 +188,29 @@ impl RuleCatalog {
             let edited = parse_edit(rule, yaml)?;
             self.check_references(rule, &edited)?;
             self.compile(&edited, true)?;
-            match edited.edited {
-                true => store.edits.insert(edited.id, edited.yaml),
-                false => store.edits.remove(&edited.id),
-            };
+            if edited.edited {
+                store.edits.insert(edited.id, edited.yaml);
+            } else {
+                store.edits.remove(&edited.id);
+            }
         }
         match change.enabled {
             Some(true) => _ = store.off.remove(&rule.id),
             Some(false) => _ = store.off.insert(rule.id.clone()),
             None => {}
         }
-        let is_changed = (&store.edits, &store.off) != (&self.store.edits, &self.store.off);
+
+        let is_changed = store.edits != self.store.edits || store.off != self.store.off;
         Ok(is_changed.then(|| store.into_json()))
     }
 
     /// Refuses an edit that drops a name by which a correlation or a filter refers to the rule.
     fn check_references(&self, old: &Rule, new: &Rule) -> Result<(), RuleError> {
-        let correlations = self.rules.iter().map(|it| (&it.title, &it.references[..]));
-        let filters = self.filters.iter().map(|(it, _)| (&it.title, filter_targets(it)));
+        let correlations = self.rules.iter().map(|rule| (&rule.title, &rule.references[..]));
+        let filters = self.filters.iter().map(|filter| (&filter.rule.title, filter.targets()));
         for (title, names) in correlations.chain(filters) {
-            if let Some(name) = names.iter().find(|it| old.is_named(it) && !new.is_named(it)) {
+            if let Some(name) = names.iter().find(|name| old.is_named(name) && !new.is_named(name))
+            {
                 let reason = format!("\"{title}\" refers to this rule as `{name}`; keep that name");
                 return Err(RuleError::Invalid(reason));
             }
@@ -178,10 +226,14 @@ impl RuleCatalog {
             return Err(RuleError::Invalid("another rule has this title or ID".into()));
         }
         self.compile(&rule, true)?;
-        let (files, mut store) = ([("rule.yml".to_owned(), rule.yaml)].into(), self.store.clone());
+
+        let mut store = self.store.clone();
+        let files = [("rule.yml".to_owned(), rule.yaml)].into();
         let source = RuleSource { from: String::new(), license: "not specified".into(), files };
         store.sources.insert(rule.id.clone(), source);
-        store.off.extend((!is_enabled).then(|| rule.id.clone()));
+        if !is_enabled {
+            store.off.insert(rule.id.clone());
+        }
         Ok((store.into_json(), rule.id))
     }
 
@@ -195,32 +247,34 @@ impl RuleCatalog {
 
     /// Returns the texts of a rule, of the rules that it counts, and of their filters.
     fn files(&self, rule: &Rule) -> Vec<(String, String)> {
-        let (mut needed, mut next) = (vec![rule], 0);
+        let mut needed = vec![rule];
+        let mut next = 0;
         while let Some(&current) = needed.get(next) {
             for counted in self.counted_by(current) {
-                if needed.iter().all(|it| it.id != counted.id) {
+                if needed.iter().all(|rule| rule.id != counted.id) {
                     needed.push(counted);
                 }
             }
             next += 1;
         }
-        let filters = self.filters.iter().filter(|(filter, _)| {
-            let names = filter_targets(filter);
-            names.is_empty() || names.iter().any(|name| needed.iter().any(|it| it.is_named(name)))
-        });
-        let rules = needed.iter().map(|it| (it.id.clone(), it.yaml.clone()));
-        let filters = filters.map(|(_, yaml)| (String::new(), yaml.clone()));
+
+        let rules = needed.iter().map(|rule| (rule.id.clone(), rule.yaml.clone()));
+        let filters = self
+            .filters
+            .iter()
+            .filter(|filter| needed.iter().any(|rule| filter.applies_to(rule)))
+            .map(|filter| (String::new(), filter.yaml.clone()));
         rules.chain(filters).collect()
     }
 
     /// If `is_strict`, a part of the rule that would be ignored is an error too.
     fn compile(&self, rule: &Rule, is_strict: bool) -> Result<RuleSet, RuleError> {
         let (set, mut problems) = RuleSet::load(false, &self.files(rule));
-        problems.retain(|it| it.file == rule.id && (is_strict || !it.loaded));
+        problems.retain(|problem| problem.file == rule.id && (is_strict || !problem.loaded));
         if problems.is_empty() {
             return Ok(set.with_all_hits());
         }
-        let reasons: Vec<String> = problems.into_iter().map(|it| it.reason).collect();
+        let reasons: Vec<String> = problems.into_iter().map(|problem| problem.reason).collect();
         Err(RuleError::Invalid(reasons.join("; ")))
     }
 
@@ -250,28 +304,25 @@ impl RuleCatalog {
         let rule = draft.as_ref().unwrap_or(stored);
         let set = self.compile(rule, draft.is_some())?;
         let diagnoser = RuleDiagnoser::from_yaml(&rule.yaml, &rule.id);
+
         let mut options = DecoderOptions { parsers, ..DecoderOptions::default() };
         host::clock::set_reference_date(&mut options, host::clock::wall());
-        let (mut replay, mut summary) = (RuleReplay::new(&set, options), MatchSummary::default());
+        let mut replay = RuleReplay::new(&set, options);
+        let mut summary = MatchSummary::default();
         let on_event: EventCallback<'_> = &mut |view, hits| {
             summary.record(&"records", view, &hits, &rule.id, diagnoser.as_ref());
         };
         // A last line without a line end would count as truncated.
         replay.push(format!("{}\n", records.trim_end_matches(['\r', '\n'])).as_bytes(), on_event);
         let malformed = replay.finish(on_event).records.into_iter().take(MAX_MALFORMED_SHOWN);
-        let malformed = malformed.map(|it| format!("line {}: {}", it.position.line, it.reason));
-        let closest = summary.mismatch(diagnoser.as_ref());
-        let count = |it: &Rule| (it.title.clone(), summary.counted.get(&it.id).map_or(0, |n| *n));
-        let counted = self.counted_by(rule).map(count).collect();
-        Ok(RuleTest { summary, closest, malformed: malformed.collect(), counted })
-    }
-}
 
-/// Returns the names of the rules that a filter applies to, or none if it applies to all.
-fn filter_targets(filter: &FilterRule) -> &[String] {
-    match &filter.rules {
-        FilterRuleTarget::Specific(names) => names,
-        FilterRuleTarget::Any => &[],
+        let malformed =
+            malformed.map(|record| format!("line {}: {}", record.position.line, record.reason));
+        let closest = summary.mismatch(diagnoser.as_ref());
+        let matches = |rule: &Rule| summary.counted.get(&rule.id).copied().unwrap_or(0);
+        let counted =
+            self.counted_by(rule).map(|rule| (rule.title.clone(), matches(rule))).collect();
+        Ok(RuleTest { summary, closest, malformed: malformed.collect(), counted })
     }
 }
 
@@ -289,10 +340,13 @@ fn parse_rule(yaml: &str, source: &str) -> Result<Rule, RuleError> {
     if !parsed.errors.is_empty() {
         return Err(RuleError::Invalid(parsed.errors.join("; ")));
     }
-    let rule = Rule::from_document(&parsed, &yaml, source).pop();
-    rule.filter(|_| parsed.len() == 1 && key(&yaml).is_some()).ok_or_else(|| {
-        RuleError::Invalid("enter exactly one Sigma rule, without `---` or `action`".into())
-    })
+
+    match Rule::from_document(&parsed, &yaml, source).pop() {
+        Some(rule) if parsed.len() == 1 && key(&yaml).is_some() => Ok(rule),
+        _ => Err(RuleError::Invalid(
+            "enter exactly one Sigma rule, without `---` or `action`".into(),
+        )),
+    }
 }
 
 /// Parses `yaml` as a new version of `rule`.
@@ -301,6 +355,7 @@ fn parse_edit(rule: &Rule, yaml: &str) -> Result<Rule, RuleError> {
     if !rule.is_editable() {
         return invalid("the rule has no YAML document of its own; edit it in its source".into());
     }
+
     let mut new = parse_rule(yaml, &rule.source)?;
     if new.id != rule.id {
         return invalid(format!(
@@ -308,6 +363,7 @@ fn parse_edit(rule: &Rule, yaml: &str) -> Result<Rule, RuleError> {
             rule.id
         ));
     }
+
     new.titles.retain(|title| !rule.titles.contains(title));
     new.titles.extend(rule.titles.iter().cloned());
     Ok(Rule { edited: normalize(yaml) != rule.original, original: rule.original.clone(), ..new })

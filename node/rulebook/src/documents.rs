@@ -6,20 +6,23 @@ const REVISION_DIGITS: usize = 16;
 
 /// Splits a file as the rule loader does: not at all if its documents depend on each other.
 pub fn split(yaml: &str) -> Vec<&str> {
-    let (mut found, mut start, mut at) = (Vec::new(), 0, 0);
+    let mut documents = Vec::new();
+    let mut start = 0;
+    let mut offset = 0;
     for line in yaml.split_inclusive('\n') {
         if line.starts_with("action:") {
             return vec![yaml];
         }
         if line.trim_end() == "---" {
-            found.push(&yaml[start..at]);
-            start = at + line.len();
+            documents.push(&yaml[start..offset]);
+            start = offset + line.len();
         }
-        at += line.len();
+        offset += line.len();
     }
-    found.push(&yaml[start..]);
-    found.retain(|document| !document.trim().is_empty());
-    found
+
+    documents.push(&yaml[start..]);
+    documents.retain(|document| !document.trim().is_empty());
+    documents
 }
 
 /// Returns the key under which a document's edit is stored: its ID, or else its title. Returns
@@ -37,11 +40,16 @@ pub fn apply_edits(yaml: &str, edits: &BTreeMap<String, String>) -> Option<Strin
     if edits.is_empty() {
         return None;
     }
-    let (documents, edit) = (split(yaml), |document: &str| edits.get(key(document)?));
-    documents.iter().any(|it| edit(it).is_some()).then(|| {
-        let edited = documents.iter().map(|it| edit(it).map_or(*it, String::as_str));
-        edited.collect::<Vec<_>>().join("---\n")
-    })
+
+    let mut documents = split(yaml);
+    let mut is_edited = false;
+    for document in &mut documents {
+        if let Some(edit) = key(document).and_then(|key| edits.get(key)) {
+            *document = edit;
+            is_edited = true;
+        }
+    }
+    is_edited.then(|| documents.join("---\n"))
 }
 
 /// Removes the differences that editors and browsers introduce, such as CRLF line ends.

@@ -7,27 +7,29 @@ use std::collections::BTreeSet;
 pub type EventIds = Option<BTreeSet<i64>>;
 
 pub(super) fn required_by(rule: &Detections) -> EventIds {
-    union(rule.conditions.iter().map(|it| of_condition(it, rule)))
+    union(rule.conditions.iter().map(|condition| of_condition(condition, rule)))
 }
 
-fn union(all: impl Iterator<Item = EventIds>) -> EventIds {
-    Some(all.collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
+fn union(sets: impl Iterator<Item = EventIds>) -> EventIds {
+    Some(sets.collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
-fn intersection(all: impl Iterator<Item = EventIds>) -> EventIds {
-    all.flatten().reduce(|one, other| &one & &other)
+fn intersection(sets: impl Iterator<Item = EventIds>) -> EventIds {
+    sets.flatten().reduce(|one, other| &one & &other)
 }
 
 fn of_condition(condition: &ConditionExpr, rule: &Detections) -> EventIds {
     match condition {
-        ConditionExpr::And(all) => intersection(all.iter().map(|it| of_condition(it, rule))),
-        ConditionExpr::Or(all) => union(all.iter().map(|it| of_condition(it, rule))),
+        ConditionExpr::And(parts) => {
+            intersection(parts.iter().map(|part| of_condition(part, rule)))
+        }
+        ConditionExpr::Or(parts) => union(parts.iter().map(|part| of_condition(part, rule))),
         ConditionExpr::Not(_) => None,
         ConditionExpr::Identifier(name) => of_selection(rule.named.get(name)?),
         ConditionExpr::Selector { quantifier, pattern } => {
             let named = rule.named.iter().filter(|(name, _)| pattern.matches_detection_name(name));
-            let all = named.map(|(_, selection)| of_selection(selection));
-            if *quantifier == Quantifier::All { intersection(all) } else { union(all) }
+            let sets = named.map(|(_, selection)| of_selection(selection));
+            if *quantifier == Quantifier::All { intersection(sets) } else { union(sets) }
         }
     }
 }
@@ -35,7 +37,7 @@ fn of_condition(condition: &ConditionExpr, rule: &Detections) -> EventIds {
 fn of_selection(selection: &Detection) -> EventIds {
     match selection {
         Detection::AllOf(items) => intersection(items.iter().map(of_item)),
-        Detection::AnyOf(all) => union(all.iter().map(of_selection)),
+        Detection::AnyOf(parts) => union(parts.iter().map(of_selection)),
         _ => None,
     }
 }

@@ -19,6 +19,8 @@ const MAX_EXCERPT_CHARS: usize = 400;
 /// record.
 const MIN_SIMILARITY: f64 = 0.8;
 
+const MAX_SUGGESTED_FIELDS: usize = 3;
+
 /// A log record prepared for display.
 #[derive(Serialize, ToSchema)]
 pub struct RecordExcerpt {
@@ -66,7 +68,8 @@ impl MatchSummary {
     pub fn mismatch(&self, diagnoser: Option<&RuleDiagnoser>) -> Option<Mismatch> {
         let closest = self.closest.as_ref().filter(|_| self.matches == 0)?;
         let view = closest.view();
-        let (diagnosis, fields) = (diagnoser?.diagnose(&view), field_names(&view));
+        let diagnosis = diagnoser?.diagnose(&view);
+        let fields = field_names(&view);
         Some(Mismatch { record: closest.record(), diagnosis, fields })
     }
 
@@ -77,28 +80,32 @@ impl MatchSummary {
         view: &EventView<'_>,
         hits: &[RuleHit],
         id: &str,
-        diagnosis: Option<&RuleDiagnoser>,
+        diagnoser: Option<&RuleDiagnoser>,
     ) {
         self.records += 1;
         for hit in hits {
             *self.counted.entry(hit.id.to_string()).or_default() += 1;
         }
+
         if let Some(hit) = hits.iter().find(|hit| hit.id == id) {
             self.matches += 1;
             if self.first.len() < MAX_MATCHES_SHOWN {
-                let fields = hit.fields.iter().map(|(n, v)| (n.to_string(), v.to_string()));
+                let fields =
+                    hit.fields.iter().map(|(name, value)| (name.to_string(), value.to_string()));
                 self.first.push(RecordExcerpt {
                     fields: fields.collect(),
                     ..RecordExcerpt::new(input.to_string(), view.event(), view.raw_text())
                 });
             }
         }
-        let Some(diagnosis) = diagnosis else { return };
-        self.of_source += u64::from(diagnosis.matches_source(view));
+
+        let Some(diagnoser) = diagnoser else { return };
+        self.of_source += u64::from(diagnoser.matches_source(view));
         if self.matches > 0 {
             return;
         }
-        let closeness = diagnosis.closeness(view);
+
+        let closeness = diagnoser.closeness(view);
         if self.closest.as_ref().is_none_or(|best| closeness > best.closeness) {
             self.closest = Some(ClosestRecord {
                 closeness,
@@ -140,14 +147,16 @@ pub fn describe_actual(item: &ItemResult, fields: &[String]) -> Option<String> {
     if let Some(value) = &item.value {
         return Some(format!("the record has {value}"));
     }
-    let similar = |other: &&String| {
+
+    let is_similar = |other: &&String| {
         strsim::jaro_winkler(&name.to_lowercase(), &other.to_lowercase()) >= MIN_SIMILARITY
     };
-    let mut similar: Vec<&str> = fields.iter().filter(similar).map(String::as_str).collect();
+    let mut similar: Vec<&str> = fields.iter().filter(is_similar).map(String::as_str).collect();
     similar.sort_by(|a, b| strsim::jaro_winkler(b, name).total_cmp(&strsim::jaro_winkler(a, name)));
-    similar.truncate(3);
-    Some(match similar.is_empty() {
-        true => "the record has no such field".to_owned(),
-        false => format!("the record has no such field; similar fields: {}", similar.join(", ")),
-    })
+    similar.truncate(MAX_SUGGESTED_FIELDS);
+
+    if similar.is_empty() {
+        return Some("the record has no such field".to_owned());
+    }
+    Some(format!("the record has no such field; similar fields: {}", similar.join(", ")))
 }

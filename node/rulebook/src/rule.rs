@@ -4,7 +4,9 @@ use super::documents::{key, normalize, revision};
 use super::event_ids::{EventIds, required_by};
 use detection::rules::pack::{RENAMED, current_title};
 use domain::Severity;
-use rsigma_parser::{CorrelationType, Level, LogSource, SigmaCollection};
+use rsigma_parser::{
+    CorrelationRule, CorrelationType, Level, LogSource, SigmaCollection, SigmaRule,
+};
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -54,6 +56,16 @@ pub struct Rule {
     pub(super) event_ids: EventIds,
 }
 
+/// The fields that Sigma rules and correlations have in common.
+struct Metadata<'a> {
+    id: Option<&'a str>,
+    name: Option<&'a str>,
+    description: Option<&'a str>,
+    title: &'a str,
+    level: Option<Level>,
+    tags: &'a [String],
+}
+
 impl Rule {
     /// Returns the rules and correlations of a parsed document.
     pub(super) fn from_document(parsed: &SigmaCollection, yaml: &str, source: &str) -> Vec<Self> {
@@ -65,41 +77,58 @@ impl Rule {
             yaml,
             ..Self::default()
         };
-        let rules = parsed.rules.iter().map(|it| {
-            let LogSource { product, service, category, .. } = it.logsource.clone();
-            let (log_source, event_ids) =
-                (Some([product, service, category]), required_by(&it.detection));
-            let rule = Self { log_source, event_ids, ..common.clone() };
-            rule.described([&it.id, &it.name, &it.description], &it.title, it.level, &it.tags)
-        });
-        let correlations = parsed.correlations.iter().map(|it| {
-            use CorrelationType::{Temporal, TemporalOrdered};
-            let needs_all = matches!(it.correlation_type, Temporal | TemporalOrdered);
-            let (references, generate) = (it.rules.clone(), it.generate);
-            let rule = Self { references, generate, needs_all, ..common.clone() };
-            rule.described([&it.id, &it.name, &it.description], &it.title, it.level, &it.tags)
-        });
+
+        let rules = parsed.rules.iter().map(|rule| common.clone().with_detection(rule));
+        let correlations =
+            parsed.correlations.iter().map(|rule| common.clone().with_correlation(rule));
         rules.chain(correlations).collect()
     }
 
-    fn described(
-        self,
-        [id, name, description]: [&Option<String>; 3],
-        title: &str,
-        level: Option<Level>,
-        tags: &[String],
-    ) -> Self {
+    fn with_detection(mut self, rule: &SigmaRule) -> Self {
+        let LogSource { product, service, category, .. } = rule.logsource.clone();
+        self.log_source = Some([product, service, category]);
+        self.event_ids = required_by(&rule.detection);
+
+        self.with_metadata(Metadata {
+            id: rule.id.as_deref(),
+            name: rule.name.as_deref(),
+            description: rule.description.as_deref(),
+            title: &rule.title,
+            level: rule.level,
+            tags: &rule.tags,
+        })
+    }
+
+    fn with_correlation(mut self, rule: &CorrelationRule) -> Self {
+        use CorrelationType::{Temporal, TemporalOrdered};
+        self.references = rule.rules.clone();
+        self.generate = rule.generate;
+        self.needs_all = matches!(rule.correlation_type, Temporal | TemporalOrdered);
+
+        self.with_metadata(Metadata {
+            id: rule.id.as_deref(),
+            name: rule.name.as_deref(),
+            description: rule.description.as_deref(),
+            title: &rule.title,
+            level: rule.level,
+            tags: &rule.tags,
+        })
+    }
+
+    fn with_metadata(self, metadata: Metadata<'_>) -> Self {
+        let Metadata { id, name, description, title, level, tags } = metadata;
         let attack = tags.iter().filter_map(|tag| tag.strip_prefix("attack."));
         let (numbered, tactics): (Vec<_>, Vec<_>) =
             attack.partition(|tag| tag.contains(|c: char| c.is_ascii_digit()));
         let is_technique = |tag: &&str| tag.starts_with('t') && !tag.starts_with("ta");
-        let previous = RENAMED.iter().filter(|it| it.1 == title).map(|it| it.0);
+        let previous = RENAMED.iter().filter(|(_, new)| *new == title).map(|(old, _)| *old);
+
         Self {
-            id: id.clone().unwrap_or_else(|| title.into()),
+            id: id.unwrap_or(title).into(),
             title: title.into(),
             titles: previous.chain([title]).map(str::to_owned).collect(),
-            name: name.clone(),
-            description: description.as_deref().unwrap_or_default().trim().into(),
+            name: name.map(str::to_owned),
+            description: description.unwrap_or_default().trim().into(),
             level: match level {
                 Some(Level::Critical) => Severity::Critical,
                 Some(Level::High) => Severity::High,
@@ -118,7 +147,7 @@ impl Rule {
         self.id == name
             || self.name.as_deref() == Some(name)
             || self.title == name
-            || (self.titles.iter().any(|it| it == name) && current_title(name) == self.title)
+            || (self.titles.iter().any(|title| title == name) && current_title(name) == self.title)
     }
 
     /// Returns whether the rule has a YAML document of its own, which an edit can replace.
@@ -138,8 +167,10 @@ impl Rule {
         if query.trim().is_empty() {
             return true;
         }
+
         let technique = self.technique.as_deref().map(domain::technique::label).unwrap_or_default();
-        let (titles, log_source) = (self.titles.join(" "), self.log_source_name());
+        let titles = self.titles.join(" ");
+        let log_source = self.log_source_name();
         let text = format!("{} {titles} {} {technique} {log_source}", self.id, self.description);
         let text = text.to_lowercase();
         query.to_lowercase().split_whitespace().all(|word| text.contains(word))

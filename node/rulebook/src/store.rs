@@ -57,6 +57,8 @@ fn with_license(text: &str, license: &str) -> String {
     if text.lines().any(|line| line.starts_with("license:")) {
         return text.to_owned();
     }
+
+    // Each rule has one `title:` at the start of a line, and the license goes before that.
     let license = format!("license: {}\ntitle:", serde_json::Value::from(license));
     match text.strip_prefix("title:") {
         Some(rest) => license.clone() + &rest.replace("\ntitle:", &format!("\n{license}")),
