@@ -68,7 +68,7 @@ pub struct PushRequest<'a> {
 
 impl<'a> PushRequest<'a> {
     const fn pool(&self) -> Pool<'a> {
-        (self.source, self.site, self.wants_scores)
+        Pool { source: self.source, site: self.site, wants_scores: self.wants_scores }
     }
 }
 
@@ -184,10 +184,13 @@ impl Gateway {
         content: &[u8],
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
-        let (name, registers) = (receipt_name(request.source, key, content), self.registers()?);
+        let name = receipt_name(request.source, key, content);
+        let registers = self.registers()?;
         let _attempt = self.attempts.acquire(&name, 1).await;
+
         let earlier: Option<Receipt> = registers.read(&name).await?.pop();
-        let (is_first, pool) = (earlier.is_none(), request.pool());
+        let is_first = earlier.is_none();
+        let pool = request.pool();
         let site = self.data()?.default_site()?;
         let mut receipt = earlier.unwrap_or_else(|| Receipt {
             position: self.streams.take(pool),
@@ -196,18 +199,23 @@ impl Gateway {
         });
         let site = receipt.site.clone();
         let request = PushRequest { site: request.site.or(site.as_deref()), ..request };
+
         if let Some(durability) = receipt.acknowledged {
-            let analyzes = durability < request.durability;
-            let outcome = self.process(request, &receipt.position, analyzes, on_rejection).await?;
+            // The records are sent again only if the retry demands more durability.
+            let must_analyze = durability < request.durability;
+            let outcome =
+                self.process(request, &receipt.position, must_analyze, on_rejection).await?;
             self.stats().record(request.source, &outcome.tally.as_duplicate());
             return Ok(outcome);
         }
+
         // Also on a retry: the first write may have reached only a minority.
         registers.write(&name, &receipt, PENDING_LIFETIME, WaitFor::Majority).await?;
         let outcome = self.append(request, &receipt.position, on_rejection).await?;
         if is_first {
             self.streams.release(pool, outcome.end.clone());
         }
+
         receipt.acknowledged = Some(request.durability);
         let written = registers.write(&name, &receipt, RECEIPT_LIFETIME, WaitFor::Majority).await;
         if let Err(error) = written {
@@ -236,19 +244,23 @@ impl Gateway {
         &self,
         request: PushRequest<'_>,
         start: &IngestPosition,
-        analyzes: bool,
+        must_analyze: bool,
         on_rejection: OnRejection<'_>,
     ) -> Result<PushOutcome, Error> {
         let _unanalyzed = self.count_as_unanalyzed();
-        let (data, registers) = (self.data()?, &*self.registers()?);
+        let data = self.data()?;
+        let registers = &*self.registers()?;
         let headers = self.headers.load(registers, request.source, self.clock.now()).await?;
+
         let parsers = data.rules()?.parsers().clone();
         let options = DecoderOptions { parsers, ..self.options(&request) };
         let mut decoder = Decoder::for_sender(options, headers.clone());
         decoder.list_rejections();
         decoder.note_records();
+
         let mut offset = start.offset;
-        let (mut tally, mut kinds) = (Tally::default(), UntypedCounts::default());
+        let mut tally = Tally::default();
+        let mut kinds = UntypedCounts::default();
         let mut chunks = request.records.chunks(CHUNK_BYTES).peekable();
         while let Some(chunk) = chunks.next() {
             parallel_decoding::push(&mut decoder, chunk).await;
@@ -263,25 +275,29 @@ impl Gateway {
                     tally.arrivals.observe(batch);
                     tally.relays.observe(batch);
                 }
+
                 let notes = &decoder.take_notes().shifted(start.offset);
-                if analyzes {
+                if must_analyze {
                     let received = Received { source: &start.stream, batches: &batches, notes };
                     let sender = (request.source, request.site);
                     data.receive(sender, request.durability, received).await?;
                     self.stats.quality.observe_pushed(request.source, &batches);
                 }
             }
+
             for (line, error) in decoder.take_rejections() {
                 tally.reject((&error).into(), 1, || error.to_string());
                 on_rejection(line, &error);
             }
             tokio::task::yield_now().await;
         }
+
         parallel_decoding::log(request.source, &decoder);
         let latest = decoder.sender_headers();
-        if analyzes && latest != headers {
+        if must_analyze && latest != headers {
             self.headers.store(registers, request.source, latest).await?;
         }
+
         let counts = decoder.counts();
         tally.set_events(counts.events, &kinds, &*data.rules()?);
         let end = IngestPosition { stream: start.stream.clone(), offset };
@@ -317,12 +333,15 @@ fn next_batches(
     base: u64,
     offset: &mut u64,
 ) -> Option<Vec<(EventBatch, u64)>> {
-    let (mut batches, mut weight) = (Vec::new(), 0);
+    let mut batches = Vec::new();
+    let mut weight = 0;
     while weight < MAX_APPEND_WEIGHT
         && let Some(mut batch) = decoder.next_batch(flush)
     {
         weight += batch.events.iter().map(parsers::weight).sum::<usize>();
-        batch.events.iter_mut().for_each(|event| event.position.offset += base);
+        for event in &mut batch.events {
+            event.position.offset += base;
+        }
         batch.end_offset += base;
         let start = std::mem::replace(offset, batch.end_offset);
         batches.push((batch, start));

@@ -35,16 +35,18 @@ pub struct NatsIngest {
 impl NatsIngest {
     /// Returns the supervisor of one actor per stream.
     pub fn service(self) -> Service {
+        let names = member_names("source", self.streams.iter().map(|config| config.stream.clone()));
+        let mut sources = Vec::new();
         let mut counters = Vec::new();
-        let names = member_names("source", self.streams.iter().map(|it| it.stream.clone()));
-        let service = |(name, settings): (String, NatsConfig)| {
-            let (gateway, counts) = (Arc::clone(&self.gateway), Arc::<NatsCounters>::default());
+
+        for (name, settings) in names.into_iter().zip(self.streams) {
+            let gateway = Arc::clone(&self.gateway);
+            let counts = Arc::<NatsCounters>::default();
             counters.push(Arc::clone(&counts));
-            Service::actor(name, &Inbox::new(), move |_| {
+            sources.push(Service::actor(name, &Inbox::new(), move |_| {
                 Reader::new(settings.clone(), Arc::clone(&gateway), Arc::clone(&counts))
-            })
-        };
-        let sources = names.into_iter().zip(self.streams.clone()).map(service).collect();
+            }));
+        }
         with_totals(group("nats", sources), counters)
     }
 }

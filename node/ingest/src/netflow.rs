@@ -70,19 +70,10 @@ pub struct NetflowIngest {
 impl NetflowIngest {
     /// Returns one service per listener.
     pub fn services(self) -> Vec<Service> {
-        let names = member_names("source", self.listeners.iter().map(|it| it.listen.clone()));
+        let names =
+            member_names("source", self.listeners.iter().map(|config| config.listen.clone()));
         let service = |(name, settings): (String, NetflowConfig)| {
-            let (queue, batches) = mpsc::channel(MAX_QUEUED_BATCHES);
-            let position = IngestPosition::new("netflow");
-            let listener = Arc::new(Listener {
-                source: format!("netflow:{}", settings.listen),
-                senders: settings.senders.iter().filter_map(|it| parse_network(it)).collect(),
-                gateway: Arc::clone(&self.gateway),
-                collector: Mutex::new(Collector::new(settings.sampling_rate)),
-                queue,
-                backlog: Mutex::new(Backlog { batches, batch: None, position }),
-                settings,
-            });
+            let listener = Arc::new(Listener::new(settings, Arc::clone(&self.gateway)));
             Service::new(name, move |_| {
                 let listener = Arc::clone(&listener);
                 Box::pin(async move {
@@ -116,6 +107,20 @@ struct Listener {
 }
 
 impl Listener {
+    fn new(settings: NetflowConfig, gateway: Arc<Gateway>) -> Self {
+        let (queue, batches) = mpsc::channel(MAX_QUEUED_BATCHES);
+        let position = IngestPosition::new("netflow");
+        Self {
+            source: format!("netflow:{}", settings.listen),
+            senders: settings.senders.iter().filter_map(|sender| parse_network(sender)).collect(),
+            gateway,
+            collector: Mutex::new(Collector::new(settings.sampling_rate)),
+            queue,
+            backlog: Mutex::new(Backlog { batches, batch: None, position }),
+            settings,
+        }
+    }
+
     /// Receives datagrams forever, and reopens the socket after a failure.
     async fn listen(&self) {
         loop {
@@ -131,12 +136,14 @@ impl Listener {
         let mut socket = DatagramSocket::bind(&self.settings.listen).await?;
         self.gateway.stats().record_connected(&self.source);
         tracing::info!(target: "logs", address = self.settings.listen, "listening for NetFlow");
+
         let mut buffer = vec![0; MAX_DATAGRAM_BYTES];
         loop {
             // A batch starts with its first datagram, so an idle listener has no timer.
             let (length, sender) = socket.receive(&mut buffer).await?;
             let guard = self.gateway.count_as_unanalyzed();
             self.decode(collector, sender, &buffer[..length]);
+
             let mut timer = pin!(sleep(BATCH_INTERVAL));
             while collector.pending() < BATCH_FLOWS {
                 let (length, sender) = tokio::select! {
@@ -145,6 +152,7 @@ impl Listener {
                 };
                 self.decode(collector, sender, &buffer[..length]);
             }
+
             self.enqueue(QueuedRecords { records: collector.take_lines(), _guard: guard });
             let example = "datagrams dropped by the kernel; raise net.core.rmem_max";
             self.reject(RejectReason::Overload, socket.take_drops(), example);
@@ -157,6 +165,7 @@ impl Listener {
             let error = format!("refused a datagram from {address}, which is not in `senders`");
             return self.gateway.stats().record_error(&self.source, &error);
         }
+
         let losses = collector.receive(sender, datagram);
         for (reason, count, problem) in [
             (RejectReason::Malformed, losses.malformed, "invalid NetFlow or IPFIX"),
@@ -189,25 +198,30 @@ impl Listener {
     /// Analyzes the queued batches. The queue cannot close, because `self` owns both ends.
     async fn analyze(&self) {
         let Backlog { batches, batch, position } = &mut *self.backlog.lock().await;
-        let (source, timezone) = (&*self.source, &Timezone::default());
+        let source = &*self.source;
+        let timezone = &Timezone::default();
+
         loop {
             if batch.is_none() {
                 *batch = batches.recv().await;
             }
             let Some(QueuedRecords { records, .. }) = &*batch else { return };
-            let (site, durability) = (self.settings.site.as_deref(), Durability::Local);
+
             let request = PushRequest {
                 source,
-                site,
+                site: self.settings.site.as_deref(),
                 records,
                 timezone,
                 is_live: false,
-                durability,
+                durability: Durability::Local,
                 wants_scores: false,
             };
             let outcome = self.gateway.append(request, position, &mut |_, _| ()).await;
             match outcome {
-                Ok(outcome) => (*batch, *position) = (None, outcome.end),
+                Ok(outcome) => {
+                    *batch = None;
+                    *position = outcome.end;
+                }
                 Err(error) => {
                     tracing::warn!(source, %error, "ingest delayed");
                     sleep(RETRY_DELAY).await;

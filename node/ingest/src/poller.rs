@@ -67,15 +67,14 @@ pub struct Sink<'a> {
 impl Sink<'_> {
     /// Returns once the records that start at `position` have durable verdicts.
     pub async fn analyze(self, records: &[u8], position: &IngestPosition) -> Result<(), String> {
-        let (PollerDeps { gateway, source, timezone, .. }, site) = (self.deps, self.site);
-        let durability = Durability::Region;
+        let PollerDeps { gateway, source, timezone, .. } = self.deps;
         let request = PushRequest {
             source,
-            site,
+            site: self.site,
             records,
             timezone,
             is_live: false,
-            durability,
+            durability: Durability::Region,
             wants_scores: false,
         };
         let outcome = gateway.append(request, position, &mut |_, _| ()).await;
@@ -140,6 +139,7 @@ impl<S: PolledSource> Poller<S> {
         if self.reading.is_some() && Instant::now() < self.renew_at {
             return Ok(());
         }
+
         let registers = self.deps.gateway.registers()?;
         // A reader that cannot reach the source lets its claim expire, so that another can try.
         let renews = self.is_connected != Some(false);
@@ -148,20 +148,23 @@ impl<S: PolledSource> Poller<S> {
             return Ok(());
         }
         self.renew_at = Instant::now() + RENEWAL_INTERVAL;
-        if self.reading.is_none() {
-            // Two first readers could choose different sites or start offsets.
-            sleep(ELECTION_DELAY).await;
-            if !registers.claim(&self.register("reader"), CLAIM_LIFETIME, false).await? {
-                return Ok(());
-            }
-            let name = self.register("checkpoint");
-            let mut stored: Stored<_> = registers.read(&name).await?.pop().unwrap_or_default();
-            if stored.site.is_none() {
-                stored.site = self.deps.gateway.default_site()?;
-                registers.write(&name, &stored, CHECKPOINT_LIFETIME, WaitFor::Majority).await?;
-            }
-            self.reading = Some(stored);
+        if self.reading.is_some() {
+            return Ok(());
         }
+
+        // Two first readers could choose different sites or start offsets.
+        sleep(ELECTION_DELAY).await;
+        if !registers.claim(&self.register("reader"), CLAIM_LIFETIME, false).await? {
+            return Ok(());
+        }
+
+        let name = self.register("checkpoint");
+        let mut stored: Stored<_> = registers.read(&name).await?.pop().unwrap_or_default();
+        if stored.site.is_none() {
+            stored.site = self.deps.gateway.default_site()?;
+            registers.write(&name, &stored, CHECKPOINT_LIFETIME, WaitFor::Majority).await?;
+        }
+        self.reading = Some(stored);
         Ok(())
     }
 
@@ -171,15 +174,17 @@ impl<S: PolledSource> Poller<S> {
             tracing::debug!(source = self.deps.source, %error, "cannot elect a reader");
             return Ok(RETRY_INTERVAL);
         }
+
         let name = self.register("checkpoint");
         let Some(stored) = &mut self.reading else { return Ok(RETRY_INTERVAL) };
         let site = self.deps.site.as_deref().or(stored.site.as_deref());
         let sink = Sink { deps: &self.deps, site, problems: &self.problems };
         let mut checkpoint = stored.checkpoint.clone();
         let result = self.source.poll(&mut checkpoint, sink).await;
+
         if checkpoint != stored.checkpoint {
             let next = Stored { site: stored.site.clone(), checkpoint };
-            let registers = self.deps.gateway.registers().map_err(|it| it.to_string())?;
+            let registers = self.deps.gateway.registers().map_err(|error| error.to_string())?;
             let written = registers.write(&name, &next, CHECKPOINT_LIFETIME, WaitFor::Majority);
             written.await.map_err(|error| format!("cannot store the position: {error}"))?;
             *stored = next;
@@ -198,15 +203,20 @@ impl<S: PolledSource> Behavior for Poller<S> {
 
     async fn handle(&mut self, _: Poll, cx: &mut Context<Poll>) -> Handled {
         let result = self.poll().await;
-        let (stats, source) = (self.deps.gateway.stats(), &self.deps.source);
+
+        let stats = self.deps.gateway.stats();
+        let source = &self.deps.source;
         match &result {
             // Connecting ends all warnings, including those about skipped records.
             Ok(_) if self.is_connected == Some(true) => {}
             Ok(_) => stats.record_connected(source),
             Err(error) => stats.record_disconnected(source, &format!("cannot read: {error}")),
         }
-        lock(&self.problems).drain(..).for_each(|problem| stats.record_error(source, &problem));
+        for problem in lock(&self.problems).drain(..) {
+            stats.record_error(source, &problem);
+        }
         self.is_connected = Some(result.is_ok());
+
         // Even a long pause is interrupted to renew the claim.
         cx.schedule(result.unwrap_or(RETRY_INTERVAL).min(RENEWAL_INTERVAL), Poll);
         Ok(())

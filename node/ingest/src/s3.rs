@@ -79,7 +79,7 @@ impl S3Config {
     pub fn check(&self) -> Result<(), String> {
         let problem = if self.bucket().location().is_none() {
             "`url` must have the form s3://BUCKET/PREFIX"
-        } else if self.endpoint.as_deref().is_some_and(|it| !host::http::is_safe(it)) {
+        } else if self.endpoint.as_deref().is_some_and(|endpoint| !host::http::is_safe(endpoint)) {
             "`endpoint` must use HTTPS, unless it is on this machine"
         } else if !(1..=86_400).contains(&self.interval_secs) {
             "`interval_secs` must be 1 to 86400"
@@ -100,9 +100,12 @@ pub fn services(gateway: &Arc<Gateway>, buckets: &[S3Config]) -> Vec<Service> {
             site: config.site.clone(),
             timezone: config.timezone.clone(),
         };
-        poller::service(name, deps, move || {
-            let (bucket, queue, done) = Default::default();
-            Reader { config: config.clone(), bucket, queue, done, list_at: Instant::now() }
+        poller::service(name, deps, move || Reader {
+            config: config.clone(),
+            bucket: None,
+            queue: BTreeSet::new(),
+            done: BTreeMap::new(),
+            list_at: Instant::now(),
         })
     };
     names.into_iter().zip(buckets.iter().cloned()).map(service).collect()
@@ -114,6 +117,14 @@ struct Progress {
     floor: Option<i64>,
     /// The IDs of the latest objects that were read.
     recent: Vec<u64>,
+}
+
+impl Progress {
+    fn mark_read(&mut self, object: &StoredObject) {
+        self.floor = self.floor.max(Some(object.modified - OVERLAP_SECS));
+        self.recent.push(object_id(object));
+        self.recent.drain(..self.recent.len().saturating_sub(MAX_STORED_OBJECTS));
+    }
 }
 
 struct Reader {
@@ -145,44 +156,55 @@ impl PolledSource for Reader {
         };
         let backfill = i64::from(self.config.backfill_days) * 86_400;
         let floor = *progress.floor.get_or_insert(host::clock::wall().secs() - backfill);
-        let started = Instant::now();
-        if self.queue.is_empty() && started >= self.list_at {
-            let (stored, mut queue) = (BTreeSet::from_iter(&progress.recent), BTreeSet::new());
-            let visit = |object: StoredObject| {
-                let id = object_id(&object);
-                if stored.contains(&id) {
-                    self.done.insert(id, object.modified);
-                } else if object.modified >= floor
-                    && is_log(&object)
-                    && !self.done.contains_key(&id)
-                {
-                    queue.insert(object);
-                    (queue.len() > MAX_QUEUED_OBJECTS).then(|| queue.pop_last());
-                }
-            };
-            bucket.list(visit).await?;
-            if queue.len() < MAX_QUEUED_OBJECTS {
+
+        if self.queue.is_empty() && Instant::now() >= self.list_at {
+            self.queue = list_unread(bucket, floor, &progress.recent, &mut self.done).await?;
+            // After a full queue, the next listing follows without a pause.
+            if self.queue.len() < MAX_QUEUED_OBJECTS {
                 self.list_at = Instant::now() + Duration::from_secs(self.config.interval_secs);
             }
-            self.queue = queue;
         }
+
         let started = Instant::now();
-        while let Some(object) =
-            self.queue.first().filter(|_| started.elapsed() < CHECKPOINT_INTERVAL)
+        while let Some(object) = self.queue.first()
+            && started.elapsed() < CHECKPOINT_INTERVAL
         {
-            if !read_object(bucket, object, sink).await? {
-                self.queue.pop_first();
-                continue;
+            if read_object(bucket, object, sink).await? {
+                self.done.insert(object_id(object), object.modified);
+                progress.mark_read(object);
             }
-            self.done.insert(object_id(object), object.modified);
-            progress.floor = progress.floor.max(Some(object.modified - OVERLAP_SECS));
-            progress.recent.push(object_id(object));
-            progress.recent.drain(..progress.recent.len().saturating_sub(MAX_STORED_OBJECTS));
             self.queue.pop_first();
         }
+
         self.done.retain(|_, modified| Some(*modified) >= progress.floor);
         Ok(if self.queue.is_empty() { self.list_at - Instant::now() } else { Duration::ZERO })
     }
+}
+
+/// Lists the oldest logs from the time `floor` on that are not `done`. The objects that the
+/// checkpoint names as `recent` are added to `done`.
+async fn list_unread(
+    bucket: &Bucket,
+    floor: i64,
+    recent: &[u64],
+    done: &mut BTreeMap<u64, i64>,
+) -> Result<BTreeSet<StoredObject>, String> {
+    let recent = BTreeSet::from_iter(recent);
+    let mut unread = BTreeSet::new();
+
+    let visit = |object: StoredObject| {
+        let id = object_id(&object);
+        if recent.contains(&id) {
+            done.insert(id, object.modified);
+        } else if object.modified >= floor && is_log(&object) && !done.contains_key(&id) {
+            unread.insert(object);
+            if unread.len() > MAX_QUEUED_OBJECTS {
+                unread.pop_last();
+            }
+        }
+    };
+    bucket.list(visit).await?;
+    Ok(unread)
 }
 
 /// Analyzes an object, or reports why it is skipped. Returns false if the next listing should
@@ -197,6 +219,7 @@ async fn read_object(
         sink.report(&format!("{key} was skipped: it exceeds {} MiB", MAX_OBJECT_BYTES >> 20));
         return Ok(true);
     }
+
     let content = match bucket.get(object).await.map_err(|error| format!("{key}: {error}"))? {
         Download::Content(content) => content,
         Download::Replaced => return Ok(true),
@@ -211,12 +234,15 @@ async fn read_object(
             return Ok(false);
         }
     };
+
     let unpacked = platform::task::spawn_blocking(|| unpack(content)).await;
     let (records, problems) = unpacked.map_err(|error| error.to_string())?;
     // A key can be as long as the limit for a stream's name.
     let stream = format!("{}/{key:.128}#{:016x}", sink.deps.source, object_id(object));
     sink.analyze(&records, &IngestPosition { stream, offset: 0 }).await?;
-    problems.iter().for_each(|problem| sink.report(&format!("{key}: {problem}")));
+    for problem in &problems {
+        sink.report(&format!("{key}: {problem}"));
+    }
     Ok(true)
 }
 
@@ -228,8 +254,11 @@ fn unpack(content: Vec<u8>) -> (Vec<u8>, Vec<String>) {
     };
     let mut text = Vec::new();
     let read = source.by_ref().take(MAX_TEXT_BYTES).read_to_end(&mut text);
+
     let mut problems = source.problems();
-    problems.extend(read.err().map(|error| error.to_string()));
+    if let Err(error) = read {
+        problems.push(error.to_string());
+    }
     if text.len() as u64 == MAX_TEXT_BYTES {
         problems.push(format!("only its first {} GiB were read", MAX_TEXT_BYTES >> 30));
     }

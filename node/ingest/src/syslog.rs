@@ -87,6 +87,7 @@ impl SyslogConfig {
         if self.listen.parse::<std::net::SocketAddr>().is_err() {
             return Err(format!("invalid listen address {:?}: expected IP:PORT", self.listen));
         }
+
         match self.protocol {
             SyslogProtocol::Udp if self.certificate.is_some() => {
                 return Err("TLS requires the protocol `tcp`".into());
@@ -95,6 +96,7 @@ impl SyslogConfig {
             SyslogProtocol::Tcp if self.senders.is_empty() => {}
             SyslogProtocol::Tcp => return Err("`senders` applies only to UDP".into()),
         }
+
         match (&self.certificate, &self.key, &self.clients) {
             (Some(_), Some(_), _) | (None, None, None) => Ok(()),
             (None, None, Some(_)) => Err("`clients` requires `certificate` and `key`".into()),
@@ -139,27 +141,17 @@ pub struct SyslogIngest {
 impl SyslogIngest {
     /// Returns the supervisor of one actor per listener.
     pub fn service(self) -> Service {
-        let mut counters = Vec::new();
         let names = member_names("source", self.listeners.iter().map(SyslogConfig::name));
-        let service = |(name, settings): (String, SyslogConfig)| {
-            let (inbox, (queue, chunks)) = (Inbox::new(), mpsc::channel(MAX_QUEUED_CHUNKS));
-            let position = IngestPosition::new("syslog");
-            let listener = Arc::new(Listener {
-                source: format!("syslog:{}", settings.name()),
-                settings,
-                gateway: Arc::clone(&self.gateway),
-                counts: Arc::default(),
-                queue,
-                backlog: Mutex::new(Backlog { chunks, batch: None, position }),
-                // One message is being handled, and the other covers whatever arrives meanwhile.
-                mailbox: inbox.credited(2),
-                permits: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
-            });
+        let mut sources = Vec::new();
+        let mut counters = Vec::new();
+
+        for (name, settings) in names.into_iter().zip(self.listeners) {
+            let inbox = Inbox::new();
+            let listener = Arc::new(Listener::new(settings, Arc::clone(&self.gateway), &inbox));
+            counters.push(Arc::clone(&listener.counts));
             let source = SyslogSource { listener, connections: Arc::default() };
-            counters.push(Arc::clone(&source.listener.counts));
-            Service::actor(name, &inbox, move |_| source.clone())
-        };
-        let sources = names.into_iter().zip(self.listeners.clone()).map(service).collect();
+            sources.push(Service::actor(name, &inbox, move |_| source.clone()));
+        }
         with_totals(group("syslog", sources), counters)
     }
 }
@@ -253,9 +245,25 @@ struct Listener {
 }
 
 impl Listener {
+    fn new(settings: SyslogConfig, gateway: Arc<Gateway>, inbox: &Inbox<SyslogMessage>) -> Self {
+        let (queue, chunks) = mpsc::channel(MAX_QUEUED_CHUNKS);
+        let position = IngestPosition::new("syslog");
+        Self {
+            source: format!("syslog:{}", settings.name()),
+            settings,
+            gateway,
+            counts: Arc::default(),
+            queue,
+            backlog: Mutex::new(Backlog { chunks, batch: None, position }),
+            // One message is being handled, and the other covers whatever arrives meanwhile.
+            mailbox: inbox.credited(2),
+            permits: Arc::new(Semaphore::new(MAX_CONNECTIONS)),
+        }
+    }
+
     /// Tries to analyze the oldest queued records. Returns whether any remain.
     async fn analyze_batch(&self) -> bool {
-        let (source, timezone) = (&*self.source, &self.settings.timezone);
+        let source = &*self.source;
         let Backlog { chunks, batch, position } = &mut *self.backlog.lock().await;
         if batch.is_none() {
             *batch = take_batch(chunks);
@@ -266,7 +274,7 @@ impl Listener {
             source,
             site: self.settings.site.as_deref(),
             records,
-            timezone,
+            timezone: &self.settings.timezone,
             is_live: true,
             durability: Durability::Local,
             wants_scores: false,
@@ -293,7 +301,7 @@ impl Listener {
 
     async fn bind(&self) -> Result<(PeerListener, Option<TlsAcceptor>), String> {
         let socket =
-            PeerListener::bind(&self.settings.listen).await.map_err(|it| it.to_string())?;
+            PeerListener::bind(&self.settings.listen).await.map_err(|error| error.to_string())?;
         Ok((socket, self.settings.tls().map_err(|error| error.to_string())?))
     }
 
@@ -305,7 +313,9 @@ impl Listener {
     ) {
         self.gateway.stats().record_connected(&self.source);
         tracing::info!(target: "logs", address = self.settings.listen, "listening for syslog");
-        let (permits, mut open) = (&self.permits, open.lock().await);
+
+        let permits = &self.permits;
+        let mut open = open.lock().await;
         loop {
             while open.try_join_next().is_some() {}
             if permits.available_permits() == 0 {
@@ -313,6 +323,7 @@ impl Listener {
             }
             // The semaphore is never closed.
             let Ok(permit) = Arc::clone(permits).acquire_owned().await else { return };
+
             let stream = match socket.accept().await {
                 Ok(stream) => stream,
                 Err(error) => {
@@ -321,8 +332,10 @@ impl Listener {
                     continue;
                 }
             };
+
             self.counts.connections.fetch_add(1, Relaxed);
-            let (listener, tls) = (Arc::clone(&self), tls.clone());
+            let listener = Arc::clone(&self);
+            let tls = tls.clone();
             open.spawn(async move {
                 listener.serve(stream, tls).await;
                 drop(permit);
@@ -344,8 +357,11 @@ impl Listener {
 
     /// Queues the messages of a connection until it ends.
     async fn read(&self, mut stream: impl AsyncRead + Unpin) {
-        let (mut framing, mut chunk) = (SyslogFramer::default(), vec![0; CHUNK_BYTES]);
-        let (stats, source) = (self.gateway.stats(), &self.source);
+        let stats = self.gateway.stats();
+        let source = &self.source;
+        let mut framing = SyslogFramer::default();
+        let mut chunk = vec![0; CHUNK_BYTES];
+
         loop {
             // A reset ends the stream like a close; the data received is still analyzed.
             let read = stream.read(&mut chunk).await.unwrap_or(0);
@@ -357,6 +373,7 @@ impl Listener {
                 }),
                 _ => framing.push(&chunk[..read]),
             };
+
             let too_long = framing.take_oversized();
             self.counts.too_long.fetch_add(too_long, Relaxed);
             let example = "a syslog message exceeds 64 KiB";

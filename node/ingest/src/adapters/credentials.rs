@@ -12,7 +12,11 @@ pub fn read_secret(path: &Option<PathBuf>) -> Result<Option<String>, String> {
 }
 
 /// Builds TLS settings from the files of the CAs, the client certificate and its key.
-pub fn tls_config(paths: [&Option<PathBuf>; 3]) -> Result<ClientConfig, String> {
-    let options = TlsOptions::from_files(paths.map(Option::as_deref));
+pub fn tls_config(
+    authorities: &Option<PathBuf>,
+    certificate: &Option<PathBuf>,
+    key: &Option<PathBuf>,
+) -> Result<ClientConfig, String> {
+    let options = TlsOptions::from_files([authorities, certificate, key].map(Option::as_deref));
     options.map_err(|error| error.to_string())?.client_config()
 }

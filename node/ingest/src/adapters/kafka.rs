@@ -12,6 +12,9 @@ use host::timezone::Timezone;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
+/// Kafka's limit for the name of a topic.
+const MAX_NAME_BYTES: usize = 249;
+
 /// A SASL mechanism.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SaslMechanism {
@@ -83,15 +86,9 @@ impl KafkaConfig {
 
     /// Validates the settings without contacting a broker.
     pub fn check(&self) -> Result<(), String> {
-        let is_address = |broker: &String| {
-            let parts = broker.rsplit_once(':').filter(|(host, _)| !host.contains('/'));
-            parts.is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
-        };
-        let is_name = |name: &str| {
-            (1..250).contains(&name.len())
-                && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b))
-        };
-        let problem = if self.brokers.is_empty() || !self.brokers.iter().all(is_address) {
+        let has_brokers =
+            !self.brokers.is_empty() && self.brokers.iter().all(|broker| is_address(broker));
+        let problem = if !has_brokers {
             "`brokers` must list addresses as HOST:PORT"
         } else if !is_name(&self.topic) || !is_name(self.name()) {
             "`topic` and `name` must consist of letters, digits and - _ ."
@@ -104,4 +101,14 @@ impl KafkaConfig {
         };
         Err(problem.into())
     }
+}
+
+fn is_address(broker: &str) -> bool {
+    let Some((host, port)) = broker.rsplit_once(':') else { return false };
+    !host.is_empty() && !host.contains('/') && port.parse::<u16>().is_ok()
+}
+
+fn is_name(name: &str) -> bool {
+    (1..=MAX_NAME_BYTES).contains(&name.len())
+        && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
 }

@@ -89,6 +89,7 @@ impl NatsConfig {
     /// Reads the credentials for each connection, so that they can be rotated without a restart.
     fn connect_options(&self) -> Result<ConnectOptions, String> {
         let mut options = ConnectOptions::new().name("watchfire");
+
         // The client library ignores credentials in the address.
         let account = self.server.split_once("://").and_then(|(_, rest)| rest.rsplit_once('@'));
         if let Some((account, _)) = account {
@@ -98,6 +99,7 @@ impl NatsConfig {
                 None => options.token(decode(account)),
             };
         }
+
         if let Some((user, password)) = self.user.clone().zip(read_secret(&self.password)?) {
             options = options.user_and_password(user, password);
         }
@@ -111,7 +113,8 @@ impl NatsConfig {
             let parsed = options.credentials(&(text + "\n"));
             options = parsed.map_err(|error| format!("invalid `credentials`: {error}"))?;
         }
-        let tls = tls_config([&self.authorities, &self.certificate, &self.key])?;
+
+        let tls = tls_config(&self.authorities, &self.certificate, &self.key)?;
         // A server that makes TLS optional must not receive the credentials in the clear.
         let requires_tls = self.authorities.is_some() || self.certificate.is_some();
         let options = options.tls_client_config(tls);
@@ -125,6 +128,7 @@ impl NatsConfig {
             let server = self.display_address();
             return Err(format!("invalid server {server:?}: expected nats://HOST:4222"));
         }
+
         if self.user.is_some() != self.password.is_some() {
             return Err("`user` and `password` must be set together".into());
         }
@@ -135,6 +139,7 @@ impl NatsConfig {
         if methods.into_iter().flatten().count() > 1 {
             return Err("set only one of `credentials`, `password`, `token` and `nkey`".into());
         }
+
         let names = [("stream", &self.stream), ("consumer", &self.consumer)];
         let is_invalid = |name: &str| name.is_empty() || name.contains(['.', '*', '>', ' ', '/']);
         match names.into_iter().find(|(_, name)| is_invalid(name)) {
@@ -160,24 +165,18 @@ impl Consumer {
     /// Connects to the configured consumer, creating it if necessary.
     pub async fn open(settings: &NatsConfig) -> Result<Self, String> {
         let options = settings.connect_options()?;
-        let client = options.connect(&settings.server).await.map_err(|e| e.to_string())?;
-        let NatsConfig { stream, consumer, subject, .. } = settings;
+        let client = options.connect(&settings.server).await.map_err(|error| error.to_string())?;
+
+        let NatsConfig { stream, consumer, .. } = settings;
         let info =
             call_api(&client, format!("$JS.API.CONSUMER.INFO.{stream}.{consumer}"), None).await;
         if info.is_err() {
-            let mut config = json!({
-                "durable_name": consumer, "ack_policy": "explicit", "deliver_policy": "all",
-                "ack_wait": ACK_WAIT.as_nanos() as u64,
-            });
-            if let Some(subject) = subject {
-                config["filter_subject"] = json!(subject);
-            }
-            let create_subject = format!("$JS.API.CONSUMER.DURABLE.CREATE.{stream}.{consumer}");
-            let body = json!({ "stream_name": stream, "config": config });
-            call_api(&client, create_subject, Some(&body)).await?;
+            create_consumer(&client, settings).await?;
         }
+
         let inbox = client.new_inbox();
-        let messages = client.subscribe(format!("{inbox}.*")).await.map_err(|e| e.to_string())?;
+        let messages =
+            client.subscribe(format!("{inbox}.*")).await.map_err(|error| error.to_string())?;
         let next = format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}");
         Ok(Self { client, stream: stream.clone(), next, inbox, messages, pulls: 0 })
     }
@@ -192,6 +191,7 @@ impl Consumer {
             json!({ "batch": MAX_BATCH_MESSAGES, "max_bytes": MAX_BATCH_BYTES, "no_wait": true });
         // Without `max_bytes`, so that a larger message cannot block the stream.
         let first = json!({ "batch": 1, "expires": PULL_EXPIRY.as_nanos() as u64 });
+
         for (request, count) in [(&available, MAX_BATCH_MESSAGES), (&first, 1)] {
             let mut messages = Vec::new();
             let result = self.pull(request, count, &mut messages).await;
@@ -203,6 +203,7 @@ impl Consumer {
         Ok(Vec::new())
     }
 
+    /// Sends one pull request, and appends its messages until there are `count` or it has ended.
     async fn pull(
         &mut self,
         request: &Value,
@@ -210,9 +211,11 @@ impl Consumer {
         messages: &mut Vec<NatsMessage>,
     ) -> Result<(), String> {
         self.pulls += 1;
-        let (reply, body) = (format!("{}.{}", self.inbox, self.pulls), request.to_string());
+        let reply = format!("{}.{}", self.inbox, self.pulls);
+        let body = request.to_string();
         let sent = self.client.publish_with_reply(self.next.clone(), reply.clone(), body.into());
         sent.await.map_err(|error| error.to_string())?;
+
         while messages.len() < count {
             let Ok(message) = timeout(IDLE_TIMEOUT, self.messages.next()).await else { break };
             let message = message.ok_or("the connection was closed")?;
@@ -262,6 +265,24 @@ impl Consumer {
             let _ = self.client.publish(subject, verb.into()).await;
         }
     }
+}
+
+async fn create_consumer(client: &Client, settings: &NatsConfig) -> Result<(), String> {
+    let NatsConfig { stream, consumer, subject, .. } = settings;
+    let mut config = json!({
+        "durable_name": consumer,
+        "ack_policy": "explicit",
+        "deliver_policy": "all",
+        "ack_wait": ACK_WAIT.as_nanos() as u64,
+    });
+    if let Some(subject) = subject {
+        config["filter_subject"] = json!(subject);
+    }
+
+    let create_subject = format!("$JS.API.CONSUMER.DURABLE.CREATE.{stream}.{consumer}");
+    let body = json!({ "stream_name": stream, "config": config });
+    call_api(client, create_subject, Some(&body)).await?;
+    Ok(())
 }
 
 /// Drops repeated deliveries within one pull, which occur if it outlasts the consumer's `ack_wait`.
@@ -319,7 +340,7 @@ impl NatsMessage {
     }
 
     pub fn id(&self) -> MessageId {
-        self.delivery().unwrap_or_default().1
+        self.delivery().map(|(_, id)| id).unwrap_or_default()
     }
 
     pub fn is_redelivered(&self) -> bool {
@@ -335,9 +356,16 @@ impl NatsMessage {
 /// Newer servers may put a domain and an account before the stream, and more tokens at the end.
 fn parse_ack_subject(subject: &str) -> Option<(u64, MessageId)> {
     let tokens: Vec<&str> = subject.split('.').collect();
-    let first = if tokens.len() == 9 { 4 } else { 6 };
-    let number = |index: usize| tokens.get(first + index)?.parse().ok();
-    Some((number(0)?, MessageId { sequence: number(1)?, nanos: number(3)? }))
+    let (count, sequence, nanos) = match tokens[..] {
+        [_, _, _stream, _consumer, count, sequence, _, nanos, _] => (count, sequence, nanos),
+        [_, _, _domain, _account, _stream, _consumer, count, sequence, _, nanos, ..] => {
+            (count, sequence, nanos)
+        }
+        _ => return None,
+    };
+
+    let id = MessageId { sequence: sequence.parse().ok()?, nanos: nanos.parse().ok()? };
+    Some((count.parse().ok()?, id))
 }
 
 #[cfg(test)]

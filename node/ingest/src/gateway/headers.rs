@@ -43,12 +43,14 @@ impl HeaderStore {
         if refreshed.is_some_and(|at| now < at + REFRESH_INTERVAL) {
             return Ok(local);
         }
+
         let shared = registers.read::<SenderHeaders>(&name).await;
         lock(&self.refreshed).insert(source.to_owned(), now);
         // Without a quorum the local headers are the best there is.
         let Some(mut shared) = shared.ok().and_then(|mut values| values.pop()) else {
             return Ok(local);
         };
+
         shared.merge(local.clone());
         if shared != local {
             write(registers, source, &shared).await?;

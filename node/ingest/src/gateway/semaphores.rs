@@ -23,11 +23,13 @@ impl Semaphores {
 
     fn get(&self, name: &str) -> Arc<Semaphore> {
         let mut live = lock(&self.live);
-        live.get(name).and_then(Weak::upgrade).unwrap_or_else(|| {
-            live.retain(|_, semaphore| semaphore.strong_count() > 0);
-            let semaphore = Arc::new(Semaphore::new(self.permits));
-            live.insert(name.to_owned(), Arc::downgrade(&semaphore));
-            semaphore
-        })
+        if let Some(semaphore) = live.get(name).and_then(Weak::upgrade) {
+            return semaphore;
+        }
+
+        live.retain(|_, semaphore| semaphore.strong_count() > 0);
+        let semaphore = Arc::new(Semaphore::new(self.permits));
+        live.insert(name.to_owned(), Arc::downgrade(&semaphore));
+        semaphore
     }
 }

@@ -15,6 +15,9 @@ use std::sync::Mutex;
 /// Interrupted requests of one source that can be resumed: the burst that its rate limit allows.
 const MAX_INTERRUPTED: usize = 200;
 
+/// The random hex digits in the name of a stream.
+const NAME_DIGITS: usize = 12;
+
 /// A byte offset in a stream.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IngestPosition {
@@ -25,7 +28,7 @@ pub struct IngestPosition {
 
 impl IngestPosition {
     pub fn new(prefix: &str) -> Self {
-        Self { stream: format!("{prefix}#{}", &secret()[..12]), offset: 0 }
+        Self { stream: format!("{prefix}#{}", &secret()[..NAME_DIGITS]), offset: 0 }
     }
 }
 
@@ -35,14 +38,25 @@ struct SourceStreams {
     interrupted: VecDeque<(blake3::Hash, IngestPosition)>,
 }
 
-/// A sender, the site that it names and whether it wants scores. A stream serves one site, because
-/// its counts have one writer.
-pub(super) type Pool<'a> = (&'a str, Option<&'a str>, bool);
+/// The requests that can share streams. A stream serves one site, because its counts have one
+/// writer.
+#[derive(Clone, Copy)]
+pub(super) struct Pool<'a> {
+    pub source: &'a str,
+    pub site: Option<&'a str>,
+    pub wants_scores: bool,
+}
 
-type PoolKey = (String, Option<String>, bool);
+/// An owned [`Pool`].
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct PoolKey {
+    source: String,
+    site: Option<String>,
+    wants_scores: bool,
+}
 
-fn key((source, site, wants_scores): Pool<'_>) -> PoolKey {
-    (source.to_owned(), site.map(str::to_owned), wants_scores)
+fn key(Pool { source, site, wants_scores }: Pool<'_>) -> PoolKey {
+    PoolKey { source: source.to_owned(), site: site.map(str::to_owned), wants_scores }
 }
 
 /// The streams of all HTTP senders at this node.
@@ -54,8 +68,10 @@ impl Streams {
     pub fn take(&self, pool: Pool<'_>) -> IngestPosition {
         let idle = lock(&self.0).get_mut(&key(pool)).and_then(|streams| streams.idle.pop());
         idle.unwrap_or_else(|| {
-            let mut position = IngestPosition::new(pool.0);
-            position.stream.push_str(if pool.2 { SCORED_SUFFIX } else { "" });
+            let mut position = IngestPosition::new(pool.source);
+            if pool.wants_scores {
+                position.stream.push_str(SCORED_SUFFIX);
+            }
             position
         })
     }
@@ -98,8 +114,9 @@ impl Drop for Lease<'_> {
         if let Some(end) = self.end.take() {
             return self.streams.release(self.pool, end);
         }
-        let mut all = lock(&self.streams.0);
-        let interrupted = &mut all.entry(key(self.pool)).or_default().interrupted;
+
+        let mut pools = lock(&self.streams.0);
+        let interrupted = &mut pools.entry(key(self.pool)).or_default().interrupted;
         if interrupted.len() == MAX_INTERRUPTED {
             interrupted.pop_front();
         }
@@ -111,26 +128,25 @@ impl Drop for Lease<'_> {
 mod tests {
     use super::*;
 
+    const POOL: Pool<'_> = Pool { source: "a", site: None, wants_scores: false };
+
     #[test]
     fn identical_request_follows_a_completed_one() {
         let (streams, body) = (Streams::default(), blake3::hash(b"x"));
-        let first = streams.lease(("a", None, false), body);
+        let first = streams.lease(POOL, body);
         let end = IngestPosition { offset: 9, ..first.position.clone() };
         first.complete(end.clone());
-        for other in [("b", None, false), ("a", Some("paris"), false)] {
+        for other in [Pool { source: "b", ..POOL }, Pool { site: Some("paris"), ..POOL }] {
             assert_ne!(streams.lease(other, body).position.stream, end.stream);
         }
-        assert_eq!(streams.lease(("a", None, false), body).position, end);
+        assert_eq!(streams.lease(POOL, body).position, end);
     }
 
     #[test]
     fn interrupted_stream_is_reserved_for_the_retry() {
         let (streams, body) = (Streams::default(), blake3::hash(b"x"));
-        let interrupted = streams.lease(("a", None, false), body).position.clone();
-        assert_ne!(
-            streams.lease(("a", None, false), blake3::hash(b"y")).position.stream,
-            interrupted.stream
-        );
-        assert_eq!(streams.lease(("a", None, false), body).position, interrupted);
+        let interrupted = streams.lease(POOL, body).position.clone();
+        assert_ne!(streams.lease(POOL, blake3::hash(b"y")).position.stream, interrupted.stream);
+        assert_eq!(streams.lease(POOL, body).position, interrupted);
     }
 }

@@ -62,7 +62,8 @@ impl Reader {
     async fn connect(&self) -> Result<Box<Consumer>, String> {
         let consumer = Consumer::open(&self.settings).await?;
         self.gateway.stats().record_connected(&self.source);
-        let (stream, server) = (&self.settings.stream, self.settings.display_address());
+        let stream = &self.settings.stream;
+        let server = self.settings.display_address();
         tracing::info!(target: "logs", stream, server, "reading NATS stream");
         Ok(Box::new(consumer))
     }
@@ -72,6 +73,7 @@ impl Reader {
         if messages.is_empty() {
             return Ok(consumer);
         }
+
         let keep_alive = async {
             let mut ticks = interval(PROGRESS_INTERVAL);
             ticks.tick().await;
@@ -84,6 +86,7 @@ impl Reader {
             () = self.process(&consumer, &messages) => {}
             () = keep_alive => {}
         }
+
         // The register of a stream holds its last batch, which must stay if it may come again.
         if !consumer.acknowledge(&messages).await {
             self.position = IngestPosition::new(&self.source);
@@ -91,9 +94,12 @@ impl Reader {
         Ok(consumer)
     }
 
+    /// Analyzes messages: redelivered ones within their first batch, and the others as a new one.
     async fn process(&mut self, consumer: &Consumer, messages: &[NatsMessage]) {
         let replayed = self.replay_earlier_batches(consumer, messages).await;
-        let (mut records, mut ids) = (Vec::new(), Vec::new());
+
+        let mut records = Vec::new();
+        let mut ids = Vec::new();
         for message in messages.iter().filter(|message| !replayed.contains(&message.id())) {
             let start = records.len();
             push_payload(&mut records, message.payload());
@@ -102,6 +108,7 @@ impl Reader {
         if ids.is_empty() {
             return;
         }
+
         let batch = Batch { position: self.position.clone(), messages: ids };
         let name = format!("{}{}", self.register_prefix(), batch.position.stream);
         self.retry(|| async {
@@ -122,10 +129,13 @@ impl Reader {
         if !messages.iter().any(NatsMessage::is_redelivered) {
             return replayed;
         }
-        let payloads: BTreeMap<_, _> = messages.iter().map(|it| (it.id(), it.payload())).collect();
+
+        let payloads: BTreeMap<_, _> =
+            messages.iter().map(|message| (message.id(), message.payload())).collect();
         let prefix = self.register_prefix();
         let batches: Vec<Batch> =
             self.retry(|| async { Ok(self.gateway.registers()?.read(&prefix).await?) }).await;
+
         for batch in batches {
             if !batch.messages.iter().any(|(id, _)| payloads.contains_key(id)) {
                 continue;
@@ -151,12 +161,11 @@ impl Reader {
 
     /// Analyzes a batch, however long that takes, and returns the position after it.
     async fn analyze(&mut self, batch: &Batch, records: &[u8]) -> IngestPosition {
-        let (source, timezone) = (&*self.source, &self.settings.timezone);
         let request = PushRequest {
-            source,
+            source: &self.source,
             site: self.settings.site.as_deref(),
             records,
-            timezone,
+            timezone: &self.settings.timezone,
             is_live: false,
             durability: Durability::Region,
             wants_scores: false,
@@ -164,6 +173,7 @@ impl Reader {
         let append =
             || async { self.gateway.append(request, &batch.position, &mut |_, _| ()).await };
         let outcome = self.retry(append).await;
+
         self.counts.messages.fetch_add(batch.messages.len() as u64, Relaxed);
         self.counts.events.fetch_add(outcome.counts.events, Relaxed);
         self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
@@ -203,6 +213,7 @@ impl Behavior for Reader {
             NatsSourceMessage::Connect => self.connect().await,
             NatsSourceMessage::Pull(consumer) => self.pull(consumer).await,
         };
+
         match consumer {
             Ok(consumer) => drop(cx.run(async { NatsSourceMessage::Pull(consumer) })),
             Err(error) => {

@@ -11,9 +11,30 @@ use utoipa::ToSchema;
 /// Bounds the size of the response, which has one item per document.
 const MAX_DOCUMENTS: usize = 1_000_000;
 
+#[derive(Clone, Copy, PartialEq)]
+enum Action {
+    Index,
+    Create,
+    Update,
+    Delete,
+}
+
+impl Action {
+    const ALL: [Self; 4] = [Self::Index, Self::Create, Self::Update, Self::Delete];
+
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Index => "index",
+            Self::Create => "create",
+            Self::Update => "update",
+            Self::Delete => "delete",
+        }
+    }
+}
+
 /// The result for one document.
 pub struct BulkItem {
-    action: &'static str,
+    action: Action,
     pub error: Option<String>,
 }
 
@@ -39,8 +60,9 @@ impl Serialize for BulkItem {
                 BulkItemResult { status: 400, result: None, error: Some(error.into()) }
             }
         };
+
         let mut item = serializer.serialize_map(Some(1))?;
-        item.serialize_entry(self.action, &result)?;
+        item.serialize_entry(self.action.name(), &result)?;
         item.end()
     }
 }
@@ -61,36 +83,54 @@ pub fn to_lines(body: &[u8]) -> (Vec<u8>, Result<BulkActions, String>) {
 }
 
 fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<BulkActions, String> {
-    let (mut items, mut ids) = (Vec::new(), Some(blake3::Hasher::new()));
+    let mut items = Vec::new();
+    let mut ids = Some(blake3::Hasher::new());
     let mut lines = body.lines().map(str::trim).filter(|line| !line.is_empty());
+
     while let Some(line) = lines.next() {
         if items.len() == MAX_DOCUMENTS {
             return Err(format!("more than {MAX_DOCUMENTS} documents: send smaller batches"));
         }
-        check_json(line.as_bytes()).map_err(|error| error.to_string())?;
-        let object: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
-        let action = ["index", "create", "update", "delete"].into_iter();
-        let Some((action, metadata)) = action.filter_map(|it| Some((it, object.get(it)?))).next()
-        else {
-            return Err(format!("expected an index or create action, found `{line:.80}`"));
-        };
-        ids = ids.zip(metadata.get("_id")).map(|(mut hasher, id)| {
-            hasher.update(id.to_string().as_bytes()).update(b"\n");
-            hasher
-        });
-        let document = if action == "delete" { "" } else { lines.next().unwrap_or_default() };
-        let error = if matches!(action, "update" | "delete") {
-            Some(format!("{action} is not supported: use index or create"))
-        } else if !document.starts_with('{')
-            || serde_json::from_str::<IgnoredAny>(document).is_err()
+
+        let (action, metadata) = parse_action(line)?;
+        if let Some(hasher) = &mut ids
+            && let Some(id) = metadata.get("_id")
         {
-            Some("the document is not a JSON object".to_owned())
+            hasher.update(id.to_string().as_bytes()).update(b"\n");
         } else {
+            ids = None;
+        }
+
+        let document = if action == Action::Delete { "" } else { lines.next().unwrap_or_default() };
+        let error = check_document(action, document).err();
+        if error.is_none() {
             records.extend_from_slice(document.as_bytes());
-            None
-        };
+        }
         records.push(b'\n');
         items.push(BulkItem { action, error });
     }
     Ok(BulkActions { items, ids: ids.map(|hasher| hasher.finalize()) })
+}
+
+/// Parses a line such as `{"index": {"_id": 1}}` to its action and that action's metadata.
+fn parse_action(line: &str) -> Result<(Action, Value), String> {
+    check_json(line.as_bytes()).map_err(|error| error.to_string())?;
+    let mut object: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
+
+    for action in Action::ALL {
+        if let Some(metadata) = object.get_mut(action.name()) {
+            return Ok((action, metadata.take()));
+        }
+    }
+    Err(format!("expected an index or create action, found `{line:.80}`"))
+}
+
+fn check_document(action: Action, document: &str) -> Result<(), String> {
+    if matches!(action, Action::Update | Action::Delete) {
+        return Err(format!("{} is not supported: use index or create", action.name()));
+    }
+    if !document.starts_with('{') || serde_json::from_str::<IgnoredAny>(document).is_err() {
+        return Err("the document is not a JSON object".to_owned());
+    }
+    Ok(())
 }

@@ -32,7 +32,9 @@ pub struct InvalidEnvelopes {
 pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<InvalidEnvelopes>) {
     let body = String::from_utf8_lossy(body);
     let mut rest = body.trim_start_matches('\u{feff}');
-    let (mut lines, mut invalid) = (Vec::with_capacity(body.len()), None);
+    let mut lines = Vec::with_capacity(body.len());
+    let mut invalid = None;
+
     for number in 0.. {
         rest = rest.trim_start();
         let mut events = serde_json::Deserializer::from_str(rest).into_iter::<IgnoredAny>();
@@ -44,33 +46,46 @@ pub fn to_lines(body: &[u8]) -> (Vec<u8>, Option<InvalidEnvelopes>) {
         };
         rest = following;
 
-        let mut reject = |kind, code, reason| {
-            let first = InvalidEnvelopes { counts: BTreeMap::new(), code, number, reason };
-            *invalid.get_or_insert(first).counts.entry(kind).or_default() += 1;
-        };
-        if text.len() > MAX_ENVELOPE_BYTES {
-            let reason = parsers::Error::TooLong(text.len() as u64).to_string();
-            reject(RejectReason::Oversized, INVALID_FORMAT, reason);
-            continue;
-        }
-
-        let event = syntax.and_then(|_| serde_json::from_str::<Map<String, Value>>(text));
-        let (code, reason) = match event {
-            Ok(mut event) if event.contains_key("event") => {
-                // The decoder recognizes the envelope by this member.
-                event.entry("sourcetype").or_insert_with(|| "".into());
-                lines.extend(Value::Object(event).to_string().into_bytes());
+        match parse_envelope(text, syntax) {
+            Ok(envelope) => {
+                lines.extend(envelope.to_string().into_bytes());
                 lines.push(b'\n');
-                continue;
             }
-            Ok(_) => (EVENT_REQUIRED, "the object has no `event` member".to_owned()),
-            Err(error) => {
-                (INVALID_FORMAT, format!("not a JSON object: {:.100}", error.to_string()))
+            Err(Rejection { kind, code, reason }) => {
+                let first = InvalidEnvelopes { counts: BTreeMap::new(), code, number, reason };
+                *invalid.get_or_insert(first).counts.entry(kind).or_default() += 1;
             }
-        };
-        reject(RejectReason::Malformed, code, reason);
+        }
     }
     (lines, invalid)
+}
+
+/// The reason why one envelope is not read.
+struct Rejection {
+    kind: RejectReason,
+    code: HecCode,
+    reason: String,
+}
+
+/// Parses one envelope. `syntax` is the result of the scan that found its end.
+fn parse_envelope(text: &str, syntax: serde_json::Result<IgnoredAny>) -> Result<Value, Rejection> {
+    if text.len() > MAX_ENVELOPE_BYTES {
+        let reason = parsers::Error::TooLong(text.len() as u64).to_string();
+        return Err(Rejection { kind: RejectReason::Oversized, code: INVALID_FORMAT, reason });
+    }
+
+    let malformed = |code, reason| Rejection { kind: RejectReason::Malformed, code, reason };
+    let parsed = syntax.and_then(|_| serde_json::from_str::<Map<String, Value>>(text));
+    let mut envelope = parsed.map_err(|error| {
+        malformed(INVALID_FORMAT, format!("not a JSON object: {:.100}", error.to_string()))
+    })?;
+    if !envelope.contains_key("event") {
+        return Err(malformed(EVENT_REQUIRED, "the object has no `event` member".to_owned()));
+    }
+
+    // The decoder recognizes the envelope by this member.
+    envelope.entry("sourcetype").or_insert_with(|| "".into());
+    Ok(Value::Object(envelope))
 }
 
 /// Wraps each line of a raw body in an envelope that names its host.

@@ -101,9 +101,11 @@ pub fn to_lines(body: &[u8], encoding: Encoding) -> Result<Vec<u8>, Error> {
     if decode::<RequestOutline, RequestOutline>(body, encoding)?.len() > MAX_RECORDS {
         return Err(TooManyRecords.into());
     }
+
     let request = decode::<ExportLogsServiceRequest, json::Request>(body, encoding)?;
     let lines = request.resource_logs.into_iter().flat_map(|logs| {
-        let resource = to_object(logs.resource.map(|it| it.attributes).unwrap_or_default());
+        let resource =
+            to_object(logs.resource.map(|resource| resource.attributes).unwrap_or_default());
         let records = logs.scope_logs.into_iter().flat_map(|scope| scope.log_records);
         records.map(move |record| envelope(record, &resource).to_string())
     });
@@ -113,24 +115,32 @@ pub fn to_lines(body: &[u8], encoding: Encoding) -> Result<Vec<u8>, Error> {
 fn envelope(record: LogRecord, resource: &Map<String, Value>) -> Value {
     let attributes = to_object(record.attributes);
     let find = |names: &[&str]| {
-        let all = names.iter().filter_map(|name| attributes.get(*name).or(resource.get(*name)));
-        all.filter_map(Value::as_str).next().map(|it| text::truncate(it, MAX_NAME_CHARS))
+        let mut values =
+            names.iter().filter_map(|name| attributes.get(*name).or(resource.get(*name)));
+        values.find_map(Value::as_str).map(|name| text::truncate(name, MAX_NAME_CHARS))
     };
+    let host = find(&HOST_ATTRIBUTES);
+    let program = find(&PROGRAM_ATTRIBUTES);
+
     let nanos = [record.time_unix_nano, record.observed_time_unix_nano];
     let time = nanos.into_iter().find(|nanos| *nanos > 0).map(|nanos| nanos as f64 / 1e9);
-    let (host, program) = (find(&HOST_ATTRIBUTES), find(&PROGRAM_ATTRIBUTES));
+
     // A receiver that parses its input can keep the original text in an attribute.
-    let original = attributes.get("log.record.original").filter(|it| it.is_string()).cloned();
+    let original = attributes.get("log.record.original").filter(|value| value.is_string()).cloned();
     let mut envelope = match original.unwrap_or_else(|| to_json(record.body)) {
         Value::String(text) if !text.is_empty() => json!({ "message": text }),
         Value::Object(fields) => json!({ "event": fields, "sourcetype": "otlp" }),
         _ => json!({ "event": attributes, "sourcetype": "otlp" }),
     };
-    for (name, value) in [("time", json!(time)), ("host", json!(host)), ("program", json!(program))]
-    {
-        if !value.is_null() {
-            envelope[name] = value;
-        }
+
+    if let Some(time) = time {
+        envelope["time"] = time.into();
+    }
+    if let Some(host) = host {
+        envelope["host"] = host.into();
+    }
+    if let Some(program) = program {
+        envelope["program"] = program.into();
     }
     envelope
 }
@@ -142,14 +152,14 @@ fn to_object(pairs: Vec<KeyValue>) -> Map<String, Value> {
 /// Both decoders limit the depth of nesting, and so this recursion.
 fn to_json(value: Option<AnyValue>) -> Value {
     use any_value::Value as Any;
-    match value.and_then(|it| it.value) {
+    match value.and_then(|value| value.value) {
         Some(Any::StringValue(text)) => text.into(),
         Some(Any::BoolValue(flag)) => flag.into(),
         Some(Any::IntValue(number)) => number.into(),
         Some(Any::DoubleValue(number)) => number.into(),
         Some(Any::BytesValue(bytes)) => String::from_utf8_lossy(&bytes).into(),
-        Some(Any::ArrayValue(all)) => all.values.into_iter().map(Some).map(to_json).collect(),
-        Some(Any::KvlistValue(all)) => to_object(all.values).into(),
+        Some(Any::ArrayValue(list)) => list.values.into_iter().map(Some).map(to_json).collect(),
+        Some(Any::KvlistValue(list)) => to_object(list.values).into(),
         _ => Value::Null,
     }
 }

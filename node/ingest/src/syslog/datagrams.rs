@@ -30,23 +30,28 @@ impl Listener {
     }
 
     async fn read_socket(&self) -> io::Result<Infallible> {
-        let (stats, source) = (self.gateway.stats(), &self.source);
+        let stats = self.gateway.stats();
+        let source = &self.source;
         let senders: Vec<_> =
-            self.settings.senders.iter().flat_map(|it| parse_network(it)).collect();
+            self.settings.senders.iter().flat_map(|sender| parse_network(sender)).collect();
         let mut socket = DatagramSocket::bind(&self.settings.listen).await?;
         stats.record_connected(source);
         tracing::info!(target: "logs", address = self.settings.listen, "listening for UDP syslog");
+
         let mut buffer = vec![0; MAX_DATAGRAM_BYTES];
         loop {
             // A batch starts with its first datagram, so an idle listener has no timer.
             let mut received = Some(socket.receive(&mut buffer).await?);
             let guard = self.gateway.count_as_unanalyzed();
-            let (deadline, mut records) = (Instant::now() + BATCH_INTERVAL, Vec::new());
+            let deadline = Instant::now() + BATCH_INTERVAL;
+            let mut records = Vec::new();
             let mut refused = None;
+
             while let Some((length, sender)) = received.take() {
-                match senders.iter().any(|network| network.contains(&sender.ip())) {
-                    true => push_line(&buffer[..length], &mut records),
-                    false => refused = Some(sender.ip()),
+                if senders.iter().any(|network| network.contains(&sender.ip())) {
+                    push_line(&buffer[..length], &mut records);
+                } else {
+                    refused = Some(sender.ip());
                 }
                 if records.len() < CHUNK_BYTES && Instant::now() < deadline {
                     let next = timeout_at(deadline, socket.receive(&mut buffer)).await;
@@ -56,12 +61,17 @@ impl Listener {
             if let Some(address) = refused {
                 self.report(&format!("refused syslog from {address}, which is not in `senders`"));
             }
-            let count = memchr::memchr_iter(b'\n', &records).count() as u64;
-            let batch = QueuedRecords { records, _guard: guard };
-            let unqueued = if count > 0 && self.queue.try_send(batch).is_err() { count } else { 0 };
+
+            let unqueued = self.enqueue(QueuedRecords { records, _guard: guard });
             let example = "messages arrive faster than they are analyzed; send them over TCP";
             stats.reject(source, RejectReason::Overload, unqueued + socket.take_drops(), example);
             let _full = self.mailbox.try_send(SyslogMessage::Received);
         }
+    }
+
+    /// Queues a batch without waiting. Returns the number of its messages if there is no room.
+    fn enqueue(&self, batch: QueuedRecords) -> u64 {
+        let count = memchr::memchr_iter(b'\n', &batch.records).count() as u64;
+        if count > 0 && self.queue.try_send(batch).is_err() { count } else { 0 }
     }
 }

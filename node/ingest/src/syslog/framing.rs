@@ -24,7 +24,12 @@ enum Discard {
 }
 
 enum Frame {
-    Complete { from: usize, to: usize, next: usize },
+    /// The message is at `from..to`, and the following frame starts at `next`.
+    Complete {
+        from: usize,
+        to: usize,
+        next: usize,
+    },
     TooLong(Discard),
     Incomplete,
 }
@@ -33,7 +38,9 @@ impl SyslogFramer {
     /// Appends bytes and returns all complete messages, one per line.
     pub fn push(&mut self, bytes: &[u8]) -> Vec<u8> {
         self.rest.extend_from_slice(bytes);
-        let (mut lines, mut at) = (Vec::new(), 0);
+
+        let mut lines = Vec::new();
+        let mut at = 0;
         loop {
             at += self.skip(at);
             match frame(&self.rest[at..]) {
@@ -48,16 +55,19 @@ impl SyslogFramer {
                 Frame::Incomplete => break,
             }
         }
+
         self.rest.drain(..at);
         lines
     }
 
     /// Returns the last message, which needs no line feed, or `None` if it is truncated.
     pub fn end(&mut self) -> Option<Vec<u8>> {
-        let (rest, mut lines) = (std::mem::take(&mut self.rest), Vec::new());
+        let rest = std::mem::take(&mut self.rest);
         if parse_length(&rest).is_some() {
             return None;
         }
+
+        let mut lines = Vec::new();
         push_line(&rest, &mut lines);
         Some(lines)
     }
@@ -93,18 +103,26 @@ fn parse_length(rest: &[u8]) -> Option<(usize, usize)> {
         rest.iter().take(MAX_LENGTH_DIGITS + 1).take_while(|byte| byte.is_ascii_digit()).count();
     // A plain line can start with digits too, but only a counted message continues with a priority.
     let is_counted = (1..=MAX_LENGTH_DIGITS).contains(&digits) && rest[digits..].starts_with(b" <");
-    let number = std::str::from_utf8(&rest[..digits]).ok().filter(|_| is_counted)?;
+    if !is_counted {
+        return None;
+    }
+
+    let number = std::str::from_utf8(&rest[..digits]).ok()?;
     Some((digits + 1, number.parse().ok()?))
 }
 
 fn frame(rest: &[u8]) -> Frame {
     if let Some((from, bytes)) = parse_length(rest) {
-        return match rest.len() {
-            _ if bytes > MAX_MESSAGE_BYTES => Frame::TooLong(Discard::Bytes(from + bytes)),
-            available if available < from + bytes => Frame::Incomplete,
-            _ => Frame::Complete { from, to: from + bytes, next: from + bytes },
+        let end = from + bytes;
+        return if bytes > MAX_MESSAGE_BYTES {
+            Frame::TooLong(Discard::Bytes(end))
+        } else if rest.len() < end {
+            Frame::Incomplete
+        } else {
+            Frame::Complete { from, to: end, next: end }
         };
     }
+
     match memchr::memchr(b'\n', rest) {
         Some(end) if end <= MAX_MESSAGE_BYTES => {
             Frame::Complete { from: 0, to: end, next: end + 1 }

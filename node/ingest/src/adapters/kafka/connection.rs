@@ -120,7 +120,7 @@ impl Connector {
         let mut connector = Self { tls: None, credentials: None, mechanism: config.mechanism };
 
         if config.tls || config.authorities.is_some() || config.certificate.is_some() {
-            let tls = tls_config([&config.authorities, &config.certificate, &config.key])?;
+            let tls = tls_config(&config.authorities, &config.certificate, &config.key)?;
             connector.tls = Some(Arc::new(tls).into());
         }
         if let Some((user, password)) = config.user.clone().zip(read_secret(&config.password)?) {

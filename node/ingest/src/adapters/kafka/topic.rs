@@ -37,6 +37,10 @@ const CONSUMER: BrokerId = BrokerId(-1);
 /// The isolation level that stops at the first open transaction.
 const READ_COMMITTED: i8 = 1;
 
+/// The timestamps that stand for the two ends of a partition.
+const EARLIEST_TIMESTAMP: i64 = -2;
+const LATEST_TIMESTAMP: i64 = -1;
+
 /// The reason why a request failed for one partition.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum PartitionError {
@@ -203,8 +207,8 @@ impl Topic {
     pub async fn offsets(&mut self, partitions: &[i32], at: StartOffset) -> Results<i64> {
         let name = self.name.clone();
         let timestamp = match at {
-            StartOffset::Earliest => -2,
-            StartOffset::Latest => -1,
+            StartOffset::Earliest => EARLIEST_TIMESTAMP,
+            StartOffset::Latest => LATEST_TIMESTAMP,
         };
 
         let request = |partitions: &[i32]| {
