@@ -111,13 +111,25 @@ impl Explanation {
     /// Builds an explanation from each column's share of `score - base`. Sorts the shares, drops
     /// zeros, and leaves the rounding error unattributed.
     pub fn from_shares(score: f32, base: f32, shares: &[f64]) -> Self {
-        let mut contributions: Vec<(usize, f32)> =
-            shares.iter().map(|&s| s as f32).enumerate().filter(|c| c.1 != 0.0).collect();
-        contributions.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
-        let sum: f64 = contributions.iter().map(|c| f64::from(c.1)).sum();
+        let mut contributions: Vec<(usize, f32)> = shares
+            .iter()
+            .map(|&share| share as f32)
+            .enumerate()
+            .filter(|&(_, share)| share != 0.0)
+            .collect();
+        sort_contributions(&mut contributions);
+
+        let sum: f64 = contributions.iter().map(|&(_, share)| f64::from(share)).sum();
         let unattributed = (f64::from(score) - f64::from(base) - sum) as f32;
         Self { score, base, contributions, unattributed, account_frequency: BTreeMap::new() }
     }
+}
+
+/// Sorts `(column, contribution)` pairs by descending contribution, and then by column.
+pub(crate) fn sort_contributions(contributions: &mut [(usize, f32)]) {
+    contributions.sort_by(|(left_column, left), (right_column, right)| {
+        right.total_cmp(left).then(left_column.cmp(right_column))
+    });
 }
 
 /// A function that trains on encoded benign rows in event order.

@@ -78,30 +78,35 @@ impl Forest {
         let (rows, width) = matrix.dim();
         Error::check_rows(NAME, MIN_FOREST_ROWS, rows)?;
         check_width(width)?;
+
         let sample = rows.min(FOREST_SAMPLE);
         let mut order: Vec<usize> = (0..rows).collect();
         let mut rng = Rng::fork(seed, "forest");
         let mut chosen = Vec::with_capacity(sample * width);
-        let trees = (0..FOREST_TREES).map(|_| {
+
+        let mut trees = Vec::with_capacity(FOREST_TREES);
+        for _ in 0..FOREST_TREES {
             // A partial Fisher–Yates shuffle samples without replacement.
             chosen.clear();
             for i in 0..sample {
                 order.swap(i, i + rng.below(rows - i));
                 chosen.extend(matrix.row(order[i]).iter());
             }
-            Tree::grow(&chosen, width, &mut rng)
-        });
-        Ok(Self::from_trees(width, sample, trees.collect()))
+            trees.push(Tree::grow(&chosen, width, &mut rng));
+        }
+        Ok(Self::from_trees(width, sample, trees))
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let stored: StoredForest = codec::decode(FORMAT, bytes)?;
-        let (width, sample) = (stored.width as usize, stored.sample as usize);
+        let width = stored.width as usize;
+        let sample = stored.sample as usize;
         check_width(width)?;
         if !(2..=FOREST_SAMPLE).contains(&sample) || stored.trees.len() != FOREST_TREES {
             return Err(invalid("wrong number of trees or sample rows"));
         }
-        let trees = stored.trees.iter().map(|t| Tree::load(t, width, sample));
+
+        let trees = stored.trees.iter().map(|tree| Tree::load(tree, width, sample));
         let trees = trees.collect::<Result<_, _>>().map_err(invalid)?;
         Ok(Self::from_trees(width, sample, trees))
     }
@@ -135,6 +140,7 @@ impl Forest {
     ) -> Result<(), Error> {
         out.clear();
         Error::check_width(self.width, matrix.ncols())?;
+
         let encoded = matrix.as_standard_layout();
         let rows = encoded.as_slice().unwrap_or(&[]);
         let lengths = self.sliced.path_lengths(&self.trees, rows).into_iter();
@@ -165,13 +171,17 @@ impl Model for Forest {
     fn explain(&self, block: &Block, row: usize) -> Explanation {
         let values = block.encoded.outer_iter().nth(row).filter(|row| row.len() == self.width);
         let Some(values) = values.map(|row| row.to_vec()) else { return Explanation::default() };
+
         let scale = self.trees.len() as f64 * average_path(self.sample);
         let mut shares = vec![0.0f64; self.width];
-        let (mut lengths, mut expected) = (0.0f32, 0.0f64);
+        let mut lengths = 0.0f32;
+        let mut expected = 0.0f64;
         for tree in &self.trees {
             expected += f64::from(tree.expected());
-            lengths += tree.path(&values, |s| shares[s.column] -= f64::from(s.change) / scale);
+            lengths +=
+                tree.path(&values, |step| shares[step.column] -= f64::from(step.change) / scale);
         }
+
         let score = self.score_from_length(lengths);
         let base = (1.0 - expected / scale) as f32;
         Explanation::from_shares(score, base, &shares)
@@ -183,12 +193,17 @@ impl Model for Forest {
         if values.len() != self.width {
             return Vec::new();
         }
+
         let lengths = self.trees.iter().map(|tree| (tree.path(&values, |_| ()), tree));
-        let Some((_, tree)) = lengths.min_by(|a, b| a.0.total_cmp(&b.0)) else { return Vec::new() };
+        let Some((_, tree)) = lengths.min_by(|(a, _), (b, _)| a.total_cmp(b)) else {
+            return Vec::new();
+        };
+
         let mut population = format!("{} benign events", self.sample);
         let mut lines = Vec::new();
         tree.path(&values, |PathStep { column, threshold, right, to, .. }| {
-            let (side, rows) = (row.format_split(column, threshold, right), tree.rows_below(to));
+            let side = row.format_split(column, threshold, right);
+            let rows = tree.rows_below(to);
             lines.push(format!("{side}: also true of {rows} of {population}"));
             population = format!("these {rows}");
         });

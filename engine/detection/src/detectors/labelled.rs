@@ -22,7 +22,7 @@ use text::{share, value};
 
 mod grow;
 mod random;
-use grow::{BinnedColumns, Node, Tree};
+use grow::{BinnedColumns, GradientSum, Node, Tree};
 
 /// At this learning rate, held-out loss on the public tables plateaus with far fewer trees.
 pub const LABELLED_TREES: usize = 200;
@@ -61,7 +61,7 @@ pub const ENTRY: CatalogueEntry = CatalogueEntry {
     summary: "supervised trees: similarity to the attacks labelled in training",
     format: RANDOM_FORMAT,
     train: Trainer::Labelled(|block, attack, options| {
-        Ok(Arc::new(match attack.iter().filter(|a| **a).count() {
+        Ok(Arc::new(match attack.iter().filter(|is_attack| **is_attack).count() {
             ..MIN_BOOSTED_ATTACKS => Labelled::train_randomized(block, attack, options.seed)?,
             _ => Labelled::train(block, attack)?,
         }))
@@ -96,7 +96,7 @@ fn sigmoid(odds: f64) -> f64 {
 
 /// Counts the attacks, after checking the width and that each class has `needed` rows.
 fn count_attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error> {
-    let attacks = attack.iter().filter(|a| **a).count();
+    let attacks = attack.iter().filter(|is_attack| **is_attack).count();
     let got = attacks.min(block.len().saturating_sub(attacks));
     if attack.len() != block.len() || got < needed {
         return Err(Error::TooFewRows { detector: NAME, needed, got });
@@ -115,20 +115,26 @@ impl Labelled {
         let kinds = block.categories.columns().into_iter();
         let mut model = Self {
             numeric: block.schema.numeric.len(),
-            kinds: kinds.map(|c| attack_rates(c.iter().zip(attack), share)).collect(),
+            kinds: kinds.map(|column| attack_rates(column.iter().zip(attack), share)).collect(),
             usual: share as f32,
             start: (share / (1.0 - share)).ln(),
             trees: Vec::with_capacity(LABELLED_TREES),
             random: false,
         };
+
         let binned = BinnedColumns::from_columns(&model.columns(block));
         let mut odds = vec![model.start; block.len()];
-        let mut gradients = vec![(0.0, 0.0); block.len()];
+        let mut gradients = vec![GradientSum::default(); block.len()];
         for _ in 0..LABELLED_TREES {
             for (gradient, (&odds, &attack)) in gradients.iter_mut().zip(odds.iter().zip(attack)) {
-                let p = sigmoid(odds);
-                *gradient = (p - f64::from(u8::from(attack)), (p * (1.0 - p)).max(1e-12));
+                let probability = sigmoid(odds);
+                *gradient = GradientSum {
+                    gradient: probability - f64::from(u8::from(attack)),
+                    hessian: (probability * (1.0 - probability)).max(1e-12),
+                    rows: 1,
+                };
             }
+
             let (tree, leaves) = grow::grow(&binned, &gradients, LEARNING_RATE);
             for (odds, &leaf) in odds.iter_mut().zip(&leaves) {
                 *odds += f64::from(tree.nodes[usize::from(leaf)].value);
@@ -144,11 +150,16 @@ impl Labelled {
         let benign = (block.len() - attacks) as f64;
         let surprisal = |rows: usize| ln_from_one((benign + 1.0) / (rows as f64 + 0.5)) as f32;
         let kinds = block.categories.columns().into_iter().map(|column| {
-            let mut values: Vec<u64> =
-                column.iter().zip(attack).filter(|r| !r.1).map(|r| *r.0).collect();
+            let mut values: Vec<u64> = column
+                .iter()
+                .zip(attack)
+                .filter(|&(_, &is_attack)| !is_attack)
+                .map(|(&hash, _)| hash)
+                .collect();
             values.sort_unstable();
             values.chunk_by(|a, b| a == b).map(|same| (same[0], surprisal(same.len()))).collect()
         });
+
         let mut model = Self {
             numeric: block.schema.numeric.len(),
             kinds: kinds.collect(),
@@ -157,6 +168,7 @@ impl Labelled {
             trees: Vec::new(),
             random: true,
         };
+
         let columns = model.columns(block);
         let rows = random::TrainingSet::new(&columns, attack);
         let mut rng = Rng::fork(seed, "labelled/random");
@@ -168,31 +180,35 @@ impl Labelled {
     fn columns(&self, block: &Block) -> Vec<Vec<f32>> {
         let mut values = vec![Vec::with_capacity(block.len()); self.width()];
         let mut row = Vec::new();
-        for r in 0..block.len() {
-            self.row(block, r, &mut row);
-            values.iter_mut().zip(&row).for_each(|(column, &x)| column.push(x));
+        for index in 0..block.len() {
+            self.row(block, index, &mut row);
+            for (column, &input) in values.iter_mut().zip(&row) {
+                column.push(input);
+            }
         }
         values
     }
 
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let random = bytes.first() == Some(&RANDOM_FORMAT);
-        let (format, nodes) =
-            if random { (RANDOM_FORMAT, random::MAX_NODES) } else { (FORMAT, grow::MAX_NODES) };
+        let format = if random { RANDOM_FORMAT } else { FORMAT };
+        let max_nodes = if random { random::MAX_NODES } else { grow::MAX_NODES };
         let model = Self { random, ..codec::decode(format, bytes)? };
+
         if !(1..=MAX_LABELLED_COLUMNS).contains(&model.width())
             || model.trees.len() > LABELLED_TREES
         {
             return Err(invalid("too many columns or trees"));
         }
-        let shares = model.kinds.iter().flatten().map(|k| k.1);
+        let shares = model.kinds.iter().flatten().map(|&(_, encoding)| encoding);
         if !shares.chain([model.usual]).all(f32::is_finite) || !model.start.is_finite() {
             return Err(invalid("a category rate is not finite"));
         }
-        if !model.kinds.iter().all(|k| k.is_sorted_by(|a, b| a.0 < b.0)) {
+        if !model.kinds.iter().all(|values| values.is_sorted_by(|(a, _), (b, _)| a < b)) {
             return Err(invalid("values are out of order"));
         }
-        let is_valid = model.trees.iter().all(|tree| tree.is_valid(model.width(), nodes));
+
+        let is_valid = model.trees.iter().all(|tree| tree.is_valid(model.width(), max_nodes));
         if is_valid { Ok(model) } else { Err(invalid("a decision tree is corrupt")) }
     }
 
@@ -205,22 +221,26 @@ impl Labelled {
         out.clear();
         out.extend(block.raw.row(row));
         if self.random {
-            out.iter_mut().for_each(|x| *x = signed_log(*x) as f32);
+            for input in out.iter_mut() {
+                *input = signed_log(*input) as f32;
+            }
         }
+
         for (values, hash) in self.kinds.iter().zip(block.categories.row(row)) {
-            let found = values.binary_search_by_key(hash, |v| v.0);
-            out.push(found.map_or(self.usual, |at| values[at].1));
+            let found = values.binary_search_by_key(hash, |&(hash, _)| hash);
+            out.push(found.map(|index| values[index]).map_or(self.usual, |(_, encoding)| encoding));
         }
     }
 
     fn check_width(&self, block: &Block) -> Result<(), Error> {
-        let (expected, got) = (self.width(), block.raw.ncols() + block.categories.ncols());
+        let expected = self.width();
+        let got = block.raw.ncols() + block.categories.ncols();
         let fits = block.raw.ncols() == self.numeric && expected == got;
         if fits { Ok(()) } else { Err(Error::Width { expected, got }) }
     }
 
     fn score(&self, row: &[f32]) -> f32 {
-        let sum: f64 = self.trees.iter().map(|t| f64::from(t.leaf(row).value)).sum();
+        let sum: f64 = self.trees.iter().map(|tree| f64::from(tree.leaf(row).value)).sum();
         (self.start + sum) as f32
     }
 }
@@ -230,13 +250,47 @@ fn attack_rates<'a>(
     rows: impl Iterator<Item = (&'a u64, &'a bool)>,
     global_rate: f64,
 ) -> Vec<(u64, f32)> {
-    let mut rows: Vec<(u64, bool)> = rows.map(|(&v, &a)| (v, a)).collect();
+    let mut rows: Vec<(u64, bool)> = rows.map(|(&hash, &is_attack)| (hash, is_attack)).collect();
     rows.sort_unstable();
-    let rate = |same: &[(u64, bool)]| {
-        let attacks = same.iter().filter(|s| s.1).count() as f64;
-        (attacks + CATEGORY_PRIOR * global_rate) / (same.len() as f64 + CATEGORY_PRIOR)
+
+    let mut rates = Vec::new();
+    for group in rows.chunk_by(|(a, _), (b, _)| a == b) {
+        let (hash, _) = group[0];
+        let attacks = group.iter().filter(|&&(_, is_attack)| is_attack).count() as f64;
+        let rate = (attacks + CATEGORY_PRIOR * global_rate) / (group.len() as f64 + CATEGORY_PRIOR);
+        rates.push((hash, rate as f32));
+    }
+    rates
+}
+
+/// Describes how a column changes the mean vote of the randomized trees.
+fn describe_vote_shift(row: &ObservedRow<'_>, column: usize, change: f32) -> String {
+    let name = row.name(column);
+    let formatted = row.format_value(column);
+    let observed = match row.category(column) {
+        Some(_) => format!("seen in {formatted} of benign events"),
+        None => format!("= {formatted}"),
     };
-    rows.chunk_by(|a, b| a.0 == b.0).map(|same| (same[0].0, rate(same) as f32)).collect()
+
+    let side = if change > 0.0 { "attack" } else { "benign" };
+    let trees = share(f64::from(change.abs()));
+    format!("{name} {observed}: suggests {side} (shifts the vote by {trees})")
+}
+
+/// Describes how a column changes the log-odds of the boosted trees, which see it as `input`.
+fn describe_odds_shift(row: &ObservedRow<'_>, column: usize, change: f32, input: f32) -> String {
+    let name = row.name(column);
+    let observed = match row.category(column) {
+        Some(_) => format!("with an attack rate of {} in labelled events", share(f64::from(input))),
+        None => format!("= {}", row.format_value(column)),
+    };
+
+    let times = value(change.abs().exp());
+    if change > 0.0 {
+        format!("{name} {observed}: suggests attack (odds of attack × {times})")
+    } else {
+        format!("{name} {observed}: suggests benign (odds of attack ÷ {times})")
+    }
 }
 
 impl Model for Labelled {
@@ -254,47 +308,39 @@ impl Model for Labelled {
         if self.check_width(block).is_err() || row >= block.len() {
             return Explanation::default();
         }
+
         let mut values = Vec::new();
         self.row(block, row, &mut values);
+
         let mut shares = vec![0.0; self.width()];
         let mut base = self.start;
         for tree in &self.trees {
-            let mut at: &Node = &tree.nodes[0];
-            base += f64::from(at.value);
-            while let Some(next) = tree.next(at, &values) {
-                let change = next.value - at.value;
-                shares[usize::from(at.column)] += f64::from(change);
-                at = next;
+            let mut node: &Node = &tree.nodes[0];
+            base += f64::from(node.value);
+            while let Some(next) = tree.next(node, &values) {
+                let change = next.value - node.value;
+                shares[usize::from(node.column)] += f64::from(change);
+                node = next;
             }
         }
+
         Explanation::from_shares(self.score(&values), base as f32, &shares)
     }
 
     /// Describes each column's effect on the odds, since no single split is informative.
     fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
         let mut columns = self.explain(row.block, row.row).contributions;
-        columns.sort_by(|a, b| b.1.abs().total_cmp(&a.1.abs()).then(a.0.cmp(&b.0)));
+        columns.sort_by(|(left_column, left), (right_column, right)| {
+            right.abs().total_cmp(&left.abs()).then(left_column.cmp(right_column))
+        });
+
         let mut values = Vec::new();
         self.row(row.block, row.row, &mut values);
         let lines = columns.iter().take(MAX_EXPLAINED_COLUMNS).map(|&(column, change)| {
-            let (name, times) = (row.name(column), value(change.abs().exp()));
             if self.random {
-                let (here, trees) = (row.format_value(column), share(f64::from(change.abs())));
-                let seen = row.category(column).map(|_| format!("seen in {here} of benign events"));
-                let here = seen.unwrap_or_else(|| format!("= {here}"));
-                let side = if change > 0.0 { "attack" } else { "benign" };
-                return format!("{name} {here}: suggests {side} (shifts the vote by {trees})");
-            }
-            let here = match row.category(column) {
-                None => format!("= {}", row.format_value(column)),
-                Some(_) => format!(
-                    "with an attack rate of {} in labelled events",
-                    share(f64::from(values[column]))
-                ),
-            };
-            match change > 0.0 {
-                true => format!("{name} {here}: suggests attack (odds of attack × {times})"),
-                false => format!("{name} {here}: suggests benign (odds of attack ÷ {times})"),
+                describe_vote_shift(row, column, change)
+            } else {
+                describe_odds_shift(row, column, change, values[column])
             }
         });
         lines.collect()

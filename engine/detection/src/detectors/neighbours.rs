@@ -82,16 +82,20 @@ impl Neighbours {
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let count = block.encoded.nrows();
         Error::check_rows(NAME, MIN_NEIGHBOUR_ROWS, count)?;
+
         let width = block.encoded.ncols();
         let mut order: Vec<u32> = (0..count as u32).collect();
         let sample_size = count.min(NEIGHBOUR_POINTS);
         let mut rng = Rng::fork(options.seed, NAME);
+        // A partial Fisher–Yates shuffle samples without replacement.
         for i in 0..sample_size {
             order.swap(i, i + rng.below(count - i));
         }
         order.truncate(sample_size);
         order.sort_unstable();
-        let values = order.iter().flat_map(|&r| block.encoded.row(r as usize).to_vec()).collect();
+
+        let values =
+            order.iter().flat_map(|&row| block.encoded.row(row as usize).to_vec()).collect();
         let typical = vec![0.0; width];
         let mut model =
             Self::load(StoredNeighbours { width: width as u32, rows: order, values, typical })?;
@@ -110,6 +114,7 @@ impl Neighbours {
                 "expected 1 to {MAX_NEIGHBOUR_COLUMNS} columns, got {width}"
             )));
         }
+
         let count = stored.rows.len();
         if !(NEAREST + 1..=NEIGHBOUR_POINTS).contains(&count)
             || stored.values.len() != count * width
@@ -119,33 +124,40 @@ impl Neighbours {
         if !stored.rows.is_sorted_by(|a, b| a < b) {
             return Err(invalid("points are out of order"));
         }
-        if !stored.values.iter().chain(&stored.typical).all(|v| v.is_finite()) {
+        if !stored.values.iter().chain(&stored.typical).all(|value| value.is_finite()) {
             return Err(invalid("a value is not finite"));
         }
+
         let points = PointIndex::new(&stored.values, width);
         Ok(Self { stored, points })
     }
 
     /// Returns the mean per-column distance between points and their nearest neighbours.
     fn baseline_distances(&self) -> Vec<f32> {
-        let (width, count) = (self.stored.width as usize, self.stored.rows.len());
+        let width = self.stored.width as usize;
+        let count = self.stored.rows.len();
         let step = count.div_ceil(BASELINE_POINTS);
         let mut sums = vec![0.0f64; width];
         let mut pairs = 0;
+
         for own in (0..count).step_by(step) {
             let row = self.point(own);
             // Fetch one extra neighbour, because the point matches itself (or a duplicate) first.
-            let near = self.points.nearest::<{ NEAREST + 1 }>(row);
-            let skip = near.iter().position(|n| n.point as usize == own).unwrap_or(NEAREST);
-            for (_, n) in near.iter().enumerate().filter(|(i, _)| *i != skip) {
-                let point = self.point(n.point as usize);
+            let nearest = self.points.nearest::<{ NEAREST + 1 }>(row);
+            let own_rank = nearest
+                .iter()
+                .position(|neighbour| neighbour.point as usize == own)
+                .unwrap_or(NEAREST);
+            for (_, neighbour) in nearest.iter().enumerate().filter(|(rank, _)| *rank != own_rank) {
+                let point = self.point(neighbour.point as usize);
                 for (sum, (a, b)) in sums.iter_mut().zip(row.iter().zip(point)) {
                     *sum += f64::from((a - b).abs());
                 }
             }
             pairs += NEAREST;
         }
-        sums.iter().map(|s| (s / pairs as f64) as f32).collect()
+
+        sums.iter().map(|sum| (sum / pairs as f64) as f32).collect()
     }
 
     fn point(&self, index: usize) -> &[f32] {
@@ -166,14 +178,15 @@ impl Scorer for CachingScorer {
         out.clear();
         let width = self.model.stored.width as usize;
         Error::check_width(width, block.encoded.ncols())?;
+
         self.cache.resize(CACHED_ROWS * (width + 1), f32::NAN);
         let encoded = block.encoded.as_standard_layout();
         for row in encoded.as_slice().unwrap_or(&[]).chunks_exact(width) {
-            let hash = row.iter().fold(0, |hash, x| mix64(hash ^ u64::from(x.to_bits())));
+            let hash = row.iter().fold(0, |hash, value| mix64(hash ^ u64::from(value.to_bits())));
             let slot = &mut self.cache[hash as usize % CACHED_ROWS * (width + 1)..][..=width];
             if slot[..width] != *row {
                 slot[..width].copy_from_slice(row);
-                slot[width] = mean(&self.model.points.nearest::<NEAREST>(row));
+                slot[width] = mean_distance(&self.model.points.nearest::<NEAREST>(row));
             }
             out.push(RowScore::Score(slot[width]));
         }
@@ -181,8 +194,8 @@ impl Scorer for CachingScorer {
     }
 }
 
-fn mean(near: &[Neighbour; NEAREST]) -> f32 {
-    near.iter().map(|n| n.distance).sum::<f32>() / NEAREST as f32
+fn mean_distance(nearest: &[Neighbour; NEAREST]) -> f32 {
+    nearest.iter().map(|neighbour| neighbour.distance).sum::<f32>() / NEAREST as f32
 }
 
 impl Model for Neighbours {
@@ -199,16 +212,19 @@ impl Model for Neighbours {
         let width = self.stored.width as usize;
         let values = block.encoded.outer_iter().nth(row).filter(|row| row.len() == width);
         let Some(values) = values.map(|row| row.to_vec()) else { return Explanation::default() };
-        let near = self.points.nearest::<NEAREST>(&values);
-        let mut shares: Vec<f64> = self.stored.typical.iter().map(|&t| -f64::from(t)).collect();
+
+        let nearest = self.points.nearest::<NEAREST>(&values);
+        let mut shares: Vec<f64> =
+            self.stored.typical.iter().map(|&typical| -f64::from(typical)).collect();
         let base: f64 = -shares.iter().sum::<f64>();
-        for n in &near {
-            let point = self.point(n.point as usize);
-            for (share, (p, v)) in shares.iter_mut().zip(point.iter().zip(&values)) {
-                *share += f64::from((p - v).abs()) / NEAREST as f64;
+        for neighbour in &nearest {
+            let point = self.point(neighbour.point as usize);
+            for (share, (benign, value)) in shares.iter_mut().zip(point.iter().zip(&values)) {
+                *share += f64::from((benign - value).abs()) / NEAREST as f64;
             }
         }
-        Explanation::from_shares(mean(&near), base as f32, &shares)
+
+        Explanation::from_shares(mean_distance(&nearest), base as f32, &shares)
     }
 
     /// Describes the distance to the nearest benign rows and the main differences from each.
@@ -217,15 +233,18 @@ impl Model for Neighbours {
         if values.len() != self.stored.width as usize {
             return Vec::new();
         }
-        let near = self.points.nearest::<NEAREST>(&values);
+
+        let nearest = self.points.nearest::<NEAREST>(&values);
         let usual: f32 = self.stored.typical.iter().sum();
-        let far = (usual > 0.0).then(|| {
-            let times = value(mean(&near) / usual);
+        let summary = (usual > 0.0).then(|| {
+            let times = value(mean_distance(&nearest) / usual);
             format!("distance to the nearest benign events: {times} times the typical distance")
         });
-        let describe =
-            |n: &Neighbour| describe_neighbour(row, &values, self.point(n.point as usize));
-        far.into_iter().chain(near.iter().map(describe)).collect()
+
+        let describe = |neighbour: &Neighbour| {
+            describe_neighbour(row, &values, self.point(neighbour.point as usize))
+        };
+        summary.into_iter().chain(nearest.iter().map(describe)).collect()
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
@@ -235,11 +254,13 @@ impl Model for Neighbours {
 
 /// Describes a neighbour by the columns in which it differs most from the row.
 fn describe_neighbour(row: &ObservedRow<'_>, values: &[f32], point: &[f32]) -> String {
-    let gap = |c: usize| (values[c] - point[c]).abs();
-    let mut order: Vec<usize> = (0..values.len()).filter(|&c| gap(c) > 0.0).collect();
+    let gap = |column: usize| (values[column] - point[column]).abs();
+    let mut order: Vec<usize> = (0..values.len()).filter(|&column| gap(column) > 0.0).collect();
     order.sort_by(|&a, &b| gap(b).total_cmp(&gap(a)).then(a.cmp(&b)));
     order.truncate(MAX_EXPLAINED_COLUMNS);
-    let differences: Vec<_> = order.iter().map(|&c| row.format_comparison(c, point[c])).collect();
+
+    let differences: Vec<_> =
+        order.iter().map(|&column| row.format_comparison(column, point[column])).collect();
     if differences.is_empty() {
         "identical to a benign event in all compared features".to_owned()
     } else {

@@ -16,60 +16,75 @@ const MIN_COMPONENT_ROWS: f64 = 0.5;
 /// The log-density of unused lanes.
 const LOG_ZERO: f32 = -1e30;
 
+/// The Gaussians of one column, for one group of components.
+#[derive(Clone, Debug, Default)]
+struct ColumnTerm {
+    mean: [f32; LANES],
+    half_precision: [f32; LANES],
+}
+
 /// The active components of a mixture, grouped into lanes.
 #[derive(Clone, Debug)]
 pub struct Density {
     /// Indices of the components in the statistics.
     pub active: Vec<usize>,
+    /// The part of each component's log-density that does not depend on the row.
     constants: Vec<[f32; LANES]>,
-    /// Mean and half precision, by column within each group of lanes.
-    terms: Vec<([f32; LANES], [f32; LANES])>,
+    /// One term per column within each group of lanes.
+    terms: Vec<ColumnTerm>,
     columns: usize,
 }
 
 impl Density {
     pub fn new(mixture: &Mixture, statistics: &MixtureStatistics) -> Self {
         let columns = statistics.columns;
-        let is_active = |k: &usize| statistics.rows[*k] >= MIN_COMPONENT_ROWS;
+        let is_active = |component: &usize| statistics.rows[*component] >= MIN_COMPONENT_ROWS;
         let active: Vec<usize> = (0..statistics.rows.len()).filter(is_active).collect();
-        let (mut constants, mut terms) = (Vec::new(), Vec::new());
+
+        let mut constants = Vec::new();
+        let mut terms = Vec::new();
         for group in active.chunks(LANES) {
             let mut constant = [LOG_ZERO; LANES];
-            for (lane, &k) in group.iter().enumerate() {
-                let own = &mixture.columns[k * columns..(k + 1) * columns];
-                let logs: f64 = own.iter().map(|c| (std::f64::consts::TAU * c.variance).ln()).sum();
-                constant[lane] = (mixture.weight[k].ln() - 0.5 * logs) as f32;
+            for (lane, &component) in group.iter().enumerate() {
+                let parameters = &mixture.columns[component * columns..(component + 1) * columns];
+                let logs: f64 = parameters
+                    .iter()
+                    .map(|column| (std::f64::consts::TAU * column.variance).ln())
+                    .sum();
+                constant[lane] = (mixture.weight[component].ln() - 0.5 * logs) as f32;
             }
             constants.push(constant);
-            for d in 0..columns {
-                let (mut mean, mut half) = ([0.0; LANES], [0.0; LANES]);
-                for (lane, &k) in group.iter().enumerate() {
-                    let column = mixture.columns[k * columns + d];
-                    mean[lane] = column.mean as f32;
-                    half[lane] = (0.5 / column.variance) as f32;
+
+            for index in 0..columns {
+                let mut term = ColumnTerm::default();
+                for (lane, &component) in group.iter().enumerate() {
+                    let column = mixture.columns[component * columns + index];
+                    term.mean[lane] = column.mean as f32;
+                    term.half_precision[lane] = (0.5 / column.variance) as f32;
                 }
-                terms.push((mean, half));
+                terms.push(term);
             }
         }
+
         Self { active, constants, terms, columns }
     }
 
     pub fn is_finite(&self) -> bool {
-        let terms = self.terms.iter().flat_map(|(m, h)| m.iter().chain(h));
-        self.constants.as_flattened().iter().chain(terms).all(|x| x.is_finite())
+        let terms = self.terms.iter().flat_map(|term| term.mean.iter().chain(&term.half_precision));
+        self.constants.as_flattened().iter().chain(terms).all(|value| value.is_finite())
     }
 
     /// Overwrites `logs` with ln(weight · density) of each active component, in groups of lanes.
     #[inline(always)]
     fn log_joint(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) {
         logs.clear();
-        for (g, constant) in self.constants.iter().enumerate() {
+        for (group, constant) in self.constants.iter().enumerate() {
             let mut log = *constant;
-            let terms = &self.terms[g * self.columns..(g + 1) * self.columns];
-            for (x, (mean, half)) in row.iter().zip(terms) {
+            let terms = &self.terms[group * self.columns..(group + 1) * self.columns];
+            for (value, ColumnTerm { mean, half_precision }) in row.iter().zip(terms) {
                 for lane in 0..LANES {
-                    let delta = x - mean[lane];
-                    log[lane] -= delta * delta * half[lane];
+                    let delta = value - mean[lane];
+                    log[lane] -= delta * delta * half_precision[lane];
                 }
             }
             logs.push(log);
@@ -83,13 +98,16 @@ impl Density {
             return 0.0;
         }
         self.log_joint(row, logs);
+
+        // Subtracting the maximum keeps the exponentials in range (log-sum-exp).
         let mut max = [LOG_ZERO; LANES];
         for group in logs.iter() {
             for lane in 0..LANES {
                 max[lane] = if group[lane] > max[lane] { group[lane] } else { max[lane] };
             }
         }
-        let max = max.iter().fold(LOG_ZERO, |a, &b| if b > a { b } else { a });
+        let max = max.iter().fold(LOG_ZERO, |max, &log| if log > max { log } else { max });
+
         let mut sums = [0.0f32; LANES];
         for group in logs.iter() {
             for lane in 0..LANES {
@@ -104,9 +122,10 @@ impl Density {
         let mut logs = Vec::new();
         self.log_joint(row, &mut logs);
         let logs = &logs.as_flattened()[..self.active.len()];
+
         let max = logs.iter().copied().fold(LOG_ZERO, f32::max);
-        let weights: Vec<f64> = logs.iter().map(|l| f64::from(l - max).exp()).collect();
+        let weights: Vec<f64> = logs.iter().map(|log| f64::from(log - max).exp()).collect();
         let sum: f64 = weights.iter().sum();
-        weights.into_iter().map(|p| p / sum).collect()
+        weights.into_iter().map(|weight| weight / sum).collect()
     }
 }

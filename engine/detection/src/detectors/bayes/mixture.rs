@@ -63,11 +63,11 @@ impl MixtureStatistics {
 
     fn add(&mut self, component: usize, share: f64, row: &[f64]) {
         self.rows[component] += share;
-        let at = component * self.columns;
-        let sums = self.sum[at..].iter_mut().zip(&mut self.squares[at..]);
-        for (x, (sum, square)) in row.iter().zip(sums) {
-            *sum += share * x;
-            *square += share * x * x;
+        let start = component * self.columns;
+        let sums = self.sum[start..].iter_mut().zip(&mut self.squares[start..]);
+        for (value, (sum, square)) in row.iter().zip(sums) {
+            *sum += share * value;
+            *square += share * value * value;
         }
     }
 
@@ -80,10 +80,10 @@ impl MixtureStatistics {
         if self.rows.len() > MAX_COMPONENTS {
             return Some("too many components");
         }
-        if !self.sum.iter().all(|x| x.is_finite()) {
+        if !self.sum.iter().all(|value| value.is_finite()) {
             return Some("statistics are not finite");
         }
-        if !self.rows.iter().chain(&self.squares).all(|x| x.is_finite() && *x >= 0.0) {
+        if !self.rows.iter().chain(&self.squares).all(|value| value.is_finite() && *value >= 0.0) {
             return Some("statistics are negative or not finite");
         }
         None
@@ -96,8 +96,10 @@ impl MixtureStatistics {
             (&mut self.sum, &other.sum),
             (&mut self.squares, &other.squares),
         ];
-        for (mine, theirs) in pairs {
-            mine.iter_mut().zip(theirs).for_each(|(m, t)| *m = *m * decay + t);
+        for (totals, additions) in pairs {
+            for (total, addition) in totals.iter_mut().zip(additions) {
+                *total = *total * decay + addition;
+            }
         }
     }
 }
@@ -112,6 +114,27 @@ pub struct ComponentColumn {
     pub log_precision: f64,
     /// Mean squared distance of the component's rows from `mean`.
     pub spread: f64,
+}
+
+impl ComponentColumn {
+    /// Updates the normal-gamma prior with the `sum` and the sum of `squares` of a component's
+    /// `rows`. `shape` is that of the precision's posterior.
+    fn from_sums(rows: f64, sum: f64, squares: f64, shape: f64) -> Self {
+        let sample_mean = if rows > 0.0 { sum / rows } else { 0.0 };
+        let scatter = (squares - sample_mean * sum).max(0.0) + VARIANCE_FLOOR * rows;
+        let prior_scatter =
+            PRIOR_MEAN_ROWS * rows / (PRIOR_MEAN_ROWS + rows) * sample_mean * sample_mean;
+        let rate = PRIOR_RATE + 0.5 * (scatter + prior_scatter);
+
+        let mean = sum / (PRIOR_MEAN_ROWS + rows);
+        let spread = if rows > 0.0 {
+            (squares / rows - 2.0 * mean * sample_mean + mean * mean).max(0.0)
+        } else {
+            0.0
+        };
+
+        Self { mean, variance: rate / shape, log_precision: digamma(shape) - rate.ln(), spread }
+    }
 }
 
 /// The mixture posterior derived from sufficient statistics.
@@ -134,30 +157,26 @@ impl Mixture {
         let components = statistics.rows.len();
         let prior = 1.0 / components.max(1) as f64;
         let total: f64 = statistics.rows.iter().sum::<f64>() + prior * components as f64;
+
         let mut columns = Vec::with_capacity(statistics.sum.len());
-        for (k, &rows) in statistics.rows.iter().enumerate() {
+        for (component, &rows) in statistics.rows.iter().enumerate() {
             let shape = 0.5 * (statistics.columns as f64 + rows);
-            for at in k * statistics.columns..(k + 1) * statistics.columns {
-                let (sum, squares) = (statistics.sum[at], statistics.squares[at]);
-                let own = if rows > 0.0 { sum / rows } else { 0.0 };
-                let scatter = (squares - own * sum).max(0.0) + VARIANCE_FLOOR * rows;
-                let pull = PRIOR_MEAN_ROWS * rows / (PRIOR_MEAN_ROWS + rows) * own * own;
-                let rate = PRIOR_RATE + 0.5 * (scatter + pull);
-                let mean = sum / (PRIOR_MEAN_ROWS + rows);
-                let spread = if rows > 0.0 {
-                    (squares / rows - 2.0 * mean * own + mean * mean).max(0.0)
-                } else {
-                    0.0
-                };
-                let (variance, log_precision) = (rate / shape, digamma(shape) - rate.ln());
-                columns.push(ComponentColumn { mean, variance, log_precision, spread });
+            for index in component * statistics.columns..(component + 1) * statistics.columns {
+                let sum = statistics.sum[index];
+                let squares = statistics.squares[index];
+                columns.push(ComponentColumn::from_sums(rows, sum, squares, shape));
             }
         }
-        let log_weight = statistics.rows.iter().map(|r| digamma(r + prior) - digamma(total));
+
+        let log_weight = statistics.rows.iter().map(|rows| digamma(rows + prior) - digamma(total));
         Self {
-            weight: statistics.rows.iter().map(|r| (r + prior) / total).collect(),
+            weight: statistics.rows.iter().map(|rows| (rows + prior) / total).collect(),
             log_weight: log_weight.collect(),
-            mean_uncertainty: statistics.rows.iter().map(|r| 1.0 / (PRIOR_MEAN_ROWS + r)).collect(),
+            mean_uncertainty: statistics
+                .rows
+                .iter()
+                .map(|rows| 1.0 / (PRIOR_MEAN_ROWS + rows))
+                .collect(),
             columns,
             width: statistics.columns,
         }
@@ -166,49 +185,63 @@ impl Mixture {
     /// Converts each component's distance in `parts` to its responsibility, in place (Bishop
     /// 10.46). Returns the log of the normalizer.
     fn responsibilities(base: &[f64], parts: &mut [f64]) -> f64 {
-        parts.iter_mut().zip(base).for_each(|(part, base)| *part = base - 0.5 * *part);
+        for (part, base) in parts.iter_mut().zip(base) {
+            *part = base - 0.5 * *part;
+        }
         let max = parts.iter().copied().fold(f64::NEG_INFINITY, f64::max);
+
         let mut sum = 0.0;
         for part in parts.iter_mut() {
-            let under = *part - max;
-            *part = if under < MIN_LOG_RESPONSIBILITY { 0.0 } else { under.exp() };
+            let log_ratio = *part - max;
+            *part = if log_ratio < MIN_LOG_RESPONSIBILITY { 0.0 } else { log_ratio.exp() };
             sum += *part;
         }
-        parts.iter_mut().for_each(|p| *p /= sum);
+
+        for part in parts.iter_mut() {
+            *part /= sum;
+        }
         max + sum.ln()
+    }
+
+    /// Returns the part of a component's expected log-density that does not depend on the row.
+    fn log_constant(&self, component: usize) -> f64 {
+        let columns = &self.columns[component * self.width..(component + 1) * self.width];
+        let logs: f64 = columns
+            .iter()
+            .map(|column| column.log_precision - self.mean_uncertainty[component])
+            .sum();
+        let normalizer = self.width as f64 * std::f64::consts::TAU.ln();
+        self.log_weight[component] + 0.5 * (logs - normalizer)
     }
 
     /// Returns the statistics of `rows` under this mixture and their mean log-likelihood.
     pub fn e_step(&self, rows: &[f64]) -> (MixtureStatistics, f64) {
         let components = self.weight.len();
-        let base: Vec<f64> = (0..components)
-            .map(|k| {
-                let columns = &self.columns[k * self.width..(k + 1) * self.width];
-                let logs: f64 =
-                    columns.iter().map(|c| c.log_precision - self.mean_uncertainty[k]).sum();
-                let constant = self.width as f64 * std::f64::consts::TAU.ln();
-                self.log_weight[k] + 0.5 * (logs - constant)
-            })
-            .collect();
+        let base: Vec<f64> =
+            (0..components).map(|component| self.log_constant(component)).collect();
+
         let mut statistics = MixtureStatistics::new(components, self.width);
         let mut parts = vec![0.0; components];
         let mut likelihood = 0.0;
-        let means = by_column(&self.columns, self.width, |c| c.mean);
-        let variances = by_column(&self.columns, self.width, |c| c.variance);
+        let means = by_column(&self.columns, self.width, |column| column.mean);
+        let variances = by_column(&self.columns, self.width, |column| column.variance);
+
         for row in rows.chunks_exact(self.width) {
             parts.fill(0.0);
-            for ((x, means), variances) in row.iter().zip(&means).zip(&variances) {
+            for ((value, means), variances) in row.iter().zip(&means).zip(&variances) {
                 for ((distance, mean), variance) in parts.iter_mut().zip(means).zip(variances) {
-                    *distance += (x - mean) * (x - mean) / variance;
+                    *distance += (value - mean) * (value - mean) / variance;
                 }
             }
+
             likelihood += Self::responsibilities(&base, &mut parts);
-            for (k, &part) in parts.iter().enumerate() {
+            for (component, &part) in parts.iter().enumerate() {
                 if part > 0.0 {
-                    statistics.add(k, part, row);
+                    statistics.add(component, part, row);
                 }
             }
         }
+
         let count = (rows.len() / self.width).max(1);
         (statistics, likelihood / count as f64)
     }
@@ -220,49 +253,77 @@ fn by_column<T>(all: &[T], width: usize, value: impl Fn(&T) -> f64) -> Vec<Vec<f
     (0..width).map(|column| all.iter().skip(column).step_by(width).map(&value).collect()).collect()
 }
 
-fn distance(a: &[f64], b: &[f64]) -> f64 {
-    a.iter().zip(b).map(|(x, y)| (x - y) * (x - y)).sum()
+fn squared_distance(left: &[f64], right: &[f64]) -> f64 {
+    left.iter().zip(right).map(|(x, y)| (x - y) * (x - y)).sum()
 }
 
-/// Picks centres with k-means++ and returns the statistics after a few k-means iterations.
-fn kmeans_init(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> MixtureStatistics {
-    let row = |r: usize| &rows[r * width..(r + 1) * width];
+/// Picks centres with k-means++, which draws each row in proportion to its squared distance from
+/// the nearest centre so far.
+fn draw_centres(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Vec<f64> {
+    let row = |index: usize| &rows[index * width..(index + 1) * width];
     let count = rows.len() / width;
     let mut centres = row(rng.below(count)).to_vec();
-    let mut nearest: Vec<f64> = (0..count).map(|r| distance(row(r), &centres)).collect();
+    let mut nearest: Vec<f64> =
+        (0..count).map(|index| squared_distance(row(index), &centres)).collect();
+
     while centres.len() < components * width {
-        let mut left = rng.unit() * nearest.iter().sum::<f64>();
-        let drawn = nearest.iter().position(|d| {
-            left -= d;
-            left < 0.0
+        let mut remaining = rng.unit() * nearest.iter().sum::<f64>();
+        let drawn = nearest.iter().position(|distance| {
+            remaining -= distance;
+            remaining < 0.0
         });
-        let centre = row(drawn.unwrap_or(count - 1)).to_vec();
-        for (r, d) in nearest.iter_mut().enumerate() {
-            *d = d.min(distance(row(r), &centre));
+
+        let centre = row(drawn.unwrap_or(count - 1));
+        for (index, distance) in nearest.iter_mut().enumerate() {
+            *distance = distance.min(squared_distance(row(index), centre));
         }
         centres.extend(centre);
     }
+    centres
+}
+
+/// Returns the statistics that result from assigning each row to its nearest centre.
+fn assign_to_centres(rows: &[f64], width: usize, centres: &[f64]) -> MixtureStatistics {
+    let components = centres.len() / width;
+    let columns = by_column(centres, width, |value| *value);
     let mut statistics = MixtureStatistics::new(components, width);
-    for _ in 0..KMEANS_ITERATIONS {
-        statistics = MixtureStatistics::new(components, width);
-        let (columns, mut distances) = (by_column(&centres, width, |c| *c), vec![0.0; components]);
-        for row in rows.chunks_exact(width) {
-            distances.fill(0.0);
-            for (x, column) in row.iter().zip(&columns) {
-                distances.iter_mut().zip(column).for_each(|(d, c)| *d += (x - c) * (x - c));
+    let mut distances = vec![0.0; components];
+
+    for row in rows.chunks_exact(width) {
+        distances.fill(0.0);
+        for (value, column) in row.iter().zip(&columns) {
+            for (distance, centre) in distances.iter_mut().zip(column) {
+                *distance += (value - centre) * (value - centre);
             }
-            let mut best = (f64::INFINITY, 0);
-            for (k, &d) in distances.iter().enumerate() {
-                if d < best.0 {
-                    best = (d, k);
-                }
-            }
-            statistics.add(best.1, 1.0, row);
         }
+
+        let mut nearest = 0;
+        let mut min_distance = f64::INFINITY;
+        for (component, &distance) in distances.iter().enumerate() {
+            if distance < min_distance {
+                nearest = component;
+                min_distance = distance;
+            }
+        }
+        statistics.add(nearest, 1.0, row);
+    }
+    statistics
+}
+
+/// Returns the statistics after a few k-means iterations.
+fn kmeans_init(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> MixtureStatistics {
+    let mut centres = draw_centres(rows, width, components, rng);
+    let mut statistics = MixtureStatistics::new(components, width);
+
+    for _ in 0..KMEANS_ITERATIONS {
+        statistics = assign_to_centres(rows, width, &centres);
+
         let sums = statistics.sum.chunks_exact(width).zip(&statistics.rows);
-        for (centre, (sum, &members)) in centres.chunks_exact_mut(width).zip(sums) {
+        for (centre, (sums, &members)) in centres.chunks_exact_mut(width).zip(sums) {
             if members > 0.0 {
-                centre.iter_mut().zip(sum).for_each(|(c, s)| *c = s / members);
+                for (coordinate, sum) in centre.iter_mut().zip(sums) {
+                    *coordinate = sum / members;
+                }
             }
         }
     }
@@ -275,6 +336,7 @@ pub fn fit(rows: &[f64], width: usize, seed: u64) -> MixtureStatistics {
     if count == 0 {
         return MixtureStatistics::new(0, width);
     }
+
     let mut rng = Rng::fork(seed, "bayes/mixture");
     let mut rows = Cow::Borrowed(rows);
     if count > MAX_ROWS {
@@ -282,19 +344,20 @@ pub fn fit(rows: &[f64], width: usize, seed: u64) -> MixtureStatistics {
         rng.shuffle(&mut order);
         order.truncate(MAX_ROWS);
         order.sort_unstable();
-        rows =
-            order.iter().map(|r| &rows[r * width..][..width]).collect::<Vec<_>>().concat().into();
+        let sample: Vec<_> = order.iter().map(|row| &rows[row * width..][..width]).collect();
+        rows = Cow::Owned(sample.concat());
     }
+
     let components = (count.min(MAX_ROWS) / ROWS_PER_COMPONENT).clamp(1, MAX_COMPONENTS);
     let mut statistics = kmeans_init(&rows, width, components, &mut rng);
-    let mut before = f64::NEG_INFINITY;
+    let mut previous_likelihood = f64::NEG_INFINITY;
     for _ in 0..MAX_ITERATIONS {
         let (next, likelihood) = Mixture::from_statistics(&statistics).e_step(&rows);
         statistics = next;
-        if likelihood - before < CONVERGENCE_TOLERANCE {
+        if likelihood - previous_likelihood < CONVERGENCE_TOLERANCE {
             break;
         }
-        before = likelihood;
+        previous_likelihood = likelihood;
     }
     statistics
 }

@@ -17,6 +17,7 @@ mod tests;
 use crate::block::Block;
 use crate::detector::{
     CatalogueEntry, Error, Explanation, Model, RowScore, Scorer, TrainOptions, Trainer,
+    sort_contributions,
 };
 use crate::observed::ObservedRow;
 use crate::schema::Schema;
@@ -87,8 +88,10 @@ fn invalid(reason: &str) -> Error {
 impl Bayes {
     /// Fits the density of benign rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
-        let (rows, width) = (block.len(), block.schema.width());
+        let rows = block.len();
+        let width = block.schema.width();
         Error::check_rows("bayes", MIN_ROWS, rows)?;
+
         let mut params = BayesParams {
             width: width.max(1),
             numeric: block.schema.numeric.len(),
@@ -97,6 +100,7 @@ impl Bayes {
             rows: rows as f64,
             surprisal: 0.0,
         };
+
         let amounts = params.amounts(block)?;
         params.surprisal = params.surprisal_sum(block);
         params.statistics = mixture::fit(&amounts, params.columns.len(), options.seed);
@@ -117,9 +121,11 @@ impl Bayes {
         if block.is_empty() {
             return Ok(self.clone());
         }
+
         let decay = decay.clamp(0.0, 1.0);
         if !params.columns.is_empty() {
-            params.statistics.decay_and_add(decay, &self.mixture.e_step(&amounts).0);
+            let (new_statistics, _) = self.mixture.e_step(&amounts);
+            params.statistics.decay_and_add(decay, &new_statistics);
         }
         params.rows = params.rows * decay + block.len() as f64;
         params.surprisal = params.surprisal * decay + params.surprisal_sum(block);
@@ -131,18 +137,21 @@ impl Bayes {
         if let Some(problem) = params.statistics.problem() {
             return Err(invalid(problem));
         }
-        let ascending = params.columns.windows(2).all(|w| w[0] < w[1]);
-        let inside = params.columns.last().is_none_or(|&c| c < params.numeric);
-        if !ascending || !inside || params.numeric > params.width {
+
+        let ascending = params.columns.windows(2).all(|pair| pair[0] < pair[1]);
+        let in_range = params.columns.last().is_none_or(|&column| column < params.numeric);
+        if !ascending || !in_range || params.numeric > params.width {
             return Err(invalid("column indices are out of order or out of range"));
         }
         if params.statistics.columns != params.columns.len() {
             return Err(invalid("statistics do not match the columns"));
         }
+
         let positive = params.rows > 0.0 && params.surprisal >= 0.0;
         if !positive || !(params.rows + params.surprisal).is_finite() {
             return Err(invalid("surprisals are negative or not finite"));
         }
+
         let model = Self::from_params(params);
         if model.density.is_finite() { Ok(model) } else { Err(invalid("density is not finite")) }
     }
@@ -169,7 +178,7 @@ impl BayesParams {
         let mut row = Vec::new();
         for encoded in block.encoded.outer_iter() {
             self.row_amounts(encoded, &mut row);
-            all.extend(row.iter().map(|&x| f64::from(x)));
+            all.extend(row.iter().map(|&amount| f64::from(amount)));
         }
         Ok(all)
     }
@@ -177,24 +186,25 @@ impl BayesParams {
     #[inline(always)]
     fn row_amounts(&self, encoded: ArrayView1<'_, f32>, row: &mut Vec<f32>) {
         row.clear();
-        row.extend(self.columns.iter().map(|&c| encoded[c].clamp(-CLIP, CLIP)));
+        row.extend(self.columns.iter().map(|&column| encoded[column].clamp(-CLIP, CLIP)));
     }
 
     /// Returns the category column with the largest surprisal, and its value.
     #[inline(always)]
     fn max_surprisal(&self, encoded: ArrayView1<'_, f32>) -> Option<(usize, f32)> {
         let mut best = None;
-        for c in self.numeric..self.width {
-            let s = encoded[c];
-            if best.is_none_or(|(_, b)| s > b) {
-                best = Some((c, s));
+        for column in self.numeric..self.width {
+            let surprisal = encoded[column];
+            if best.is_none_or(|(_, max)| surprisal > max) {
+                best = Some((column, surprisal));
             }
         }
         best
     }
 
     fn surprisal_sum(&self, block: &Block) -> f64 {
-        let greatest = |row| self.max_surprisal(row).map_or(0.0, |(_, s)| f64::from(s));
+        let greatest =
+            |row| self.max_surprisal(row).map_or(0.0, |(_, surprisal)| f64::from(surprisal));
         block.encoded.outer_iter().map(greatest).sum()
     }
 }
@@ -204,8 +214,8 @@ impl Bayes {
     fn score(&self, encoded: ArrayView1<'_, f32>, scratch: &mut Scratch) -> f32 {
         self.params.row_amounts(encoded, &mut scratch.row);
         let density = self.density.neg_log_density(&scratch.row, &mut scratch.logs);
-        let kind = self.params.max_surprisal(encoded).map_or(0.0, |(_, s)| s);
-        density + SURPRISAL_WEIGHT * kind
+        let surprisal = self.params.max_surprisal(encoded).map_or(0.0, |(_, surprisal)| surprisal);
+        density + SURPRISAL_WEIGHT * surprisal
     }
 
     /// Describes the component with the highest responsibility for the row: its share of benign
@@ -214,28 +224,50 @@ impl Bayes {
         if amounts.is_empty() {
             return None;
         }
+
         let responsibilities = self.density.responsibilities(amounts);
-        let dominant = responsibilities.iter().enumerate().max_by(|a, b| a.1.total_cmp(b.1))?.0;
-        let k = self.density.active[dominant];
-        let columns = &self.mixture.columns[k * amounts.len()..(k + 1) * amounts.len()];
-        let distance = |d: &usize| {
-            (f64::from(amounts[*d]) - columns[*d].mean).abs() / columns[*d].variance.sqrt()
+        let (dominant, _) =
+            responsibilities.iter().enumerate().max_by(|(_, a), (_, b)| a.total_cmp(b))?;
+        let component = self.density.active[dominant];
+        let columns =
+            &self.mixture.columns[component * amounts.len()..(component + 1) * amounts.len()];
+
+        let z_score = |index: &usize| {
+            (f64::from(amounts[*index]) - columns[*index].mean).abs()
+                / columns[*index].variance.sqrt()
         };
-        let mut unusual: Vec<usize> = (0..amounts.len()).filter(|d| distance(d) > 1.0).collect();
-        unusual.sort_by(|a, b| distance(b).total_cmp(&distance(a)).then(a.cmp(b)));
-        let differences = unusual.iter().take(MAX_EXPLAINED_COLUMNS).map(|&d| {
-            let (mean, deviation) = (columns[d].mean, columns[d].variance.sqrt());
-            let column = self.params.columns[d];
-            let [low, high] = [mean - deviation, mean + deviation]
-                .map(|code| row.format_encoded(column, code as f32));
-            let (name, here) = (row.name(column), row.format_value(column));
-            format!("{name} ({here}; usual in the group: {low} to {high})")
+        let mut unusual: Vec<usize> =
+            (0..amounts.len()).filter(|index| z_score(index) > 1.0).collect();
+        unusual.sort_by(|a, b| z_score(b).total_cmp(&z_score(a)).then(a.cmp(b)));
+
+        let differences = unusual.iter().take(MAX_EXPLAINED_COLUMNS).map(|&index| {
+            let mean = columns[index].mean;
+            let deviation = columns[index].variance.sqrt();
+            let column = self.params.columns[index];
+            let low = row.format_encoded(column, (mean - deviation) as f32);
+            let high = row.format_encoded(column, (mean + deviation) as f32);
+            let name = row.name(column);
+            let value = row.format_value(column);
+            format!("{name} ({value}; usual in the group: {low} to {high})")
         });
         let differences: Vec<String> = differences.collect();
-        let group = share(self.mixture.weight[k]);
+
+        let group = share(self.mixture.weight[component]);
         let but = if differences.is_empty() { "" } else { "; this event differs in " };
         let differences = differences.join(", ");
         Some(format!("the closest group of benign events holds {group} of them{but}{differences}"))
+    }
+
+    /// Compares the frequency of the row's rarest categorical value with that of a benign event.
+    fn describe_rarest_value(&self, row: &ObservedRow<'_>) -> Option<String> {
+        let (column, _) = self.params.max_surprisal(row.block.encoded.row(row.row))?;
+        let frequency = row.frequency(row.category(column)?);
+
+        let name = row.name(column);
+        let seen = if frequency > 0.0 { one_in(frequency) } else { "0%".to_owned() };
+        let usual = one_in(f64::from(-self.mean_surprisal()).exp());
+        let usual = format!("a typical benign event's rarest value: {usual}");
+        Some(format!("rarest value is the {name}: frequency {seen} in training ({usual})"))
     }
 }
 
@@ -255,34 +287,43 @@ impl Model for Bayes {
         if self.params.check_width(block).is_err() {
             return Explanation::default();
         }
+
         let encoded = block.encoded.row(row);
         let mut scratch = Scratch::default();
         let score = self.score(encoded, &mut scratch);
         let amounts = &scratch.row;
         let responsibilities = self.density.responsibilities(amounts);
+
         let mut base = 0.0;
         let mut shares = vec![0.0; amounts.len()];
         let components = responsibilities.iter().zip(&self.density.active);
-        for (&responsibility, &k) in components.filter(|(p, _)| **p > 0.0) {
-            base += responsibility * (responsibility.ln() - self.mixture.weight[k].ln());
-            for (d, share) in shares.iter_mut().enumerate() {
-                let column = self.mixture.columns[k * amounts.len() + d];
-                let distance = f64::from(amounts[d]) - column.mean;
+        for (&responsibility, &component) in components.filter(|(share, _)| **share > 0.0) {
+            base += responsibility * (responsibility.ln() - self.mixture.weight[component].ln());
+            for (index, share) in shares.iter_mut().enumerate() {
+                let column = self.mixture.columns[component * amounts.len() + index];
+                let distance = f64::from(amounts[index]) - column.mean;
                 let constant = 0.5 * (std::f64::consts::TAU * column.variance).ln();
                 base += responsibility * (constant + 0.5 * column.spread / column.variance);
                 *share +=
                     responsibility * 0.5 * (distance * distance - column.spread) / column.variance;
             }
         }
-        let mut contributions: Vec<(usize, f32)> =
-            self.params.columns.iter().zip(&shares).map(|(&c, &s)| (c, s as f32)).collect();
+
+        let mut contributions: Vec<(usize, f32)> = self
+            .params
+            .columns
+            .iter()
+            .zip(&shares)
+            .map(|(&column, &share)| (column, share as f32))
+            .collect();
         if let Some((column, surprisal)) = self.params.max_surprisal(encoded) {
             let usual = self.mean_surprisal();
             base += f64::from(SURPRISAL_WEIGHT * usual);
             contributions.push((column, SURPRISAL_WEIGHT * (surprisal - usual)));
         }
         contributions.retain(|(_, share)| *share != 0.0);
-        contributions.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
+        sort_contributions(&mut contributions);
+
         let base = base as f32;
         let sum: f32 = contributions.iter().map(|(_, share)| share).sum();
         let unattributed = score - base - sum;
@@ -294,18 +335,14 @@ impl Model for Bayes {
         if self.params.check_width(row.block).is_err() {
             return Vec::new();
         }
+
         let encoded = row.block.encoded.row(row.row);
         let mut amounts = Vec::new();
         self.params.row_amounts(encoded, &mut amounts);
-        let rarest = self.params.max_surprisal(encoded).and_then(|(column, _)| {
-            let frequency = row.frequency(row.category(column)?);
-            let name = row.name(column);
-            let seen = if frequency > 0.0 { one_in(frequency) } else { "0%".to_owned() };
-            let usual = one_in(f64::from(-self.mean_surprisal()).exp());
-            let usual = format!("a typical benign event's rarest value: {usual}");
-            Some(format!("rarest value is the {name}: frequency {seen} in training ({usual})"))
-        });
-        self.describe_closest_component(row, &amounts).into_iter().chain(rarest).collect()
+
+        let closest = self.describe_closest_component(row, &amounts);
+        let rarest = self.describe_rarest_value(row);
+        closest.into_iter().chain(rarest).collect()
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
@@ -329,6 +366,7 @@ impl Scorer for BayesScorer {
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
         out.clear();
         self.model.params.check_width(block)?;
+
         crate::simd::vectorized(
             #[inline(always)]
             || {

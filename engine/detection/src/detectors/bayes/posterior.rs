@@ -69,12 +69,16 @@ pub struct Posterior {
 impl Posterior {
     /// Creates an untrained classifier. `bins[i]` is the number of bins of feature `i`.
     pub fn new(bins: Vec<u32>) -> Result<Self, Error> {
-        let fits = bins.len() <= MAX_FEATURES && bins.iter().all(|b| (1..=MAX_BINS).contains(b));
+        let fits =
+            bins.len() <= MAX_FEATURES && bins.iter().all(|count| (1..=MAX_BINS).contains(count));
         if fits { Ok(Self { bins, classes: BTreeMap::new() }) } else { Err(Error::Shape) }
     }
 
     fn empty_counts(&self) -> Counts {
-        Counts { rows: 0.0, bins: self.bins.iter().map(|&b| vec![0.0; b as usize]).collect() }
+        Counts {
+            rows: 0.0,
+            bins: self.bins.iter().map(|&count| vec![0.0; count as usize]).collect(),
+        }
     }
 
     /// Adds one labelled row. An out-of-range bin means that the feature is missing.
@@ -84,6 +88,7 @@ impl Posterior {
         if full || label == UNKNOWN {
             return Err(Error::Class(label.into()));
         }
+
         let empty = self.empty_counts();
         let class = self.classes.entry(label.into()).or_insert(empty);
         class.rows += 1.0;
@@ -96,7 +101,8 @@ impl Posterior {
     }
 
     fn check(&self, evidence: &[u32]) -> Result<(), Error> {
-        let (expected, got) = (self.bins.len(), evidence.len());
+        let expected = self.bins.len();
+        let got = evidence.len();
         if expected == got { Ok(()) } else { Err(Error::FeatureCount { expected, got }) }
     }
 
@@ -107,48 +113,67 @@ impl Posterior {
     /// logit by the delta method, where a normal interval is taken.
     pub fn posterior(&self, evidence: &[u32]) -> Result<Vec<ClassProbability>, Error> {
         self.check(evidence)?;
+
         let empty = self.empty_counts();
-        let all = self.classes.iter().map(|(name, counts)| (name.as_str(), counts));
-        let all: Vec<_> = all.chain([(UNKNOWN, &empty)]).collect();
-        let joint: Vec<(f64, f64)> = all.iter().map(|(_, c)| c.log_joint(evidence)).collect();
-        let max = joint.iter().map(|j| j.0).fold(f64::NEG_INFINITY, f64::max);
-        let total: f64 = joint.iter().map(|j| (j.0 - max).exp()).sum();
-        let p: Vec<f64> = joint.iter().map(|j| (j.0 - max).exp() / total).collect();
-        let mut beliefs: Vec<ClassProbability> = (0..all.len())
-            .map(|c| {
-                let rest: f64 = (0..p.len()).filter(|&j| j != c).map(|j| p[j]).sum();
-                let others = (0..p.len()).filter(|&j| j != c && rest > 0.0);
-                let theirs: f64 = others.map(|j| (p[j] / rest).powi(2) * joint[j].1).sum();
-                let deviation = Z_95 * (joint[c].1 + theirs).sqrt();
-                let logit = p[c].max(PROBABILITY_EPSILON).ln() - rest.max(PROBABILITY_EPSILON).ln();
-                let probability = |logit: f64| 1.0 / (1.0 + (-logit).exp());
-                ClassProbability {
-                    class: all[c].0.into(),
-                    mean: p[c],
-                    low: probability(logit - deviation).min(p[c]),
-                    high: probability(logit + deviation).max(p[c]),
-                }
-            })
-            .collect();
+        let trained = self.classes.iter().map(|(name, counts)| (name.as_str(), counts));
+        let classes: Vec<_> = trained.chain([(UNKNOWN, &empty)]).collect();
+        let joints: Vec<LogJoint> =
+            classes.iter().map(|(_, counts)| counts.log_joint(evidence)).collect();
+
+        let max = joints.iter().map(|joint| joint.log).fold(f64::NEG_INFINITY, f64::max);
+        let total: f64 = joints.iter().map(|joint| (joint.log - max).exp()).sum();
+        let means: Vec<f64> = joints.iter().map(|joint| (joint.log - max).exp() / total).collect();
+
+        let mut beliefs = Vec::with_capacity(classes.len());
+        for (index, &(name, _)) in classes.iter().enumerate() {
+            let (low, high) = credible_interval(index, &means, &joints);
+            beliefs.push(ClassProbability { class: name.into(), mean: means[index], low, high });
+        }
+
         beliefs.sort_by(|a, b| b.mean.total_cmp(&a.mean).then_with(|| a.class.cmp(&b.class)));
         Ok(beliefs)
     }
 }
 
+/// Returns the bounds of the 95% interval around the posterior probability `means[class]`.
+fn credible_interval(class: usize, means: &[f64], joints: &[LogJoint]) -> (f64, f64) {
+    let others = || (0..means.len()).filter(|&other| other != class);
+    let rest: f64 = others().map(|other| means[other]).sum();
+    let rest_variance: f64 = if rest > 0.0 {
+        others().map(|other| (means[other] / rest).powi(2) * joints[other].variance).sum()
+    } else {
+        0.0
+    };
+    let deviation = Z_95 * (joints[class].variance + rest_variance).sqrt();
+
+    let mean = means[class];
+    let logit = mean.max(PROBABILITY_EPSILON).ln() - rest.max(PROBABILITY_EPSILON).ln();
+    let probability = |logit: f64| 1.0 / (1.0 + (-logit).exp());
+    (probability(logit - deviation).min(mean), probability(logit + deviation).max(mean))
+}
+
+/// A class's ln(rate · likelihood), up to a constant shared by all classes, and its variance.
+struct LogJoint {
+    log: f64,
+    variance: f64,
+}
+
 impl Counts {
-    /// Returns ln(rate · likelihood), up to a constant shared by all classes, and its variance.
-    fn log_joint(&self, evidence: &[u32]) -> (f64, f64) {
+    fn log_joint(&self, evidence: &[u32]) -> LogJoint {
         let rate = CLASS_PRIOR + self.rows;
-        let (mut log, mut variance) = (rate.ln(), trigamma(rate));
+        let mut log = rate.ln();
+        let mut variance = trigamma(rate);
+
         for (counts, &bin) in self.bins.iter().zip(evidence) {
             if let Some(count) = counts.get(bin as usize) {
-                let own = BIN_PRIOR + count;
-                let all = BIN_PRIOR * counts.len() as f64 + counts.iter().sum::<f64>();
-                log += (own / all).ln();
-                variance += trigamma(own) - trigamma(all);
+                let in_bin = BIN_PRIOR + count;
+                let total = BIN_PRIOR * counts.len() as f64 + counts.iter().sum::<f64>();
+                log += (in_bin / total).ln();
+                variance += trigamma(in_bin) - trigamma(total);
             }
         }
-        (log, variance.max(0.0))
+
+        LogJoint { log, variance: variance.max(0.0) }
     }
 }
 

@@ -5,27 +5,29 @@
 const SERIES_THRESHOLD: f64 = 10.0;
 
 /// Returns ψ(x), the derivative of ln Γ, for x > 0.
-pub fn digamma(x: f64) -> f64 {
-    let (mut x, mut below) = (x, 0.0);
+pub fn digamma(mut x: f64) -> f64 {
+    let mut recurrence = 0.0;
     while x < SERIES_THRESHOLD {
-        below -= 1.0 / x;
+        recurrence -= 1.0 / x;
         x += 1.0;
     }
+
     let s = 1.0 / (x * x);
     let series = s * (1.0 / 12.0 - s * (1.0 / 120.0 - s * (1.0 / 252.0 - s / 240.0)));
-    below + x.ln() - 0.5 / x - series
+    recurrence + x.ln() - 0.5 / x - series
 }
 
 /// Returns ψ′(x), the variance of the logarithm of a gamma variable with shape x, for x > 0.
-pub fn trigamma(x: f64) -> f64 {
-    let (mut x, mut below) = (x, 0.0);
+pub fn trigamma(mut x: f64) -> f64 {
+    let mut recurrence = 0.0;
     while x < SERIES_THRESHOLD {
-        below += 1.0 / (x * x);
+        recurrence += 1.0 / (x * x);
         x += 1.0;
     }
+
     let s = 1.0 / (x * x);
     let series = s * (1.0 / 6.0 - s * (1.0 / 30.0 - s * (1.0 / 42.0 - s / 30.0)));
-    below + (1.0 + 0.5 / x + series) / x
+    recurrence + (1.0 + 0.5 / x + series) / x
 }
 
 #[cfg(test)]

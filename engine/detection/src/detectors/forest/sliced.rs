@@ -21,10 +21,18 @@ const NO_ROWS: RowSet = [0; WORDS];
 /// The splits of a forest, arranged by threshold and by tree.
 #[derive(Debug)]
 pub(super) struct SlicedForest {
-    /// For each column, its thresholds and its range in the table of outcomes.
-    columns: Vec<(RankIndex, std::ops::Range<usize>)>,
+    columns: Vec<ColumnThresholds>,
     /// For each tree, its splits level by level.
     trees: Vec<Box<[Split]>>,
+}
+
+/// The distinct thresholds of all splits on one column.
+#[derive(Debug)]
+struct ColumnThresholds {
+    thresholds: RankIndex,
+    /// The column's part of the table of outcomes. Entry `n` has the rows that reach at least `n`
+    /// thresholds.
+    range: std::ops::Range<usize>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -32,7 +40,7 @@ struct Split {
     /// The index in the table of outcomes of the rows that reach the threshold.
     outcome: u16,
     /// The heap position.
-    at: u8,
+    position: u8,
     level: u8,
 }
 
@@ -42,27 +50,21 @@ impl SlicedForest {
         for (_, node) in trees.iter().flat_map(Tree::splits) {
             thresholds[node.column as usize].push(node.threshold);
         }
+
+        let mut columns = Vec::with_capacity(width);
         let mut end = 0;
-        let index = |mut column: Vec<f32>| {
+        for mut column in thresholds {
             column.sort_unstable_by(f32::total_cmp);
             column.dedup();
-            // Entry `n` of the range has the rows that reach at least `n` thresholds.
             let range = end..end + column.len() + 1;
             end = range.end;
             // A value reaches a threshold if it exceeds the next smaller number.
-            (RankIndex::new(column.into_iter().map(f32::next_down)), range)
-        };
-        let columns: Vec<_> = thresholds.into_iter().map(index).collect();
-        let splits = |tree: &Tree| {
-            let splits = tree.splits().map(|(at, node)| {
-                let (thresholds, range) = &columns[node.column as usize];
-                // A forest has under 26,000 splits and columns.
-                let outcome = (range.start + thresholds.count_below(node.threshold)) as u16;
-                Split { outcome, at, level: at.ilog2() as u8 }
-            });
-            splits.collect()
-        };
-        Self { trees: trees.iter().map(splits).collect(), columns }
+            let thresholds = RankIndex::new(column.into_iter().map(f32::next_down));
+            columns.push(ColumnThresholds { thresholds, range });
+        }
+
+        let trees = trees.iter().map(|tree| index_splits(tree, &columns)).collect();
+        Self { columns, trees }
     }
 
     /// Returns the total path length in `trees` of each row of a `rows x width` matrix.
@@ -70,7 +72,9 @@ impl SlicedForest {
         let width = self.columns.len();
         let count = rows.len() / width;
         let mut sums = vec![0.0; count.next_multiple_of(8)];
-        let mut outcomes = Vec::with_capacity(self.columns.last().map_or(0, |it| it.1.end));
+        let outcome_count = self.columns.last().map_or(0, |column| column.range.end);
+        let mut outcomes = Vec::with_capacity(outcome_count);
+
         for (tile, sums) in rows.chunks(TILE_ROWS * width).zip(sums.chunks_mut(TILE_ROWS)) {
             vectorized(
                 #[inline(always)]
@@ -81,6 +85,7 @@ impl SlicedForest {
                 || self.add_lengths(trees, &outcomes, sums),
             );
         }
+
         sums.truncate(count);
         sums
     }
@@ -88,18 +93,23 @@ impl SlicedForest {
     /// Fills the table of outcomes for the rows of a tile.
     #[inline(always)]
     fn compare(&self, tile: &[f32], outcomes: &mut Vec<RowSet>) {
-        let (mut ranks, width) = ([0u16; TILE_ROWS], self.columns.len());
+        let width = self.columns.len();
+        let mut ranks = [0u16; TILE_ROWS];
         let ranks = &mut ranks[..tile.len() / width];
         outcomes.clear();
-        for (column, (thresholds, range)) in self.columns.iter().enumerate() {
+
+        for (column, ColumnThresholds { thresholds, range }) in self.columns.iter().enumerate() {
             for (rank, row) in ranks.iter_mut().zip(tile.chunks_exact(width)) {
                 *rank = thresholds.count_below(row[column]) as u16;
             }
+
             outcomes.resize(range.end, NO_ROWS);
             let outcomes = &mut outcomes[range.clone()];
             for (rank, &(word, bit)) in ranks.iter().zip(&ROW_BITS) {
                 outcomes[usize::from(*rank)][word % WORDS] |= bit;
             }
+
+            // A row that reaches a threshold also reaches all lower ones.
             let mut higher = NO_ROWS;
             for rows in outcomes.iter_mut().rev() {
                 higher = toggle(higher, *rows);
@@ -108,13 +118,16 @@ impl SlicedForest {
         }
     }
 
+    /// Adds the path lengths of a tile's rows in each tree to `sums`.
     #[inline(always)]
     fn add_lengths(&self, trees: &[Tree], outcomes: &[RowSet], sums: &mut [f32]) {
         let mut reached = [[u64::MAX; WORDS]; 2 * SLOTS];
         for (splits, tree) in self.trees.iter().zip(trees) {
-            let (slots, lengths) =
-                (transpose(descend(splits, outcomes, &mut reached)), &*tree.lengths);
-            for (sums, slots) in sums.as_chunks_mut::<8>().0.iter_mut().zip(slots.as_flattened()) {
+            let slots = transpose(descend(splits, outcomes, &mut reached));
+            let lengths = &*tree.lengths;
+
+            let (sum_chunks, _) = sums.as_chunks_mut::<8>();
+            for (sums, slots) in sum_chunks.iter_mut().zip(slots.as_flattened()) {
                 let found = slots.to_le_bytes().map(|slot| lengths[usize::from(slot)]);
                 *sums = std::array::from_fn(|row| sums[row] + found[row]);
             }
@@ -122,9 +135,22 @@ impl SlicedForest {
     }
 }
 
+/// Returns a tree's splits, each with the index of its outcome.
+fn index_splits(tree: &Tree, columns: &[ColumnThresholds]) -> Box<[Split]> {
+    tree.splits()
+        .map(|(position, node)| {
+            let ColumnThresholds { thresholds, range } = &columns[node.column as usize];
+            // A forest has under 26,000 splits and columns.
+            let outcome = (range.start + thresholds.count_below(node.threshold)) as u16;
+            Split { outcome, position, level: position.ilog2() as u8 }
+        })
+        .collect()
+}
+
 /// The word and the bit of each row, placed so that [`transpose`] returns the rows in order.
 static ROW_BITS: [(usize, u64); TILE_ROWS] = {
-    let (mut bits, mut row) = ([(0, 0); TILE_ROWS], 0);
+    let mut bits = [(0, 0); TILE_ROWS];
+    let mut row = 0;
     while row < TILE_ROWS {
         bits[row] = (row / 8 % WORDS, 1 << (row % 8 * 8 + row / (8 * WORDS)));
         row += 1;
@@ -147,16 +173,23 @@ fn descend(
     reached: &mut [RowSet; 2 * SLOTS],
 ) -> [RowSet; DEPTH] {
     // A running total avoids both a loop per level and a dependency through memory.
-    let (mut total, mut totals) = (NO_ROWS, [NO_ROWS; DEPTH]);
+    let mut total = NO_ROWS;
+    let mut totals = [NO_ROWS; DEPTH];
     for split in splits {
-        let at = usize::from(split.at);
-        let (rows, outcome) = (reached[at], outcomes[usize::from(split.outcome)]);
+        let position = usize::from(split.position);
+        let rows = reached[position];
+        let outcome = outcomes[usize::from(split.outcome)];
         let right: RowSet = std::array::from_fn(|word| rows[word] & outcome[word]);
-        (reached[2 * at], reached[2 * at + 1]) = (toggle(rows, right), right);
+        reached[2 * position] = toggle(rows, right);
+        reached[2 * position + 1] = right;
+
         total = toggle(total, right);
         totals[usize::from(split.level) % DEPTH] = total;
     }
-    totals[splits.last().map_or(0, |split| split.level.into())..].fill(total);
+
+    // A level's right turns are the difference between its total and that of the level above.
+    let deepest_level = splits.last().map_or(0, |split| split.level.into());
+    totals[deepest_level..].fill(total);
     std::array::from_fn(|bit| match DEPTH - 1 - bit {
         0 => totals[0],
         level => toggle(totals[level], totals[level - 1]),
@@ -173,14 +206,17 @@ fn transpose(mut sets: [RowSet; DEPTH]) -> [RowSet; DEPTH] {
     sets
 }
 
+/// Swaps the off-diagonal `SIZE x SIZE` blocks of bits. `mask` selects the low block of each pair.
 #[inline(always)]
 fn swap_blocks<const SIZE: usize>(sets: &mut [RowSet; DEPTH], mask: u8) {
     let mask = u64::from_le_bytes([mask; 8]);
     for pair in 0..DEPTH / 2 {
         let low = pair / SIZE * 2 * SIZE + pair % SIZE;
-        let (a, b) = (sets[low], sets[low + SIZE]);
-        let swapped: RowSet = std::array::from_fn(|word| (a[word] >> SIZE ^ b[word]) & mask);
-        sets[low] = toggle(a, swapped.map(|word| word << SIZE));
-        sets[low + SIZE] = toggle(b, swapped);
+        let first = sets[low];
+        let second = sets[low + SIZE];
+        let swapped: RowSet =
+            std::array::from_fn(|word| (first[word] >> SIZE ^ second[word]) & mask);
+        sets[low] = toggle(first, swapped.map(|word| word << SIZE));
+        sets[low + SIZE] = toggle(second, swapped);
     }
 }

@@ -69,35 +69,39 @@ pub(super) fn average_path(n: usize) -> f64 {
     2.0 * harmonic - 2.0 * (n - 1) as f64 / n as f64
 }
 
-/// Returns the leaf slots below heap position `at`.
-fn slots_below(at: usize) -> std::ops::Range<usize> {
-    let levels = DEPTH - at.ilog2() as usize;
-    (at << levels) - SLOTS..((at + 1) << levels) - SLOTS
+/// Returns the leaf slots below a heap position.
+fn slots_below(position: usize) -> std::ops::Range<usize> {
+    let levels = DEPTH - position.ilog2() as usize;
+    (position << levels) - SLOTS..((position + 1) << levels) - SLOTS
 }
 
 impl Tree {
     /// Grows a tree from all rows of `sample` (`rows x width`).
     pub(super) fn grow(sample: &[f32], width: usize, rng: &mut Rng) -> Self {
         let count = sample.len() / width;
-        let limit = count.next_power_of_two().trailing_zeros() as usize;
+        let max_depth = count.next_power_of_two().trailing_zeros() as usize;
         let mut stored = StoredTree::default();
         let mut rows: Vec<usize> = (0..count).collect();
+
         let mut stack = vec![(0, count, 0)];
         while let Some((start, end, depth)) = stack.pop() {
-            let here = &mut rows[start..end];
-            let split = if depth < limit { choose_split(sample, width, here, rng) } else { None };
+            let node_rows = &mut rows[start..end];
+            let split =
+                if depth < max_depth { choose_split(sample, width, node_rows, rng) } else { None };
             let Some((column, threshold)) = split else {
                 stored.columns.push(LEAF);
-                stored.sizes.push(here.len() as u16);
+                stored.sizes.push(node_rows.len() as u16);
                 continue;
             };
+
             stored.columns.push(column as u8);
             stored.thresholds.push(threshold);
-            here.sort_by_key(|&r| sample[r * width + column] >= threshold);
-            let left = here.partition_point(|&r| sample[r * width + column] < threshold);
+            node_rows.sort_by_key(|&row| sample[row * width + column] >= threshold);
+            let left = node_rows.partition_point(|&row| sample[row * width + column] < threshold);
             stack.push((start + left, end, depth + 1));
             stack.push((start, start + left, depth + 1));
         }
+
         // A tree grown by the loop above is always valid.
         Self::load(&stored, width, count).unwrap_or_else(|_| Self::empty())
     }
@@ -112,69 +116,76 @@ impl Tree {
     }
 
     /// Validates and lays out a stored tree that was grown from `sample` rows of `width` columns.
-    pub(super) fn load(s: &StoredTree, width: usize, sample: usize) -> Result<Self, String> {
+    pub(super) fn load(stored: &StoredTree, width: usize, sample: usize) -> Result<Self, String> {
         let mut tree = Self::empty();
-        let (mut thresholds, mut sizes) = (s.thresholds.iter(), s.sizes.iter());
-        let mut columns = s.columns.iter();
+        let mut thresholds = stored.thresholds.iter();
+        let mut sizes = stored.sizes.iter();
+        let mut columns = stored.columns.iter();
+
         let mut stack = vec![(1usize, 0usize)];
         let mut total = 0usize;
-        while let Some((at, depth)) = stack.pop() {
+        while let Some((position, depth)) = stack.pop() {
             let &column = columns.next().ok_or("tree is truncated")?;
             if column == LEAF {
                 let &size = sizes.next().ok_or("leaf without a size")?;
                 let length = (depth as f64 + average_path(usize::from(size))) as f32;
-                tree.lengths[slots_below(at)].fill(length);
-                tree.sizes[slots_below(at).start] = size;
+                tree.lengths[slots_below(position)].fill(length);
+                tree.sizes[slots_below(position).start] = size;
                 total += usize::from(size);
                 if size == 0 || total > sample {
                     return Err("leaf sizes do not add up to the sample".into());
                 }
                 continue;
             }
+
             let &threshold = thresholds.next().ok_or("split without a threshold")?;
             if depth == DEPTH || usize::from(column) >= width || !threshold.is_finite() {
-                return Err(format!("split {at} is invalid"));
+                return Err(format!("split {position} is invalid"));
             }
-            tree.nodes[at] = Node { threshold, column: u32::from(column) };
-            stack.push((2 * at + 1, depth + 1));
-            stack.push((2 * at, depth + 1));
+            tree.nodes[position] = Node { threshold, column: u32::from(column) };
+            stack.push((2 * position + 1, depth + 1));
+            stack.push((2 * position, depth + 1));
         }
+
         if columns.next().is_some() || thresholds.next().is_some() || sizes.next().is_some() {
             return Err("trailing data after the tree".into());
         }
         if total != sample {
             return Err(format!("leaves hold {total} rows, expected {sample}"));
         }
+
         tree.compute_expected();
         Ok(tree)
     }
 
     /// Fills `expected` from the leaves up.
     fn compute_expected(&mut self) {
-        for at in (1..SLOTS).rev() {
-            let (mut rows, mut sum) = (0.0f64, 0.0f64);
-            for slot in slots_below(at) {
+        for position in (1..SLOTS).rev() {
+            let mut rows = 0.0f64;
+            let mut sum = 0.0f64;
+            for slot in slots_below(position) {
                 rows += f64::from(self.sizes[slot]);
                 sum += f64::from(self.sizes[slot]) * f64::from(self.lengths[slot]);
             }
+
             // A subtree below a leaf may hold no rows. All of its slots then have the same length.
-            let one = self.lengths[slots_below(at).start];
-            self.expected[at] = if rows > 0.0 { (sum / rows) as f32 } else { one };
+            let leaf_length = self.lengths[slots_below(position).start];
+            self.expected[position] = if rows > 0.0 { (sum / rows) as f32 } else { leaf_length };
         }
     }
 
     pub(super) fn to_stored(&self) -> StoredTree {
         let mut stored = StoredTree::default();
         let mut stack = vec![(1usize, 0usize)];
-        while let Some((at, depth)) = stack.pop() {
-            if depth < DEPTH && self.nodes[at].threshold.is_finite() {
-                stored.columns.push(self.nodes[at].column as u8);
-                stored.thresholds.push(self.nodes[at].threshold);
-                stack.push((2 * at + 1, depth + 1));
-                stack.push((2 * at, depth + 1));
+        while let Some((position, depth)) = stack.pop() {
+            if depth < DEPTH && self.nodes[position].threshold.is_finite() {
+                stored.columns.push(self.nodes[position].column as u8);
+                stored.thresholds.push(self.nodes[position].threshold);
+                stack.push((2 * position + 1, depth + 1));
+                stack.push((2 * position, depth + 1));
             } else {
                 stored.columns.push(LEAF);
-                stored.sizes.push(self.sizes[slots_below(at).start]);
+                stored.sizes.push(self.sizes[slots_below(position).start]);
             }
         }
         stored
@@ -190,23 +201,29 @@ impl Tree {
         (0..=u8::MAX).zip(*self.nodes).filter(|(_, node)| node.threshold.is_finite())
     }
 
-    /// Returns the number of sample rows below heap position `at`.
-    pub(super) fn rows_below(&self, at: usize) -> u32 {
-        self.sizes[slots_below(at)].iter().map(|&size| u32::from(size)).sum()
+    /// Returns the number of sample rows below a heap position.
+    pub(super) fn rows_below(&self, position: usize) -> u32 {
+        self.sizes[slots_below(position)].iter().map(|&size| u32::from(size)).sum()
     }
 
     /// Calls `visit` with each step of a row, root first, and returns its path length.
     pub(super) fn path(&self, row: &[f32], mut visit: impl FnMut(PathStep)) -> f32 {
-        let mut at = 1;
-        while at < SLOTS && self.nodes[at].threshold.is_finite() {
-            let Node { threshold, column } = self.nodes[at];
-            let (column, before) = (column as usize, self.expected[at]);
+        let mut position = 1;
+        while position < SLOTS && self.nodes[position].threshold.is_finite() {
+            let Node { threshold, column } = self.nodes[position];
+            let column = column as usize;
+            let before = self.expected[position];
             let right = row[column] >= threshold;
-            at = 2 * at + usize::from(right);
-            let after = if at < SLOTS { self.expected[at] } else { self.lengths[at - SLOTS] };
-            visit(PathStep { column, threshold, right, change: after - before, to: at });
+            position = 2 * position + usize::from(right);
+
+            let after = if position < SLOTS {
+                self.expected[position]
+            } else {
+                self.lengths[position - SLOTS]
+            };
+            visit(PathStep { column, threshold, right, change: after - before, to: position });
         }
-        self.lengths[slots_below(at).start]
+        self.lengths[slots_below(position).start]
     }
 }
 
@@ -219,19 +236,25 @@ fn choose_split(
     rng: &mut Rng,
 ) -> Option<(usize, f32)> {
     // Iterate by row, so that the comparisons vectorize across columns.
-    let (mut low, mut high) = (vec![f32::INFINITY; width], vec![f32::NEG_INFINITY; width]);
-    for &r in rows {
-        for ((low, high), &v) in low.iter_mut().zip(&mut high).zip(&sample[r * width..]) {
-            *low = if v < *low { v } else { *low };
-            *high = if v > *high { v } else { *high };
+    let mut low = vec![f32::INFINITY; width];
+    let mut high = vec![f32::NEG_INFINITY; width];
+    for &row in rows {
+        for ((low, high), &value) in low.iter_mut().zip(&mut high).zip(&sample[row * width..]) {
+            *low = if value < *low { value } else { *low };
+            *high = if value > *high { value } else { *high };
         }
     }
-    let all = (0..width).map(|column| (column, low[column], high[column]));
-    let varies =
-        |&(_, low, high): &(usize, f32, f32)| low < high && low.is_finite() && high.is_finite();
+
+    let varies = |&column: &usize| {
+        low[column] < high[column] && low[column].is_finite() && high[column].is_finite()
+    };
     let mut varying = Vec::with_capacity(width);
-    varying.extend(all.filter(varies));
-    let &(column, low, high) = rng.pick(&varying)?;
+    varying.extend((0..width).filter(varies));
+    let &column = rng.pick(&varying)?;
+
+    // A threshold at the minimum would send every row to the right.
+    let low = low[column];
+    let high = high[column];
     let threshold = rng.range(f64::from(low), f64::from(high)) as f32;
     Some((column, if threshold > low { threshold } else { high }))
 }

@@ -17,6 +17,9 @@ const MIN_LEAF_ROWS: u32 = 20;
 /// L2 regularization added to each leaf's Hessian. It shrinks small leaves toward zero.
 const L2_PENALTY: f64 = 1.0;
 
+/// A split must gain more than this.
+const MIN_GAIN: f64 = 1e-9;
+
 /// A split, or a leaf if `right` is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Node {
@@ -29,6 +32,12 @@ pub(super) struct Node {
     pub right: u16,
 }
 
+impl Node {
+    pub(super) fn leaf(value: f32) -> Self {
+        Self { value, threshold: 0.0, column: 0, left: 0, right: 0 }
+    }
+}
+
 /// A decision tree. The root is node 0, and children come after their parent.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Tree {
@@ -38,29 +47,36 @@ pub(super) struct Tree {
 impl Tree {
     /// Returns the child of `node` that `row` goes to, or `None` at a leaf.
     pub(super) fn next(&self, node: &Node, row: &[f32]) -> Option<&Node> {
-        let right = row[usize::from(node.column)] >= node.threshold;
-        (node.right > 0)
-            .then(|| &self.nodes[usize::from(if right { node.right } else { node.left })])
+        if node.right == 0 {
+            return None;
+        }
+
+        let goes_right = row[usize::from(node.column)] >= node.threshold;
+        let child = if goes_right { node.right } else { node.left };
+        Some(&self.nodes[usize::from(child)])
     }
 
     pub(super) fn leaf(&self, row: &[f32]) -> &Node {
-        let mut at = &self.nodes[0];
-        while let Some(next) = self.next(at, row) {
-            at = next;
+        let mut node = &self.nodes[0];
+        while let Some(next) = self.next(node, row) {
+            node = next;
         }
-        at
+        node
     }
 
     /// Returns `true` if the tree has at most `nodes` nodes, every path ends in a leaf, and every
     /// column is below `width`.
     pub(super) fn is_valid(&self, width: usize, nodes: usize) -> bool {
-        let few = (1..=nodes).contains(&self.nodes.len());
-        few && self.nodes.iter().enumerate().all(|(i, n)| {
-            let after =
-                |child: u16| usize::from(child) > i && usize::from(child) < self.nodes.len();
-            let leaf = n.left == 0 && n.right == 0;
-            let split = after(n.left) && after(n.right) && n.threshold.is_finite();
-            n.value.is_finite() && usize::from(n.column) < width && (leaf || split)
+        if !(1..=nodes).contains(&self.nodes.len()) {
+            return false;
+        }
+
+        self.nodes.iter().enumerate().all(|(index, node)| {
+            let is_later = |child: u16| (index + 1..self.nodes.len()).contains(&usize::from(child));
+            let is_leaf = node.left == 0 && node.right == 0;
+            let is_split =
+                is_later(node.left) && is_later(node.right) && node.threshold.is_finite();
+            node.value.is_finite() && usize::from(node.column) < width && (is_leaf || is_split)
         })
     }
 }
@@ -76,14 +92,16 @@ pub(super) struct BinnedColumns {
 
 impl BinnedColumns {
     pub(super) fn from_columns(columns: &[Vec<f32>]) -> Self {
-        let cuts: Vec<Vec<f32>> = columns.iter().map(|c| cuts(c)).collect();
+        let cuts: Vec<Vec<f32>> = columns.iter().map(|column| cuts(column)).collect();
         let bins = columns.iter().zip(&cuts).map(|(column, cuts)| {
-            column.iter().map(|x| cuts.partition_point(|cut| cut <= x) as u8).collect()
+            column.iter().map(|value| cuts.partition_point(|cut| cut <= value) as u8).collect()
         });
         Self { bins: bins.collect(), rows: columns.first().map_or(0, Vec::len), cuts }
     }
 }
 
+/// Returns the boundaries between a column's distinct values, or between its quantiles if it has
+/// more values than bins.
 fn cuts(column: &[f32]) -> Vec<f32> {
     let mut sorted = column.to_vec();
     sorted.sort_unstable_by(f32::total_cmp);
@@ -93,16 +111,21 @@ fn cuts(column: &[f32]) -> Vec<f32> {
         distinct = (0..BINS).map(|i| sorted[i * sorted.len() / BINS]).collect();
         distinct.dedup();
     }
+
     // Cut midway between adjacent values, which best separates unseen rows.
-    distinct.windows(2).map(|w| w[0] / 2.0 + w[1] / 2.0).filter(|c| c.is_finite()).collect()
+    distinct
+        .windows(2)
+        .map(|pair| pair[0] / 2.0 + pair[1] / 2.0)
+        .filter(|cut| cut.is_finite())
+        .collect()
 }
 
 /// Sums of gradients and Hessians, with a row count.
 #[derive(Clone, Copy, Debug, Default)]
-struct GradientSum {
-    gradient: f64,
-    hessian: f64,
-    rows: u32,
+pub(super) struct GradientSum {
+    pub gradient: f64,
+    pub hessian: f64,
+    pub rows: u32,
 }
 
 impl GradientSum {
@@ -143,15 +166,15 @@ struct Leaf {
     best: Option<Split>,
 }
 
-fn histogram(binned: &BinnedColumns, rows: &[u32], gradients: &[(f64, f64)]) -> Vec<GradientSum> {
-    let mut all = vec![GradientSum::default(); binned.bins.len() * BINS];
-    for (bins, sums) in binned.bins.iter().zip(all.chunks_exact_mut(BINS)) {
+/// Sums the gradients of `rows` by column and bin.
+fn histogram(binned: &BinnedColumns, rows: &[u32], gradients: &[GradientSum]) -> Vec<GradientSum> {
+    let mut histogram = vec![GradientSum::default(); binned.bins.len() * BINS];
+    for (bins, sums) in binned.bins.iter().zip(histogram.chunks_exact_mut(BINS)) {
         for &row in rows {
-            let (gradient, hessian) = gradients[row as usize];
-            sums[usize::from(bins[row as usize])].add(GradientSum { gradient, hessian, rows: 1 });
+            sums[usize::from(bins[row as usize])].add(gradients[row as usize]);
         }
     }
-    all
+    histogram
 }
 
 impl Leaf {
@@ -163,25 +186,29 @@ impl Leaf {
     ) -> Self {
         let mut sum = GradientSum::default();
         // Any one column's bins cover all rows.
-        histogram.iter().take(BINS).for_each(|bin| sum.add(*bin));
+        for bin in histogram.iter().take(BINS) {
+            sum.add(*bin);
+        }
+
         let mut leaf = Self { node, rows, sum, histogram, best: None };
-        leaf.best = leaf.split(binned);
+        leaf.best = leaf.best_split(binned);
         leaf
     }
 
-    fn split(&self, binned: &BinnedColumns) -> Option<Split> {
+    fn best_split(&self, binned: &BinnedColumns) -> Option<Split> {
         let mut best: Option<Split> = None;
         for (column, cuts) in binned.cuts.iter().enumerate() {
             let sums = &self.histogram[column * BINS..][..BINS];
             let mut left = GradientSum::default();
-            for (bin, here) in sums.iter().enumerate().take(cuts.len()) {
-                left.add(*here);
+            for (bin, bin_sum) in sums.iter().enumerate().take(cuts.len()) {
+                left.add(*bin_sum);
                 let right = self.sum.without(left);
-                if here.rows == 0 || left.rows < MIN_LEAF_ROWS || right.rows < MIN_LEAF_ROWS {
+                if bin_sum.rows == 0 || left.rows < MIN_LEAF_ROWS || right.rows < MIN_LEAF_ROWS {
                     continue;
                 }
+
                 let gain = left.gain() + right.gain() - self.sum.gain();
-                if gain > 1e-9 && best.is_none_or(|b| gain > b.gain) {
+                if gain > MIN_GAIN && best.is_none_or(|best| gain > best.gain) {
                     best = Some(Split { gain, column, bin });
                 }
             }
@@ -189,54 +216,83 @@ impl Leaf {
         best
     }
 
+    /// Divides the rows between two new leaves: node `first_node` and the one after it.
+    fn divide(
+        &self,
+        split: Split,
+        first_node: usize,
+        binned: &BinnedColumns,
+        gradients: &[GradientSum],
+    ) -> [Self; 2] {
+        let bins = &binned.bins[split.column];
+        let (left, right): (Vec<u32>, Vec<u32>) =
+            self.rows.iter().partition(|&&row| usize::from(bins[row as usize]) <= split.bin);
+
+        // Only the smaller side is summed. The larger one is the rest of this leaf's histogram.
+        let is_left_smaller = left.len() <= right.len();
+        let smaller = histogram(binned, if is_left_smaller { &left } else { &right }, gradients);
+        let larger =
+            self.histogram.iter().zip(&smaller).map(|(total, part)| total.without(*part)).collect();
+        let (left_sums, right_sums) =
+            if is_left_smaller { (smaller, larger) } else { (larger, smaller) };
+
+        [
+            Self::new(first_node, left, left_sums, binned),
+            Self::new(first_node + 1, right, right_sums, binned),
+        ]
+    }
+
     fn value(&self, learning_rate: f64) -> f32 {
         (-learning_rate * self.sum.gradient / (self.sum.hessian + L2_PENALTY)) as f32
     }
 }
 
-/// Grows a tree from the rows' `(gradient, hessian)` pairs. Returns it with each row's leaf.
+/// Returns the index of the leaf whose split gains most, and that split. Ties go to the first leaf,
+/// for determinism.
+fn choose_leaf(leaves: &[Leaf]) -> Option<(usize, Split)> {
+    let mut chosen: Option<(usize, Split)> = None;
+    for (index, leaf) in leaves.iter().enumerate() {
+        if let Some(split) = leaf.best
+            && chosen.is_none_or(|(_, best)| split.gain > best.gain)
+        {
+            chosen = Some((index, split));
+        }
+    }
+    chosen
+}
+
+/// Grows a tree from the gradient of each row. Returns it with each row's leaf.
 pub(super) fn grow(
     binned: &BinnedColumns,
-    gradients: &[(f64, f64)],
+    gradients: &[GradientSum],
     learning_rate: f64,
 ) -> (Tree, Vec<u16>) {
-    let all: Vec<u32> = (0..binned.rows as u32).collect();
-    let root = histogram(binned, &all, gradients);
-    let mut leaves = vec![Leaf::new(0, all, root, binned)];
-    let node = |value| Node { value, threshold: 0.0, column: 0, left: 0, right: 0 };
-    let mut nodes = vec![node(leaves[0].value(learning_rate))];
+    let rows: Vec<u32> = (0..binned.rows as u32).collect();
+    let root = histogram(binned, &rows, gradients);
+    let mut leaves = vec![Leaf::new(0, rows, root, binned)];
+    let mut nodes = vec![Node::leaf(leaves[0].value(learning_rate))];
+
     while leaves.len() < MAX_LEAVES {
-        // Ties go to the first leaf, for determinism.
-        let mut chosen: Option<(usize, Split)> = None;
-        for (i, leaf) in leaves.iter().enumerate() {
-            if let Some(split) = leaf.best
-                && chosen.is_none_or(|(_, c)| split.gain > c.gain)
-            {
-                chosen = Some((i, split));
-            }
+        let Some((index, split)) = choose_leaf(&leaves) else { break };
+        let leaf = leaves.swap_remove(index);
+        let first_child = nodes.len();
+        for child in leaf.divide(split, first_child, binned, gradients) {
+            nodes.push(Node::leaf(child.value(learning_rate)));
+            leaves.push(child);
         }
-        let Some((at, split)) = chosen else { break };
-        let leaf = leaves.swap_remove(at);
-        let bins = &binned.bins[split.column];
-        let (left, right): (Vec<u32>, Vec<u32>) =
-            leaf.rows.iter().partition(|&&r| usize::from(bins[r as usize]) <= split.bin);
-        let is_left_smaller = left.len() <= right.len();
-        let few = histogram(binned, if is_left_smaller { &left } else { &right }, gradients);
-        let many = leaf.histogram.iter().zip(&few).map(|(all, few)| all.without(*few)).collect();
-        let (left_sums, right_sums) = if is_left_smaller { (few, many) } else { (many, few) };
-        let first = nodes.len();
-        let left = Leaf::new(first, left, left_sums, binned);
-        let right = Leaf::new(first + 1, right, right_sums, binned);
-        nodes.extend([node(left.value(learning_rate)), node(right.value(learning_rate))]);
+
         let parent = &mut nodes[leaf.node];
         parent.column = split.column as u16;
         parent.threshold = binned.cuts[split.column][split.bin];
-        (parent.left, parent.right) = (first as u16, first as u16 + 1);
-        leaves.extend([left, right]);
+        parent.left = first_child as u16;
+        parent.right = first_child as u16 + 1;
     }
+
     let mut row_leaves = vec![0; binned.rows];
     for leaf in &leaves {
-        leaf.rows.iter().for_each(|&r| row_leaves[r as usize] = leaf.node as u16);
+        for &row in &leaf.rows {
+            row_leaves[row as usize] = leaf.node as u16;
+        }
     }
     (Tree { nodes }, row_leaves)
 }

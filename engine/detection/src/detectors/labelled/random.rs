@@ -11,6 +11,13 @@ use std::collections::VecDeque;
 /// a truncated tree stay impure.
 pub(super) const MAX_NODES: usize = 4_095;
 
+/// A randomly drawn split.
+struct Split {
+    column: usize,
+    threshold: f32,
+    impurity: f64,
+}
+
 /// The training set for randomized trees.
 pub(super) struct TrainingSet<'a> {
     columns: &'a [Vec<f32>],
@@ -22,7 +29,7 @@ pub(super) struct TrainingSet<'a> {
 impl<'a> TrainingSet<'a> {
     /// Every column must be as long as `attack`, which must contain both classes.
     pub(super) fn new(columns: &'a [Vec<f32>], attack: &'a [bool]) -> Self {
-        let attacks = attack.iter().filter(|a| **a).count();
+        let attacks = attack.iter().filter(|is_attack| **is_attack).count();
         Self { columns, attack, weight: (attack.len() - attacks) as f64 / attacks as f64 }
     }
 
@@ -32,18 +39,21 @@ impl<'a> TrainingSet<'a> {
         // Breadth-first: nodes are created in queue order.
         let mut queue = VecDeque::from([(0..self.attack.len()).collect::<Vec<usize>>()]);
         while let Some(rows) = queue.pop_front() {
-            let attacks = rows.iter().filter(|&&r| self.attack[r]).count();
+            let attacks = rows.iter().filter(|&&row| self.attack[row]).count();
             let value = (self.share(rows.len() - attacks, attacks) / trees as f64) as f32;
-            let mut node = Node { value, threshold: 0.0, column: 0, left: 0, right: 0 };
-            let first = nodes.len() + queue.len() + 1;
-            if (1..rows.len()).contains(&attacks)
-                && first + 2 <= MAX_NODES
-                && let Some((column, threshold)) = self.split(&rows, rng)
+            let mut node = Node::leaf(value);
+
+            let first_child = nodes.len() + queue.len() + 1;
+            let is_mixed = (1..rows.len()).contains(&attacks);
+            if is_mixed
+                && first_child + 2 <= MAX_NODES
+                && let Some(Split { column, threshold, .. }) = self.split(&rows, rng)
             {
-                let (left, right) = (first as u16, first as u16 + 1);
-                node = Node { value, threshold, column: column as u16, left, right };
+                let left = first_child as u16;
+                node = Node { value, threshold, column: column as u16, left, right: left + 1 };
+
                 let (right, left) =
-                    rows.iter().partition(|&&r| self.columns[column][r] >= threshold);
+                    rows.iter().partition(|&&row| self.columns[column][row] >= threshold);
                 queue.extend([left, right]);
             }
             nodes.push(node);
@@ -51,6 +61,7 @@ impl<'a> TrainingSet<'a> {
         Tree { nodes }
     }
 
+    /// Returns the share of attacks after balancing the classes.
     fn share(&self, benign: usize, attacks: usize) -> f64 {
         let attacks = attacks as f64 * self.weight;
         attacks / (attacks + benign as f64)
@@ -58,27 +69,38 @@ impl<'a> TrainingSet<'a> {
 
     /// Draws one threshold in each of √columns varying columns and returns the split with the
     /// lowest Gini impurity. Returns `None` if all rows are identical.
-    fn split(&self, rows: &[usize], rng: &mut Rng) -> Option<(usize, f32)> {
+    fn split(&self, rows: &[usize], rng: &mut Rng) -> Option<Split> {
         let mut order: Vec<usize> = (0..self.columns.len()).collect();
         rng.shuffle(&mut order);
-        let drawn = order.into_iter().filter_map(|column| {
-            let values = &self.columns[column];
-            let span =
-                |(low, high): (f32, f32), &r: &usize| (low.min(values[r]), high.max(values[r]));
-            let (low, high) = rows.iter().fold((f32::MAX, f32::MIN), span);
-            if low >= high {
-                return None;
-            }
-            let threshold = (rng.range(low.into(), high.into()) as f32).clamp(low.next_up(), high);
-            let mut sides = [[0; 2]; 2];
-            for &r in rows {
-                sides[usize::from(values[r] >= threshold)][usize::from(self.attack[r])] += 1;
-            }
-            let impurity =
-                |[benign, attacks]: [usize; 2]| benign as f64 * self.share(benign, attacks);
-            Some((impurity(sides[0]) + impurity(sides[1]), column, threshold))
-        });
-        let best = drawn.take(self.columns.len().isqrt()).min_by(|a, b| a.0.total_cmp(&b.0))?;
-        Some((best.1, best.2))
+
+        order
+            .into_iter()
+            .filter_map(|column| self.draw_split(column, rows, rng))
+            .take(self.columns.len().isqrt())
+            .min_by(|a, b| a.impurity.total_cmp(&b.impurity))
+    }
+
+    /// Draws a threshold that leaves rows on both sides. Returns `None` if the column is constant.
+    fn draw_split(&self, column: usize, rows: &[usize], rng: &mut Rng) -> Option<Split> {
+        let values = &self.columns[column];
+        let mut low = f32::MAX;
+        let mut high = f32::MIN;
+        for &row in rows {
+            low = low.min(values[row]);
+            high = high.max(values[row]);
+        }
+        if low >= high {
+            return None;
+        }
+
+        let threshold = (rng.range(low.into(), high.into()) as f32).clamp(low.next_up(), high);
+        // The benign rows and attacks on the left, and on the right.
+        let mut sides = [[0; 2]; 2];
+        for &row in rows {
+            sides[usize::from(values[row] >= threshold)][usize::from(self.attack[row])] += 1;
+        }
+
+        let impurity = |[benign, attacks]: [usize; 2]| benign as f64 * self.share(benign, attacks);
+        Some(Split { column, threshold, impurity: impurity(sides[0]) + impurity(sides[1]) })
     }
 }

@@ -80,62 +80,69 @@ const NO_NEIGHBOUR: Neighbour = Neighbour { distance: f32::INFINITY, point: u32:
 
 impl PointIndex {
     pub(super) fn new(values: &[f32], width: usize) -> Self {
-        let mut differing = 0;
+        let mut varying_columns = 0;
         let mut columns: Vec<ColumnRange> =
-            (0..width).map(|c| ColumnRange::from_values(values, width, c)).collect();
+            (0..width).map(|column| ColumnRange::from_values(values, width, column)).collect();
         for column in &mut columns {
-            column.byte = differing;
-            differing += usize::from(column.min < column.max);
+            column.byte = varying_columns;
+            varying_columns += usize::from(column.min < column.max);
         }
-        let mut deviations: Vec<f32> = values
-            .chunks_exact(width)
-            .flat_map(|point| point.iter().zip(&columns).map(|(v, c)| (v - c.median).abs()))
-            .collect();
-        deviations.sort_unstable_by(f32::total_cmp);
-        let last_quantized = (deviations.len() as f64 * QUANTIZED_FRACTION) as usize;
-        let reach = deviations.get(last_quantized).copied().unwrap_or(0.0);
-        let (count, chunks) = (values.len() / width, differing.div_ceil(CHUNK_WIDTH).max(1));
+
+        let cell = cell_width(values, &columns);
+        let count = values.len() / width;
+        let chunks = varying_columns.div_ceil(CHUNK_WIDTH).max(1);
         let groups = count.div_ceil(LANES);
         let mut points = Self {
             columns,
-            cell: (reach / MEDIAN_BYTE).max(1e-6),
+            cell,
             exact: Vec::with_capacity(count * width.div_ceil(CHUNK_WIDTH)),
             quantized: vec![GroupChunk::default(); groups * chunks],
             rounding_error: vec![[i16::MIN; LANES]; groups],
             kernel: sums::select_kernel(),
         };
-        for (at, point) in values.chunks_exact(width).enumerate() {
+
+        for (index, point) in values.chunks_exact(width).enumerate() {
             points.exact.extend(&to_chunks(point)[..width.div_ceil(CHUNK_WIDTH)]);
-            let (group, (register, word)) = (at / LANES, lane_position(at % LANES));
+
+            let group = index / LANES;
+            let lane = index % LANES;
             let quantized = points.quantize(point);
-            points.rounding_error[group][at % LANES] = quantized.rounding_error.ceil() as i16;
-            let words =
-                points.quantized[group * chunks..][..chunks].iter_mut().zip(quantized.words);
-            words.for_each(|(chunk, bytes)| chunk[register][word] = bytes);
+            points.rounding_error[group][lane] = quantized.rounding_error.ceil() as i16;
+
+            let (register, word) = lane_position(lane);
+            let group_chunks = &mut points.quantized[group * chunks..][..chunks];
+            for (chunk, bytes) in group_chunks.iter_mut().zip(quantized.words) {
+                chunk[register][word] = bytes;
+            }
         }
         points
     }
 
     fn quantize(&self, row: &[f32]) -> QuantizedRow {
         let mut bytes = [[0; CHUNK_WIDTH]; MAX_CHUNKS];
-        let (scale, mut clamp_distance, mut rounding_error) = (1.0 / self.cell, 0.0, 0.0);
-        for (&v, c) in row.iter().zip(&self.columns) {
-            let inside = v.clamp(c.min, c.max);
-            clamp_distance += (v - inside).abs();
+        let scale = 1.0 / self.cell;
+        let mut clamp_distance = 0.0;
+        let mut rounding_error = 0.0;
+
+        for (&value, column) in row.iter().zip(&self.columns) {
+            let inside = value.clamp(column.min, column.max);
+            clamp_distance += (value - inside).abs();
+
             let position =
-                ((inside - c.median) * scale + MEDIAN_BYTE).clamp(0.0, f32::from(u8::MAX));
+                ((inside - column.median) * scale + MEDIAN_BYTE).clamp(0.0, f32::from(u8::MAX));
             let byte = (position + 0.5) as u8;
             rounding_error += (position - f32::from(byte)).abs();
-            bytes.as_flattened_mut()[c.byte] = byte;
+            bytes.as_flattened_mut()[column.byte] = byte;
         }
+
         QuantizedRow { words: bytes.map(u64::from_le_bytes), clamp_distance, rounding_error }
     }
 
     /// Returns the sum of byte differences at or above which no point is nearer than `limit`.
     fn prune_threshold(&self, limit: f32, row: &QuantizedRow) -> i16 {
-        let left = limit * (1.0 + SLACK) - row.clamp_distance * (1.0 - SLACK);
-        let lost = row.rounding_error + self.columns.len() as f32 * SLACK;
-        ((left / self.cell + lost) as i16).saturating_add(1)
+        let remaining = limit * (1.0 + SLACK) - row.clamp_distance * (1.0 - SLACK);
+        let max_error = row.rounding_error + self.columns.len() as f32 * SLACK;
+        ((remaining / self.cell + max_error) as i16).saturating_add(1)
     }
 
     /// Returns the `K` nearest points, nearest first. Ties go to the lower index.
@@ -145,10 +152,12 @@ impl PointIndex {
         let mut groups = [GroupSums::default(); MAX_GROUPS];
         let groups = &mut groups[..self.rounding_error.len()];
         (self.kernel)(&self.quantized, &quantized.words, &self.rounding_error, groups);
+
         // The farthest of any `K` candidates bounds the distance of the `K` nearest points.
         let distances = candidates::<K>(groups).into_iter().map(|point| self.distance(point, row));
         let limit = distances.fold(0.0, f32::max);
         let mut threshold = self.prune_threshold(limit, &quantized);
+
         let mut best = [NO_NEIGHBOUR; K];
         for (group, compared) in groups.iter().enumerate() {
             if compared.min >= threshold {
@@ -191,21 +200,40 @@ impl PointIndex {
 
 impl ColumnRange {
     fn from_values(values: &[f32], width: usize, column: usize) -> Self {
-        let mut all: Vec<f32> = values.iter().skip(column).step_by(width).copied().collect();
-        all.sort_unstable_by(f32::total_cmp);
-        let at = |index: usize| all.get(index).copied().unwrap_or(0.0);
-        let (min, max) = (at(0), at(all.len().saturating_sub(1)));
-        Self { min, median: at(all.len() / 2), max, byte: 0 }
+        let mut sorted: Vec<f32> = values.iter().skip(column).step_by(width).copied().collect();
+        sorted.sort_unstable_by(f32::total_cmp);
+        let nth = |index: usize| sorted.get(index).copied().unwrap_or(0.0);
+        Self {
+            min: nth(0),
+            median: nth(sorted.len() / 2),
+            max: nth(sorted.len().saturating_sub(1)),
+            byte: 0,
+        }
     }
+}
+
+/// Returns the cell width at which [`QUANTIZED_FRACTION`] of the values fit into a byte.
+fn cell_width(values: &[f32], columns: &[ColumnRange]) -> f32 {
+    let mut deviations: Vec<f32> = values
+        .chunks_exact(columns.len())
+        .flat_map(|point| point.iter().zip(columns))
+        .map(|(value, column)| (value - column.median).abs())
+        .collect();
+    deviations.sort_unstable_by(f32::total_cmp);
+
+    let last_quantized = (deviations.len() as f64 * QUANTIZED_FRACTION) as usize;
+    let max_deviation = deviations.get(last_quantized).copied().unwrap_or(0.0);
+    (max_deviation / MEDIAN_BYTE).max(1e-6)
 }
 
 /// Returns `K` points with small sums, taken from the groups with the smallest minimum.
 fn candidates<const K: usize>(groups: &[GroupSums]) -> [usize; K] {
     let near = smallest::<K>(groups.iter().map(|group| group.min).enumerate());
-    let points =
-        near.into_iter().filter_map(|g| Some((g, groups.get(g)?))).flat_map(|(g, group)| {
-            group.sums.iter().enumerate().map(move |(lane, &sum)| (g * LANES + lane, sum))
-        });
+    let points = near.into_iter().filter_map(|index| Some((index, groups.get(index)?))).flat_map(
+        |(index, group)| {
+            group.sums.iter().enumerate().map(move |(lane, &sum)| (index * LANES + lane, sum))
+        },
+    );
     smallest(points)
 }
 
@@ -213,13 +241,14 @@ fn candidates<const K: usize>(groups: &[GroupSums]) -> [usize; K] {
 fn smallest<const K: usize>(numbers: impl Iterator<Item = (usize, i16)>) -> [usize; K] {
     let mut best = [(usize::MAX, i16::MAX); K];
     for (index, number) in numbers {
-        if number < best[K - 1].1 {
-            let at = best.partition_point(|l| l.1 <= number);
-            best[at..].rotate_right(1);
-            best[at] = (index, number);
+        let (_, largest) = best[K - 1];
+        if number < largest {
+            let rank = best.partition_point(|&(_, kept)| kept <= number);
+            best[rank..].rotate_right(1);
+            best[rank] = (index, number);
         }
     }
-    best.map(|l| l.0)
+    best.map(|(index, _)| index)
 }
 
 /// Splits a row into zero-padded chunks of [`CHUNK_WIDTH`] columns.
@@ -229,14 +258,16 @@ fn to_chunks(row: &[f32]) -> [[f32; CHUNK_WIDTH]; MAX_CHUNKS] {
     chunks
 }
 
+/// Inserts `new` into the sorted `best` and drops the farthest, unless `new` is farther still.
 fn insert<const K: usize>(best: &mut [Neighbour; K], new: Neighbour) {
-    let before = |a: &Neighbour, b: &Neighbour| {
+    let is_nearer = |a: &Neighbour, b: &Neighbour| {
         a.distance < b.distance || a.distance == b.distance && a.point < b.point
     };
-    if !before(&new, &best[K - 1]) {
+    if !is_nearer(&new, &best[K - 1]) {
         return;
     }
-    let at = best.partition_point(|b| before(b, &new));
-    best[at..].rotate_right(1);
-    best[at] = new;
+
+    let rank = best.partition_point(|kept| is_nearer(kept, &new));
+    best[rank..].rotate_right(1);
+    best[rank] = new;
 }

@@ -18,36 +18,52 @@ pub fn shares(
     token: Token,
     probabilities: &[f32],
 ) -> Vec<f64> {
-    let own = values(parts, token);
+    // Subsets of the components are bit masks.
     let all = (1usize << parts.len()) - 1;
+    let token_values = values(parts, token);
+
+    // The probability that the next token matches `token` in exactly each subset.
     let mut mass = vec![0.0f64; all + 1];
-    for (c, &p) in probabilities.iter().enumerate() {
-        let common = match seen.get(c) {
-            _ if c == class => all,
-            Some(&other) => values(parts, other)
-                .iter()
-                .zip(&own)
-                .enumerate()
-                .fold(0, |bits, (i, (a, b))| bits | usize::from(a == b) << i),
+    for (other_class, &probability) in probabilities.iter().enumerate() {
+        let common = match seen.get(other_class) {
+            _ if other_class == class => all,
+            Some(&other) => equal_components(&values(parts, other), &token_values),
             None => 0,
         };
-        mass[common] += f64::from(p);
+        mass[common] += f64::from(probability);
     }
+
     let total: f64 = mass.iter().sum();
-    let surprisal: Vec<f64> = (0..=all)
+    let surprisals: Vec<f64> = (0..=all)
         .map(|subset| {
-            let fits = (0..=all).filter(|common| common & subset == subset);
-            -(fits.map(|common| mass[common]).sum::<f64>() / total).ln()
+            let supersets = (0..=all).filter(|common| common & subset == subset);
+            let matching: f64 = supersets.map(|common| mass[common]).sum();
+            -(matching / total).ln()
         })
         .collect();
-    let count = parts.len();
-    let shapley_value = |i: usize| {
-        let without = (0..=all).filter(move |subset| subset >> i & 1 == 0);
-        without
-            .map(|t| shapley_weight(count, t.count_ones()) * (surprisal[t | 1 << i] - surprisal[t]))
-            .sum()
-    };
-    (0..count).map(shapley_value).collect()
+
+    (0..parts.len()).map(|component| shapley_value(component, parts.len(), &surprisals)).collect()
+}
+
+/// Returns a mask of the positions at which two tokens' components are equal.
+fn equal_components<T: PartialEq>(left: &[T], right: &[T]) -> usize {
+    let mut mask = 0;
+    for (position, (left, right)) in left.iter().zip(right).enumerate() {
+        mask |= usize::from(left == right) << position;
+    }
+    mask
+}
+
+/// Returns the mean surprisal that one of `count` components adds to the subsets without it.
+fn shapley_value(component: usize, count: usize, surprisals: &[f64]) -> f64 {
+    let bit = 1 << component;
+    (0..surprisals.len())
+        .filter(|subset| subset & bit == 0)
+        .map(|subset| {
+            let added = surprisals[subset | bit] - surprisals[subset];
+            shapley_weight(count, subset.count_ones()) * added
+        })
+        .sum()
 }
 
 /// Returns the Shapley weight: the fraction of orderings of `count` components in which a given set

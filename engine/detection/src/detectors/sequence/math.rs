@@ -18,6 +18,7 @@ pub fn exp(x: f32) -> f32 {
     let shifted = x * std::f32::consts::LOG2_E + ROUND;
     let power = shifted - ROUND;
     let r = (x - power * LN2_HIGH) - power * LN2_LOW;
+
     // Sixth-order Taylor series: |r| is below ln 2 / 2, where the next term is 1.2e-7.
     let mut p = r * (1.0 / 720.0) + 1.0 / 120.0;
     p = p * r + 1.0 / 24.0;
@@ -25,6 +26,7 @@ pub fn exp(x: f32) -> f32 {
     p = p * r + 0.5;
     p = p * r + 1.0;
     p = p * r + 1.0;
+
     // The integer in the low bits of `shifted` is added to the exponent of `p`.
     f32::from_bits(p.to_bits().wrapping_add(shifted.to_bits() << 23))
 }
@@ -46,9 +48,11 @@ pub fn tanh(x: f32) -> f32 {
 #[inline]
 pub fn ln(x: f32) -> f32 {
     const SQRT_HALF_BITS: i32 = 0x3f35_04f3;
+
     let bits = x.to_bits() as i32;
     let power = (bits - SQRT_HALF_BITS) >> 23;
     let m = f64::from(f32::from_bits((bits - (power << 23)) as u32));
+
     // ln m = 2 artanh((m − 1)/(m + 1)), and m lies between √½ and √2, so t is under 0.172.
     let t = (m - 1.0) / (m + 1.0);
     let s = t * t;

@@ -19,7 +19,9 @@ pub mod train;
 mod tests;
 
 use crate::block::{Block, Token};
-use crate::detector::{CatalogueEntry, Error, Explanation, Model, Scorer, TrainOptions, Trainer};
+use crate::detector::{
+    CatalogueEntry, Error, Explanation, Model, Scorer, TrainOptions, Trainer, sort_contributions,
+};
 use crate::observed::ObservedRow;
 use crate::phrases::{describe_events, describe_history};
 use crate::schema::Schema;
@@ -62,13 +64,14 @@ pub struct Vocabulary {
 impl Vocabulary {
     /// Returns `None` unless the `seen` tokens are strictly ascending and below `alphabet`.
     pub fn new(alphabet: Token, seen: Vec<Token>) -> Option<Self> {
-        let ascending = seen.windows(2).all(|w| w[0] < w[1]);
-        if !ascending || seen.last().is_some_and(|&t| t >= alphabet) {
+        let ascending = seen.windows(2).all(|pair| pair[0] < pair[1]);
+        if !ascending || seen.last().is_some_and(|&token| token >= alphabet) {
             return None;
         }
+
         let mut class = vec![seen.len() as u16; usize::from(alphabet)];
-        for (c, &token) in seen.iter().enumerate() {
-            class[usize::from(token)] = c as u16;
+        for (index, &token) in seen.iter().enumerate() {
+            class[usize::from(token)] = index as u16;
         }
         Some(Self { seen, class })
     }
@@ -85,7 +88,7 @@ impl Vocabulary {
     /// Returns the class of `token`, or the unknown class if it is outside the alphabet.
     #[inline]
     pub fn class(&self, token: Token) -> usize {
-        self.class.get(usize::from(token)).map_or(self.seen.len(), |&c| usize::from(c))
+        self.class.get(usize::from(token)).map_or(self.seen.len(), |&class| usize::from(class))
     }
 
     /// Returns the inputs (start symbol first) and targets of a segment. If `rng` is given, each
@@ -93,14 +96,16 @@ impl Vocabulary {
     pub fn steps(&self, segment: &Segment, mut rng: Option<&mut Rng>, share: f64) -> Steps {
         let mut inputs = vec![self.classes()];
         let mut targets = Vec::with_capacity(segment.tokens.len());
-        for (i, &token) in segment.tokens.iter().enumerate() {
+        for (position, &token) in segment.tokens.iter().enumerate() {
             let class = self.class(token);
-            targets.push((segment.target_mask >> i & 1 == 1).then_some(class));
-            let hide = rng.as_mut().is_some_and(|r| r.chance(share));
+            targets.push(segment.is_target(position).then_some(class));
+            let hide = rng.as_mut().is_some_and(|rng| rng.chance(share));
             inputs.push(if hide { self.seen.len() } else { class });
         }
+
+        // Nothing is predicted from the last token.
         inputs.pop();
-        (inputs, targets)
+        Steps { inputs, targets }
     }
 }
 
@@ -126,14 +131,17 @@ impl Sequence {
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = if block.schema.tokens == 0 { 0 } else { block.len() };
         Error::check_rows("sequence", MIN_ROWS, rows)?;
+
         let segments = train::segments(block);
         let alphabet = block.schema.tokens;
-        let mut seen: Vec<Token> = segments.iter().flat_map(|s| s.tokens.iter().copied()).collect();
+        let mut seen: Vec<Token> =
+            segments.iter().flat_map(|segment| segment.tokens.iter().copied()).collect();
         seen.sort_unstable();
         seen.dedup();
-        seen.retain(|&t| t < alphabet);
+        seen.retain(|&token| token < alphabet);
         let vocabulary = Vocabulary::new(alphabet, seen)
             .ok_or_else(|| invalid("tokens are not ascending".into()))?;
+
         let weights = train::train(&vocabulary, segments.clone(), options.seed);
         let mut model = Self::from_parts(vocabulary, weights, 0.0);
         model.mean = model.mean_surprisal(&segments);
@@ -146,18 +154,22 @@ impl Sequence {
     }
 
     fn mean_surprisal(&self, segments: &[Segment]) -> f32 {
-        let (mut sum, mut rows, mut logits) = (0.0f64, 0u32, Vec::new());
+        let mut sum = 0.0f64;
+        let mut rows = 0u32;
+        let mut logits = Vec::new();
+
         for segment in segments {
             let mut state = self.cell.initial_state();
-            for (i, &token) in segment.tokens.iter().enumerate() {
+            for (position, &token) in segment.tokens.iter().enumerate() {
                 let class = self.vocabulary.class(token);
-                if segment.target_mask >> i & 1 == 1 {
+                if segment.is_target(position) {
                     sum += f64::from(self.cell.surprisal(&state, class, &mut logits));
                     rows += 1;
                 }
                 self.cell.step(class, &mut state);
             }
         }
+
         (sum / f64::from(rows.max(1))) as f32
     }
 
@@ -184,7 +196,9 @@ impl Sequence {
 
     fn state_after(&self, history: &[Token]) -> lstm::LstmState {
         let mut state = self.cell.initial_state();
-        history.iter().for_each(|&t| self.cell.step(self.vocabulary.class(t), &mut state));
+        for &token in history {
+            self.cell.step(self.vocabulary.class(token), &mut state);
+        }
         state
     }
 
@@ -192,7 +206,7 @@ impl Sequence {
         let mut logits = Vec::new();
         self.cell.logits(state, &mut logits);
         let total = lstm::log_sum_exp(&logits);
-        let probability = |c: usize| math::exp(logits[c / LANES][c % LANES] - total);
+        let probability = |class: usize| math::exp(logits[class / LANES][class % LANES] - total);
         (0..self.vocabulary.classes()).map(probability).collect()
     }
 
@@ -205,12 +219,16 @@ impl Sequence {
         excess: f64,
     ) -> Vec<f64> {
         let mut shares = vec![0.0; schema.width()];
-        let (parts, seen) = (tokens::parts(schema), &self.vocabulary.seen);
+        let parts = tokens::parts(schema);
+        let seen = &self.vocabulary.seen;
         let class = self.vocabulary.class(token);
         let part_shares = attribution::shares(parts, seen, class, token, probabilities);
+
         let whole: f64 = part_shares.iter().sum();
         for (part, share) in parts.iter().zip(part_shares).filter(|_| whole > 0.0) {
-            if let Some(column) = (0..schema.width()).find(|&c| schema.column(c) == part.column) {
+            if let Some(column) =
+                (0..schema.width()).find(|&column| schema.column(column) == part.column)
+            {
                 shares[column] = share / whole * excess;
             }
         }
@@ -219,10 +237,23 @@ impl Sequence {
 
     /// Returns the most likely next classes with their probabilities. Ties are ordered by class.
     fn most_likely(probabilities: &[f32]) -> Vec<(usize, f32)> {
-        let mut all: Vec<(usize, f32)> = probabilities.iter().copied().enumerate().collect();
-        all.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
-        all.truncate(MAX_EXPLAINED_TOKENS);
-        all
+        let mut ranked: Vec<(usize, f32)> = probabilities.iter().copied().enumerate().collect();
+        sort_contributions(&mut ranked);
+        ranked.truncate(MAX_EXPLAINED_TOKENS);
+        ranked
+    }
+
+    /// Lists the events that are most likely to follow `state`.
+    fn describe_expected(&self, schema: &Schema, state: &lstm::LstmState) -> String {
+        let mut expected = Vec::new();
+        for (class, probability) in Self::most_likely(&self.class_probabilities(state)) {
+            let description = match self.vocabulary.seen.get(class) {
+                Some(&token) => describe_events(schema, token, 1),
+                None => "a new event type".to_owned(),
+            };
+            expected.push(format!("{description} ({} likely)", share(f64::from(probability))));
+        }
+        expected.join(", ")
     }
 }
 
@@ -246,9 +277,11 @@ impl Model for Sequence {
         if block.schema.tokens == 0 || self.check_alphabet(block).is_err() {
             return Explanation::default();
         }
+
         let state = self.state_after(block.history[row].as_slice());
         let class = self.vocabulary.class(block.token[row]);
         let score = self.cell.surprisal(&state, class, &mut Vec::new());
+
         let excess = f64::from(score) - f64::from(self.mean);
         let probabilities = self.class_probabilities(&state);
         let shares = self.column_shares(&block.schema, block.token[row], &probabilities, excess);
@@ -257,37 +290,36 @@ impl Model for Sequence {
 
     /// Describes the event and its probability, the expected events, and the preceding events.
     fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
-        let (schema, token) = (&row.block.schema, row.block.token[row.row]);
+        let schema = &row.block.schema;
+        let token = row.block.token[row.row];
         if schema.tokens == 0 || self.check_alphabet(row.block).is_err() {
             return Vec::new();
         }
+
         let history = row.block.history[row.row].as_slice();
         let state = self.state_after(history);
-        let latest = &history[history.len().saturating_sub(MAX_EXPLAINED_HISTORY)..];
         let class = self.vocabulary.class(token);
         let score = self.cell.surprisal(&state, class, &mut Vec::new());
+
         let chance = |surprisal: f32| one_in(f64::from(-surprisal).exp());
         let new = if class == self.vocabulary.seen.len() { ", not seen in training" } else { "" };
-        let usual =
-            Self::most_likely(&self.class_probabilities(&state)).into_iter().map(|(class, p)| {
-                let seen = self.vocabulary.seen.get(class);
-                let description =
-                    seen.map_or("a new event type".to_owned(), |&t| describe_events(schema, t, 1));
-                format!("{description} ({} likely)", share(f64::from(p)))
-            });
-        vec![
-            format!(
-                "{}{new}: probability {} after the preceding events (a typical benign event: {})",
-                describe_events(schema, token, 1),
-                chance(score),
-                chance(self.mean)
-            ),
-            format!("expected next: {}", usual.collect::<Vec<_>>().join(", ")),
-            match describe_history(schema, latest) {
-                none if none.is_empty() => "no preceding events".to_owned(),
-                past => format!("preceded by: {past}"),
-            },
-        ]
+        let observed = format!(
+            "{}{new}: probability {} after the preceding events (a typical benign event: {})",
+            describe_events(schema, token, 1),
+            chance(score),
+            chance(self.mean)
+        );
+        let expected = format!("expected next: {}", self.describe_expected(schema, &state));
+
+        let latest = &history[history.len().saturating_sub(MAX_EXPLAINED_HISTORY)..];
+        let past = describe_history(schema, latest);
+        let preceding = if past.is_empty() {
+            "no preceding events".to_owned()
+        } else {
+            format!("preceded by: {past}")
+        };
+
+        vec![observed, expected, preceding]
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {

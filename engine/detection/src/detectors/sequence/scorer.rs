@@ -46,7 +46,9 @@ impl StateCache {
     }
 
     pub fn clear(&mut self) {
-        self.sets.iter_mut().for_each(Vec::clear);
+        for set in &mut self.sets {
+            set.clear();
+        }
     }
 
     pub fn len(&self) -> usize {
@@ -61,28 +63,31 @@ impl StateCache {
     #[inline(always)]
     fn state(&mut self, model: &Sequence, entity: EntityId, history: &History) -> LstmState {
         self.clock += 1;
+        // The high half of the product maps the hash to a set without a division.
         let set_index = (u128::from(mix64(entity.0)) * self.sets.len() as u128) >> 64;
         let set = &mut self.sets[set_index as usize];
+
         let fresh = || CacheEntry {
             entity,
             last_used: 0,
             history: History::default(),
             state: model.cell.initial_state(),
         };
-        let way = match set.iter().position(|r| r.entity == entity) {
+        let way = match set.iter().position(|entry| entry.entity == entity) {
             Some(way) => way,
             None if set.len() < WAYS => {
                 set.push(fresh());
                 set.len() - 1
             }
             None => {
-                let oldest = set.iter().enumerate().min_by_key(|(_, r)| r.last_used);
+                let oldest = set.iter().enumerate().min_by_key(|(_, entry)| entry.last_used);
                 let way = oldest.map_or(0, |(way, _)| way);
                 self.evicted += 1;
                 set[way] = fresh();
                 way
             }
         };
+
         let entry = &mut set[way];
         let tokens = history.as_slice();
         if !tokens.starts_with(entry.history.as_slice()) {
@@ -92,6 +97,7 @@ impl StateCache {
             model.cell.step(model.vocabulary.class(token), &mut entry.state);
             self.steps += 1;
         }
+
         entry.history = *history;
         entry.last_used = self.clock;
         entry.state
@@ -135,6 +141,7 @@ impl Scorer for SequenceScorer {
             out.resize(block.len(), RowScore::Abstain);
             return Ok(());
         }
+
         self.model.check_alphabet(block)?;
         crate::simd::vectorized(
             #[inline(always)]

@@ -28,10 +28,15 @@ impl<'a> AdaptiveProfile<'a> {
     /// block is empty or the account has no profile. The k-th occurrence of a token has weight 1/k,
     /// so a loop does not count as many decisions.
     pub fn score(&self, block: &Block) -> Option<f32> {
-        let columns = (!block.is_empty()).then(|| UserColumns::from_schema(&block.schema))?;
+        if block.is_empty() {
+            return None;
+        }
+        let columns = UserColumns::from_schema(&block.schema);
         let account = self.model.account(account_of(block, &columns, 0)?)?;
+
         let mut occurrences: BTreeMap<Token, f64> = BTreeMap::new();
-        let (mut sum, mut weights) = (0.0, 0.0);
+        let mut sum = 0.0;
+        let mut weights = 0.0;
         for (row, &token) in block.token.iter().enumerate() {
             let count = occurrences.entry(token).or_default();
             *count += 1.0;

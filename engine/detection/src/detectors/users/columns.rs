@@ -32,23 +32,25 @@ pub struct UserColumns {
 
 impl UserColumns {
     pub fn from_schema(schema: &Schema) -> Self {
-        let identity = |c: &usize| schema.categories[*c].group == FeatureGroup::Identity;
-        let name = |c: usize| schema.categories[c].name.as_str();
-        let all = (0..schema.categories.len()).filter(identity);
-        let kinds =
-            all.filter(|&c| ![ACCOUNT, HABITS].contains(&name(c))).map(|category| ComparedColumn {
-                category,
-                kind: match name(category) {
-                    HOUR => ColumnKind::Hour,
-                    WEEKDAY => ColumnKind::Weekday,
-                    _ => ColumnKind::Nominal,
-                },
-            });
+        let mut kinds = Vec::new();
+        for (category, column) in schema.categories.iter().enumerate() {
+            if column.group != FeatureGroup::Identity {
+                continue;
+            }
+            let kind = match column.name.as_str() {
+                ACCOUNT | HABITS => continue,
+                HOUR => ColumnKind::Hour,
+                WEEKDAY => ColumnKind::Weekday,
+                _ => ColumnKind::Nominal,
+            };
+            kinds.push(ComparedColumn { category, kind });
+        }
+
         Self {
-            account: (0..schema.categories.len()).find(|&c| name(c) == ACCOUNT),
-            kinds: kinds.collect(),
-            habits: (0..schema.categories.len()).find(|&c| name(c) == HABITS),
-            risk: schema.numeric.iter().position(|n| n.name == RISK),
+            account: schema.categories.iter().position(|column| column.name == ACCOUNT),
+            kinds,
+            habits: schema.categories.iter().position(|column| column.name == HABITS),
+            risk: schema.numeric.iter().position(|column| column.name == RISK),
         }
     }
 }

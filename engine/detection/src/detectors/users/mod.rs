@@ -113,6 +113,7 @@ pub struct Users {
     params: UsersParams,
 }
 
+/// What one compared column says about whether the account acts like itself.
 struct ColumnEvidence {
     /// Index among the categories.
     category: usize,
@@ -135,7 +136,11 @@ fn invalid(reason: &str) -> Error {
 }
 
 fn column_names(block: &Block, columns: &UserColumns) -> Vec<String> {
-    columns.kinds.iter().map(|k| block.schema.categories[k.category].name.clone()).collect()
+    columns
+        .kinds
+        .iter()
+        .map(|column| block.schema.categories[column.category].name.clone())
+        .collect()
 }
 
 impl Users {
@@ -143,20 +148,22 @@ impl Users {
         let format =
             if bytes.first() == Some(&NO_HABITS_FORMAT) { NO_HABITS_FORMAT } else { FORMAT };
         let params: UsersParams = codec::decode(format, bytes)?;
+
         let kinds = params.kinds.len();
-        let own = params.accounts.iter().map(|a| &a.profile);
-        if !own.chain(&params.groups).chain([&params.all]).all(|p| p.is_valid(kinds)) {
+        let own = params.accounts.iter().map(|account| &account.profile);
+        if !own.chain(&params.groups).chain([&params.all]).all(|profile| profile.is_valid(kinds)) {
             return Err(invalid("counts are unsorted or do not add up"));
         }
         if !params.accounts.is_sorted_by(|a, b| a.id < b.id) {
             return Err(invalid("accounts are out of order"));
         }
-        if params.accounts.iter().any(|a| usize::from(a.group) >= params.groups.len()) {
+        if params.accounts.iter().any(|account| usize::from(account.group) >= params.groups.len()) {
             return Err(invalid("an account refers to a missing peer group"));
         }
         if !(params.span.is_finite() && params.mean.is_finite()) {
             return Err(invalid("a number is not finite"));
         }
+
         Ok(Self { format, params })
     }
 
@@ -170,7 +177,7 @@ impl Users {
 
     fn account(&self, id: u64) -> Option<&AccountProfile> {
         let accounts = &self.params.accounts;
-        accounts.binary_search_by_key(&id, |a| a.id).ok().map(|at| &accounts[at])
+        accounts.binary_search_by_key(&id, |account| account.id).ok().map(|index| &accounts[index])
     }
 
     /// Returns `None` if the row has no account, or there is neither a profile nor a risk column.
@@ -178,11 +185,13 @@ impl Users {
         let id = account_of(block, columns, row)?;
         let risk = risk_of(block, columns, row);
         let Some(account) = self.account(id) else {
-            return (columns.risk.is_some()).then_some(risk as f32);
+            return columns.risk.is_some().then_some(risk as f32);
         };
+
         let token = self.token_evidence(account, block, row);
-        let against = self.evidence(account, block, columns, row);
-        let sum: f64 = against.iter().map(|e| e.log_ratio.clamp(0.0, MAX_COLUMN_EVIDENCE)).sum();
+        let evidence = self.evidence(account, block, columns, row);
+        let sum: f64 =
+            evidence.iter().map(|column| column.log_ratio.clamp(0.0, MAX_COLUMN_EVIDENCE)).sum();
         Some((token + sum + risk) as f32)
     }
 
@@ -205,28 +214,33 @@ impl Users {
         if block.schema.tokens == 0 {
             return 0.0;
         }
-        let (all, own) = (&self.params.all, &account.profile);
+
+        let all = &self.params.all;
+        let own = &account.profile;
         let group = &self.params.groups[usize::from(account.group)];
         let token = u64::from(block.token[row]);
         let mut others = others_frequency(&all.tokens, &own.tokens, token);
         let peers = peer_frequency(&group.tokens, &own.tokens, token, others);
-        let own_count = |select: fn(&Profile) -> &ValueCounts, value| {
-            select(own).count(value) + select(since).count(value)
-        };
-        let total = own.tokens.total + since.tokens.total;
-        let mut own_probability =
-            smooth(own_count(|p| &p.tokens, token), total, peers, TOKEN_PRIOR);
-        if let Some(last) = profile::previous_token(block, row) {
-            let both = profile::pair(last, token);
-            let others_count = |select: fn(&Profile) -> &ValueCounts, value| {
-                select(all).count(value).saturating_sub(select(own).count(value))
-            };
-            let (pairs, befores) =
-                (others_count(|p| &p.pairs, both), others_count(|p| &p.before, last));
-            others = smooth(pairs, befores, others, OTHERS_PRIOR);
-            let (pairs, befores) = (own_count(|p| &p.pairs, both), own_count(|p| &p.before, last));
-            own_probability = smooth(pairs, befores, own_probability, prior);
+
+        let own_count = own.tokens.count(token) + since.tokens.count(token);
+        let own_total = own.tokens.total + since.tokens.total;
+        let mut own_probability = smooth(own_count, own_total, peers, TOKEN_PRIOR);
+
+        // The unigram estimates become the priors of the bigram estimates.
+        if let Some(previous) = profile::previous_token(block, row) {
+            let bigram = profile::pair(previous, token);
+            let own_pairs = own.pairs.count(bigram);
+            let own_contexts = own.before.count(previous);
+
+            let other_pairs = all.pairs.count(bigram).saturating_sub(own_pairs);
+            let other_contexts = all.before.count(previous).saturating_sub(own_contexts);
+            others = smooth(other_pairs, other_contexts, others, OTHERS_PRIOR);
+
+            let pairs = own_pairs + since.pairs.count(bigram);
+            let contexts = own_contexts + since.before.count(previous);
+            own_probability = smooth(pairs, contexts, own_probability, prior);
         }
+
         ln(others / own_probability).max(MIN_TOKEN_EVIDENCE)
     }
 
@@ -239,10 +253,11 @@ impl Users {
         row: usize,
     ) -> Vec<ColumnEvidence> {
         let group = &self.params.groups[usize::from(account.group)];
-        let mut all = Vec::with_capacity(columns.kinds.len());
+        let mut evidence = Vec::with_capacity(columns.kinds.len());
         let habits = columns.habits.filter(|_| self.format != NO_HABITS_FORMAT);
-        let habits = habits.map_or(0, |c| block.categories[(row, c)]);
-        for (i, column) in columns.kinds.iter().enumerate() {
+        let habits = habits.map_or(0, |column| block.categories[(row, column)]);
+
+        for (index, column) in columns.kinds.iter().enumerate() {
             let value = block.categories[(row, column.category)];
             let has_coverage = match column.kind {
                 ColumnKind::Hour => self.params.span >= MIN_SPAN_FOR_HOURS,
@@ -252,26 +267,28 @@ impl Users {
             if value == 0 || !has_coverage {
                 continue;
             }
-            let own = &account.profile.kinds[i];
-            let others = others_frequency(&self.params.all.kinds[i], own, value);
-            let peers_share = peer_frequency(&group.kinds[i], own, value, others);
+
+            let own = &account.profile.kinds[index];
+            let others = others_frequency(&self.params.all.kinds[index], own, value);
+            let peers_share = peer_frequency(&group.kinds[index], own, value, others);
             // Use one pseudo-count per distinct value (Witten and Bell 1991): an account that roams
             // is expected to keep roaming.
             let prior = own.distinct().max(1) as f64;
             let own_probability = smooth(own.count(value), own.total, peers_share, prior);
+
             // Values established in the profile score the same with and without habit state, so
             // thresholds remain valid after a cold start.
-            let habit = habits.unbounded_shr(i as u32) & 1 == 1
+            let habit = habits.unbounded_shr(index as u32) & 1 == 1
                 && own.count(value) <= u64::from(HABIT_DAYS);
-            all.push(ColumnEvidence {
+            evidence.push(ColumnEvidence {
                 habit,
                 category: column.category,
                 log_ratio: if habit { 0.0 } else { ln(others / own_probability) },
                 own: own.count(value),
-                peers: group.kinds[i].count(value).saturating_sub(own.count(value)),
+                peers: group.kinds[index].count(value).saturating_sub(own.count(value)),
             });
         }
-        all
+        evidence
     }
 }
 
@@ -295,11 +312,11 @@ fn peer_frequency(group: &ValueCounts, own: &ValueCounts, value: u64, others: f6
 
 /// Returns the hash of the row's account name, if it has one.
 fn account_of(block: &Block, columns: &UserColumns, row: usize) -> Option<u64> {
-    columns.account.map(|c| block.categories[(row, c)]).filter(|&id| id != 0)
+    columns.account.map(|column| block.categories[(row, column)]).filter(|&id| id != 0)
 }
 
 fn risk_of(block: &Block, columns: &UserColumns, row: usize) -> f64 {
-    columns.risk.map_or(0.0, |c| f64::from(block.raw[(row, c)].max(0.0)))
+    columns.risk.map_or(0.0, |column| f64::from(block.raw[(row, column)].max(0.0)))
 }
 
 impl Model for Users {
@@ -321,6 +338,7 @@ impl Model for Users {
         else {
             return Explanation::default();
         };
+
         let mut shares = vec![0.0f64; block.schema.width()];
         let mut account_frequency = BTreeMap::new();
         if let Some(column) = columns.risk {
@@ -328,38 +346,36 @@ impl Model for Users {
         }
         if let Some(account) = self.account(id) {
             let rows = account.profile.rows;
-            for e in self.evidence(account, block, &columns, row) {
-                let column = block.schema.numeric.len() + e.category;
-                shares[column] = e.log_ratio.clamp(0.0, MAX_COLUMN_EVIDENCE);
-                account_frequency
-                    .insert(column, (e.own as f64 / rows.max(1) as f64).min(1.0) as f32);
+            for evidence in self.evidence(account, block, &columns, row) {
+                let column = block.schema.numeric.len() + evidence.category;
+                shares[column] = evidence.log_ratio.clamp(0.0, MAX_COLUMN_EVIDENCE);
+                let frequency = (evidence.own as f64 / rows.max(1) as f64).min(1.0);
+                account_frequency.insert(column, frequency as f32);
             }
         }
+
         let explanation = Explanation::from_shares(score, self.params.mean, &shares);
         Explanation { account_frequency, ..explanation }
     }
 
     /// Describes the size of the account's history and how typical this activity is for it.
     fn decision_path(&self, row: &ObservedRow<'_>) -> Vec<String> {
-        let (block, columns) = (row.block, UserColumns::from_schema(&row.block.schema));
+        let block = row.block;
+        let columns = UserColumns::from_schema(&block.schema);
         if self.check_schema(block, &columns).is_err() {
             return Vec::new();
         }
         let Some(id) = account_of(block, &columns, row.row) else {
             return vec!["the event has no authenticated account".to_owned()];
         };
+
         let mut lines = Vec::new();
         if let Some(account) = self.account(id) {
             let rows = number(account.profile.rows);
             lines.push(format!("events in the account's baseline: {rows}"));
-            for e in self.evidence(account, block, &columns, row.row) {
-                let name = row.name(block.schema.numeric.len() + e.category);
-                let (own, peers, ratio) =
-                    (describe_count(e.own), describe_count(e.peers), describe_ratio(e.log_ratio));
-                let ratio = if e.habit { "now a habit of this account" } else { &ratio };
-                lines.push(format!(
-                    "{name}: value seen {own} for this account, {peers} for peer accounts; {ratio}"
-                ));
+            for evidence in self.evidence(account, block, &columns, row.row) {
+                let name = row.name(block.schema.numeric.len() + evidence.category);
+                lines.push(describe_evidence(name, &evidence));
             }
             if block.schema.tokens > 0 {
                 let description = describe_events(&block.schema, block.token[row.row], 1);
@@ -369,7 +385,10 @@ impl Model for Users {
         } else {
             lines.push("the account has no baseline yet".to_owned());
         }
-        lines.extend(columns.risk.map(|c| format!("{}: {}", row.name(c), row.format_value(c))));
+
+        if let Some(column) = columns.risk {
+            lines.push(format!("{}: {}", row.name(column), row.format_value(column)));
+        }
         lines
     }
 
@@ -378,22 +397,30 @@ impl Model for Users {
     }
 }
 
-fn describe_count(n: u64) -> String {
-    match n {
+fn describe_evidence(name: &str, evidence: &ColumnEvidence) -> String {
+    let own = describe_count(evidence.own);
+    let peers = describe_count(evidence.peers);
+    let ratio = describe_ratio(evidence.log_ratio);
+    let ratio = if evidence.habit { "now a habit of this account" } else { &ratio };
+    format!("{name}: value seen {own} for this account, {peers} for peer accounts; {ratio}")
+}
+
+fn describe_count(count: u64) -> String {
+    match count {
         1 => "once".to_owned(),
-        _ => format!("{} times", number(n)),
+        _ => format!("{} times", number(count)),
     }
 }
 
 /// Describes a log-likelihood ratio in words.
 fn describe_ratio(evidence: f64) -> String {
     let times = value(evidence.abs().exp().round() as f32);
-    match evidence.abs() < 1.5f64.ln() {
-        true => "equally likely for this account and others".to_owned(),
-        false if evidence > 0.0 => {
-            format!("{times} times as likely for other accounts as for this one")
-        }
-        false => format!("{times} times as likely for this account as for others"),
+    if evidence.abs() < 1.5f64.ln() {
+        "equally likely for this account and others".to_owned()
+    } else if evidence > 0.0 {
+        format!("{times} times as likely for other accounts as for this one")
+    } else {
+        format!("{times} times as likely for this account as for others")
     }
 }
 

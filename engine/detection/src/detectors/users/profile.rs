@@ -26,16 +26,25 @@ impl ValueCounts {
     pub fn add(&mut self, other: &Self) {
         self.total += other.total;
         for (value, count) in other.iter() {
-            match self.values.binary_search_by_key(&value, |v| v.0) {
-                Ok(at) => self.values[at].1 = self.values[at].1.saturating_add(count),
-                Err(at) => self.values.insert(at, (value, count)),
+            match self.search(value) {
+                Ok(index) => {
+                    let (_, known) = &mut self.values[index];
+                    *known = known.saturating_add(count);
+                }
+                Err(index) => self.values.insert(index, (value, count)),
             }
         }
     }
 
     pub fn count(&self, value: u64) -> u64 {
-        let at = self.values.binary_search_by_key(&value, |v| v.0);
-        at.map_or(0, |at| u64::from(self.values[at].1))
+        let Ok(index) = self.search(value) else { return 0 };
+        let (_, count) = self.values[index];
+        u64::from(count)
+    }
+
+    /// Returns the index of `value`, or else the index at which it belongs.
+    fn search(&self, value: u64) -> Result<usize, usize> {
+        self.values.binary_search_by_key(&value, |&(known, _)| known)
     }
 
     pub fn distinct(&self) -> usize {
@@ -48,9 +57,9 @@ impl ValueCounts {
 
     /// Returns `true` if the values are sorted and the counts are positive and sum to `total`.
     pub fn is_valid(&self) -> bool {
-        let sum = self.values.iter().map(|v| u64::from(v.1)).sum::<u64>();
-        self.values.is_sorted_by(|a, b| a.0 < b.0)
-            && self.values.iter().all(|v| v.1 > 0)
+        let sum: u64 = self.iter().map(|(_, count)| u64::from(count)).sum();
+        self.values.is_sorted_by(|(a, _), (b, _)| a < b)
+            && self.iter().all(|(_, count)| count > 0)
             && sum == self.total
     }
 }
@@ -75,23 +84,28 @@ pub fn pair(before: u64, token: u64) -> u64 {
 
 /// Returns the token that precedes a row's own, if any.
 pub fn previous_token(block: &Block, row: usize) -> Option<u64> {
-    block.history[row].as_slice().last().map(|&t| u64::from(t))
+    block.history[row].as_slice().last().map(|&token| u64::from(token))
 }
 
 impl Profile {
     pub fn from_rows(block: &Block, columns: &UserColumns, rows: &[usize]) -> Self {
-        let kinds = columns.kinds.iter().map(|kind| {
-            let values = rows.iter().map(|&r| block.categories[(r, kind.category)]);
-            ValueCounts::from_values(
-                values.filter(|&v| v != 0).flat_map(|v| with_neighbours(kind.kind, v)).collect(),
-            )
+        let kinds = columns.kinds.iter().map(|column| {
+            let values = rows
+                .iter()
+                .map(|&row| block.categories[(row, column.category)])
+                .filter(|&value| value != 0)
+                .flat_map(|value| with_neighbours(column.kind, value));
+            ValueCounts::from_values(values.collect())
         });
         let mut profile =
             Self { rows: rows.len() as u64, kinds: kinds.collect(), ..Self::default() };
+
         if block.schema.tokens > 0 {
-            profile.tokens =
-                ValueCounts::from_values(rows.iter().map(|&r| u64::from(block.token[r])).collect());
-            let (mut befores, mut pairs) = (Vec::new(), Vec::new());
+            let tokens = rows.iter().map(|&row| u64::from(block.token[row]));
+            profile.tokens = ValueCounts::from_values(tokens.collect());
+
+            let mut befores = Vec::new();
+            let mut pairs = Vec::new();
             for &row in rows {
                 if let Some(last) = previous_token(block, row) {
                     befores.push(last);

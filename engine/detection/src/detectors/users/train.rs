@@ -17,6 +17,12 @@ const MIN_ACCOUNT_ROWS: usize = 10;
 /// of a large site, and clustering them takes at most a second.
 const MAX_ACCOUNTS: usize = 8_192;
 
+/// The training rows of one account.
+struct AccountRows {
+    id: u64,
+    rows: Vec<usize>,
+}
+
 impl Users {
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let columns = UserColumns::from_schema(&block.schema);
@@ -28,37 +34,58 @@ impl Users {
         }
         let account_rows: Vec<usize> = by_account.values().flatten().copied().collect();
         Error::check_rows("users", MIN_ROWS, account_rows.len())?;
-        let mut rows: Vec<(u64, Vec<usize>)> =
-            by_account.into_iter().filter(|(_, rows)| rows.len() >= MIN_ACCOUNT_ROWS).collect();
-        rows.sort_by(|a, b| b.1.len().cmp(&a.1.len()).then(a.0.cmp(&b.0)));
-        rows.truncate(MAX_ACCOUNTS);
-        rows.sort_unstable();
+
+        let selected = select_accounts(by_account);
         let learn = |rows: &[usize]| Profile::from_rows(block, &columns, rows);
-        let profiles: Vec<Profile> = rows.iter().map(|(_, rows)| learn(rows)).collect();
-        let grouped = groups::assign(&profiles, options.seed);
-        let count = grouped.iter().max().map_or(0, |&g| usize::from(g) + 1);
-        let group = |number: usize| -> Vec<usize> {
-            let own = rows.iter().zip(&grouped).filter(|(_, g)| usize::from(**g) == number);
-            own.flat_map(|((_, rows), _)| rows.iter().copied()).collect()
-        };
-        let (first, last) = (block.time.iter().min(), block.time.iter().max());
-        let groups = (0..count).map(|number| learn(&group(number))).collect();
-        let accounts = rows.into_iter().zip(grouped).zip(profiles);
-        let accounts =
-            accounts.map(|(((id, _), group), profile)| AccountProfile { id, group, profile });
+        let profiles: Vec<Profile> = selected.iter().map(|account| learn(&account.rows)).collect();
+        let assignments = groups::assign(&profiles, options.seed);
+
+        let group_count = assignments.iter().max().map_or(0, |&group| usize::from(group) + 1);
+        let mut group_rows: Vec<Vec<usize>> = vec![Vec::new(); group_count];
+        let mut accounts = Vec::with_capacity(selected.len());
+        for ((account, group), profile) in selected.into_iter().zip(assignments).zip(profiles) {
+            group_rows[usize::from(group)].extend(account.rows);
+            accounts.push(AccountProfile { id: account.id, group, profile });
+        }
+
+        let first = block.time.iter().min();
+        let last = block.time.iter().max();
         let params = UsersParams {
             kinds: column_names(block, &columns),
             tokens: block.schema.tokens,
             span: first.zip(last).map_or(0.0, |(first, last)| last.since(*first)),
             all: learn(&account_rows),
-            groups,
-            accounts: accounts.collect(),
+            groups: group_rows.iter().map(|rows| learn(rows)).collect(),
+            accounts,
             mean: 0.0,
         };
+
         let mut model = Self { format: FORMAT, params };
-        let scores = (0..block.len()).filter_map(|row| model.score(block, &columns, row));
-        let (sum, n) = scores.fold((0.0, 0u32), |(sum, n), s| (sum + f64::from(s), n + 1));
-        model.params.mean = (sum / f64::from(n.max(1))) as f32;
+        model.params.mean = model.mean_score(block, &columns);
         Ok(model)
     }
+
+    fn mean_score(&self, block: &Block, columns: &UserColumns) -> f32 {
+        let mut sum = 0.0;
+        let mut count = 0u32;
+        for score in (0..block.len()).filter_map(|row| self.score(block, columns, row)) {
+            sum += f64::from(score);
+            count += 1;
+        }
+        (sum / f64::from(count.max(1))) as f32
+    }
+}
+
+/// Returns the accounts that get a profile, sorted by ID.
+fn select_accounts(by_account: BTreeMap<u64, Vec<usize>>) -> Vec<AccountRows> {
+    let mut accounts: Vec<AccountRows> = by_account
+        .into_iter()
+        .filter(|(_, rows)| rows.len() >= MIN_ACCOUNT_ROWS)
+        .map(|(id, rows)| AccountRows { id, rows })
+        .collect();
+
+    accounts.sort_by_key(|account| (std::cmp::Reverse(account.rows.len()), account.id));
+    accounts.truncate(MAX_ACCOUNTS);
+    accounts.sort_unstable_by_key(|account| account.id);
+    accounts
 }

@@ -88,6 +88,7 @@ mod avx2 {
             let ab = _mm256_or_si256(a, _mm256_slli_epi64::<16>(b));
             let cd = _mm256_or_si256(c, _mm256_slli_epi64::<16>(d));
             let all = _mm256_or_si256(ab, _mm256_slli_epi64::<32>(cd));
+
             let words = [
                 _mm256_extract_epi64::<0>(all),
                 _mm256_extract_epi64::<1>(all),
@@ -123,7 +124,9 @@ fn sum_abs_diffs(
 
 #[inline(always)]
 fn subtract_rounding(mut sums: Sums, rounding_error: &Sums) -> GroupSums {
-    sums.iter_mut().zip(rounding_error).for_each(|(sum, error)| *sum = sum.saturating_sub(*error));
+    for (sum, error) in sums.iter_mut().zip(rounding_error) {
+        *sum = sum.saturating_sub(*error);
+    }
     GroupSums { sums, min: sums.iter().fold(i16::MAX, |min, &sum| min.min(sum)) }
 }
 
