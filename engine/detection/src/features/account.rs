@@ -8,7 +8,7 @@ use super::geo::{self, GeoPoint};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{HOUR, TEN_MINUTES};
 use crate::default_accounts::is_default_account;
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::event::{AuthActivity, AuthOutcome, Authentication};
 use domain::{Event, Host, Timestamp};
 use serde::{Deserialize, Serialize};
@@ -71,6 +71,7 @@ impl SeenItems {
     fn add(&mut self, item: u64, visits: u32, site: &mut SiteNovelty) -> (bool, f32) {
         let share = (self.count as f32 + SITE_PRIOR * site.share()) / (visits as f32 + SITE_PRIOR);
         let evidence = (-share.ln() - std::f32::consts::LN_2).max(0.0);
+
         let new = self.seen.add(item);
         if new {
             self.count = self.count.saturating_add(1);
@@ -189,9 +190,10 @@ impl AccountState {
         if self.logons < MIN_BASELINE_LOGONS || time.since(self.first) < MIN_OBSERVED_SECONDS {
             return 0.0;
         }
+
         let hour = hour_of_day(time);
         let near = [hour, (hour + 1) % 24, (hour + 23) % 24];
-        let seen: u32 = near.iter().map(|&h| u32::from(self.by_hour[h])).sum();
+        let seen: u32 = near.iter().map(|&hour| u32::from(self.by_hour[hour])).sum();
         -((seen as f32 + 0.5) / (self.logons as f32 + 4.0)).log2()
     }
 
@@ -217,22 +219,26 @@ impl AccountState {
     }
 
     /// Counts an event, which changes the failed attempts by `failures`, and writes the values of
-    /// the account's windows to `w`.
+    /// the account's windows to `window`.
     pub(super) fn count(
         &mut self,
         event: &Event,
         auth: &Authentication,
         failures: i64,
-        w: &mut WindowValues,
+        window: &mut WindowValues,
     ) {
         self.failures.advance(event.time, TEN_MINUTES);
         self.hosts.advance(event.time, HOUR);
+
         self.failures.add(failures);
-        if let Some(host) = event.dst.as_ref().filter(|_| auth.outcome == AuthOutcome::Success) {
-            self.hosts.now.add(host.host.hash64());
+        if let Some(dst) = &event.dst
+            && auth.outcome == AuthOutcome::Success
+        {
+            self.hosts.now.add(dst.host.hash64());
         }
-        w.set(W::AuthFailuresUser10m, self.failures.total());
-        w.set(W::AuthHostsUser1h, self.hosts.estimate());
+
+        window.set(WindowField::AuthFailuresUser10m, self.failures.total());
+        window.set(WindowField::AuthHostsUser1h, self.hosts.estimate());
     }
 
     /// Takes back failures that a logon has explained as typos.
@@ -252,13 +258,15 @@ impl AccountState {
         if auth.is_scheduled() || is_windows_routine(event) {
             return;
         }
+
         let success = auth.outcome == AuthOutcome::Success;
         if success {
-            window.set(W::AuthHourRarity, self.hour_rarity(event.time));
+            window.set(WindowField::AuthHourRarity, self.hour_rarity(event.time));
         }
         if auth.outcome == AuthOutcome::Failure {
-            window.set(W::AuthRealAccount, self.existence(event, auth).into());
+            window.set(WindowField::AuthRealAccount, self.existence(event, auth).into());
         }
+
         if self.logons == 0 {
             self.first = event.time;
         }
@@ -267,7 +275,7 @@ impl AccountState {
         }
     }
 
-    /// Returns the value of [`W::AuthRealAccount`] for a failed logon.
+    /// Returns the value of [`WindowField::AuthRealAccount`] for a failed logon.
     fn existence(&self, event: &Event, auth: &Authentication) -> u8 {
         if auth.invalid_user || event.user.as_deref().is_none_or(is_default_account) {
             return 0;
@@ -302,16 +310,18 @@ impl AccountState {
             } else {
                 self.logon_evidence(event, site, window)
             };
+
             self.risk = (self.risk(event.time) + evidence).max(0.0);
             self.risk_at = event.time;
             if evidence > 0.0 {
                 let is_usual_place = places == self.place_counts()
-                    && window.get(W::AuthTravelSpeed) <= MAX_TRAVEL_SPEED;
+                    && window.get(WindowField::AuthTravelSpeed) <= MAX_TRAVEL_SPEED;
                 let risk = if is_usual_place { self.risk.min(MAX_HOUR_RISK) } else { self.risk };
-                window.set(W::AuthAccountRisk, risk);
+                window.set(WindowField::AuthAccountRisk, risk);
             }
             self.record_visit(event, site);
         }
+
         self.logons = self.logons.saturating_add(1);
         let hour = hour_of_day(event.time);
         self.by_hour[hour] = self.by_hour[hour].saturating_add(1);
@@ -332,36 +342,40 @@ impl AccountState {
         let mut evidence = 0.0;
         let places = self.place_counts();
         let has_baseline = self.logons >= MIN_BASELINE_LOGONS;
-        window.set(W::AuthKnownHostsUser, self.known_hosts.count as f32);
+
+        window.set(WindowField::AuthKnownHostsUser, self.known_hosts.count as f32);
         if let Some(host) = &event.dst {
             let (new, added) = self.known_hosts.add(host.host.hash64(), self.visits, site);
-            window.set(W::AuthNewHostForUser, f32::from(u8::from(new && has_baseline)));
+            window.set(WindowField::AuthNewHostForUser, f32::from(u8::from(new && has_baseline)));
             evidence += added;
         }
         if let Some(source) = &event.src {
             let (new, added) = self.known_sources.add(source.host.hash64(), self.visits, site);
-            window.set(W::AuthNewSourceForUser, f32::from(u8::from(new && has_baseline)));
+            window.set(WindowField::AuthNewSourceForUser, f32::from(u8::from(new && has_baseline)));
             evidence += added;
         }
+
+        let (_, last_visit_time) = self.last_visit;
         let is_left_open = event.origin.product == "windows"
             && places == self.place_counts()
-            && event.time.since(self.last_visit.1) <= POLICY_REFRESH_SECONDS;
+            && event.time.since(last_visit_time) <= POLICY_REFRESH_SECONDS;
         // Count each hour once, so that a burst of sessions is one visit.
         if event.time.hour() != self.last_hour && !is_left_open {
-            let hour = window.get(W::AuthHourRarity) - HOUR_BITS;
-            evidence += (hour * std::f32::consts::LN_2).clamp(0.0, MAX_HOUR_RISK);
+            let excess_bits = window.get(WindowField::AuthHourRarity) - HOUR_BITS;
+            evidence += (excess_bits * std::f32::consts::LN_2).clamp(0.0, MAX_HOUR_RISK);
             self.last_hour = event.time.hour();
         }
+
         let speed = self.travel_speed(event);
-        window.set(W::AuthTravelSpeed, speed);
+        window.set(WindowField::AuthTravelSpeed, speed);
         if speed > MAX_TRAVEL_SPEED { evidence + TRAVEL_RISK } else { evidence }
     }
 
     /// Counts a visit, unless this logon continues the previous one.
     fn record_visit(&mut self, event: &Event, site: &mut SiteNovelty) {
-        let host = event.dst.as_ref().map_or(0, |d| d.host.hash64());
-        let (last, at) = self.last_visit;
-        if self.visits == 0 || last != host || event.time.since(at) >= VISIT_SECONDS {
+        let host = event.dst.as_ref().map_or(0, |dst| dst.host.hash64());
+        let (last_host, last_time) = self.last_visit;
+        if self.visits == 0 || last_host != host || event.time.since(last_time) >= VISIT_SECONDS {
             self.visits = self.visits.saturating_add(1);
             site.visits = site.visits.saturating_add(1);
             self.last_visit = (host, event.time);
@@ -381,12 +395,13 @@ impl AccountState {
     fn travel_speed(&mut self, event: &Event) -> f32 {
         let Some(here) = geo::location(event) else { return 0.0 };
         let before = self.location.replace((here, event.time));
-        let Some((there, at)) = before else { return 0.0 };
+        let Some((there, last_time)) = before else { return 0.0 };
+
         let distance = here.distance(&there);
         if distance < SAME_LOCATION_KM {
             return 0.0;
         }
-        let hours = event.time.since(at).abs().max(MIN_TRAVEL_SECONDS) / HOUR;
+        let hours = event.time.since(last_time).abs().max(MIN_TRAVEL_SECONDS) / HOUR;
         (distance / hours) as f32
     }
 }
@@ -405,9 +420,9 @@ pub enum RiskLevel {
 impl RiskLevel {
     pub fn from_risk(risk: f32) -> Self {
         match risk {
-            r if r >= 12.0 => Self::Critical,
-            r if r >= 6.0 => Self::High,
-            r if r >= 3.0 => Self::Medium,
+            12.0.. => Self::Critical,
+            6.0.. => Self::High,
+            3.0.. => Self::Medium,
             _ => Self::Low,
         }
     }
@@ -461,7 +476,8 @@ mod tests {
         for visit in 0..40 {
             observe(&mut settled, &logon(f64::from(visit) * 600.0, "10.0.0.5", "10.0.1.1"));
         }
-        let risk = |event: &Event| observe(&mut { settled }, event).get(W::AuthAccountRisk);
+        let risk =
+            |event: &Event| observe(&mut { settled }, event).get(WindowField::AuthAccountRisk);
 
         let mut remote = logon(30_000.0, "10.0.0.6", "10.0.1.2");
         assert!(risk(&remote) > 0.0);
@@ -469,7 +485,11 @@ mod tests {
             let mut account = settled;
             let local = logon(30_000.0, source, "10.0.1.2");
             for record in [local.clone(), Event { src: None, ..local }] {
-                assert_eq!(observe(&mut account, &record).get(W::AuthAccountRisk), 0.0, "{source}");
+                assert_eq!(
+                    observe(&mut account, &record).get(WindowField::AuthAccountRisk),
+                    0.0,
+                    "{source}"
+                );
             }
         }
 
@@ -488,18 +508,18 @@ mod tests {
             observe_at(&mut settled, &logon(at, "10.0.0.5", "10.0.1.1"), &mut site);
             let there = logon(at, "10.0.0.6", &format!("10.0.1.{i}"));
             let window = observe_at(&mut roaming, &there, &mut site);
-            risks.1 = window.get(W::AuthAccountRisk);
+            risks.1 = window.get(WindowField::AuthAccountRisk);
         }
         for i in 0..4 {
             let at = 24_000.0 + f64::from(i) * 60.0;
             let there = logon(at, "10.0.0.5", &format!("10.0.2.{i}"));
             let window = observe_at(&mut settled, &there, &mut site);
-            risks.0 = window.get(W::AuthAccountRisk);
+            risks.0 = window.get(WindowField::AuthAccountRisk);
         }
         assert!(risks.0 > 6.0, "{risks:?}");
         assert!(risks.1 < 1.0, "{risks:?}");
         let usual = observe(&mut settled, &logon(24_240.0, "10.0.0.5", "10.0.1.1"));
-        assert_eq!(usual.get(W::AuthAccountRisk), 0.0, "a usual logon adds no risk");
+        assert_eq!(usual.get(WindowField::AuthAccountRisk), 0.0, "a usual logon adds no risk");
         let at = Timestamp::from_secs_f64(24_240.0).unwrap();
         let (now, later) = (settled.risk(at), settled.risk(at.plus_secs(86_400.0)));
         assert!(now > 5.0 && (later - now / 2.0).abs() < 0.01, "risk halves in a day");
@@ -513,7 +533,7 @@ mod tests {
             let risks = days.chain(4 * 24 + first_hour..5 * 24 + 6).map(|hour| {
                 let mut event = logon(f64::from(hour) * 3_600.0, "10.0.0.5", "dc1");
                 event.origin.product = "windows".into();
-                observe(&mut account, &event).get(W::AuthAccountRisk)
+                observe(&mut account, &event).get(WindowField::AuthAccountRisk)
             });
             risks.skip(45).fold(0.0, f32::max)
         };
@@ -527,7 +547,7 @@ mod tests {
             let mut newcomer = AccountState::default();
             let visits = (0..3).map(|i| logon(f64::from(i) * 90.0, "10.0.0.9", &format!("s{i}")));
             let windows = visits.map(|v| observe_at(&mut newcomer, &v, &mut site));
-            windows.map(|w| w.get(W::AuthAccountRisk)).fold(0.0, f32::max)
+            windows.map(|w| w.get(WindowField::AuthAccountRisk)).fold(0.0, f32::max)
         };
         let (fresh, known) =
             (visits(SiteNovelty::default()), SiteNovelty { new: 60, visits: 3_000 });
@@ -555,14 +575,15 @@ mod tests {
         };
         let mut account = AccountState::default();
         let first = observe(&mut account, &at(0.0, 52.5, 13.4));
-        assert_eq!(first.get(W::AuthTravelSpeed), 0.0);
+        assert_eq!(first.get(WindowField::AuthTravelSpeed), 0.0);
         // Berlin to Tokyo (8,900 km) in two hours, and back in twelve.
-        let speed = observe(&mut account, &at(7_200.0, 35.7, 139.7)).get(W::AuthTravelSpeed);
+        let speed =
+            observe(&mut account, &at(7_200.0, 35.7, 139.7)).get(WindowField::AuthTravelSpeed);
         assert!((4_000.0..5_000.0).contains(&speed), "{speed}");
         let back = observe(&mut account, &at(50_400.0, 52.5, 13.4));
-        assert!(back.get(W::AuthTravelSpeed) < MAX_TRAVEL_SPEED);
+        assert!(back.get(WindowField::AuthTravelSpeed) < MAX_TRAVEL_SPEED);
         assert!(account.risk(Timestamp::from_secs_f64(50_400.0).unwrap()) > 3.0);
         let nowhere = observe(&mut account, &logon(50_500.0, "203.0.113.9", "10.0.1.1"));
-        assert_eq!(nowhere.get(W::AuthTravelSpeed), 0.0);
+        assert_eq!(nowhere.get(WindowField::AuthTravelSpeed), 0.0);
     }
 }

@@ -2,7 +2,7 @@
 //! principal's history.
 
 use super::rows::FeatureRow;
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::Event;
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
@@ -12,20 +12,23 @@ use domain::event::ApiCall;
 const MAX_AGENT_BYTES: usize = 256;
 
 /// The numeric columns, in schema order.
-const COLUMNS: [W; 8] = [
-    W::ApiCalls10m,
-    W::ApiOperations10m,
-    W::ApiDenied10m,
-    W::ApiNewOperations10m,
-    W::ApiNewOperation,
-    W::ApiNewRegion,
-    W::ApiNewNetwork,
-    W::ApiNewUserAgent,
+const COLUMNS: [WindowField; 8] = [
+    WindowField::ApiCalls10m,
+    WindowField::ApiOperations10m,
+    WindowField::ApiDenied10m,
+    WindowField::ApiNewOperations10m,
+    WindowField::ApiNewOperation,
+    WindowField::ApiNewRegion,
+    WindowField::ApiNewNetwork,
+    WindowField::ApiNewUserAgent,
 ];
 
 pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut FeatureRow) {
     let call = event.api_call().unwrap_or_default();
-    COLUMNS.into_iter().for_each(|field| row.number(window.get(field)));
+    for field in COLUMNS {
+        row.number(window.get(field));
+    }
+
     row.category(Some(call.operation));
     row.category(call.service.or(Some(&event.origin.service)));
     row.category(call.region);
@@ -42,11 +45,13 @@ pub(super) fn operation_hash(call: &ApiCall<'_>) -> u64 {
 /// Returns a hash that is equal for the repeats of a call, or 0 if the event is not an API call.
 /// Many principals share one source address.
 pub(super) fn repeat_hash(event: &Event) -> u64 {
-    event.api_call().map_or(0, |call| {
-        let parts = [event.user.as_deref(), call.region, call.status];
-        let parts = parts.map(|part| hash_bytes(part.unwrap_or_default().as_bytes()));
-        parts.into_iter().fold(operation_hash(&call), |hash, part| mix64(hash ^ part))
-    })
+    let Some(call) = event.api_call() else { return 0 };
+
+    let mut hash = operation_hash(&call);
+    for part in [event.user.as_deref(), call.region, call.status] {
+        hash = mix64(hash ^ hash_bytes(part.unwrap_or_default().as_bytes()));
+    }
+    hash
 }
 
 /// Returns the client software in a user agent, without versions and IDs. That is the first
@@ -56,6 +61,7 @@ pub(super) fn client_name(agent: &str) -> String {
     if !agent.contains("Mozilla/") {
         agent = agent.split(['/', ' ']).find(|part| !part.is_empty()).unwrap_or(agent);
     }
+
     let is_name = |word: &&str| {
         let digits = word.bytes().filter(u8::is_ascii_digit).count();
         let is_id = digits > 0 && word.bytes().all(|byte| byte.is_ascii_hexdigit());

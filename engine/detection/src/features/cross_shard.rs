@@ -28,7 +28,7 @@ use super::{processes, rows};
 use crate::domain_logon::DomainLogon;
 use crate::features::first_seen::Owner;
 use crate::networks::InternalNetworks;
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 pub(super) use attempts::{Attempts, REPORT_FIELDS};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
@@ -67,7 +67,7 @@ const SITE: u64 = 0;
 const LOGON_SITE: u64 = 0x6c6f_676f_6e73;
 
 const DESTINATIONS: Timelines<DestinationState> =
-    Timelines { time: |it| it.sources.started_at(), skew: WINDOW_SKEW };
+    Timelines { time: |destination| destination.sources.started_at(), skew: WINDOW_SKEW };
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(super) struct DestinationState {
@@ -126,7 +126,9 @@ impl Default for CrossShardState {
 
 impl CrossShardState {
     pub fn within(memory: MemoryBudget) -> Self {
-        let (capacity, principals) = (memory.scale(TABLE_CAPACITY), memory.scale(MAX_PRINCIPALS));
+        let capacity = memory.scale(TABLE_CAPACITY);
+        let principals = memory.scale(MAX_PRINCIPALS);
+
         Self {
             destinations: StateTable::new(capacity),
             accounts: StateTable::new(capacity),
@@ -201,7 +203,9 @@ impl CrossShardState {
     }
 
     pub(super) fn select_site(&mut self, site: SiteId) {
-        self.tables().into_iter().for_each(|table| table.set_site(site));
+        for table in self.tables() {
+            table.set_site(site);
+        }
         self.novelty.set_site(site);
         self.sites.set_site(site);
         self.lateness.marks.set_site(site);
@@ -214,27 +218,33 @@ impl CrossShardState {
     }
 
     fn fill_context(&mut self, source: SourceId, event: &Event, context: &mut EventContext) {
-        let (late, tenant) = (self.lateness.is_late(source, event), tenant(source, event));
+        let late = self.lateness.is_late(source, event);
+        let tenant = tenant(source, event);
         if std::mem::replace(&mut self.tenant, tenant) != tenant {
-            self.tables().into_iter().for_each(|table| table.set_tenant(tenant));
+            for table in self.tables() {
+                table.set_tenant(tenant);
+            }
         }
-        (context.late, context.tenant) = (late, tenant);
+        context.late = late;
+        context.tenant = tenant;
+
         let window = &mut context.window;
         let owner = group_bit(event.entity_id());
         let mut is_failed_logon = false;
         if let Body::Authentication(auth) = &event.body {
             let report = self.count_attempts(event, auth, owner);
-            self.update_account((event, auth), report.failures, owner, late, window);
-            self.update_logon_source(source, (event, auth), report, owner, window);
+            self.update_account(event, auth, report.failures, owner, late, window);
+            self.update_logon_source(source, event, auth, report, owner, window);
             is_failed_logon = report.is_failure;
         } else if let Some(call) = event.api_call() {
             self.update_principal(event, &call, owner, window);
         } else if let Body::Flow(flow) = &event.body {
-            self.update_floods((event, flow), owner, window);
+            self.update_floods(event, flow, owner, window);
             self.update_ipv6_probes(event, flow, owner, window);
         } else if let Some(logon) = DomainLogon::of(event) {
             self.update_domain_client(event, logon, owner, window);
         }
+
         self.update_destination(event, is_failed_logon, owner, window);
         self.update_population(event, owner, window);
 
@@ -247,6 +257,7 @@ impl CrossShardState {
         {
             self.prevalence_mut(lookup_key(name), owner, event).add(dst.host.hash64(), event.time);
         }
+
         if let Some(entity) = Owner::of(event).filter(|_| self.tracks_known_values) {
             self.update_known_values(event, process.as_ref(), entity, owner, window);
         }
@@ -274,7 +285,9 @@ impl CrossShardState {
 
     /// Resets the state under the selected keys.
     pub fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
-        self.tables().into_iter().for_each(|table| table.forget(is_selected));
+        for table in self.tables() {
+            table.forget(is_selected);
+        }
     }
 
     /// Returns the state that the node-wide tables have discarded since the last call.
@@ -284,11 +297,11 @@ impl CrossShardState {
     }
 
     fn host_profile(&mut self, host: u64, owner: u64, event: &Event) -> &mut HostProfile {
-        HostProfile::TIMELINES.touch(&mut self.host_profiles, (host, owner), event)
+        HostProfile::TIMELINES.touch(&mut self.host_profiles, host, owner, event)
     }
 
     fn prevalence_mut(&mut self, key: u64, owner: u64, event: &Event) -> &mut Prevalence {
-        Prevalence::TIMELINES.touch(&mut self.prevalences, (key, owner), event)
+        Prevalence::TIMELINES.touch(&mut self.prevalences, key, owner, event)
     }
 
     /// Returns the site at the time of `event`, after adding `host` to it.
@@ -297,7 +310,8 @@ impl CrossShardState {
             let mut get = |key| SiteHosts::TIMELINES.get(&mut self.sites, key, event).copied();
             return get(SITE).or_else(|| get(LOGON_SITE)).unwrap_or_default();
         };
-        let site = SiteHosts::TIMELINES.touch(&mut self.sites, (SITE, owner), event);
+
+        let site = SiteHosts::TIMELINES.touch(&mut self.sites, SITE, owner, event);
         site.add(host, event.time);
         *site
     }
@@ -306,7 +320,8 @@ impl CrossShardState {
     fn logon_site(&mut self, host: Option<u64>, owner: u64, event: &Event) -> SiteHosts {
         let by_network = self.site(None, owner, event);
         let Some(host) = host else { return by_network };
-        let by_logons = SiteHosts::TIMELINES.touch(&mut self.sites, (LOGON_SITE, owner), event);
+
+        let by_logons = SiteHosts::TIMELINES.touch(&mut self.sites, LOGON_SITE, owner, event);
         by_logons.add(host, event.time);
         if by_network.size() > by_logons.size() { by_network } else { *by_logons }
     }
@@ -318,6 +333,7 @@ impl CrossShardState {
         // Some sites use public addresses internally, which their sensor marks as local.
         let is_flow = matches!(event.body, Body::Flow(_));
         let is_local = event.is_src_internal() || !is_flow && self.host_profiles.contains(from);
+
         match &event.body {
             Body::Flow(flow) => {
                 let inside = event.is_dst_internal();
@@ -327,7 +343,7 @@ impl CrossShardState {
                         .record_client(from, is_local, dst, event.time);
                 }
                 if is_local {
-                    self.update_flow(event, flow, (from, inside), owner, window);
+                    self.update_flow(event, flow, from, inside, owner, window);
                 }
             }
             Body::Dns(dns) if is_local => self.update_dns(event, dns, from, owner, window),
@@ -336,10 +352,12 @@ impl CrossShardState {
             }
             _ => {}
         }
+
         let profile = HostProfile::TIMELINES.get(&mut self.host_profiles, from, event);
         let Some(profile) = profile.filter(|_| is_local) else { return };
-        window.set(W::SrcRole, f32::from(profile.role() as u8));
-        window.set(W::SrcUsualFailures, f32::from(u8::from(profile.has_usual_failures())));
+        window.set(WindowField::SrcRole, f32::from(profile.role() as u8));
+        window
+            .set(WindowField::SrcUsualFailures, f32::from(u8::from(profile.has_usual_failures())));
     }
 
     /// Records a process start and sets its novelty and prevalence.
@@ -350,47 +368,58 @@ impl CrossShardState {
         owner: u64,
         window: &mut WindowValues,
     ) {
-        let (host, program) = (event.entity_id().0, processes::program_hash(process));
+        let host = event.entity_id().0;
+        let program = processes::program_hash(process);
         let new = self.host_profile(host, owner, event).record_process(program, event.time);
-        window.set(W::ProcessNewOnHost, f32::from(u8::from(new)));
-        let all = self.prevalence_mut(ANY_PROGRAM, owner, event);
-        all.add(host, event.time);
-        let all = all.host_count();
+        window.set(WindowField::ProcessNewOnHost, f32::from(u8::from(new)));
+
+        let any_program = self.prevalence_mut(ANY_PROGRAM, owner, event);
+        any_program.add(host, event.time);
+        let host_count = any_program.host_count();
         let prevalence = self.prevalence_mut(mix64(program ^ ANY_PROGRAM), owner, event);
         prevalence.add(host, event.time);
-        window.set(W::ProcessFollowers, prevalence.share_of(all));
+        window.set(WindowField::ProcessFollowers, prevalence.share_of(host_count));
 
         let Some(servers) = processes::url_servers(process.command_line) else { return };
         let is_internal = processes::own_domain(event)
             .is_some_and(|domain| servers.iter().all(|server| server.ends_with(&domain)));
-        window.set(W::ProcessInternalUrls, is_internal.into());
+        window.set(WindowField::ProcessInternalUrls, is_internal.into());
 
         let is_popular = servers.iter().all(|server| {
             let lookups =
                 Prevalence::TIMELINES.get(&mut self.prevalences, lookup_key(server), event);
-            lookups.is_some_and(|lookups| lookups.share_of(all) > 0.0)
+            lookups.is_some_and(|lookups| lookups.share_of(host_count) > 0.0)
         });
-        window.set(W::ProcessPopularUrls, is_popular.into());
+        window.set(WindowField::ProcessPopularUrls, is_popular.into());
     }
 
+    /// Records a flow from the internal host `from`, and sets the prevalence of an external server.
     fn update_flow(
         &mut self,
         event: &Event,
         flow: &Flow,
-        (from, inside): (u64, bool),
+        from: u64,
+        is_dst_internal: bool,
         owner: u64,
         window: &mut WindowValues,
     ) {
         let Some(dst) = &event.dst else { return };
         let to = dst.host.hash64();
-        let site = self.site((flow.received().unwrap_or(0) > 0).then_some(from), owner, event);
-        if !inside {
+        let is_answered = flow.received().unwrap_or(0) > 0;
+        let site = self.site(is_answered.then_some(from), owner, event);
+
+        if !is_dst_internal {
             let prevalence = self.prevalence_mut(to, owner, event);
             prevalence.add(from, event.time);
-            window.set(W::DstFollowers, prevalence.share(&site));
+            window.set(WindowField::DstFollowers, prevalence.share(&site));
         }
-        self.host_profile(from, owner, event)
-            .record_connection(to, inside, flow, event.time, &site);
+        self.host_profile(from, owner, event).record_connection(
+            to,
+            is_dst_internal,
+            flow,
+            event.time,
+            &site,
+        );
     }
 
     /// Sets the prevalence of a server name, and whether the request leaves the organization.
@@ -400,16 +429,19 @@ impl CrossShardState {
         if event.is_dst_internal() && (!event.is_proxied() || is_internal(name)) {
             return;
         }
+
         // Behind a proxy, these requests may be all that the log has of the site's hosts.
         let site = self.site(Some(from), owner, event);
         let key = mix64(hash_bytes(owner_zone(name).as_bytes()) ^ SERVER_NAME);
         let prevalence = self.prevalence_mut(key, owner, event);
         prevalence.add(from, event.time);
-        window.set(W::DstFollowers, prevalence.share(&site));
-        window.set(W::DstExternalName, 1.0);
-        window.set(W::DstVendorService, f32::from(is_vendor_service(name)));
+
+        window.set(WindowField::DstFollowers, prevalence.share(&site));
+        window.set(WindowField::DstExternalName, 1.0);
+        window.set(WindowField::DstVendorService, f32::from(is_vendor_service(name)));
     }
 
+    /// Sets the prevalence of a queried zone, and whether `from` only forwards the query.
     fn update_dns(
         &mut self,
         event: &Event,
@@ -420,14 +452,19 @@ impl CrossShardState {
     ) {
         let Some(query) = &dns.query else { return };
         let site = self.site(Some(from), owner, event);
-        let prevalence =
-            self.prevalence_mut(mix64(hash_bytes(rows::zone(query).as_bytes())), owner, event);
-        window.set(W::DnsRelayed, f32::from(u8::from(prevalence.is_forwarder(from, event.time))));
+
+        let key = mix64(hash_bytes(rows::zone(query).as_bytes()));
+        let prevalence = self.prevalence_mut(key, owner, event);
+        window.set(
+            WindowField::DnsRelayed,
+            f32::from(u8::from(prevalence.is_forwarder(from, event.time))),
+        );
+
         prevalence.add(from, event.time);
         if let Some(server) = &event.dst {
             prevalence.record_resolver(server.host.hash64(), event.time);
         }
-        window.set(W::DnsFollowers, prevalence.share(&site));
+        window.set(WindowField::DnsFollowers, prevalence.share(&site));
     }
 
     /// Clears the state of `source`, whose ID is being reused.
@@ -439,6 +476,7 @@ impl CrossShardState {
         self.lateness.count(source)
     }
 
+    /// Counts a destination's sources, and those whose connections or logons failed.
     fn update_destination(
         &mut self,
         event: &Event,
@@ -447,14 +485,17 @@ impl CrossShardState {
         window: &mut WindowValues,
     ) {
         let (Some(dst), Some(src)) = (&event.dst, &event.src) else { return };
-        let state = DESTINATIONS.touch(&mut self.destinations, (dst.host.hash64(), owner), event);
+        let state = DESTINATIONS.touch(&mut self.destinations, dst.host.hash64(), owner, event);
         let source = src.host.hash64();
         state.sources.record(event.time, TEN_MINUTES, source);
         state.failed.advance(event.time, TEN_MINUTES);
         state.failed_logons.advance(event.time, TEN_MINUTES);
+
         match &event.body {
             // Otherwise the next probe would make the flood's sources a distributed scan.
-            _ if window.get(W::FloodVector) > 0.0 => state.failed = RotatingWindow::default(),
+            _ if window.get(WindowField::FloodVector) > 0.0 => {
+                state.failed = RotatingWindow::default()
+            }
             Body::Flow(flow) if flow.is_failed() => {
                 state.failed.now.add(source);
             }
@@ -463,8 +504,10 @@ impl CrossShardState {
             }
             _ => {}
         }
-        window.set(W::DstSources10m, state.sources.estimate());
-        window.set(W::DstFailedSources10m, state.failed.estimate());
+
+        window.set(WindowField::DstSources10m, state.sources.estimate());
+        window.set(WindowField::DstFailedSources10m, state.failed.estimate());
+
         let failed = state.failed_logons;
         let mut sources = failed.estimate();
         if let Body::Authentication(auth) = &event.body
@@ -472,7 +515,7 @@ impl CrossShardState {
         {
             // A second entry holds the sources that logged on after failing, as people do.
             let key = mix64(dst.host.hash64() ^ RECOVERED);
-            let recovered = DESTINATIONS.touch(&mut self.destinations, (key, owner), event);
+            let recovered = DESTINATIONS.touch(&mut self.destinations, key, owner, event);
             recovered.sources.advance(event.time, TEN_MINUTES);
             let has_failed = failed.now.may_contain(source) || failed.before.may_contain(source);
             if auth.outcome == AuthOutcome::Success && has_failed {
@@ -480,6 +523,6 @@ impl CrossShardState {
             }
             sources = (sources - recovered.sources.estimate()).max(0.0);
         }
-        window.set(W::AuthFailedSourcesDst10m, sources);
+        window.set(WindowField::AuthFailedSourcesDst10m, sources);
     }
 }

@@ -169,11 +169,13 @@ impl Owner {
             }
             _ => return None,
         };
+
         if event.is_from_host_log() {
             // A failed logon is something that its source did.
             let host = if is_failed_logon { &event.src } else { &event.dst };
             return Some(Self { key: host.as_ref()?.host.hash64(), is_account: false });
         }
+
         if is_failed_logon || !(event.is_api_call() || event.is_service_sign_in()) {
             return None;
         }
@@ -199,8 +201,10 @@ pub(crate) fn observations<'e>(
     if let Some(call) = event.api_call() {
         return of_call(event, call);
     }
+
     let is_windows = event.origin.product == "windows";
-    [if is_windows { of_windows_record(event) } else { of_linux_record(event) }, None, None]
+    let value = if is_windows { of_windows_record(event) } else { of_linux_record(event) };
+    [value, None, None]
 }
 
 fn text<'e>(event: &'e Event, field: &str) -> Option<&'e str> {
@@ -252,6 +256,7 @@ fn of_logon<'e>(event: &'e Event, auth: &Authentication) -> Observations<'e> {
     if !event.is_from_host_log() {
         return [network(event), text(event, "user_agent").map(client), None];
     }
+
     let is_person = |name: &&str| !name.ends_with('$') && !auth.is_scheduled();
     let Some(account) = event.user.as_deref().filter(is_person) else { return [None; 3] };
     let logon = Observation::Logon(account, number(event, "LogonType"));
@@ -266,6 +271,7 @@ fn of_process<'e>(process: &Process<'e>) -> Observations<'e> {
     if process.program.is_empty() {
         return [None; 3];
     }
+
     // auditd does not name the parent, and the account is the next best thing.
     let parent = if process.parent.is_empty() { process.user } else { file_name(process.parent) };
     let start = Observation::Child { parent, child: file_name(process.program) };
@@ -292,6 +298,7 @@ fn is_read(event: &Event, operation: &str) -> bool {
     if let Some(Value::Bool(is_read_only)) = event.extra("readOnly") {
         return *is_read_only;
     }
+
     let last_part = operation.rsplit(['.', '/']).next().unwrap_or(operation);
     [operation, last_part].iter().any(|name| {
         READING_VERBS.iter().any(|verb| {

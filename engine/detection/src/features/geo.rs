@@ -58,19 +58,19 @@ impl GeoPoint {
 
     /// Returns the great-circle distance in kilometres (haversine formula).
     pub fn distance(&self, other: &Self) -> f64 {
-        let half = |a: f64, b: f64| ((a - b).to_radians() / 2.0).sin().powi(2);
+        let haversine = |a: f64, b: f64| ((a - b).to_radians() / 2.0).sin().powi(2);
         let parallel = self.latitude.to_radians().cos() * other.latitude.to_radians().cos();
-        let h =
-            half(self.latitude, other.latitude) + parallel * half(self.longitude, other.longitude);
-        2.0 * EARTH_RADIUS_KM * h.sqrt().min(1.0).asin()
+        let central = haversine(self.latitude, other.latitude)
+            + parallel * haversine(self.longitude, other.longitude);
+        2.0 * EARTH_RADIUS_KM * central.sqrt().min(1.0).asin()
     }
 }
 
 fn number(value: &Value) -> Option<f64> {
     match value {
-        Value::Float(x) => Some(*x),
-        Value::Int(i) => Some(*i as f64),
-        Value::Text(t) => t.parse().ok(),
+        Value::Float(number) => Some(*number),
+        Value::Int(number) => Some(*number as f64),
+        Value::Text(text) => text.parse().ok(),
         _ => None,
     }
 }
@@ -79,7 +79,7 @@ fn number(value: &Value) -> Option<f64> {
 pub(super) fn is_location_field(name: &str) -> bool {
     name == PAIR
         || COUNTRY.contains(&name)
-        || COORDINATES.iter().any(|it| name == it.0 || name == it.1)
+        || COORDINATES.iter().any(|&(latitude, longitude)| name == latitude || name == longitude)
 }
 
 /// Returns the location of an event's source, if any.
@@ -89,13 +89,14 @@ pub fn location(event: &Event) -> Option<GeoPoint> {
 }
 
 fn location_in(fields: &[NamedValue]) -> Option<GeoPoint> {
-    let get = |name: &str| fields.iter().find(|it| it.0 == name).map(|it| &it.1);
+    let get = |name: &str| fields.iter().find(|(key, _)| *key == name).map(|(_, value)| value);
     let field = |name| get(name).and_then(number);
     for (latitude, longitude) in COORDINATES {
         if let (Some(latitude), Some(longitude)) = (field(latitude), field(longitude)) {
             return GeoPoint::new(latitude, longitude);
         }
     }
+
     let Value::List(pair) = get(PAIR)? else { return None };
     let [longitude, latitude] = &pair[..] else { return None };
     GeoPoint::new(number(latitude)?, number(longitude)?)

@@ -43,19 +43,22 @@ impl Habits {
     /// is set, the event also counts toward them.
     pub(super) fn observe(&mut self, values: &[u64], time: Timestamp, trains: bool) -> u8 {
         let hour = time.hour() as i32;
-        let is_fresh = |v: &HabitValue| hour.saturating_sub(v.hour) < RETENTION_HOURS;
+        let is_fresh = |known: &HabitValue| hour.saturating_sub(known.hour) < RETENTION_HOURS;
         if trains {
             self.seen = self.seen.saturating_add(1);
             self.values.retain(is_fresh);
         }
+
         let mut habits = 0;
-        for (bit, &value) in (0..u8::BITS).zip(values).filter(|v| *v.1 != 0) {
+        for (bit, &value) in (0..u8::BITS).zip(values).filter(|&(_, &value)| value != 0) {
             let key = mix64(mix64(value) ^ u64::from(bit)) as u32;
             if trains {
                 self.learn(key, hour);
             }
-            let habit =
-                self.values.iter().any(|v| v.key == key && v.days >= HABIT_DAYS && is_fresh(v));
+            let habit = self
+                .values
+                .iter()
+                .any(|known| known.key == key && known.days >= HABIT_DAYS && is_fresh(known));
             habits |= u8::from(habit) << bit;
         }
         habits
@@ -65,14 +68,17 @@ impl Habits {
     /// country since an earlier day.
     pub(super) fn add_country(&mut self, country: u64, time: Timestamp) -> bool {
         // The bits of `observe` are below 8, so these keys differ from its own.
-        let [any, key] = [8, mix64(country) ^ 9].map(|value| mix64(value) as u32);
+        let any_country = mix64(8) as u32;
+        let key = mix64(mix64(country) ^ 9) as u32;
+
         let hour = time.hour() as i32;
-        self.values.retain(|it| hour.saturating_sub(it.hour) < RETENTION_HOURS);
-        let is_new = self.values.iter().all(|it| it.key != key);
-        for key in [any, key] {
+        self.values.retain(|known| hour.saturating_sub(known.hour) < RETENTION_HOURS);
+        let is_new = self.values.iter().all(|known| known.key != key);
+
+        for key in [any_country, key] {
             self.learn(key, hour);
         }
-        is_new && self.values.iter().any(|it| it.key == any && it.days > 0)
+        is_new && self.values.iter().any(|known| known.key == any_country && known.days > 0)
     }
 
     /// Records a logon from an area of the map.
@@ -94,22 +100,25 @@ impl Habits {
         has_history && !find(area as u32).is_some_and(is_from_earlier_day)
     }
 
+    /// Counts a use of a value. In a full list, a new value replaces the least established one.
     fn learn(&mut self, key: u32, hour: i32) {
         let new = HabitValue { key, hour, days: 0 };
-        if let Some(existing) = self.values.iter_mut().find(|v| v.key == key) {
+        if let Some(existing) = self.values.iter_mut().find(|known| known.key == key) {
             if hour.saturating_sub(existing.hour) > DAY_HOURS {
                 *existing = HabitValue { days: (existing.days + 1).min(HABIT_DAYS), ..new };
             }
         } else if self.values.len() < MAX_VALUES {
             self.values.push(new);
-        } else if let Some(weakest) = self.values.iter_mut().min_by_key(|v| (v.days, v.hour)) {
+        } else if let Some(weakest) =
+            self.values.iter_mut().min_by_key(|known| (known.days, known.hour))
+        {
             *weakest = new;
         }
     }
 
     /// Validates state received from another node.
     pub(super) fn is_valid(&self) -> bool {
-        self.values.len() <= MAX_VALUES && self.values.iter().all(|v| v.days <= HABIT_DAYS)
+        self.values.len() <= MAX_VALUES && self.values.iter().all(|known| known.days <= HABIT_DAYS)
     }
 }
 

@@ -7,9 +7,9 @@
 
 use super::cross_shard::{CrossShardState, HOST_FIELDS, REPORT_FIELDS, network_hash};
 use super::geo::is_location_field;
-use super::state::{Checkpointed, Error, StateEntry, StateKind, decode_entry, encode_entry};
+use super::state::{Checkpointed, Error, StateEntry, StateKind, append_changed, decode_entry};
 use super::table::{StateTable, Table as _, TableLosses};
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::{Body, Event, SiteId, SourceId};
@@ -29,38 +29,38 @@ const MAX_LOGS: usize = 65_536;
 const SOURCE_IDS: u64 = 4_096;
 
 /// Counts that no site can exceed on its own, unless the identity site has missed logons.
-const SOURCE_COUNTS: [W; 12] = [
-    W::AuthFailuresPair1d,
-    W::AuthEarlyLogonsSrc1d,
-    W::AuthFailuresSrc1d,
-    W::AuthFailedUsersSrc1d,
-    W::AuthRecoveredRatioSrc1d,
-    W::AuthFailuresBeforeLogon,
-    W::AuthFailedUsersBeforeLogon,
-    W::AuthFailuresSrc10m,
-    W::AuthFailuresSrc1h,
-    W::AuthUsersSrc10m,
-    W::AuthSuccessRatioSrc10m,
-    W::AuthSuccessesAfterFailures,
+const SOURCE_COUNTS: [WindowField; 12] = [
+    WindowField::AuthFailuresPair1d,
+    WindowField::AuthEarlyLogonsSrc1d,
+    WindowField::AuthFailuresSrc1d,
+    WindowField::AuthFailedUsersSrc1d,
+    WindowField::AuthRecoveredRatioSrc1d,
+    WindowField::AuthFailuresBeforeLogon,
+    WindowField::AuthFailedUsersBeforeLogon,
+    WindowField::AuthFailuresSrc10m,
+    WindowField::AuthFailuresSrc1h,
+    WindowField::AuthUsersSrc10m,
+    WindowField::AuthSuccessRatioSrc10m,
+    WindowField::AuthSuccessesAfterFailures,
 ];
-const ACCOUNT_COUNTS: [W; 7] = [
-    W::AuthRealAccount,
-    W::AuthFailuresUser10m,
-    W::AuthFailuresUser1d,
-    W::AuthFailedSourcesUser1d,
-    W::AuthFailedSourcesBeforeLogon,
-    W::AuthHostsUser1h,
-    W::AuthTravelSpeed,
+const ACCOUNT_COUNTS: [WindowField; 7] = [
+    WindowField::AuthRealAccount,
+    WindowField::AuthFailuresUser10m,
+    WindowField::AuthFailuresUser1d,
+    WindowField::AuthFailedSourcesUser1d,
+    WindowField::AuthFailedSourcesBeforeLogon,
+    WindowField::AuthHostsUser1h,
+    WindowField::AuthTravelSpeed,
 ];
 
 /// Comparisons with an account's history, of which one site knows only a part.
-const ACCOUNT_PROFILE: [W; 6] = [
-    W::AuthNewCountryForUser,
-    W::AuthNewHostForUser,
-    W::AuthNewSourceForUser,
-    W::AuthHourRarity,
-    W::AuthAccountRisk,
-    W::AuthHabits,
+const ACCOUNT_PROFILE: [WindowField; 6] = [
+    WindowField::AuthNewCountryForUser,
+    WindowField::AuthNewHostForUser,
+    WindowField::AuthNewSourceForUser,
+    WindowField::AuthHourRarity,
+    WindowField::AuthAccountRisk,
+    WindowField::AuthHabits,
 ];
 
 /// Returns the fields of a logon that the identity site needs, or `None` for other events. The raw
@@ -73,6 +73,7 @@ pub fn logon_copy(event: &Event) -> Option<Event> {
             || REPORT_FIELDS.contains(&name)
             || RECORD_ID_FIELDS.contains(&name)
     };
+
     Some(Event {
         src: event.src.clone(),
         dst: event.dst.clone(),
@@ -95,7 +96,7 @@ impl GlobalWindows {
     /// Combines these values with those that the logon's own site has computed.
     pub fn apply(&self, local: &mut WindowValues) {
         for &(index, value) in self.0.iter().filter(|(_, value)| value.is_finite()) {
-            let Some(&field) = W::ALL.get(usize::from(index)) else { continue };
+            let Some(&field) = WindowField::ALL.get(usize::from(index)) else { continue };
             let is_profile = ACCOUNT_PROFILE.contains(&field);
             local.set(field, if is_profile { value } else { value.max(local.get(field)) });
         }
@@ -150,6 +151,7 @@ impl IdentityState {
     pub fn observe(&mut self, site: SiteId, logons: &[(u64, Event)]) -> Vec<GlobalWindows> {
         let results =
             logons.iter().map(|(log, logon)| self.observe_one(site, *log, logon)).collect();
+
         for (log, logon) in logons {
             let end = self.positions.touch(log ^ site.salt());
             *end = (*end).max(logon.position.offset.saturating_add(1));
@@ -158,9 +160,11 @@ impl IdentityState {
     }
 
     fn observe_one(&mut self, site: SiteId, log: u64, logon: &Event) -> GlobalWindows {
-        let (stream, offset) = (log ^ site.salt(), logon.position.offset);
+        let stream = log ^ site.salt();
+        let offset = logon.position.offset;
         let key = mix64(stream ^ mix64(offset));
-        if self.positions.peek(stream).is_some_and(|end| offset < *end) {
+        let is_retry = self.positions.peek(stream).is_some_and(|end| offset < *end);
+        if is_retry {
             return self.results.get(key).cloned().unwrap_or_default();
         }
         if !self.recent.insert(logon) {
@@ -169,6 +173,7 @@ impl IdentityState {
 
         let source = SourceId((log % SOURCE_IDS) as u32);
         let values = self.windows.observe_event(source, logon).window;
+
         let mut fields = Vec::new();
         // Equal private addresses at two sites may be different hosts.
         let public = logon.src.as_ref().filter(|src| !src.host.is_internal());
@@ -179,8 +184,10 @@ impl IdentityState {
         {
             fields.extend(ACCOUNT_COUNTS.into_iter().chain(ACCOUNT_PROFILE));
         }
-        let result =
-            GlobalWindows(fields.into_iter().map(|it| (it as u8, values.get(it))).collect());
+
+        let result = GlobalWindows(
+            fields.into_iter().map(|field| (field as u8, values.get(field))).collect(),
+        );
         if !result.is_empty() {
             self.results.touch(key).clone_from(&result);
         }
@@ -211,9 +218,9 @@ impl IdentityState {
     /// Returns the entries that changed since the last call, which belong to the default site. The
     /// first call enables change tracking.
     pub fn take_changed(&mut self) -> Vec<StateEntry> {
-        let mut all = self.windows.take_changed();
-        self.presences.take_changed(|id, state| all.push(encode_entry(id, state)));
-        all
+        let mut entries = self.windows.take_changed();
+        append_changed(&mut self.presences, &mut entries);
+        entries
     }
 
     /// Merges an entry of [`Self::take_changed`]. An invalid entry changes nothing.
@@ -247,7 +254,7 @@ mod tests {
     fn failures(result: &GlobalWindows) -> f32 {
         let mut values = WindowValues::default();
         result.apply(&mut values);
-        values.get(W::AuthFailuresSrc10m)
+        values.get(WindowField::AuthFailuresSrc10m)
     }
 
     #[test]

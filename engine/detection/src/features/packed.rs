@@ -10,16 +10,22 @@ const WORD: usize = 8;
 pub fn pack(bytes: &[u8], out: &mut Vec<u8>) {
     let mut words = bytes.chunks(WORD).peekable();
     while let Some(word) = words.next() {
-        let mask = (0u8..).zip(word).filter(|(_, b)| **b != 0).fold(0, |m, (i, _)| m | 1 << i);
+        let mut mask = 0;
+        for (bit, &byte) in word.iter().enumerate() {
+            mask |= u8::from(byte != 0) << bit;
+        }
         out.push(mask);
+
         if mask == 0 {
             let mut more = 0u8;
-            while more < u8::MAX && words.next_if(|w| w.iter().all(|b| *b == 0)).is_some() {
+            while more < u8::MAX
+                && words.next_if(|word| word.iter().all(|byte| *byte == 0)).is_some()
+            {
                 more += 1;
             }
             out.push(more);
         }
-        out.extend(word.iter().filter(|b| **b != 0));
+        out.extend(word.iter().filter(|byte| **byte != 0));
     }
 }
 
@@ -27,22 +33,18 @@ pub fn pack(bytes: &[u8], out: &mut Vec<u8>) {
 /// the output exceeds `limit`.
 pub fn unpack(packed: &[u8], limit: usize) -> Option<Vec<u8>> {
     let mut out = Vec::new();
-    let mut rest = packed;
-    while let Some((mask, tail)) = rest.split_first() {
-        rest = tail;
-        if *mask == 0 {
-            let (more, tail) = rest.split_first()?;
-            rest = tail;
-            out.resize(out.len() + WORD * (usize::from(*more) + 1), 0);
+    let mut input = packed.iter().copied();
+    while let Some(mask) = input.next() {
+        if mask == 0 {
+            let more = input.next()?;
+            out.resize(out.len() + WORD * (usize::from(more) + 1), 0);
         } else {
             for bit in 0..WORD {
-                let mut byte = 0;
-                if mask & 1 << bit != 0 {
-                    (byte, rest) = rest.split_first().map(|(b, tail)| (*b, tail))?;
-                }
-                out.push(byte);
+                let is_stored = mask & 1 << bit != 0;
+                out.push(if is_stored { input.next()? } else { 0 });
             }
         }
+
         if out.len() > limit {
             return None;
         }

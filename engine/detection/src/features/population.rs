@@ -20,15 +20,19 @@ const HALF_DAY: f64 = 43_200.0;
 const MIN_PREVALENT_HOSTS: f32 = 4.0;
 
 /// Minimum number of clients, and minimum fraction of internal hosts, for a server role.
-const SERVER_THRESHOLDS: (f32, f32) = (3.0, 0.04);
+const SERVER_MIN_CLIENTS: f32 = 3.0;
+const SERVER_MIN_SHARE: f32 = 0.04;
 
 /// Thresholds for a monitoring system: the fraction and the number of internal hosts reached within
 /// ten minutes, and the number of consecutive such windows.
-const MONITORING_THRESHOLDS: (f32, f32, u16) = (0.4, 8.0, 1);
+const MONITORING_MIN_SHARE: f32 = 0.4;
+const MONITORING_MIN_HOSTS: f32 = 8.0;
+const MONITORING_MIN_ROUNDS: u16 = 1;
 
 /// Thresholds for a vulnerability sweep: the fraction and the number of internal hosts with failed
 /// attempts within an hour.
-const SWEEP_THRESHOLDS: (f32, f32) = (0.4, 8.0);
+const SWEEP_MIN_SHARE: f32 = 0.4;
+const SWEEP_MIN_HOSTS: f32 = 8.0;
 
 /// Number of days with a sweep that make a host a scanner.
 const SCANNER_SWEEP_DAYS: u8 = 2;
@@ -49,14 +53,18 @@ const COPY_BYTES: u64 = 1_000_000;
 
 /// Thresholds for a backup server: the fraction of internal hosts that it copies from, and the
 /// lower and upper clamp on that count. Users access fewer file servers.
-const BACKUP_THRESHOLDS: (f32, f32, f32) = (0.2, 5.0, 10.0);
+const BACKUP_MIN_SHARE: f32 = 0.2;
+const BACKUP_HOSTS_FLOOR: f32 = 5.0;
+const BACKUP_HOSTS_CEILING: f32 = 10.0;
 
 /// The default failure rate for a host without a baseline, and the maximum learned rate. One in
 /// eight was observed during normal browsing.
-const FAILURE_RATE_BOUNDS: (f32, f32) = (0.02, 0.125);
+const DEFAULT_FAILURE_RATE: f32 = 0.02;
+const MAX_FAILURE_RATE: f32 = 0.125;
 
 /// Minimum attempts in ten minutes for a failure rate sample, and the number of samples averaged.
-const FAILURE_RATE_SAMPLING: (u32, f32) = (50, 24.0);
+const MIN_SAMPLE_ATTEMPTS: u32 = 50;
+const FAILURE_RATE_SAMPLES: f32 = 24.0;
 
 /// Number of DNS servers remembered per domain: a site's resolvers and their forwarders.
 const MAX_RESOLVERS: usize = 4;
@@ -229,14 +237,20 @@ struct Sweeps {
 impl Sweeps {
     /// Records a failed attempt. Only a host that sweeps on its first day can become a scanner. One
     /// that starts later has changed its behaviour.
-    fn record_failure(&mut self, host: u64, time: Timestamp, site: f32) {
+    fn record_failure(&mut self, host: u64, time: Timestamp, site_size: f32) {
         self.refused.record(time, HOUR, host);
-        let wide = self.refused.estimate() >= (SWEEP_THRESHOLDS.0 * site).max(SWEEP_THRESHOLDS.1);
-        if !wide {
+        let is_sweep =
+            self.refused.estimate() >= (SWEEP_MIN_SHARE * site_size).max(SWEEP_MIN_HOSTS);
+        if !is_sweep {
             return;
         }
-        let (first, again) = (self.days == 0, time.since(self.latest) >= FIRST_DAY / 2.0);
-        if first && time.since(self.since) < FIRST_DAY || !first && again {
+
+        let counts_as_day = if self.days == 0 {
+            time.since(self.since) < FIRST_DAY
+        } else {
+            time.since(self.latest) >= FIRST_DAY / 2.0
+        };
+        if counts_as_day {
             self.days = self.days.saturating_add(1);
         }
         // A host that never pauses never starts a second sweep.
@@ -279,8 +293,8 @@ pub(super) struct HostProfile {
 
 impl HostProfile {
     pub(super) const TIMELINES: Timelines<Self> = Timelines {
-        time: |it| {
-            it.reached.started_at().max(it.served.started_at()).max(it.programs.started_at())
+        time: |host| {
+            host.reached.started_at().max(host.served.started_at()).max(host.programs.started_at())
         },
         skew: PROFILE_SKEW,
     };
@@ -292,11 +306,13 @@ impl HostProfile {
         to: &Endpoint,
         time: Timestamp,
     ) {
-        let service =
-            SERVICES.iter().position(|(ports, _)| to.port.is_some_and(|p| ports.contains(&p)));
+        let service = SERVICES
+            .iter()
+            .position(|(ports, _)| to.port.is_some_and(|port| ports.contains(&port)));
         if let Some(service) = service {
             self.clients[service].record(time, HALF_DAY, client);
         }
+
         if inside {
             self.served.record(time, HALF_DAY, client);
         }
@@ -326,6 +342,7 @@ impl HostProfile {
         if let Some(account) = account {
             self.accounts.record(time, HALF_DAY, account);
         }
+
         self.logons.advance(time, TEN_MINUTES);
         self.logons.now = self.logons.now.saturating_add(1);
         if self.logons.now % ROLE_UPDATE_INTERVAL == 1 {
@@ -352,16 +369,19 @@ impl HostProfile {
         // Unanswered discovery datagrams are normal, so only TCP counts as a failure.
         let failed = flow.is_failed() && flow.protocol == Protocol::Tcp || flow.is_lone_probe();
         self.failed.now = self.failed.now.saturating_add(u32::from(failed));
+
         if self.sweeps.since == Timestamp::default() {
             self.sweeps.since = time;
         }
         if failed && inside {
             self.sweeps.record_failure(host, time, site.size());
         }
+
         self.rotate(time, site);
         if self.attempts.now % ROLE_UPDATE_INTERVAL == 1 {
             self.role = self.infer_role(site.size()) as u8;
         }
+
         let answered = flow.received().unwrap_or(0) > 0 || flow.protocol == Protocol::Icmp;
         if !answered || flow.state.is_failed() {
             return;
@@ -378,37 +398,53 @@ impl HostProfile {
 
     /// Rotates the ten-minute windows and updates the monitoring and gateway counters.
     fn rotate(&mut self, time: Timestamp, site: &SiteHosts) {
-        let (reached, outside, window_start) =
-            (self.reached.now, self.outside.now, self.reached.start());
+        let reached = self.reached.now;
+        let outside = self.outside.now;
+        let window_start = self.reached.start();
         self.reached.advance(time, TEN_MINUTES);
         self.outside.advance(time, TEN_MINUTES);
         if self.reached.start() == window_start {
             return;
         }
-        let many = (MONITORING_THRESHOLDS.0 * site.size()).max(MONITORING_THRESHOLDS.1);
-        let reaches_most = reached.estimate() >= many;
+
+        let min_reached = (MONITORING_MIN_SHARE * site.size()).max(MONITORING_MIN_HOSTS);
+        let reaches_most = reached.estimate() >= min_reached;
         self.rounds = if reaches_most { self.rounds.saturating_add(1) } else { self.rounds / 2 };
-        let crowd = outside.estimate() >= GATEWAY_MIN_HOSTS;
-        self.crowded = if crowd { self.crowded.saturating_add(1) } else { self.crowded / 2 };
+
+        let has_many_users = outside.estimate() >= GATEWAY_MIN_HOSTS;
+        self.crowded =
+            if has_many_users { self.crowded.saturating_add(1) } else { self.crowded / 2 };
     }
 
     /// Infers the role, checking the strongest signals first.
-    fn infer_role(&self, site: f32) -> HostRole {
-        let many = SERVER_THRESHOLDS.0.max(SERVER_THRESHOLDS.1 * site);
-        let copied = (BACKUP_THRESHOLDS.0 * site).clamp(BACKUP_THRESHOLDS.1, BACKUP_THRESHOLDS.2);
-        let mut services = SERVICES.iter().zip(&self.clients);
-        let service = services.find(|(_, clients)| clients.estimate().round() >= many);
-        match service {
-            _ if self.sweeps.days >= SCANNER_SWEEP_DAYS => HostRole::Scanner,
-            _ if self.rounds >= MONITORING_THRESHOLDS.2 => HostRole::Monitoring,
-            _ if self.copied.estimate().round() >= copied => HostRole::Backup,
-            Some(((_, role), _)) => *role,
-            None if self.served.estimate().round() >= 2.0 * many => HostRole::Server,
-            None if self.accounts.estimate().round() >= JUMP_HOST_MIN_ACCOUNTS => {
-                HostRole::Administration
+    fn infer_role(&self, site_size: f32) -> HostRole {
+        if self.sweeps.days >= SCANNER_SWEEP_DAYS {
+            return HostRole::Scanner;
+        }
+        if self.rounds >= MONITORING_MIN_ROUNDS {
+            return HostRole::Monitoring;
+        }
+        let min_copied =
+            (BACKUP_MIN_SHARE * site_size).clamp(BACKUP_HOSTS_FLOOR, BACKUP_HOSTS_CEILING);
+        if self.copied.estimate().round() >= min_copied {
+            return HostRole::Backup;
+        }
+
+        let min_clients = SERVER_MIN_CLIENTS.max(SERVER_MIN_SHARE * site_size);
+        for ((_, role), clients) in SERVICES.iter().zip(&self.clients) {
+            if clients.estimate().round() >= min_clients {
+                return *role;
             }
-            None if self.crowded >= 1 => HostRole::Gateway,
-            None => HostRole::Client,
+        }
+
+        if self.served.estimate().round() >= 2.0 * min_clients {
+            HostRole::Server
+        } else if self.accounts.estimate().round() >= JUMP_HOST_MIN_ACCOUNTS {
+            HostRole::Administration
+        } else if self.crowded >= 1 {
+            HostRole::Gateway
+        } else {
+            HostRole::Client
         }
     }
 
@@ -418,28 +454,35 @@ impl HostProfile {
 
     /// Returns `true` if the recent failures are within the baseline for this volume of traffic.
     pub(super) fn has_usual_failures(&self) -> bool {
-        let default = FAILURE_RATE_BOUNDS.0;
-        let share = if self.known == 0 { default } else { self.failing.max(default) };
+        let share = if self.known == 0 {
+            DEFAULT_FAILURE_RATE
+        } else {
+            self.failing.max(DEFAULT_FAILURE_RATE)
+        };
         let expected = share * self.attempts.total();
+        // Allow three standard deviations of a Poisson count.
         self.failed.total() <= expected + 3.0 * expected.sqrt()
     }
 
     /// Rotates the ten-minute windows and updates the baseline failure rate. Windows far above the
     /// baseline get little weight.
     fn update_failure_rate(&mut self, time: Timestamp) {
-        let (attempts, failed, window_start) =
-            (self.attempts.now, self.failed.now, self.attempts.start());
+        let attempts = self.attempts.now;
+        let failed = self.failed.now;
+        let window_start = self.attempts.start();
         let usual = self.has_usual_failures();
+
         self.attempts.advance(time, TEN_MINUTES);
         self.failed.advance(time, TEN_MINUTES);
-        if self.attempts.start() == window_start || attempts < FAILURE_RATE_SAMPLING.0 {
+        if self.attempts.start() == window_start || attempts < MIN_SAMPLE_ATTEMPTS {
             return;
         }
-        let share = (failed as f32 / attempts as f32).min(FAILURE_RATE_BOUNDS.1);
+
+        let share = (failed as f32 / attempts as f32).min(MAX_FAILURE_RATE);
         self.known = self.known.saturating_add(1);
-        let weight =
-            f32::from(self.known).min(FAILURE_RATE_SAMPLING.1) * if usual { 1.0 } else { 10.0 };
-        self.failing += (share - self.failing) / weight;
+        let samples = f32::from(self.known).min(FAILURE_RATE_SAMPLES);
+        let damping = if usual { 1.0 } else { 10.0 };
+        self.failing += (share - self.failing) / (samples * damping);
     }
 
     pub(super) fn merged(&self, other: &Self) -> Self {
@@ -448,6 +491,7 @@ impl HostProfile {
         for (local, remote) in clients.iter_mut().zip(&other.clients) {
             *local = local.merged(*remote, HALF_DAY);
         }
+
         Self {
             clients,
             served: self.served.merged(other.served, HALF_DAY),

@@ -4,7 +4,7 @@
 //! a program looks the same everywhere.
 
 use super::rows::{FeatureRow, entropy};
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::Event;
 use domain::entity::hash_bytes;
 use domain::event::{Process, file_name};
@@ -16,14 +16,16 @@ pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut FeatureRow) {
     let process = event.process().unwrap_or_default();
     let command = process.command_line;
     let command = &command[..command.floor_char_boundary(MAX_COMMAND_BYTES)];
-    let words = command.split_whitespace().map(str::len);
-    let punctuation = command.bytes().filter(|b| b.is_ascii_punctuation()).count() as f32;
+    let word_lengths = command.split_whitespace().map(str::len);
+    let punctuation = command.bytes().filter(|byte| byte.is_ascii_punctuation()).count() as f32;
+
     row.number(process.command_line.len() as f32);
     row.number(entropy(command));
-    row.number(words.max().unwrap_or(0) as f32);
+    row.number(word_lengths.max().unwrap_or(0) as f32);
     row.number(punctuation / command.len().max(1) as f32);
-    row.number(window.get(W::ProcessNewOnHost));
-    row.number(window.get(W::ProcessFollowers));
+    row.number(window.get(WindowField::ProcessNewOnHost));
+    row.number(window.get(WindowField::ProcessFollowers));
+
     let program = file_name(process.program).to_ascii_lowercase();
     let parent = file_name(process.parent).to_ascii_lowercase();
     row.category(Some(&program));
@@ -44,6 +46,7 @@ pub(super) fn url_servers(command: &str) -> Option<Vec<String>> {
     if !command.contains("://") {
         return None;
     }
+
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-');
     let server = |url: &str| {
         let (server, _) = url.split_once('/')?;
@@ -70,6 +73,7 @@ fn normalized_dir(path: &str) -> String {
     {
         *name = "*";
     }
+
     let generated = |part: &str| part.bytes().filter(u8::is_ascii_digit).count() * 3 > part.len();
     parts.iter().map(|part| if generated(part) { "*" } else { part }).collect::<Vec<_>>().join("/")
 }

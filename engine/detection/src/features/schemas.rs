@@ -4,6 +4,7 @@ use crate::schema::{
     ACCOUNT, CategoricalFeature, FeatureGroup, FeatureGroup::*, HABITS, HOUR, NumericFeature, RISK,
     Schema, WEEKDAY,
 };
+use crate::tokens;
 use domain::EventClass;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,6 +12,7 @@ use std::sync::Arc;
 /// Bump this whenever a built-in schema changes.
 pub const VERSION: u32 = 3;
 
+/// The name, group and unit of a numeric column, and whether it is a volume.
 type NumericSpec = (&'static str, FeatureGroup, &'static str, bool);
 type CategorySpec = (&'static str, FeatureGroup);
 
@@ -154,35 +156,45 @@ const API_KINDS: &[CategorySpec] = &[
     ("client", Behavioural),
 ];
 
-fn specs(class: EventClass) -> (&'static [NumericSpec], &'static [CategorySpec], /* tokens */ u16) {
+pub fn for_class(class: EventClass) -> Schema {
     match class {
-        EventClass::Flow => (FLOW, FLOW_KINDS, crate::tokens::FLOW_TOKENS),
-        EventClass::Dns => (DNS, DNS_KINDS, crate::tokens::DNS_TOKENS),
-        EventClass::Http => (HTTP, HTTP_KINDS, crate::tokens::HTTP_TOKENS),
-        EventClass::Tls => (TLS, TLS_KINDS, crate::tokens::TLS_TOKENS),
+        EventClass::Flow => build(class, FLOW, FLOW_KINDS, tokens::FLOW_TOKENS),
+        EventClass::Dns => build(class, DNS, DNS_KINDS, tokens::DNS_TOKENS),
+        EventClass::Http => build(class, HTTP, HTTP_KINDS, tokens::HTTP_TOKENS),
+        EventClass::Tls => build(class, TLS, TLS_KINDS, tokens::TLS_TOKENS),
         EventClass::Authentication => {
-            (AUTHENTICATION, AUTHENTICATION_KINDS, crate::tokens::AUTHENTICATION_TOKENS)
+            build(class, AUTHENTICATION, AUTHENTICATION_KINDS, tokens::AUTHENTICATION_TOKENS)
         }
         EventClass::Finding | EventClass::File | EventClass::Anomaly | EventClass::Generic => {
-            (RECORD, RECORD_KINDS, 0)
+            build(class, RECORD, RECORD_KINDS, 0)
         }
-        EventClass::Process => (PROCESS, PROCESS_KINDS, 0),
-        EventClass::Api => (API, API_KINDS, 0),
+        EventClass::Process => build(class, PROCESS, PROCESS_KINDS, 0),
+        EventClass::Api => build(class, API, API_KINDS, 0),
         // The `entities` crate defines the columns of windows.
-        EventClass::Window => (&[], &[], 0),
+        EventClass::Window => build(class, &[], &[], 0),
     }
 }
 
-pub fn for_class(class: EventClass) -> Schema {
-    let (numeric, categories, tokens) = specs(class);
-    let numeric = numeric.iter().map(|&(name, group, unit, volume)| NumericFeature {
-        name: name.to_owned(),
-        group,
-        unit: unit.to_owned(),
-        volume,
-    });
-    let category = |&(name, group): &CategorySpec| CategoricalFeature { name: name.into(), group };
-    let (numeric, categories) = (numeric.collect(), categories.iter().map(category).collect());
+fn build(
+    class: EventClass,
+    numeric: &[NumericSpec],
+    categories: &[CategorySpec],
+    tokens: u16,
+) -> Schema {
+    let numeric = numeric
+        .iter()
+        .map(|&(name, group, unit, volume)| NumericFeature {
+            name: name.to_owned(),
+            group,
+            unit: unit.to_owned(),
+            volume,
+        })
+        .collect();
+    let categories = categories
+        .iter()
+        .map(|&(name, group)| CategoricalFeature { name: name.into(), group })
+        .collect();
+
     Schema { name: class.name().to_owned(), version: VERSION, numeric, categories, tokens }
 }
 

@@ -71,7 +71,7 @@ const VENDOR_DOMAINS: &[&str] = &[
 ];
 
 fn is_listed(list: &[&str], domain: &str) -> bool {
-    list.iter().any(|it| it.eq_ignore_ascii_case(domain))
+    list.iter().any(|listed| listed.eq_ignore_ascii_case(domain))
 }
 
 /// Returns whether a name or address can only refer to a server inside the organization.
@@ -90,6 +90,6 @@ pub(super) fn owner_zone(name: &str) -> &str {
 /// that from the name's popularity, but a small one has too few hosts.
 pub(super) fn is_vendor_service(name: &str) -> bool {
     let name = name.trim_end_matches('.');
-    std::iter::successors(Some(name), |domain| Some(domain.split_once('.')?.1))
+    std::iter::successors(Some(name), |domain| domain.split_once('.').map(|(_, parent)| parent))
         .any(|domain| is_listed(VENDOR_DOMAINS, domain))
 }

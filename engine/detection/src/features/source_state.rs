@@ -34,12 +34,15 @@ impl HourlySum {
         if (self.hours == 0.0 && self.sum == 0.0)
             || self.hour.saturating_sub(hour) > MAX_HOURS_AHEAD
         {
-            (self.hour, self.sum) = (hour, 0.0);
+            self.hour = hour;
+            self.sum = 0.0;
         }
+
         if hour > self.hour {
             self.hours = (self.hours + 1.0).min(BASELINE_HOURS);
             self.mean += (self.sum - self.mean) / self.hours;
-            (self.hour, self.sum) = (hour, 0.0);
+            self.hour = hour;
+            self.sum = 0.0;
         }
         self.sum += amount;
     }
@@ -72,6 +75,20 @@ pub struct CompactState {
     pub bytes_out: HourlySum,
     /// Hosts reached on administration ports.
     pub admin_hosts: HourlySum,
+}
+
+impl CompactState {
+    #[inline]
+    pub(super) fn count_event(&mut self, time: Timestamp) {
+        if self.events == 0 {
+            self.first_seen = time;
+            self.last_seen = time;
+        }
+
+        self.events = self.events.saturating_add(1);
+        self.first_seen = self.first_seen.min(time);
+        self.last_seen = self.last_seen.max(time);
+    }
 }
 
 /// The full state of a hot source.
@@ -132,14 +149,17 @@ impl PairState {
     /// Updates the regularity, tracking the median with shrinking multiplicative steps ("frugal
     /// streaming", Ma, Muthukrishnan and Sandler 2013, in log space).
     fn update_regularity(&mut self, gap: f32) {
-        let n = self.count as f32;
+        let count = self.count as f32;
         if self.count == 1 || self.median_gap <= 0.0 {
             self.median_gap = gap;
         }
-        let step = (1.0 / n.sqrt()).max(0.05);
+
+        let step = (1.0 / count.sqrt()).max(0.05);
         self.median_gap *= if gap > self.median_gap { 1.0 + step * 0.5 } else { 1.0 - step * 0.33 };
+
         let near = (gap - self.median_gap).abs() <= GAP_TOLERANCE * self.median_gap;
-        self.regularity += (f32::from(u8::from(near)) - self.regularity) / n.min(REGULARITY_MEMORY);
+        self.regularity +=
+            (f32::from(u8::from(near)) - self.regularity) / count.min(REGULARITY_MEMORY);
     }
 
     /// Validates state received from another node.
@@ -158,6 +178,7 @@ impl PairState {
                 self.update_regularity(gap as f32);
             }
         }
+
         self.bytes.add(bytes, PAIR_MEMORY);
         self.count = self.count.saturating_add(1);
         self.last = self.last.max(time);

@@ -14,7 +14,7 @@ use super::packed::{pack, unpack};
 use super::population::{HostProfile, Prevalence, SiteHosts};
 use super::sketch::{DistinctSketch, RotatingWindow};
 use super::source_state::{CompactState, PairState, SourceState};
-use super::table::EntryId;
+use super::table::{EntryId, StateTable};
 use crate::block::{HISTORY_TOKENS, History, Token};
 use crate::tokens;
 use domain::entity::{Entity, Host, hash_bytes};
@@ -183,7 +183,9 @@ impl StateEntry {
 pub fn profile_keys<'a>(name: &str, products: impl IntoIterator<Item = &'a str>) -> Vec<u64> {
     let account = Entity::User(name.into()).id();
     let own = [account.0, hash_bytes(name.as_bytes()), Host::parse(name).hash64()];
-    own.into_iter().chain(products.into_iter().map(|it| principal_key(account, it))).collect()
+    own.into_iter()
+        .chain(products.into_iter().map(|product| principal_key(account, product)))
+        .collect()
 }
 
 /// Returns the mask bit of an entity's group.
@@ -209,17 +211,27 @@ pub(super) fn encode_entry<S: Checkpointed>(id: EntryId, state: &S) -> StateEntr
     StateEntry { site: id.site, kind: S::KIND as u8, key: id.key, owner: id.owner, bytes }
 }
 
+/// Appends the entries of `table` that changed since its last checkpoint.
+pub(super) fn append_changed<S: Checkpointed + Default>(
+    table: &mut StateTable<S>,
+    entries: &mut Vec<StateEntry>,
+) {
+    table.take_changed(|id, state| entries.push(encode_entry(id, state)));
+}
+
 /// Decodes and validates an entry's state.
 pub(super) fn decode_entry<S: Checkpointed>(entry: &StateEntry) -> Result<S, Error> {
-    let packing = || Error::Packing(entry.bytes.len());
-    let (length, packed) = entry.bytes.split_first_chunk().ok_or_else(packing)?;
+    let packing_error = || Error::Packing(entry.bytes.len());
+    let (length, packed) = entry.bytes.split_first_chunk().ok_or_else(packing_error)?;
     let length = usize::from(u16::from_le_bytes(*length));
-    let mut unpacked = unpack(packed, MAX_ENTRY_BYTES).ok_or_else(packing)?;
-    let padding = unpacked.get(length..).ok_or_else(packing)?;
-    if padding.iter().any(|b| *b != 0) {
-        return Err(packing());
+
+    let mut unpacked = unpack(packed, MAX_ENTRY_BYTES).ok_or_else(packing_error)?;
+    let padding = unpacked.get(length..).ok_or_else(packing_error)?;
+    if padding.iter().any(|byte| *byte != 0) {
+        return Err(packing_error());
     }
     unpacked.truncate(length);
+
     let state: S = codec::decode(VERSION, &unpacked)?;
     if state.is_valid() { Ok(state) } else { Err(Error::Invalid(S::KIND)) }
 }
@@ -241,8 +253,11 @@ impl Checkpointed for SourceState {
     const KIND: StateKind = StateKind::Source;
 
     fn is_valid(&self) -> bool {
-        let histories_valid =
-            self.histories.iter().enumerate().all(|(class, h)| is_valid_history(h, class));
+        let histories_valid = self
+            .histories
+            .iter()
+            .enumerate()
+            .all(|(class, history)| is_valid_history(history, class));
         histories_valid && self.compact.is_valid()
     }
 }

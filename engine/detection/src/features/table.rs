@@ -100,8 +100,11 @@ impl<V: Default> Table for StateTable<V> {
     }
 
     fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
-        let selected = self.slots.iter_mut().filter(|slot| is_selected(slot.key));
-        selected.for_each(|slot| slot.value = V::default());
+        for slot in &mut self.slots {
+            if is_selected(slot.key) {
+                slot.value = V::default();
+            }
+        }
     }
 }
 
@@ -145,8 +148,8 @@ impl<V: Default> StateTable<V> {
 
     /// Returns the state of `key`. Counts as use.
     pub fn get(&mut self, key: u64) -> Option<&mut V> {
-        let &at = self.index.get(&(key ^ self.site.salt()))?;
-        let slot = &mut self.slots[at as usize];
+        let &position = self.index.get(&(key ^ self.site.salt()))?;
+        let slot = &mut self.slots[position as usize];
         slot.used = true;
         Some(&mut slot.value)
     }
@@ -159,15 +162,15 @@ impl<V: Default> StateTable<V> {
     /// Returns the slot and the state of `key`. Does not count as use.
     #[inline]
     pub fn locate(&self, key: u64) -> Option<(usize, &V)> {
-        let at = *self.index.get(&(key ^ self.site.salt()))? as usize;
-        Some((at, &self.slots[at].value))
+        let position = *self.index.get(&(key ^ self.site.salt()))? as usize;
+        Some((position, &self.slots[position].value))
     }
 
     /// Like [`touch_by`](Self::touch_by), for a slot from [`locate`](Self::locate).
     #[inline]
-    pub fn touch_at(&mut self, at: usize, owner: u64) -> &mut V {
-        self.record_change(at, owner);
-        let slot = &mut self.slots[at];
+    pub fn touch_at(&mut self, position: usize, owner: u64) -> &mut V {
+        self.record_change(position, owner);
+        let slot = &mut self.slots[position];
         slot.used = true;
         &mut slot.value
     }
@@ -176,8 +179,10 @@ impl<V: Default> StateTable<V> {
     /// whereas an update waits for each of them.
     pub fn prefetch(&self, keys: &[u64]) {
         let slots = keys.iter().filter_map(|key| self.locate(*key));
-        let slots: Vec<usize> = slots.map(|(at, _)| at).collect();
-        std::hint::black_box(slots.into_iter().filter(|at| self.slots[*at].used).count());
+        let slots: Vec<usize> = slots.map(|(position, _)| position).collect();
+        std::hint::black_box(
+            slots.into_iter().filter(|position| self.slots[*position].used).count(),
+        );
     }
 
     /// Clears the state of `key`, and counts that as a loss.
@@ -203,8 +208,8 @@ impl<V: Default> StateTable<V> {
         fresh: impl FnOnce() -> V,
         evict: impl FnOnce(u64, V),
     ) -> &mut V {
-        let at = self.find_or_insert(key, fresh, evict);
-        &mut self.slots[at].value
+        let position = self.find_or_insert(key, fresh, evict);
+        &mut self.slots[position].value
     }
 
     /// Like [`entry`](Self::entry), but inserts the default state and drops any evicted entry.
@@ -225,38 +230,39 @@ impl<V: Default> StateTable<V> {
         fresh: impl FnOnce() -> V,
         evict: impl FnOnce(u64, V),
     ) -> &mut V {
-        let at = self.find_or_insert(key, fresh, evict);
-        self.record_change(at, owner);
-        &mut self.slots[at].value
+        let position = self.find_or_insert(key, fresh, evict);
+        self.record_change(position, owner);
+        &mut self.slots[position].value
     }
 
     /// Marks `key` as changed if it is present.
     pub fn mark(&mut self, key: u64, owner: u64) {
-        if let Some(&at) = self.index.get(&(key ^ self.site.salt())) {
-            self.record_change(at as usize, owner);
+        if let Some(&position) = self.index.get(&(key ^ self.site.salt())) {
+            self.record_change(position as usize, owner);
         }
     }
 
-    /// Calls `f` with each entry that changed since the last call, of any site. The first call
+    /// Calls `visit` with each entry that changed since the last call, of any site. The first call
     /// enables change tracking.
-    pub fn take_changed(&mut self, mut f: impl FnMut(EntryId, &V)) {
+    pub fn take_changed(&mut self, mut visit: impl FnMut(EntryId, &V)) {
         self.tracks_changes = true;
-        for at in std::mem::take(&mut self.changed) {
-            let slot = &mut self.slots[at as usize];
+        for position in std::mem::take(&mut self.changed) {
+            let slot = &mut self.slots[position as usize];
             slot.changed = false;
             let owner = std::mem::take(&mut slot.owner);
-            f(EntryId { site: slot.site, key: slot.key, owner }, &slot.value);
+            visit(EntryId { site: slot.site, key: slot.key, owner }, &slot.value);
         }
     }
 
-    fn record_change(&mut self, at: usize, owner: u64) {
+    fn record_change(&mut self, position: usize, owner: u64) {
         if !self.tracks_changes {
             return;
         }
-        let slot = &mut self.slots[at];
+
+        let slot = &mut self.slots[position];
         slot.owner |= owner;
         if !std::mem::replace(&mut slot.changed, true) {
-            self.changed.push(at as u32);
+            self.changed.push(position as u32);
         }
     }
 
@@ -266,45 +272,52 @@ impl<V: Default> StateTable<V> {
         fresh: impl FnOnce() -> V,
         evict: impl FnOnce(u64, V),
     ) -> usize {
-        if let Some(&at) = self.index.get(&(key ^ self.site.salt())) {
-            self.slots[at as usize].used = true;
-            return at as usize;
+        if let Some(&position) = self.index.get(&(key ^ self.site.salt())) {
+            self.slots[position as usize].used = true;
+            return position as usize;
         }
-        let (tenant, site) = (self.tenant, self.site);
-        let new =
+
+        let tenant = self.tenant;
+        let site = self.site;
+        let new_slot =
             |changed| Slot { key, used: true, changed, owner: 0, tenant, site, value: fresh() };
-        let at = if self.slots.len() < self.capacity {
-            self.slots.push(new(false));
+        let position = if self.slots.len() < self.capacity {
+            self.slots.push(new_slot(false));
             self.slots.len() - 1
         } else {
-            let at = self.victim();
+            let position = self.victim();
             // Do not add a slot to the changed list twice.
-            let listed = self.slots[at].changed;
-            let old = std::mem::replace(&mut self.slots[at], new(listed));
+            let listed = self.slots[position].changed;
+            let old = std::mem::replace(&mut self.slots[position], new_slot(listed));
+
             let old_key = old.key ^ old.site.salt();
             self.index.remove(&old_key);
             self.tenant_counts[usize::from(old.tenant)] -= 1;
             self.losses.evicted += 1;
             evict(old_key ^ site.salt(), old.value);
-            at
+            position
         };
-        self.index.insert(key ^ site.salt(), at as u32);
+
+        self.index.insert(key ^ site.salt(), position as u32);
         self.tenant_counts[usize::from(tenant)] += 1;
         if self.tenant_counts[usize::from(tenant)] > self.tenant_counts[usize::from(self.largest)] {
             self.largest = tenant;
         }
-        at
+        position
     }
 
+    /// Advances the clock hand to the next slot that may be evicted and was unused since the hand
+    /// last passed it.
     fn victim(&mut self) -> usize {
         let has_majority =
             self.tenant_counts[usize::from(self.largest)] as usize > self.capacity / 2;
         loop {
-            let at = self.hand;
+            let position = self.hand;
             self.hand = (self.hand + 1) % self.slots.len();
-            let slot = &mut self.slots[at];
-            if (!has_majority || slot.tenant == self.largest) && !std::mem::take(&mut slot.used) {
-                return at;
+            let slot = &mut self.slots[position];
+            let is_eligible = !has_majority || slot.tenant == self.largest;
+            if is_eligible && !std::mem::take(&mut slot.used) {
+                return position;
             }
         }
     }

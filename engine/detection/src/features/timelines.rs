@@ -65,32 +65,30 @@ impl<V: Default + Clone> Timelines<V> {
     pub fn touch<'t>(
         &self,
         table: &'t mut StateTable<V>,
-        (key, owner): (u64, u64),
+        key: u64,
+        owner: u64,
         event: &Event,
     ) -> &'t mut V {
         // Nearly all events continue the first timeline.
         let follows = |time: Timestamp| (-self.skew..=MAX_JUMP).contains(&event.time.since(time));
-        if let Some((at, entry)) = table.locate(key)
+        if let Some((slot, entry)) = table.locate(key)
             && (self.time)(entry).is_none_or(follows)
         {
-            return table.touch_at(at, owner);
+            return table.touch_at(slot, owner);
         }
-        let key = self.select(table, (key, owner), event);
+
+        let key = self.select(table, key, owner, event);
         table.touch_by(key, owner)
     }
 
     /// Returns the key of the entry that `event` counts in, and prepares that entry.
-    pub fn select(
-        &self,
-        table: &mut StateTable<V>,
-        (key, owner): (u64, u64),
-        event: &Event,
-    ) -> u64 {
+    pub fn select(&self, table: &mut StateTable<V>, key: u64, owner: u64, event: &Event) -> u64 {
         let Some((timeline, time)) = self.find(table, key, event) else {
             let oldest = key_on(TIMELINES - 1, key);
             table.reset(oldest, owner);
             return oldest;
         };
+
         if time.is_some_and(|time| event.time.since(time) > MAX_JUMP) {
             // If the date is wrong, the events that follow continue with a copy of this entry.
             for from in (timeline..TIMELINES - 1).rev() {

@@ -87,17 +87,20 @@ pub(super) fn text_hash(text: Option<&str>) -> u64 {
     text.map_or(0, |text| mix64(hash_bytes(text.as_bytes())))
 }
 
+/// Returns the ID of the component that logged a failure.
 fn reporter(event: &Event, auth: &Authentication, port: Option<u16>) -> u32 {
     let record_type = event.extra(REPORT_FIELDS[1]).and_then(Value::as_str);
     let method = auth.method.as_deref();
     let module = (1..).zip(DIRECTORY_MODULES).find(|(_, name)| method == Some(name));
     let is_pam = port.is_none() && !auth.invalid_user && auth.activity == AuthActivity::Logon;
+
     match (method, record_type, module) {
         _ if event.origin.product != "linux" => CONNECTION,
         (Some("publickey"), ..) => KEY_OFFER,
         (.., Some((number, _))) => PAM_UNIX + number,
         (None, None, _) if is_pam => PAM_UNIX,
         (None, None, _) => CONNECTION,
+        // The high bit keeps these hashes apart from the fixed IDs.
         (method, kind, _) => (mix64(text_hash(method)) ^ text_hash(kind)) as u32 | 1 << 31,
     }
 }
@@ -109,6 +112,7 @@ fn is_tentative(reporter: u32) -> bool {
 impl Attempts {
     pub(super) fn observe(&mut self, event: &Event, auth: &Authentication) -> Report {
         let mut report = Report::without_failures(auth);
+        // The report holds the change in the count, also across a reset.
         report.failures -= self.count();
         if event.time.since(self.latest).abs() > IDLE_SECONDS {
             self.confirm();
@@ -116,6 +120,7 @@ impl Attempts {
             *self = Self::default();
         }
         self.latest = event.time;
+
         if auth.outcome == AuthOutcome::Success && auth.activity != AuthActivity::Logoff {
             self.retract();
         }
@@ -127,6 +132,7 @@ impl Attempts {
             self.confirm();
             self.pending_since = event.time;
         }
+
         let is_failure = auth.outcome == AuthOutcome::Failure;
         let is_certain = is_failure && self.add_failure(event, auth);
         report.failures += self.count();
@@ -134,14 +140,16 @@ impl Attempts {
         report
     }
 
+    /// Returns the number of confirmed attempts.
     fn count(&self) -> i64 {
-        self.reporters.iter().map(|it| it.count).max().unwrap_or(0).into()
+        self.reporters.iter().map(|reporter| reporter.count).max().unwrap_or(0).into()
     }
 
     fn pending(&self) -> u32 {
-        self.reporters.iter().map(|it| it.pending).max().unwrap_or(0)
+        self.reporters.iter().map(|reporter| reporter.pending).max().unwrap_or(0)
     }
 
+    /// Counts the tentative failures, which no success has explained.
     fn confirm(&mut self) {
         for reporter in &mut self.reporters {
             reporter.count = reporter.count.saturating_add(std::mem::take(&mut reporter.pending));
@@ -150,9 +158,8 @@ impl Attempts {
 
     /// Takes back the latest tentative failure of each reporter.
     fn retract(&mut self) {
-        for Reporter { count, pending, .. } in
-            self.reporters.iter_mut().filter(|it| is_tentative(it.id))
-        {
+        let tentative = self.reporters.iter_mut().filter(|reporter| is_tentative(reporter.id));
+        for Reporter { count, pending, .. } in tentative {
             let latest = if *pending > 0 { pending } else { count };
             *latest = latest.saturating_sub(1);
         }
@@ -161,17 +168,22 @@ impl Attempts {
     /// Adds a failure, and returns whether it is certain.
     fn add_failure(&mut self, event: &Event, auth: &Authentication) -> bool {
         let port = event.src.as_ref().and_then(|src| src.port);
-        let (id, attempts) = (reporter(event, auth, port), auth.attempts.max(1));
+        let id = reporter(event, auth, port);
+        let attempts = auth.attempts.max(1);
+
         // No directory has root or an unknown account, and a summary follows its failures.
         let is_local = id != KEY_OFFER && event.user.as_deref().is_none_or(|name| name == "root");
         let is_certain = !is_tentative(id) || is_local || attempts > 1;
         if self.is_duplicate(event, id, port, attempts) {
             return is_certain;
         }
-        let least = u32::try_from(self.count()).unwrap_or(0).saturating_sub(MAX_LAG);
-        let slot = self.reporters.iter().position(|it| it.id == id || it.id == 0);
+
+        let min_count = u32::try_from(self.count()).unwrap_or(0).saturating_sub(MAX_LAG);
+        let slot = self.reporters.iter().position(|reporter| reporter.id == id || reporter.id == 0);
         let reporter = &mut self.reporters[slot.unwrap_or(MAX_REPORTERS - 1)];
-        (reporter.id, reporter.count) = (id, least.max(reporter.count));
+        reporter.id = id;
+        reporter.count = min_count.max(reporter.count);
+
         let counter = if is_certain { &mut reporter.count } else { &mut reporter.pending };
         *counter = counter.saturating_add(attempts);
         is_certain
@@ -185,13 +197,18 @@ impl Attempts {
             (_, Some(Value::Int(pid))) => *pid as u64,
             _ => return false,
         };
+
         let time = if id == KEY_OFFER { 0 } else { event.time.micros() as u64 };
         let parts = [connection, id.into(), attempts.into(), text_hash(event.user.as_deref())];
-        let fingerprint = mix64(parts.into_iter().fold(time, |all, it| mix64(all) ^ it)) as u32 | 1;
-        if let Some((_, copies)) = self.records.iter_mut().find(|it| it.0 == fingerprint) {
+        let hash = parts.into_iter().fold(time, |hash, part| mix64(hash) ^ part);
+        // An unused record has the fingerprint 0.
+        let fingerprint = mix64(hash) as u32 | 1;
+        if let Some((_, copies)) = self.records.iter_mut().find(|(known, _)| *known == fingerprint)
+        {
             *copies = copies.wrapping_add(1) % MAX_COPIES;
             return *copies != 0 || id == KEY_OFFER;
         }
+
         self.records.rotate_right(1);
         self.records[0] = (fingerprint, 0);
         false

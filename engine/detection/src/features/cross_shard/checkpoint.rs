@@ -4,14 +4,12 @@
 //! may meet local state. Distinct-count sketches are merged by union, and of two
 //! profiles the one with more observations wins. Nothing is counted twice.
 
-use super::principals::PrincipalProfile;
 use super::{CrossShardState, DestinationState};
 use crate::features::account::{AccountState, SiteNovelty};
-use crate::features::habits::Habits;
 use crate::features::population::{HostProfile, Prevalence, SiteHosts};
 use crate::features::source_state::TEN_MINUTES;
 use crate::features::state::{
-    Checkpointed, Error, StateEntry, StateKind, decode_entry, encode_entry,
+    Checkpointed, Error, StateEntry, StateKind, append_changed, decode_entry,
 };
 use crate::features::table::StateTable;
 use std::cmp::max_by_key;
@@ -21,49 +19,38 @@ impl CrossShardState {
     /// that changed it. Call this at a batch boundary. The first call enables change tracking and
     /// returns nothing.
     pub fn take_changed(&mut self) -> Vec<StateEntry> {
-        let mut all = Vec::new();
-        self.destinations.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.accounts.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.habits.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.logon_sources.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.failure_reports.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.attempts.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.logon_histories.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.principals.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.principal_windows.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.novelty.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.sites.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.prevalences.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.host_profiles.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.flood_meters.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.watched_networks.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.entity_values.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.site_values.take_changed(|id, s| all.push(encode_entry(id, s)));
-        all
+        let mut entries = Vec::new();
+        append_changed(&mut self.destinations, &mut entries);
+        append_changed(&mut self.accounts, &mut entries);
+        append_changed(&mut self.habits, &mut entries);
+        append_changed(&mut self.logon_sources, &mut entries);
+        append_changed(&mut self.failure_reports, &mut entries);
+        append_changed(&mut self.attempts, &mut entries);
+        append_changed(&mut self.logon_histories, &mut entries);
+        append_changed(&mut self.principals, &mut entries);
+        append_changed(&mut self.principal_windows, &mut entries);
+        append_changed(&mut self.novelty, &mut entries);
+        append_changed(&mut self.sites, &mut entries);
+        append_changed(&mut self.prevalences, &mut entries);
+        append_changed(&mut self.host_profiles, &mut entries);
+        append_changed(&mut self.flood_meters, &mut entries);
+        append_changed(&mut self.watched_networks, &mut entries);
+        append_changed(&mut self.entity_values, &mut entries);
+        append_changed(&mut self.site_values, &mut entries);
+        entries
     }
 
     /// Merges an entry into the local state. An invalid entry changes nothing.
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let key = entry.key;
         self.select_site(entry.site);
+
         match entry.kind()? {
             StateKind::Destination => {
                 merge(&mut self.destinations, entry, DestinationState::merged)?
             }
-            StateKind::Account => {
-                let remote: AccountState = decode_entry(entry)?;
-                let local = self.accounts.touch(key);
-                if remote.progress() >= local.progress() {
-                    *local = remote;
-                }
-            }
-            StateKind::Habits => {
-                let remote: Habits = decode_entry(entry)?;
-                let local = self.habits.touch(key);
-                if remote.seen >= local.seen {
-                    *local = remote;
-                }
-            }
+            StateKind::Account => keep_furthest(&mut self.accounts, entry, AccountState::progress)?,
+            StateKind::Habits => keep_furthest(&mut self.habits, entry, |habits| habits.seen)?,
             // This state belongs to one entity, which only one node analyzes at a time.
             StateKind::LogonSource => *self.logon_sources.touch(key) = decode_entry(entry)?,
             StateKind::FailureReports => *self.failure_reports.touch(key) = decode_entry(entry)?,
@@ -75,19 +62,9 @@ impl CrossShardState {
                 *self.principal_windows.touch(key) = decode_entry(entry)?
             }
             StateKind::PrincipalProfile => {
-                let remote: PrincipalProfile = decode_entry(entry)?;
-                let local = self.principals.touch(key);
-                if remote.calls >= local.calls {
-                    *local = remote;
-                }
+                keep_furthest(&mut self.principals, entry, |profile| profile.calls)?
             }
-            StateKind::Novelty => {
-                let remote: SiteNovelty = decode_entry(entry)?;
-                let local = self.novelty.touch(key);
-                if remote.progress() >= local.progress() {
-                    *local = remote;
-                }
-            }
+            StateKind::Novelty => keep_furthest(&mut self.novelty, entry, SiteNovelty::progress)?,
             StateKind::EntityValues => merge(&mut self.entity_values, entry, |local, remote| {
                 max_by_key(local, remote, |entity| entity.values.insertions).clone()
             })?,
@@ -101,6 +78,20 @@ impl CrossShardState {
         }
         Ok(())
     }
+}
+
+/// Replaces the local state of the entry's key, unless it has made more `progress` than the entry.
+fn keep_furthest<S: Checkpointed + Default, P: PartialOrd>(
+    table: &mut StateTable<S>,
+    entry: &StateEntry,
+    progress: fn(&S) -> P,
+) -> Result<(), Error> {
+    let remote = decode_entry(entry)?;
+    let local = table.touch(entry.key);
+    if progress(&remote) >= progress(local) {
+        *local = remote;
+    }
+    Ok(())
 }
 
 /// Replaces the local state of the entry's key with `merged(local, remote)`.

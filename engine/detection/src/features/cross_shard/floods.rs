@@ -9,12 +9,12 @@ use super::CrossShardState;
 use crate::features::source_windows::is_echo_request;
 use crate::features::timelines::{Timelines, WINDOW_SKEW};
 use crate::floods::{is_reversed, network};
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::entropy::mix64;
 use domain::event::{ConnState, Flow, Protocol, Value};
 use domain::{Endpoint, Event, Host, Timestamp};
 pub(in crate::features) use meter::FloodMeter;
-use meter::{Reading, Sample};
+use meter::{FloodRates, Reading, Sample};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 
@@ -37,7 +37,7 @@ const MIN_AMPLIFIED_BYTES: f32 = 200.0;
 
 const METERS: Timelines<FloodMeter> = Timelines { time: FloodMeter::latest, skew: WINDOW_SKEW };
 const NETWORKS: Timelines<WatchedNetwork> =
-    Timelines { time: |it| it.span.map(|span| span.1), skew: WINDOW_SKEW };
+    Timelines { time: |network| network.span.map(|(_, last)| last), skew: WINDOW_SKEW };
 
 /// A kind of flood. The discriminant is the value of `flood.vector`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,6 +88,13 @@ impl WatchedNetwork {
     }
 }
 
+/// One end of a flow, and the packets that it sent.
+struct FlowEnd<'a> {
+    endpoint: &'a Endpoint,
+    is_inside: bool,
+    packets: Option<u64>,
+}
+
 /// A flow in the direction of its packets.
 struct Traffic<'a> {
     event: &'a Event,
@@ -104,24 +111,33 @@ struct Traffic<'a> {
 
 impl<'a> Traffic<'a> {
     fn new(event: &'a Event, flow: &'a Flow) -> Option<Self> {
-        let mut sender = (event.src.as_ref()?, event.is_src_internal(), flow.orig_packets);
-        let mut receiver = (event.dst.as_ref()?, event.is_dst_internal(), flow.resp_packets);
+        let mut sender = FlowEnd {
+            endpoint: event.src.as_ref()?,
+            is_inside: event.is_src_internal(),
+            packets: flow.orig_packets,
+        };
+        let mut receiver = FlowEnd {
+            endpoint: event.dst.as_ref()?,
+            is_inside: event.is_dst_internal(),
+            packets: flow.resp_packets,
+        };
         let mut bytes = flow.orig_ip_bytes.or(flow.orig_bytes);
         if is_reversed(event) {
             std::mem::swap(&mut sender, &mut receiver);
             bytes = flow.resp_ip_bytes.or(flow.resp_bytes);
         }
-        let Host::Ip(to) = receiver.0.host else { return None };
+
+        let Host::Ip(to) = receiver.endpoint.host else { return None };
         Some(Self {
             event,
             flow,
-            from: sender.0,
+            from: sender.endpoint,
             to,
-            is_from_inside: sender.1,
-            is_to_inside: receiver.1,
-            packets: sender.2.unwrap_or(1).max(1) as f32,
+            is_from_inside: sender.is_inside,
+            is_to_inside: receiver.is_inside,
+            packets: sender.packets.unwrap_or(1).max(1) as f32,
             bytes: bytes.map(|bytes| bytes as f32),
-            replies: receiver.2,
+            replies: receiver.packets,
         })
     }
 
@@ -172,7 +188,8 @@ impl<'a> Traffic<'a> {
     fn is_amplified(&self) -> bool {
         let port = self.from.port.unwrap_or(0);
         let min = if port == 53 { MIN_AMPLIFIED_DNS_BYTES } else { MIN_AMPLIFIED_BYTES };
-        REFLECTOR_PORTS.contains(&port) && self.bytes.is_none_or(|it| it / self.packets >= min)
+        REFLECTOR_PORTS.contains(&port)
+            && self.bytes.is_none_or(|bytes| bytes / self.packets >= min)
     }
 
     /// Returns whether no server receives much of this traffic in normal operation, so that a
@@ -203,11 +220,32 @@ impl<'a> Traffic<'a> {
     }
 }
 
+/// Sets the fields that describe a flood, of which `traffic` is a part.
+fn set_flood_fields(
+    flood: FloodRates,
+    vector: Vector,
+    traffic: &Traffic<'_>,
+    window: &mut WindowValues,
+) {
+    let tenths_of_mbit = (flood.bytes * 8e-5).round();
+
+    window.set(WindowField::FloodSurge, 1.0);
+    window.set(WindowField::FloodVector, f32::from(vector as u8));
+    window.set(WindowField::FloodPacketRate, flood.packets.round());
+    window.set(WindowField::FloodMbitRate, tenths_of_mbit / 10.0);
+    window.set(WindowField::FloodUsualRate, flood.usual.ceil());
+    window.set(WindowField::FloodHosts, flood.hosts.round());
+    if vector == Vector::Amplification {
+        window.set(WindowField::FloodReflectorPort, f32::from(traffic.from.port.unwrap_or(0)));
+    }
+}
+
 impl CrossShardState {
     /// Counts a flow at its target, and sets the `flood.*` fields if it is part of a flood.
     pub(super) fn update_floods(
         &mut self,
-        (event, flow): (&Event, &Flow),
+        event: &Event,
+        flow: &Flow,
         owner: u64,
         window: &mut WindowValues,
     ) {
@@ -218,36 +256,39 @@ impl CrossShardState {
         if !traffic.is_inbound() {
             return;
         }
-        let (vector, key) = (traffic.vector(), network_key(traffic.to));
-        let network = NETWORKS.touch(&mut self.watched_networks, (key, owner), event);
+
+        let vector = traffic.vector();
+        let key = network_key(traffic.to);
+        let network = NETWORKS.touch(&mut self.watched_networks, key, owner, event);
         network.add(event, vector == Some(Vector::Syn));
         let Some(vector) = vector else { return };
-        let context = meter::Context {
+
+        let host_context = meter::Context {
             min_rate: vector.min_rate(),
             has_baseline: network.has_baseline(),
             is_never_usual: traffic.is_never_usual(vector, network),
             source: traffic.from.host.hash64(),
             host: None,
         };
-        let (min_rate, host) = (context.min_rate * NETWORK_FACTOR, Host::Ip(traffic.to).hash64());
-        let wide = meter::Context { min_rate, host: Some(host), ..context };
-        let ([host_key, network_key], sample) = (vector.keys(traffic.to), traffic.sample());
-        let [at_network, at_host] = [(network_key, wide), (host_key, context)].map(|(key, it)| {
-            METERS.touch(&mut self.flood_meters, (key, owner), event).receive(&sample, &it)
-        });
-        let flood = match (at_network, at_host) {
-            (Reading::Flood(flood), _) | (_, Reading::Flood(flood)) => flood,
-            (Reading::Normal, Reading::Normal) => return,
-            _ => return window.set(W::FloodSurge, 1.0),
+        let network_context = meter::Context {
+            min_rate: host_context.min_rate * NETWORK_FACTOR,
+            host: Some(Host::Ip(traffic.to).hash64()),
+            ..host_context
         };
-        window.set(W::FloodSurge, 1.0);
-        window.set(W::FloodVector, f32::from(vector as u8));
-        window.set(W::FloodPacketRate, flood.packets.round());
-        window.set(W::FloodMbitRate, (flood.bytes * 8e-5).round() / 10.0);
-        window.set(W::FloodUsualRate, flood.usual.ceil());
-        window.set(W::FloodHosts, flood.hosts.round());
-        if vector == Vector::Amplification {
-            window.set(W::FloodReflectorPort, f32::from(traffic.from.port.unwrap_or(0)));
+
+        let [host_key, network_key] = vector.keys(traffic.to);
+        let sample = traffic.sample();
+        let network_meter = METERS.touch(&mut self.flood_meters, network_key, owner, event);
+        let at_network = network_meter.receive(&sample, &network_context);
+        let host_meter = METERS.touch(&mut self.flood_meters, host_key, owner, event);
+        let at_host = host_meter.receive(&sample, &host_context);
+
+        match (at_network, at_host) {
+            (Reading::Flood(flood), _) | (_, Reading::Flood(flood)) => {
+                set_flood_fields(flood, vector, &traffic, window)
+            }
+            (Reading::Onset, _) | (_, Reading::Onset) => window.set(WindowField::FloodSurge, 1.0),
+            (Reading::Normal, Reading::Normal) => {}
         }
     }
 
@@ -259,7 +300,7 @@ impl CrossShardState {
         for &key in keys.as_flattened() {
             // A forged sender must not create state.
             if self.flood_meters.contains(key) {
-                let meter = METERS.touch(&mut self.flood_meters, (key, owner), traffic.event);
+                let meter = METERS.touch(&mut self.flood_meters, key, owner, traffic.event);
                 meter.send(&traffic.sample());
             }
         }

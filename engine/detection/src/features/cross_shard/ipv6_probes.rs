@@ -3,7 +3,7 @@
 
 use super::{CrossShardState, DESTINATIONS, network_hash};
 use crate::features::source_state::TEN_MINUTES;
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::entropy::mix64;
 use domain::event::Flow;
 use domain::{Endpoint, Event, Host};
@@ -30,8 +30,7 @@ impl CrossShardState {
 
         let network = mix64(network_hash(event, src) ^ PROBES);
         let mut count_distinct = |key: u64, target: u64| {
-            let probed =
-                &mut DESTINATIONS.touch(&mut self.destinations, (key, owner), event).failed;
+            let probed = &mut DESTINATIONS.touch(&mut self.destinations, key, owner, event).failed;
             probed.record(event.time, TEN_MINUTES, target);
             probed.estimate()
         };
@@ -41,8 +40,8 @@ impl CrossShardState {
         // The clients of an undeclared office network also fail to reach many servers.
         let hosts = if event.is_dst_internal() { count_distinct(network, host) } else { 0.0 };
 
-        window.set(W::SrcPortsOnHost10m, ports);
-        window.set(W::SrcHosts10m, hosts);
-        window.set(W::SrcFailed10m, ports.max(hosts));
+        window.set(WindowField::SrcPortsOnHost10m, ports);
+        window.set(WindowField::SrcHosts10m, hosts);
+        window.set(WindowField::SrcFailed10m, ports.max(hosts));
     }
 }

@@ -82,6 +82,7 @@ impl KnownValues {
         if is_full {
             self.evict();
         }
+
         self.hashes.reserve_exact(1);
         self.hashes.push(hash);
         self.first_uses.reserve_exact(1);
@@ -102,6 +103,7 @@ impl KnownValues {
         for value in &self.first_uses {
             counts[usize::from(value.attribute)] += 1;
         }
+
         let largest = counts.iter().max();
         let is_of_largest = |value: &FirstUse| counts.get(usize::from(value.attribute)) == largest;
         if let Some(oldest) = self.first_uses.iter().position(is_of_largest) {

@@ -37,11 +37,13 @@ impl Watermark {
         if self.jumped {
             return false;
         }
+
         let continues = self.late_run < MAX_CONSECUTIVE_LATE;
         if continues && newest.since(event.end_time()) > LATE_SECONDS {
             self.late_run += 1;
             return true;
         }
+
         self.newest = Some(if continues { newest.max(event.time) } else { event.time });
         self.late_run = 0;
         false
@@ -58,11 +60,16 @@ fn sending_host(event: &Event) -> u64 {
     }
 }
 
+struct SourceLateness {
+    /// The salt for the keys of the source's hosts.
+    salt: u64,
+    late_events: u64,
+}
+
 /// The watermarks of all sending hosts.
 pub(super) struct LatenessTracker {
     pub marks: StateTable<Watermark>,
-    /// Per source: the salt for its hosts' keys, and its late event count.
-    sources: BTreeMap<SourceId, (u64, u64)>,
+    sources: BTreeMap<SourceId, SourceLateness>,
     salts: u64,
 }
 
@@ -75,17 +82,18 @@ impl Default for LatenessTracker {
 impl LatenessTracker {
     /// Returns whether `event` is late for its host within `source`, and counts it if so.
     pub fn is_late(&mut self, source: SourceId, event: &Event) -> bool {
-        let (salt, count) = self.sources.entry(source).or_insert_with(|| {
+        let state = self.sources.entry(source).or_insert_with(|| {
             self.salts += 1;
-            (mix64(self.salts), 0)
+            SourceLateness { salt: mix64(self.salts), late_events: 0 }
         });
-        let late = self.marks.touch(mix64(*salt ^ sending_host(event))).is_late(event);
-        *count += u64::from(late);
+
+        let late = self.marks.touch(mix64(state.salt ^ sending_host(event))).is_late(event);
+        state.late_events += u64::from(late);
         late
     }
 
     pub fn count(&self, source: SourceId) -> u64 {
-        self.sources.get(&source).map_or(0, |(_, count)| *count)
+        self.sources.get(&source).map_or(0, |state| state.late_events)
     }
 
     /// Starts `source` afresh. The watermarks of its hosts age out of the table.

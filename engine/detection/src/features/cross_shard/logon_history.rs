@@ -47,16 +47,18 @@ struct Day {
 impl Day {
     fn failures_of(&mut self, member: Option<u64>) -> Option<&mut u16> {
         let Some(member) = member else { return Some(&mut self.unnamed) };
-        self.failures.iter_mut().find(|it| it.0 == member as u16).map(|(_, count)| count)
+        self.failures.iter_mut().find(|(id, _)| *id == member as u16).map(|(_, count)| count)
     }
 
     fn add_failures(&mut self, member: Option<u64>, attempts: i64) {
         if self.failures_of(member).is_none()
-            && let Some(member) = member.filter(|_| attempts > 0)
+            && attempts > 0
+            && let Some(member) = member
             && let Some(least) = self.failures.iter_mut().min_by_key(|(_, count)| *count)
         {
             *least = (member as u16, 0);
         }
+
         if let Some(count) = self.failures_of(member) {
             *count = (i64::from(*count) + attempts).clamp(0, u16::MAX.into()) as u16;
         }
@@ -108,20 +110,23 @@ pub(in crate::features) struct LogonHistory {
 
 impl LogonHistory {
     pub(super) const TIMELINES: Timelines<Self> =
-        Timelines { time: |it| it.days.started_at(), skew: PROFILE_SKEW };
+        Timelines { time: |history| history.days.started_at(), skew: PROFILE_SKEW };
 
     pub(super) fn observe(
         &mut self,
-        at: Timestamp,
+        time: Timestamp,
         member: Option<u64>,
         report: Report,
     ) -> Summary {
-        self.days.advance(at, DAY);
-        self.failures.advance(at, DAY);
-        self.successes.advance(at, TEN_MINUTES);
+        self.days.advance(time, DAY);
+        self.failures.advance(time, DAY);
+        self.successes.advance(time, TEN_MINUTES);
+
         self.failures.add(report.failures);
         self.days.now.add_failures(member, report.failures);
-        if let Some(member) = member.filter(|_| report.is_failure) {
+        if report.is_failure
+            && let Some(member) = member
+        {
             self.days.now.failed.add(member);
             if self.has_succeeded(member) {
                 // A device stays known while it retries an old password.
@@ -129,6 +134,7 @@ impl LogonHistory {
                 self.days.now.recovered.add(member);
             }
         }
+
         let mut summary = self.summarize(member);
         if report.is_logon {
             self.add_logon(member, &mut summary);
@@ -154,12 +160,15 @@ impl LogonHistory {
     }
 
     fn summarize(&mut self, member: Option<u64>) -> Summary {
-        let (now, before) = (&self.days.now, &self.days.before);
+        let RotatingWindow { now, before, .. } = &self.days;
         let failed = now.failed.union_estimate(&before.failed).round();
         let recovered = now.recovered.union_estimate(&before.recovered).round().min(failed);
-        let (unrecovered, succeeded) = (failed - recovered, self.succeeded());
+        let unrecovered = failed - recovered;
+
+        let succeeded = self.succeeded();
         let legitimate = succeeded / (succeeded + unrecovered).max(1.0);
         let is_mostly_legitimate = failed > 0.0 && legitimate >= MIN_LEGITIMATE_SHARE;
+
         Summary {
             failures: self.failures.total(),
             failed,
@@ -179,6 +188,13 @@ impl LogonHistory {
         }
     }
 
+    /// Clears a member's failures. Returns their number if they were few enough to be typos, or 0.
+    fn take_typos(&mut self, member: Option<u64>) -> i64 {
+        let failures: u32 = self.counts_of(member).map(std::mem::take).map(u32::from).sum();
+        if failures <= MAX_TYPOS { i64::from(failures) } else { 0 }
+    }
+
+    /// Records a successful logon, and completes its summary.
     fn add_logon(&mut self, member: Option<u64>, summary: &mut Summary) {
         self.successes.add(1);
         let unnamed = self.failures_of(None);
@@ -190,14 +206,16 @@ impl LogonHistory {
             let early = &mut self.days.now.early_logons;
             *early = early.saturating_add((others >= MIN_EARLY_FAILURES).into());
         }
+
+        if member.is_some() {
+            summary.typos += self.take_typos(member);
+        }
         // A known member's logon says nothing about a long series of unnamed failures.
-        let ends_unnamed =
-            unnamed <= MAX_TYPOS || member.is_none() || summary.first_logon.is_some();
-        for ended in member.map(Some).into_iter().chain(ends_unnamed.then_some(None)) {
-            let failures: u32 = self.counts_of(ended).map(std::mem::take).map(u32::from).sum();
-            summary.typos += i64::from(if failures <= MAX_TYPOS { failures } else { 0 });
+        if unnamed <= MAX_TYPOS || member.is_none() || summary.first_logon.is_some() {
+            summary.typos += self.take_typos(None);
         }
         self.failures.add(-summary.typos);
+
         let Some(member) = member else { return };
         let RotatingWindow { now, before, .. } = &mut self.days;
         now.succeeded.add(member);

@@ -44,6 +44,7 @@ impl FailureReports {
         let (id, count) = &mut self.by[slot.unwrap_or(MAX_REPORTERS - 1)];
         *id = reporter;
         *count = count.saturating_add(attempts);
+
         let new = count.saturating_sub(self.max);
         self.max += new;
         new
@@ -70,8 +71,10 @@ impl LogonSource {
         mut change: i64,
     ) -> i64 {
         if event.time.since(self.last_failure).abs() >= DEDUP_SECONDS {
-            (self.last_failure, *reports) = (event.time, FailureReports::default());
+            self.last_failure = event.time;
+            *reports = FailureReports::default();
         }
+
         if let Ok(attempts) = u32::try_from(change) {
             change = reports.new_attempts(reporter, attempts).into();
         }
@@ -91,8 +94,11 @@ impl LogonSource {
 
 /// Identifies the reporter of a failure by its log and service.
 pub(super) fn reporter_id(log: SourceId, event: &Event, auth: &Authentication) -> u32 {
-    let texts = [Some(event.origin.product.as_str()), auth.service.as_deref()];
-    (texts.into_iter().fold(mix64(log.0.into()), |all, it| mix64(all ^ text_hash(it))) >> 32) as u32
+    let mut hash = mix64(log.0.into());
+    for text in [Some(event.origin.product.as_str()), auth.service.as_deref()] {
+        hash = mix64(hash ^ text_hash(text));
+    }
+    (hash >> 32) as u32
 }
 
 /// Identifies the source of a logon. An external IPv6 host can use any address of its /64.

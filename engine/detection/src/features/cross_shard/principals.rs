@@ -7,7 +7,7 @@ use crate::features::sketch::{DistinctSketch, RotatingWindow};
 use crate::features::source_state::TEN_MINUTES;
 use crate::features::state::{Checkpointed, StateKind};
 use crate::features::timelines::{Timelines, WINDOW_SKEW};
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
 use domain::event::ApiCall;
@@ -29,15 +29,15 @@ const NEW_MINUTES: u32 = 60;
 const RECENT_MINUTES: u32 = 7 * 24 * 60;
 
 /// The field of each kind of value, and how many of them a principal remembers.
-const KINDS: [(W, usize); 4] = [
-    (W::ApiNewOperation, 192),
-    (W::ApiNewRegion, 24),
-    (W::ApiNewNetwork, 48),
-    (W::ApiNewUserAgent, 32),
+const KINDS: [(WindowField, usize); 4] = [
+    (WindowField::ApiNewOperation, 192),
+    (WindowField::ApiNewRegion, 24),
+    (WindowField::ApiNewNetwork, 48),
+    (WindowField::ApiNewUserAgent, 32),
 ];
 
 const WINDOWS: Timelines<PrincipalWindows> =
-    Timelines { time: |it| it.calls.started_at(), skew: WINDOW_SKEW };
+    Timelines { time: |windows| windows.calls.started_at(), skew: WINDOW_SKEW };
 
 /// A value that a principal has used. Times are minutes since the epoch.
 #[derive(Clone, Copy, Serialize, Deserialize)]
@@ -52,19 +52,20 @@ struct UsedValue {
 /// was unused for longest.
 fn record_use(values: &mut Vec<UsedValue>, limit: usize, used: UsedValue) -> bool {
     let mut value = used;
-    if let Some(known) = values.iter_mut().find(|it| it.key == used.key) {
+    if let Some(known) = values.iter_mut().find(|known| known.key == used.key) {
         known.last = known.last.max(used.last);
         value = *known;
     } else if values.len() < limit {
         values.reserve_exact(1);
         values.push(value);
-    } else if let Some(oldest) = values.iter_mut().min_by_key(|it| it.last) {
+    } else if let Some(oldest) = values.iter_mut().min_by_key(|known| known.last) {
         // An inventory tool cycles through more values than fit, and this may be a forgotten one.
         if oldest.last.abs_diff(used.last) < RECENT_MINUTES {
             value.new_at = i32::MIN;
         }
         *oldest = value;
     }
+
     value.new_at.abs_diff(used.last) < NEW_MINUTES
 }
 
@@ -83,7 +84,8 @@ impl PrincipalProfile {
         self.first_call = if self.calls == 0 { time } else { self.first_call.min(time) };
         self.calls = self.calls.saturating_add(1);
         let age = time.since(self.first_call);
-        window.set(W::ApiAge, age as f32);
+        window.set(WindowField::ApiAge, age as f32);
+
         let last = (time.secs() / 60).clamp(0, i32::MAX.into()) as i32;
         let is_warm = age >= WARM_UP_SECONDS && self.calls > WARM_UP_CALLS;
         let new_at = if is_warm { last } else { i32::MIN };
@@ -114,21 +116,22 @@ pub(super) struct PrincipalWindows {
 
 impl PrincipalWindows {
     fn observe(&mut self, time: Timestamp, call: &ApiCall<'_>, window: &mut WindowValues) {
-        for (counter, field, counts) in [
-            (&mut self.calls, W::ApiCalls10m, true),
-            (&mut self.denied, W::ApiDenied10m, call.is_denied()),
-        ] {
-            counter.advance(time, TEN_MINUTES);
-            counter.add(counts.into());
-            window.set(field, counter.total());
-        }
-        let (operation, is_new) = (operation_hash(call), window.get(W::ApiNewOperation) > 0.0);
+        self.calls.advance(time, TEN_MINUTES);
+        self.calls.add(1);
+        window.set(WindowField::ApiCalls10m, self.calls.total());
+
+        self.denied.advance(time, TEN_MINUTES);
+        self.denied.add(call.is_denied().into());
+        window.set(WindowField::ApiDenied10m, self.denied.total());
+
+        let operation = operation_hash(call);
+        let is_new = window.get(WindowField::ApiNewOperation) > 0.0;
         let items = [
-            (W::ApiOperations10m, Some(operation)),
-            (W::ApiNewOperations10m, is_new.then_some(operation)),
-            (W::ApiDeniedOperations10m, call.is_denied().then_some(operation)),
-            (W::ApiServices10m, call.service.map(text_hash)),
-            (W::ApiRegions10m, call.region.map(text_hash)),
+            (WindowField::ApiOperations10m, Some(operation)),
+            (WindowField::ApiNewOperations10m, is_new.then_some(operation)),
+            (WindowField::ApiDeniedOperations10m, call.is_denied().then_some(operation)),
+            (WindowField::ApiServices10m, call.service.map(text_hash)),
+            (WindowField::ApiRegions10m, call.region.map(text_hash)),
         ];
         for (sketch, (field, item)) in self.distinct.iter_mut().zip(items) {
             match item {
@@ -178,7 +181,8 @@ impl CrossShardState {
         let hashes =
             [Some(operation_hash(call)), call.region.map(text_hash), network_hash(event), client];
         self.principals.touch_by(key, owner).observe(event.time, hashes, window);
-        let windows = WINDOWS.touch(&mut self.principal_windows, (key, owner), event);
+
+        let windows = WINDOWS.touch(&mut self.principal_windows, key, owner, event);
         windows.observe(event.time, call, window);
     }
 }
@@ -194,7 +198,7 @@ mod tests {
     fn is_new(profile: &mut PrincipalProfile, minute: i64, value: u64) -> bool {
         let mut window = WindowValues::default();
         profile.observe(Timestamp::from_micros(minute * 60_000_000), [Some(value); 4], &mut window);
-        window.get(W::ApiNewOperation) > 0.0
+        window.get(WindowField::ApiNewOperation) > 0.0
     }
 
     #[test]

@@ -2,28 +2,32 @@
 
 use super::Featurizer;
 use crate::features::source_state::SourceState;
-use crate::features::state::{Error, StateEntry, StateKind, decode_entry, encode_entry};
+use crate::features::state::{
+    Error, StateEntry, StateKind, append_changed, decode_entry, encode_entry,
+};
 use crate::features::table::EntryId;
 
 impl Featurizer {
     /// Returns the entries that changed since the last call, each owned by its entity. Call this at
     /// a batch boundary. The first call enables change tracking and returns nothing.
     pub fn take_changed(&mut self) -> Vec<StateEntry> {
-        let mut all = Vec::new();
-        self.hot.take_changed(|id, s| all.push(encode_entry(id, s)));
+        let mut entries = Vec::new();
+        append_changed(&mut self.hot, &mut entries);
+
         // An entity that became hot again is emitted from the hot table.
         let hot = &self.hot;
-        self.compact.take_changed(|id, s| {
+        self.compact.take_changed(|id, state| {
             if !hot.contains_at(id.site, id.key) {
-                all.push(encode_entry(EntryId { owner: id.key, ..id }, s));
+                entries.push(encode_entry(EntryId { owner: id.key, ..id }, state));
             }
         });
-        self.pairs.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.ports_on_host.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.subdomains.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.agents.take_changed(|id, s| all.push(encode_entry(id, s)));
-        self.repeats.take_changed(|id, s| all.push(encode_entry(id, s)));
-        all
+
+        append_changed(&mut self.pairs, &mut entries);
+        append_changed(&mut self.ports_on_host, &mut entries);
+        append_changed(&mut self.subdomains, &mut entries);
+        append_changed(&mut self.agents, &mut entries);
+        append_changed(&mut self.repeats, &mut entries);
+        entries
     }
 
     /// Restores an entry, replacing any local state for its key. Pass entries oldest first, so that
@@ -31,6 +35,7 @@ impl Featurizer {
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let key = entry.key;
         self.select_site(entry.site);
+
         match entry.kind()? {
             StateKind::Source => {
                 let source: SourceState = decode_entry(entry)?;

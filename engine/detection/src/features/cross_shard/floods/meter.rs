@@ -89,11 +89,17 @@ struct Slot {
     sent: f32,
 }
 
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+struct TopPeer {
+    id: u32,
+    packets: f32,
+}
+
 /// The distribution of packets over peers, with a weighted Misra-Gries summary of the top peers.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Peers {
     distinct: DistinctSketch<2>,
-    top: [(u32, f32); TOP_PEERS],
+    top: [TopPeer; TOP_PEERS],
     /// The packets that are not attributed to a top peer.
     dispersed: f32,
 }
@@ -101,33 +107,71 @@ struct Peers {
 impl Peers {
     fn add(&mut self, peer: u64, packets: f32) {
         self.distinct.add(peer);
-        if let Some(known) = self.top.iter_mut().find(|it| it.0 == peer as u32) {
-            known.1 += packets;
+        let id = peer as u32;
+        if let Some(known) = self.top.iter_mut().find(|top| top.id == id) {
+            known.packets += packets;
             return;
         }
-        let least = self.top.iter().fold(packets, |least, it| least.min(it.1));
-        self.top.iter_mut().for_each(|it| it.1 -= least);
+
+        // The top peers and the new one all lose as many packets as the smallest of them has.
+        let least = self.top.iter().fold(packets, |least, top| least.min(top.packets));
+        for top in &mut self.top {
+            top.packets -= least;
+        }
         self.dispersed += least * (TOP_PEERS + 1) as f32;
-        if let Some(free) = self.top.iter_mut().find(|it| it.1 <= 0.0) {
-            *free = (peer as u32, packets - least);
+
+        if let Some(free) = self.top.iter_mut().find(|top| top.packets <= 0.0) {
+            *free = TopPeer { id, packets: packets - least };
         }
     }
 }
 
-/// Adds packets of `peer`. Returns the number of recent peers and the dispersed share of packets.
-fn add_peer(window: &mut RotatingWindow<Peers>, time: Timestamp, peer: u64, n: f32) -> (f32, f32) {
+/// How widely recent packets are spread over peers.
+#[derive(Clone, Copy)]
+struct Spread {
+    peers: f32,
+    /// The share of packets that is not attributed to a top peer.
+    dispersed: f32,
+}
+
+/// Adds packets of `peer`, and returns the resulting spread.
+fn add_peer(
+    window: &mut RotatingWindow<Peers>,
+    time: Timestamp,
+    peer: u64,
+    packets: f32,
+) -> Spread {
     window.advance(time, MINUTE);
-    window.now.add(peer, n);
-    let (now, before) = (&window.now, &window.before);
-    let top: f32 = now.top.iter().chain(&before.top).map(|it| it.1).sum();
+    window.now.add(peer, packets);
+
+    let RotatingWindow { now, before, .. } = &*window;
+    let top: f32 = now.top.iter().chain(&before.top).map(|top| top.packets).sum();
     let dispersed = now.dispersed + before.dispersed;
-    (now.distinct.union_estimate(&before.distinct), dispersed / (dispersed + top))
+    Spread {
+        peers: now.distinct.union_estimate(&before.distinct),
+        dispersed: dispersed / (dispersed + top),
+    }
 }
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Period {
     peak: f32,
     has_flood: bool,
+}
+
+/// The two periods that have not entered the baseline yet.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+struct RecentPeriods {
+    /// The number of the current period since the epoch.
+    number: i64,
+    previous: Period,
+    current: Period,
+}
+
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+struct LeakyBucket {
+    level: f32,
+    updated_at: Timestamp,
 }
 
 /// The traffic of one vector to one address or network.
@@ -138,16 +182,15 @@ pub(in crate::features) struct FloodMeter {
     slots: [Slot; 2 * PAST_SLOTS],
     sources: RotatingWindow<Peers>,
     hosts: RotatingWindow<Peers>,
-    /// A leaky bucket that drains at the lowest rate of a flood, and the time of its level.
-    burst: (f32, Timestamp),
+    /// Drains at the lowest rate of a flood.
+    burst: LeakyBucket,
     /// The start of the latest suspected burst.
     onset: Option<Timestamp>,
     /// The baseline: the peak rate of earlier periods.
     usual: f32,
     /// The peak rate during the warm-up, which becomes the first baseline.
     initial: f32,
-    /// The number of the current period, followed by the previous and the current period.
-    periods: (i64, Period, Period),
+    periods: RecentPeriods,
 }
 
 impl FloodMeter {
@@ -158,39 +201,48 @@ impl FloodMeter {
     /// Counts packets that the target sent.
     pub(super) fn send(&mut self, sample: &Sample) {
         let (slots, share) = self.slots_for(sample);
-        self.slots[slots].iter_mut().for_each(|slot| slot.sent += sample.packets * share);
+        for slot in &mut self.slots[slots] {
+            slot.sent += sample.packets * share;
+        }
     }
 
     /// Counts packets that the target received.
     pub(super) fn receive(&mut self, sample: &Sample, context: &Context) -> Reading {
         let (slots, share) = self.slots_for(sample);
-        let (time, at, packets) = (sample.time, slots.start, sample.packets * share);
+        let time = sample.time;
+        let first_slot = slots.start;
+        let packets = sample.packets * share;
         for slot in &mut self.slots[slots] {
             slot.packets += packets;
             slot.bytes += sample.bytes * share;
         }
+
         // The flow's own slot is still filling up.
-        let (before, own) = (self.slots[at.saturating_sub(1)], self.slots[at]);
+        let before = self.slots[first_slot.saturating_sub(1)];
+        let own = self.slots[first_slot];
         let slot = if before.packets > own.packets { before } else { own };
         let rate = slot.packets / SLOT_SECS as f32;
 
-        let (sources, mut dispersed) = add_peer(&mut self.sources, time, context.source, packets);
+        let sources = add_peer(&mut self.sources, time, context.source, packets);
         let hosts = context.host.map(|host| add_peer(&mut self.hosts, time, host, packets));
-        dispersed = hosts.map_or(dispersed, |hosts| dispersed.min(hosts.1));
-        let peers = hosts.map_or(sources, |hosts| sources.min(hosts.0));
+        let dispersed =
+            hosts.map_or(sources.dispersed, |hosts| sources.dispersed.min(hosts.dispersed));
+        let peers = hosts.map_or(sources.peers, |hosts| sources.peers.min(hosts.peers));
         // A scanner's rate must not become the baseline.
         self.learn(time, rate * dispersed, context);
 
         let threshold = context.min_rate.max(self.usual * MIN_EXCESS);
         let is_burst = self.fill_bucket(time, packets, threshold);
-        let had_flood = self.periods.1.has_flood || self.periods.2.has_flood;
+        let had_flood = self.periods.previous.has_flood || self.periods.current.has_flood;
         let is_suspect = (context.has_baseline || context.is_never_usual || had_flood)
             && peers >= MIN_PEERS
             && dispersed >= 0.5
             && slot.packets > slot.sent * PACKETS_PER_REPLY;
+
         if is_suspect && rate >= threshold {
-            self.periods.2.has_flood = true;
-            let (bytes, hosts) = (slot.bytes / SLOT_SECS as f32, hosts.map_or(1.0, |it| it.0));
+            self.periods.current.has_flood = true;
+            let bytes = slot.bytes / SLOT_SECS as f32;
+            let hosts = hosts.map_or(1.0, |hosts| hosts.peers);
             return Reading::Flood(FloodRates { packets: rate, bytes, usual: self.usual, hosts });
         }
         if is_suspect && is_burst && self.is_onset(time) { Reading::Onset } else { Reading::Normal }
@@ -200,13 +252,16 @@ impl FloodMeter {
     fn slots_for(&mut self, sample: &Sample) -> (std::ops::Range<usize>, f32) {
         let number = |time: Timestamp| time.secs().div_euclid(SLOT_SECS);
         let previous = self.latest.unwrap_or(sample.time);
-        let (latest, len) = (previous.max(sample.time), self.slots.len());
+        let latest = previous.max(sample.time);
         self.latest = Some(latest);
+
+        let len = self.slots.len();
         let elapsed = (number(latest) - number(previous)).min(len as i64) as usize;
         if elapsed > 0 {
             self.slots.copy_within(elapsed.., 0);
             self.slots[len - elapsed..].fill(Slot::default());
         }
+
         let age = (number(latest) - number(sample.time)).min(PAST_SLOTS as i64) as usize;
         let length = (sample.seconds / SLOT_SECS as f64).round().max(1.0);
         let first = PAST_SLOTS - age;
@@ -215,7 +270,7 @@ impl FloodMeter {
 
     /// Records the current rate, and updates the baseline if a period has ended.
     fn learn(&mut self, time: Timestamp, rate: f32, context: &Context) {
-        let (number, previous, current) = &mut self.periods;
+        let RecentPeriods { number, previous, current } = &mut self.periods;
         let now = time.secs().div_euclid(PERIOD_SECS);
         for _ in 0..now.saturating_sub(*number).min(2) {
             let limit = self.usual.max(context.min_rate / MIN_EXCESS) * GROWTH_IN_FLOOD;
@@ -225,6 +280,7 @@ impl FloodMeter {
             *previous = std::mem::take(current);
         }
         *number = now.max(*number);
+
         current.peak = current.peak.max(rate);
         if previous.has_flood || current.has_flood {
             self.initial = 0.0;
@@ -237,16 +293,19 @@ impl FloodMeter {
 
     /// Returns whether the latest packets arrived faster than `threshold` per second.
     fn fill_bucket(&mut self, time: Timestamp, packets: f32, threshold: f32) -> bool {
-        let (level, at) = self.burst;
-        let drained = time.since(at).max(0.0) as f32 * threshold;
-        self.burst = (((level - drained).max(0.0) + packets).min(threshold), at.max(time));
-        self.burst.0 >= MIN_BURST_PACKETS
+        let bucket = &mut self.burst;
+        let drained = time.since(bucket.updated_at).max(0.0) as f32 * threshold;
+        bucket.level = ((bucket.level - drained).max(0.0) + packets).min(threshold);
+        bucket.updated_at = bucket.updated_at.max(time);
+        bucket.level >= MIN_BURST_PACKETS
     }
 
     /// Returns whether a burst is new. Bursts that recur without becoming a flood are a scan, so
     /// only one in a period is suspected.
     fn is_onset(&mut self, time: Timestamp) -> bool {
         let recent = self.onset.filter(|onset| time.since(*onset) < PERIOD_SECS as f64);
-        time.since(*self.onset.insert(recent.unwrap_or(time))) < ONSET_SECS
+        let onset = recent.unwrap_or(time);
+        self.onset = Some(onset);
+        time.since(onset) < ONSET_SECS
     }
 }

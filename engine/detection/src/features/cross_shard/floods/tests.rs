@@ -26,7 +26,7 @@ impl Feed {
             let end = |host: &str| Some(Endpoint { host: Host::parse(host), port: Some(4_000) });
             (event.src, event.dst) = (end(&format!("198.51.100.{n}")), end("10.0.0.80"));
             let window = self.state.observe_event(SourceId(0), &event).window;
-            peak = peak.max(window.get(W::FloodPacketRate));
+            peak = peak.max(window.get(WindowField::FloodPacketRate));
             self.now += 1.0;
         }
         peak
