@@ -2,6 +2,7 @@
 //!
 //! Each finding rises by at most one level. More findings never lower the result.
 
+use super::escalation::RaisedFinding;
 use super::subjects::Subjects;
 use crate::ensemble::raise;
 use domain::entity::Entity;
@@ -43,46 +44,64 @@ fn attacks_others(finding: &Finding, subjects: &Subjects<'_>) -> bool {
         && !subjects.targets(finding).is_empty()
 }
 
-/// Returns the escalated findings with their severities and reasons. `findings` are in time order.
+/// Returns the escalated findings. `findings` are in time order.
 pub(super) fn escalate<'a>(
     findings: &[&'a Finding],
     subjects: &Subjects<'_>,
     is_benign: &dyn Fn(FindingId) -> bool,
-) -> Vec<(&'a Finding, Severity, String)> {
-    let effects = findings.iter().filter(|it| attacks_others(it, subjects));
-    let effects: Vec<(&Finding, Entity)> =
-        effects.map(|it| (*it, subjects.of_finding(it))).collect();
-    let mut escalated = BTreeMap::new();
+) -> Vec<RaisedFinding<'a>> {
+    let effects: Vec<(&Finding, Entity)> = findings
+        .iter()
+        .filter(|finding| attacks_others(finding, subjects))
+        .map(|&finding| (finding, subjects.of_finding(finding)))
+        .collect();
+    if effects.is_empty() {
+        return Vec::new();
+    }
+
+    let mut escalated: BTreeMap<FindingId, RaisedFinding<'a>> = BTreeMap::new();
     for _ in 0..MAX_HOPS {
+        // The attacks on each subject that attacked others, in time order.
         let mut causes: BTreeMap<&Entity, Vec<&Finding>> =
             effects.iter().map(|(_, victim)| (victim, Vec::new())).collect();
-        for &cause in findings.iter().filter(|it| !effects.is_empty() && can_compromise(it)) {
-            let severity = escalated.get(&cause.id).map_or(cause.severity, |(_, it, _)| *it);
-            if severity >= Severity::Medium && !is_benign(cause.id) {
-                let accounts = Subjects::compromised_accounts(cause);
-                for victim in subjects.targets(cause).into_iter().chain(accounts) {
-                    causes.get_mut(&victim).into_iter().for_each(|all| all.push(cause));
+        for &cause in findings.iter().filter(|finding| can_compromise(finding)) {
+            let severity =
+                escalated.get(&cause.id).map_or(cause.severity, |raised| raised.severity);
+            if severity < Severity::Medium || is_benign(cause.id) {
+                continue;
+            }
+
+            let accounts = Subjects::compromised_accounts(cause);
+            for victim in subjects.targets(cause).into_iter().chain(accounts) {
+                if let Some(attacks) = causes.get_mut(&victim) {
+                    attacks.push(cause);
                 }
             }
         }
-        for &(effect, ref victim) in effects.iter().filter(|it| it.0.severity < Severity::Critical)
-        {
-            if let Some(cause) = latest_cause(&causes[victim], effect) {
-                let entry = || (effect, raise(effect.severity), reason(victim, cause, effect));
-                escalated.entry(effect.id).or_insert_with(entry);
+
+        for (effect, victim) in &effects {
+            if effect.severity < Severity::Critical
+                && let Some(cause) = latest_cause(&causes[victim], effect)
+            {
+                escalated.entry(effect.id).or_insert_with(|| RaisedFinding {
+                    finding: effect,
+                    severity: raise(effect.severity),
+                    reason: reason(victim, cause, effect),
+                });
             }
         }
     }
     escalated.into_values().collect()
 }
 
+/// Returns the last attack that began before `effect`, and ended at most a day before it.
 fn latest_cause<'a>(causes: &[&'a Finding], effect: &Finding) -> Option<&'a Finding> {
-    let earlier = &causes[..causes.partition_point(|it| it.first_seen < effect.first_seen)];
+    let earlier = &causes[..causes.partition_point(|cause| cause.first_seen < effect.first_seen)];
     // A finding lasts at most an hour.
     let is_near =
-        |it: &&Finding| effect.first_seen.since(it.first_seen) <= MAX_DELAY_SECS + 3_600.0;
+        |cause: &&Finding| effect.first_seen.since(cause.first_seen) <= MAX_DELAY_SECS + 3_600.0;
     let mut near = earlier.iter().copied().rev().take_while(is_near);
-    near.find(|it| effect.first_seen.since(it.last_seen) <= MAX_DELAY_SECS)
+    near.find(|cause| effect.first_seen.since(cause.last_seen) <= MAX_DELAY_SECS)
 }
 
 fn reason(victim: &Entity, cause: &Finding, effect: &Finding) -> String {

@@ -28,6 +28,13 @@ pub struct Escalation {
     pub reason: String,
 }
 
+/// A finding with the severity that a chain, the cascade or weak signals give it.
+pub(super) struct RaisedFinding<'a> {
+    pub finding: &'a Finding,
+    pub severity: Severity,
+    pub reason: String,
+}
+
 /// The false positives, and the findings that resemble them.
 #[derive(Default)]
 pub struct Benign {
@@ -58,22 +65,25 @@ impl Escalations {
     /// not add up: a finding has the highest severity that one of them gives it.
     pub fn new(findings: &[&Finding], filings: &Filings, custom: &Chains, benign: &Benign) -> Self {
         let mut findings = findings.to_vec();
-        findings.retain(|it| !benign.false_positives.contains(&it.id));
-        findings.sort_unstable_by_key(|it| (it.first_seen, it.id));
-        let (subjects, mut this) = (Subjects::new(&findings, filings), Self::default());
+        findings.retain(|finding| !benign.false_positives.contains(&finding.id));
+        findings.sort_unstable_by_key(|finding| (finding.first_seen, finding.id));
+        let subjects = Subjects::new(&findings, filings);
+
+        let mut escalations = Self::default();
         for chains in [Chains::built_in(), custom] {
-            this.add_chains(chains, &findings, (&subjects, filings), benign);
+            escalations.add_chains(chains, &findings, &subjects, filings, benign);
         }
         let cascades = cascade::escalate(&findings, &subjects, &|id| benign.contains(id));
         let weak = weak_signals::escalate(&findings, &subjects, filings, &|id| benign.contains(id));
-        for (finding, severity, reason) in cascades.into_iter().chain(weak) {
-            this.raise(finding, severity, reason);
+        for raised in cascades.into_iter().chain(weak) {
+            escalations.raise(raised);
         }
 
-        this.intrusions = Intrusions::new(&findings, &subjects, filings);
-        let is_involved = |id| this.involves(id) || this.intrusions.intruder(id).is_some();
-        this.background = Background::new(&findings, filings, is_involved);
-        this
+        escalations.intrusions = Intrusions::new(&findings, &subjects, filings);
+        let is_involved =
+            |id| escalations.involves(id) || escalations.intrusions.intruder(id).is_some();
+        escalations.background = Background::new(&findings, filings, is_involved);
+        escalations
     }
 
     /// Returns whether a finding is background, and therefore counts as at most Low for people.
@@ -121,8 +131,11 @@ impl Escalations {
         std::iter::successors(next(&step), next).take(MAX_LINKED_CHAINS).last()
     }
 
-    fn raise(&mut self, finding: &Finding, severity: Severity, reason: String) {
-        let (from, severity) = (finding.severity, severity.max(finding.severity));
+    /// Records an escalation, unless the finding already has one that is at least as severe.
+    fn raise(&mut self, raised: RaisedFinding<'_>) {
+        let RaisedFinding { finding, severity, reason } = raised;
+        let from = finding.severity;
+        let severity = severity.max(from);
         if self.get(finding.id).is_none_or(|known| known.severity < severity) {
             self.by_finding.insert(finding.id, Escalation { from, severity, reason });
         }
@@ -132,26 +145,38 @@ impl Escalations {
         &mut self,
         chains: &Chains,
         findings: &[&Finding],
-        (subjects, filings): (&Subjects<'_>, &Filings),
+        subjects: &Subjects<'_>,
+        filings: &Filings,
         benign: &Benign,
     ) {
-        let step = |finding: &&Finding| Step { first: finding.first_seen, last: finding.last_seen };
+        let periods: Vec<Step> = findings
+            .iter()
+            .map(|finding| Step { first: finding.first_seen, last: finding.last_seen })
+            .collect();
         let field = |index: usize, name: &str| field(findings[index], name, subjects, filings);
-        for found in chains.find(&findings.iter().map(step).collect::<Vec<_>>(), &field) {
+
+        for found in chains.find(&periods, &field) {
             let steps: Vec<&Finding> = found.steps.iter().map(|index| findings[*index]).collect();
-            let is_routine = steps.iter().all(|step| benign.contains(step.id));
-            let Some((end, earlier)) = steps.split_last().filter(|_| !is_routine) else { continue };
+            let Some((end, earlier)) = steps.split_last() else { continue };
+            if steps.iter().all(|step| benign.contains(step.id)) {
+                continue;
+            }
+
             for step in earlier {
                 // The end of one chain continues in the next.
                 let link = self.chain_ends.entry(step.id).or_insert(end.id);
-                *link = if *link == step.id { end.id } else { *link };
+                if *link == step.id {
+                    *link = end.id;
+                }
             }
             self.chain_ends.entry(end.id).or_insert(end.id);
-            let describe = |it: &&Finding| {
-                format!("{} by {} at {}", it.name(), it.entity, time(it.first_seen))
+
+            let describe = |step: &&Finding| {
+                format!("{} by {} at {}", step.name(), step.entity, time(step.first_seen))
             };
             let steps = steps.iter().map(describe).collect::<Vec<_>>().join(", then ");
-            self.raise(end, found.level, format!("Attack chain \"{}\": {steps}.", found.title));
+            let reason = format!("Attack chain \"{}\": {steps}.", found.title);
+            self.raise(RaisedFinding { finding: end, severity: found.level, reason });
         }
     }
 }
@@ -163,13 +188,17 @@ fn field<'a>(
     subjects: &Subjects<'_>,
     filings: &'a Filings,
 ) -> Option<EventValue<'a>> {
-    fn list<'a>(all: impl Iterator<Item = EventValue<'a>>) -> Option<EventValue<'a>> {
-        Some(all.collect::<Vec<_>>()).filter(|all| !all.is_empty()).map(EventValue::Array)
+    fn list<'a>(values: impl Iterator<Item = EventValue<'a>>) -> Option<EventValue<'a>> {
+        let values: Vec<_> = values.collect();
+        if values.is_empty() { None } else { Some(EventValue::Array(values)) }
     }
+
     let text = |text: &'a str| EventValue::Str(text.into());
     let name_of = |entity: Entity| EventValue::Str(entity.to_string().into());
-    let terms = |kind| filings.get(&finding.id).into_iter().flat_map(move |it| it.terms.of(kind));
+    let terms =
+        |kind| filings.get(&finding.id).into_iter().flat_map(move |filing| filing.terms.of(kind));
     let subject = || subjects.of_finding(finding);
+
     match name {
         "class" => Some(text(finding.class.name())),
         "tactic" => Some(text(technique::class_tactic(finding.class)?)),

@@ -12,6 +12,7 @@ pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
     if let Some(steps) = steps_without_host(main, is_internal) {
         return steps;
     }
+
     let special = match main.class {
         _ if is_internal => None,
         FindingClass::Scan if main.entity.crowd_target().is_some() => Some("flood"),
@@ -19,6 +20,7 @@ pub(super) fn steps(main: &Finding, is_internal: bool) -> Vec<&'static str> {
         FindingClass::Anomaly => Some("external_anomaly"),
         _ => None,
     };
+
     let technique = main.technique.as_deref();
     let parent = technique.and_then(|id| id.split('.').next());
     let keys = [special, technique, parent, Some(main.class.name())];
@@ -37,6 +39,7 @@ fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static 
     if !has_calls && replicated_targets(main).any(|target| target_account(target).is_none()) {
         return None;
     }
+
     match &main.entity {
         _ if main.class == FindingClass::BruteForce => block("service_brute_force"),
         Entity::User(_) => {
@@ -48,11 +51,12 @@ fn steps_without_host(main: &Finding, is_internal: bool) -> Option<Vec<&'static 
     }
 }
 
+/// Returns the steps of the paragraph in `recommendations.txt` whose first line lists `key`.
 fn block(key: &str) -> Option<Vec<&'static str>> {
     static BLOCKS: LazyLock<BTreeMap<&str, Vec<&str>>> = LazyLock::new(|| {
         let mut blocks = BTreeMap::new();
-        let all = include_str!("recommendations.txt").split("\n\n").skip(1);
-        for (keys, text) in all.filter_map(|block| block.split_once('\n')) {
+        let paragraphs = include_str!("recommendations.txt").split("\n\n").skip(1);
+        for (keys, text) in paragraphs.filter_map(|block| block.split_once('\n')) {
             let steps = || text.lines().filter_map(|line| line.strip_prefix("- ")).collect();
             for key in keys.split(' ') {
                 blocks.entry(key).or_insert_with(steps);
@@ -60,6 +64,7 @@ fn block(key: &str) -> Option<Vec<&'static str>> {
         }
         blocks
     });
+
     BLOCKS.get(key).cloned()
 }
 

@@ -39,19 +39,20 @@ fn account(name: &str) -> Entity {
 impl<'a> Subjects<'a> {
     pub fn new(findings: &[&Finding], filings: &'a Filings) -> Self {
         let mut names = BTreeMap::<Host, BTreeSet<_>>::new();
-        let mut learn = |address: Host, name: (Timestamp, Text)| {
-            names.entry(address).or_default().insert(name);
-        };
         for finding in findings {
-            let (Entity::Host(host), Some(filing)) = (&finding.entity, filings.get(&finding.id))
-            else {
-                continue;
-            };
-            match short_name(host) {
-                Some(name) => filing.terms.of(TermKind::Alias).for_each(|address| {
-                    learn(Host::parse(address), (finding.first_seen, name.clone()));
-                }),
-                None => filing.host_name.iter().for_each(|name| learn(host.clone(), name.clone())),
+            let Entity::Host(host) = &finding.entity else { continue };
+            let Some(filing) = filings.get(&finding.id) else { continue };
+
+            // The filing of a name lists its addresses, and that of an address has its name.
+            if let Some(name) = short_name(host) {
+                for address in filing.terms.of(TermKind::Alias) {
+                    names
+                        .entry(Host::parse(address))
+                        .or_default()
+                        .insert((finding.first_seen, name.clone()));
+                }
+            } else if let Some(dated_name) = &filing.host_name {
+                names.entry(host.clone()).or_default().insert(dated_name.clone());
             }
         }
         Self { filings, names }
@@ -65,11 +66,12 @@ impl<'a> Subjects<'a> {
     }
 
     /// An address stands for the host that had it last at that time, or else first.
-    fn host(&self, host: &Host, at: Timestamp) -> Entity {
+    fn host(&self, host: &Host, time: Timestamp) -> Entity {
         let name = short_name(host).or_else(|| {
-            let all = self.names.get(host)?;
-            let earlier = all.range(..(at.plus_secs(1.0), Text::default())).next_back();
-            Some(earlier.or(all.first())?.1.clone())
+            let names = self.names.get(host)?;
+            let earlier = names.range(..(time.plus_secs(1.0), Text::default())).next_back();
+            let (_, name) = earlier.or(names.first())?;
+            Some(name.clone())
         });
         Entity::Host(name.map_or(host.clone(), Host::Name))
     }
@@ -82,10 +84,10 @@ impl<'a> Subjects<'a> {
         self.subject(id, &signal.entity, signal.time)
     }
 
-    fn subject(&self, id: FindingId, entity: &Entity, at: Timestamp) -> Entity {
-        match (entity, self.filings.get(&id).and_then(|it| it.host_name.as_ref())) {
+    fn subject(&self, id: FindingId, entity: &Entity, time: Timestamp) -> Entity {
+        match (entity, self.filings.get(&id).and_then(|filing| filing.host_name.as_ref())) {
             (Entity::Host(Host::Ip(_)), Some((_, name))) => Entity::Host(Host::Name(name.clone())),
-            (Entity::Host(host), _) => self.host(host, at),
+            (Entity::Host(host), _) => self.host(host, time),
             _ => normalize(entity),
         }
     }
@@ -94,7 +96,8 @@ impl<'a> Subjects<'a> {
     pub fn is_internal(&self, id: FindingId, entity: &Entity) -> bool {
         match self.subject(id, entity, Timestamp::default()) {
             Entity::Host(address @ Host::Ip(_)) => {
-                address.is_internal() || self.filings.get(&id).is_some_and(|it| it.is_internal)
+                address.is_internal()
+                    || self.filings.get(&id).is_some_and(|filing| filing.is_internal)
             }
             Entity::Source(_) => false,
             _ => true,
@@ -116,15 +119,16 @@ impl<'a> Subjects<'a> {
             None if target_account(target).is_some() || target_call(target).is_some() => None,
             None => names_hosts.then(|| Host::parse(target)),
         };
+
         let own = self.of_finding(finding);
-        let mut all: Vec<Entity> = replicated_targets(finding)
+        let mut targets: Vec<Entity> = replicated_targets(finding)
             .filter_map(host)
-            .map(|it| self.host(&it, finding.last_seen))
+            .map(|host| self.host(&host, finding.last_seen))
             .collect();
-        all.retain(|target| *target != own);
-        all.sort();
-        all.dedup();
-        all
+        targets.retain(|target| *target != own);
+        targets.sort();
+        targets.dedup();
+        targets
     }
 
     /// Returns the accounts to which the finding's attacker logged on.
@@ -139,7 +143,7 @@ impl<'a> Subjects<'a> {
         let is_personal = |account: &Entity| {
             account.with_text(|name| !name.ends_with('$') && !BUILT_IN_ACCOUNTS.contains(&name))
         };
-        let names = filing.into_iter().flat_map(|it| it.terms.of(TermKind::User));
+        let names = filing.into_iter().flat_map(|filing| filing.terms.of(TermKind::User));
         names.map(account).filter(is_personal)
     }
 }

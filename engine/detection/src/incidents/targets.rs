@@ -17,15 +17,17 @@ pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
     if target_account(target).is_some() || target_call(target).is_some() {
         return None;
     }
+
     let body = match target.rsplit_once('/') {
-        Some((b, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => b,
+        Some((body, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => body,
         _ => target,
     };
     let plain = body.trim_start_matches('[').trim_end_matches(']');
     let portless = body.len() == target.len() || !body.contains(':');
-    if let (true, Ok(ip)) = (portless, plain.parse()) {
+    if portless && let Ok(ip) = plain.parse() {
         return Some((Host::Ip(ip), None));
     }
+
     let (host, port) = body.rsplit_once(':')?;
     let port = port.parse().ok()?;
     let host = host.trim_start_matches('[').trim_end_matches(']');

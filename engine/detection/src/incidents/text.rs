@@ -1,7 +1,7 @@
 //! Incident titles and sort order. A title names the entity and the worst thing that happened.
 
 use super::intrusions::logged_on_accounts;
-use super::{ClassFamily, FindingGroup, IncidentKey, target_host};
+use super::{Actor, ClassFamily, FindingGroup, IncidentKey, target_host};
 use crate::rules::pack;
 use domain::entity::Entity;
 use domain::terms::{TermKind, Terms};
@@ -18,12 +18,14 @@ const MAX_NAME_CHARS: usize = 40;
 
 /// Returns the primary finding: classified before anomalous, then by severity and score.
 pub(super) fn primary_finding<'a>(findings: &[&'a Finding]) -> &'a Finding {
-    let rank = |t: &Finding| {
-        let is_classified = t.class != FindingClass::Anomaly;
-        let evidence = (t.severity, !t.is_hypothesis(), score_key(t.score));
-        (is_classified, evidence, t.count, Reverse(t.id))
+    let rank = |finding: &Finding| {
+        let is_classified = finding.class != FindingClass::Anomaly;
+        let evidence = (finding.severity, !finding.is_hypothesis(), score_key(finding.score));
+        (is_classified, evidence, finding.count, Reverse(finding.id))
     };
-    findings.iter().fold(findings[0], |best, &t| if rank(t) > rank(best) { t } else { best })
+    findings
+        .iter()
+        .fold(findings[0], |best, &finding| if rank(finding) > rank(best) { finding } else { best })
 }
 
 /// Converts a score to an integer with the same ordering.
@@ -32,29 +34,36 @@ fn score_key(score: f32) -> i64 {
 }
 
 /// Returns the sort key that puts the most severe incident first.
-pub(super) fn rank(i: &Incident) -> (Reverse<Severity>, Reverse<i64>, Reverse<u64>, Text) {
-    (Reverse(i.severity), Reverse(score_key(i.score)), Reverse(i.count), i.id.clone())
+pub(super) fn rank(incident: &Incident) -> (Reverse<Severity>, Reverse<i64>, Reverse<u64>, Text) {
+    (
+        Reverse(incident.severity),
+        Reverse(score_key(incident.score)),
+        Reverse(incident.count),
+        incident.id.clone(),
+    )
 }
 
-fn plural(n: u64, one: &str) -> String {
-    if n == 1 { format!("1 {one}") } else { format!("{} {one}s", number(n)) }
+fn plural(count: u64, noun: &str) -> String {
+    if count == 1 { format!("1 {noun}") } else { format!("{} {noun}s", number(count)) }
 }
 
 /// Returns the well-known service on the port that the majority of the targets use, if any.
 fn dominant_service(findings: &[&Finding]) -> Option<&'static str> {
     let mut ports: BTreeMap<u16, u64> = BTreeMap::new();
-    for t in findings {
-        for (target, &n) in &t.targets.counts {
+    for finding in findings {
+        for (target, &count) in &finding.targets.counts {
             if let Some((_, Some(port))) = target_host(target) {
-                *ports.entry(port).or_default() += n;
+                *ports.entry(port).or_default() += count;
             }
         }
     }
+
     let total: u64 = ports.values().sum();
-    let (&port, &n) = ports.iter().max_by_key(|&(&p, &n)| (n, Reverse(p)))?;
-    if n * 2 <= total {
+    let (&port, &count) = ports.iter().max_by_key(|&(&port, &count)| (count, Reverse(port)))?;
+    if count * 2 <= total {
         return None;
     }
+
     Some(match port {
         21 => "FTP",
         22 | 2222 => "SSH",
@@ -141,16 +150,20 @@ fn same_class<'a>(findings: &[&'a Finding], example: &Finding) -> Vec<&'a Findin
 /// Names the alert of another product that is most common among the most severe findings, and
 /// counts the other alerts.
 fn signatures(findings: &[&Finding], filings: &Filings) -> Option<String> {
-    let of = |finding: &Finding| {
-        filings.get(&finding.id).into_iter().flat_map(|it| it.terms.of(TermKind::Signature))
+    let signatures_of = |finding: &Finding| {
+        filings.get(&finding.id).into_iter().flat_map(|filing| filing.terms.of(TermKind::Signature))
     };
-    let worst = findings.iter().map(|it| it.severity).max();
+
+    let worst = findings.iter().map(|finding| finding.severity).max();
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
-    for finding in findings.iter().filter(|it| Some(it.severity) == worst) {
-        of(finding).take(1).for_each(|name| *counts.entry(name).or_default() += 1);
+    for finding in findings.iter().filter(|finding| Some(finding.severity) == worst) {
+        if let Some(name) = signatures_of(finding).next() {
+            *counts.entry(name).or_default() += 1;
+        }
     }
     let (top, _) = counts.into_iter().max_by_key(|&(name, count)| (count, Reverse(name)))?;
-    let all: BTreeSet<&str> = findings.iter().flat_map(|it| of(it)).collect();
+
+    let all: BTreeSet<&str> = findings.iter().flat_map(|finding| signatures_of(finding)).collect();
     Some(match all.len() as u64 - 1 {
         0 => top.to_owned(),
         others => format!("{top} and {}", plural(others, "other signature")),
@@ -160,7 +173,9 @@ fn signatures(findings: &[&Finding], filings: &Filings) -> Option<String> {
 /// Describes the vector, target and rate of a flood at its peak.
 fn flood_peak(findings: &[&Finding], filings: &Filings) -> Option<String> {
     let mut terms = Terms::default();
-    findings.iter().filter_map(|it| filings.get(&it.id)).for_each(|it| _ = terms.join(&it.terms));
+    for filing in findings.iter().filter_map(|finding| filings.get(&finding.id)) {
+        terms.join(&filing.terms);
+    }
     let peak = terms.of(TermKind::Flood).next()?;
 
     // The bandwidth comes last, and is the first detail to go.
@@ -209,13 +224,13 @@ fn describe_targets(findings: &[&Finding]) -> Option<String> {
     let hosts = super::target_counts(findings.iter().copied());
     let first = hosts.keys().next()?;
     // A finding stores a limited number of targets, so the count may be a lower bound.
-    let has_more = findings.iter().any(|t| t.targets.overflow > 0);
+    let has_more = findings.iter().any(|finding| finding.targets.overflow > 0);
     Some(match (hosts.len() as u64, has_more) {
         (1, false) => first.to_string(),
         // The stored targets are ports of one host, and the dropped ones may be too.
         (1, true) => format!("ports on {first}"),
-        (n, false) => plural(n, "host"),
-        (n, true) => format!("at least {}", plural(n, "host")),
+        (count, false) => plural(count, "host"),
+        (count, true) => format!("at least {}", plural(count, "host")),
     })
 }
 
@@ -224,12 +239,16 @@ fn brute_force(findings: &[&Finding]) -> String {
 }
 
 /// Formats the actors as a count such as `240 hosts`, or by name if there is only one.
-fn describe_actors(actors: &[(&Entity, u64)]) -> String {
+fn describe_actors(actors: &[Actor<'_>]) -> String {
+    if actors.iter().any(|actor| actor.entity.is_crowd()) {
+        return "many sources".to_owned();
+    }
+
     let count = actors.len() as u64;
+    let are_all = |kind| actors.iter().all(|actor| actor.entity.kind() == kind);
     match actors {
-        _ if actors.iter().any(|(actor, _)| actor.is_crowd()) => "many sources".to_owned(),
-        [(one, _)] => shorten(one),
-        [(first, _), ..] if actors.iter().all(|a| a.0.kind() == first.kind()) => match first {
+        [only] => shorten(only.entity),
+        [first, ..] if are_all(first.entity.kind()) => match first.entity {
             Entity::Host(_) => plural(count, "host"),
             Entity::User(_) => plural(count, "account"),
             Entity::Source(_) => plural(count, "source"),
@@ -242,15 +261,15 @@ fn describe_actors(actors: &[(&Entity, u64)]) -> String {
 fn attack_title(
     victim: Option<&Host>,
     findings: &[&Finding],
-    actors: &[(&Entity, u64)],
+    actors: &[Actor<'_>],
     filings: &Filings,
 ) -> String {
     let sources = describe_actors(actors);
     let victim = victim.map(shorten);
     let target = |word| victim.as_ref().map_or(String::new(), |name| format!(" {word} {name}"));
-    let has_crowd = actors.iter().any(|(actor, _)| actor.is_crowd());
+    let has_crowd = actors.iter().any(|actor| actor.entity.is_crowd());
     // A log without addresses names only the accounts that were guessed at.
-    let are_accounts = actors.iter().all(|(actor, _)| matches!(actor, Entity::User(_)));
+    let are_accounts = actors.iter().all(|actor| matches!(actor.entity, Entity::User(_)));
 
     let activity = match (primary_finding(findings).class, &victim, actors) {
         (FindingClass::Scan, Some(victim), _) if has_crowd => {
@@ -279,7 +298,7 @@ fn attack_title(
 fn background_title(
     target: Option<&Host>,
     findings: &[&Finding],
-    actors: &[(&Entity, u64)],
+    actors: &[Actor<'_>],
     filings: &Filings,
 ) -> String {
     let has = |class| findings.iter().any(|finding| finding.class == class);
@@ -340,11 +359,7 @@ fn break_in_title(findings: &[&Finding], filings: &Filings) -> Option<String> {
 }
 
 /// Returns a title of at most [`MAX_TITLE_CHARS`]. `actors` are the group's entities.
-pub(super) fn title(
-    group: &FindingGroup<'_>,
-    actors: &[(&Entity, u64)],
-    filings: &Filings,
-) -> String {
+pub(super) fn title(group: &FindingGroup<'_>, actors: &[Actor<'_>], filings: &Filings) -> String {
     let title = break_in_title(&group.findings, filings)
         .unwrap_or_else(|| activity(group, actors, filings));
 
@@ -358,13 +373,13 @@ pub(super) fn title(
 }
 
 /// Describes what the rules found, unless a hypothesis of the window models is the best evidence.
-fn activity(group: &FindingGroup<'_>, actors: &[(&Entity, u64)], filings: &Filings) -> String {
+fn activity(group: &FindingGroup<'_>, actors: &[Actor<'_>], filings: &Filings) -> String {
     if super::is_corroborated(&group.findings) {
         let mut known = group.findings.clone();
         known.retain(|finding| !finding.is_hypothesis());
         let entities: BTreeSet<&Entity> = known.iter().map(|finding| &finding.entity).collect();
         let mut actors = actors.to_vec();
-        actors.retain(|(actor, _)| entities.contains(actor));
+        actors.retain(|actor| entities.contains(actor.entity));
 
         return describe(&group.key, &known, &actors, filings);
     }
@@ -384,7 +399,7 @@ fn activity(group: &FindingGroup<'_>, actors: &[(&Entity, u64)], filings: &Filin
 fn describe(
     key: &IncidentKey,
     findings: &[&Finding],
-    actors: &[(&Entity, u64)],
+    actors: &[Actor<'_>],
     filings: &Filings,
 ) -> String {
     match key {

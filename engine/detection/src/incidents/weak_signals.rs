@@ -1,5 +1,6 @@
 //! Finds slow intrusions: weak signals of several tactics on one host or account within a week.
 
+use super::escalation::RaisedFinding;
 use super::subjects::Subjects;
 use domain::entity::Entity;
 use domain::technique::class_tactic;
@@ -34,55 +35,81 @@ struct Evidence<'a> {
     finding: Option<&'a Finding>,
 }
 
-/// Returns the findings that complete or continue an intrusion, with their severities and reasons.
-/// `findings` are in time order.
+impl Evidence<'_> {
+    /// Returns whether both have the same tactic, and are both findings or both scores.
+    fn is_same_kind(&self, other: &Self) -> bool {
+        self.tactic == other.tactic && self.finding.is_some() == other.finding.is_some()
+    }
+}
+
+/// Returns the findings that complete or continue an intrusion. `findings` are in time order.
 pub(super) fn escalate<'a>(
     findings: &[&'a Finding],
     subjects: &Subjects<'_>,
     filings: &Filings,
     is_benign: &dyn Fn(FindingId) -> bool,
-) -> Vec<(&'a Finding, Severity, String)> {
+) -> Vec<RaisedFinding<'a>> {
+    let Some(start) = findings.first().map(|finding| finding.first_seen) else { return Vec::new() };
     let mut by_subject = unusual_findings(findings, subjects, is_benign);
-    let signals = filings.iter().filter_map(|(id, filing)| Some((*id, filing.signal.as_ref()?)));
-    let mut signals: BTreeMap<FindingId, _> = signals.collect();
-    findings.iter().for_each(|finding| _ = signals.remove(&finding.id));
-    for (id, signal) in signals.into_iter().filter(|(id, _)| !is_benign(*id)) {
-        let all = by_subject.get_mut(&subjects.of_signal(id, signal));
-        if let Some((all, tactic)) = all.zip(class_tactic(signal.class)) {
-            all.push(Evidence { time: signal.time, tactic, finding: None });
+
+    // A signal counts only if no finding has its ID, and its subject has an unusual finding.
+    let mut signals: BTreeMap<FindingId, _> =
+        filings.iter().filter_map(|(id, filing)| Some((*id, filing.signal.as_ref()?))).collect();
+    for finding in findings {
+        signals.remove(&finding.id);
+    }
+    for (id, signal) in signals {
+        if !is_benign(id)
+            && let Some(history) = by_subject.get_mut(&subjects.of_signal(id, signal))
+            && let Some(tactic) = class_tactic(signal.class)
+        {
+            history.push(Evidence { time: signal.time, tactic, finding: None });
         }
     }
-    let (mut escalated, start) = (BTreeMap::new(), findings.first().map(|it| it.first_seen));
-    for (subject, mut all) in by_subject {
-        all.sort_by_key(|it| it.time);
+
+    let mut escalated = BTreeMap::new();
+    for (subject, mut history) in by_subject {
+        history.sort_by_key(|evidence| evidence.time);
         let mut window: VecDeque<&Evidence<'_>> = VecDeque::new();
-        for evidence in &all {
+        for evidence in &history {
             // Only the latest evidence of each tactic and kind matters, which bounds the window.
-            let key = |it: &Evidence<'_>| (it.tactic, it.finding.is_some());
-            window.retain(|it| {
-                evidence.time.since(it.time) <= WINDOW_SECS && key(it) != key(evidence)
+            window.retain(|earlier| {
+                evidence.time.since(earlier.time) <= WINDOW_SECS && !earlier.is_same_kind(evidence)
             });
             window.push_back(evidence);
-            let mut seen = BTreeSet::new();
-            let tactics: Vec<&str> =
-                window.iter().map(|it| it.tactic).filter(|it| seen.insert(*it)).collect();
-            let findings: Vec<&Finding> = window.iter().filter_map(|it| it.finding).collect();
-            if tactics.len() >= MIN_TACTICS
-                && start.is_some_and(|start| evidence.time.since(start) >= WARM_UP_SECS)
-                && findings.len() >= MIN_FINDING_TACTICS
-                && let Some(&latest) = findings.last()
+
+            if evidence.time.since(start) >= WARM_UP_SECS
+                && let Some(raised) = raise_latest(&subject, &window)
             {
-                let reason = format!(
-                    "Raised from Low because {subject} showed weak signals of {} tactics within a \
-                     week: {}.",
-                    tactics.len(),
-                    tactics.join(", ")
-                );
-                escalated.insert(latest.id, (latest, Severity::Medium, reason));
+                escalated.insert(raised.finding.id, raised);
             }
         }
     }
     escalated.into_values().collect()
+}
+
+/// Raises the latest finding in a week of evidence, if that shows enough tactics.
+fn raise_latest<'a>(
+    subject: &Entity,
+    window: &VecDeque<&Evidence<'a>>,
+) -> Option<RaisedFinding<'a>> {
+    let mut seen = BTreeSet::new();
+    let tactics: Vec<&str> = window
+        .iter()
+        .map(|evidence| evidence.tactic)
+        .filter(|tactic| seen.insert(*tactic))
+        .collect();
+    let findings: Vec<&Finding> = window.iter().filter_map(|evidence| evidence.finding).collect();
+    if tactics.len() < MIN_TACTICS || findings.len() < MIN_FINDING_TACTICS {
+        return None;
+    }
+
+    let reason = format!(
+        "Raised from Low because {subject} showed weak signals of {} tactics within a week: {}.",
+        tactics.len(),
+        tactics.join(", ")
+    );
+    Some(RaisedFinding { finding: findings.last()?, severity: Severity::Medium, reason })
 }
 
 /// Returns the Low findings of internal subjects that have a rule that was not yet routine.
@@ -91,27 +118,36 @@ fn unusual_findings<'a>(
     subjects: &Subjects<'_>,
     is_benign: &dyn Fn(FindingId) -> bool,
 ) -> BTreeMap<Entity, Vec<Evidence<'a>>> {
+    // The days on which each rule matched each subject, and the tactics that each subject repeats.
     let mut days = BTreeMap::<&str, BTreeMap<Entity, BTreeSet<i64>>>::new();
     let mut recurring = BTreeMap::<Entity, BTreeSet<&str>>::new();
     let mut by_subject = BTreeMap::<Entity, Vec<Evidence<'a>>>::new();
-    for &finding in findings.iter().filter(|it| it.severity == Severity::Low) {
-        let tactic = class_tactic(finding.class);
-        let Some(tactic) = tactic.filter(|_| subjects.is_internal(finding.id, &finding.entity))
-        else {
+
+    for &finding in findings.iter().filter(|finding| finding.severity == Severity::Low) {
+        let Some(tactic) = class_tactic(finding.class) else { continue };
+        if !subjects.is_internal(finding.id, &finding.entity) {
             continue;
-        };
-        let (subject, time) = (subjects.of_finding(finding), finding.first_seen);
-        let (day, mut is_unusual) = (time.hour().div_euclid(24), false);
+        }
+        let subject = subjects.of_finding(finding);
+        let time = finding.first_seen;
+        let day = time.hour().div_euclid(24);
+
+        // The class stands in for the rule of a finding that only the models raised.
         let rules = finding.rules.counts.keys().map(|rule| rule.as_str());
-        for rule in rules.chain(finding.rules.counts.is_empty().then(|| finding.class.name())) {
-            let matched = days.entry(rule).or_default();
-            let own = matched.entry(subject.clone()).or_default();
-            if own.insert(day) && own.len() > 1 {
+        let class = finding.rules.counts.is_empty().then(|| finding.class.name());
+        let mut is_unusual = false;
+        for rule in rules.chain(class) {
+            let matched_subjects = days.entry(rule).or_default();
+            let own_days = matched_subjects.entry(subject.clone()).or_default();
+            if own_days.insert(day) && own_days.len() > 1 {
                 recurring.entry(subject.clone()).or_default().insert(tactic);
             }
-            is_unusual |= own.len() <= ROUTINE_DAYS && matched.len() <= ROUTINE_SUBJECTS;
+            is_unusual |=
+                own_days.len() <= ROUTINE_DAYS && matched_subjects.len() <= ROUTINE_SUBJECTS;
         }
-        let is_administrator = recurring.get(&subject).is_some_and(|it| it.len() >= ADMIN_TACTICS);
+
+        let is_administrator =
+            recurring.get(&subject).is_some_and(|tactics| tactics.len() >= ADMIN_TACTICS);
         if is_unusual && !is_administrator && !is_benign(finding.id) {
             let evidence = Evidence { time, tactic, finding: Some(finding) };
             by_subject.entry(subject).or_default().push(evidence);
