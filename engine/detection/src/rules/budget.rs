@@ -33,6 +33,7 @@ pub fn parse_within_budget(yaml: &str) -> Result<SigmaCollection, String> {
     if shares_parts && size.saturating_mul(yaml.matches("\n---").count()) > MAX_REPEATED_BYTES {
         return Err("too many rules share their parts through `action`; split the file".into());
     }
+
     parse_sigma_yaml(yaml).map_err(|error| error.to_string())
 }
 
@@ -79,6 +80,7 @@ pub fn estimated_size<'f>(files: impl IntoIterator<Item = &'f str>) -> usize {
     copies.fold(size, usize::saturating_add)
 }
 
+/// Returns every value in `detections`, at any depth, with the modifiers of its field.
 fn values(detections: &Detections) -> impl Iterator<Item = (&[Modifier], &SigmaValue)> {
     let mut lists: Vec<(&[Modifier], &[SigmaValue])> = Vec::new();
     let mut pending: Vec<&Detection> = detections.named.values().collect();
@@ -86,8 +88,9 @@ fn values(detections: &Detections) -> impl Iterator<Item = (&[Modifier], &SigmaV
         match detection {
             Detection::Keywords(values) => lists.push((&[], values)),
             Detection::AllOf(items) => {
-                lists
-                    .extend(items.iter().map(|item| (&item.field.modifiers[..], &item.values[..])));
+                for item in items {
+                    lists.push((&item.field.modifiers, &item.values));
+                }
             }
             Detection::AnyOf(parts) | Detection::And(parts) => pending.extend(parts),
             Detection::ArrayMatch { body, .. } => pending.push(body),

@@ -44,8 +44,13 @@ struct Chain {
     level: Severity,
     is_ordered: bool,
     timespan_secs: f64,
-    /// The selection of each step, and the field that must have the same value in all steps.
-    steps: Vec<(Selection, String)>,
+    steps: Vec<ChainStep>,
+}
+
+struct ChainStep {
+    selection: Selection,
+    /// The field that must have the same value in all steps.
+    group_field: String,
 }
 
 /// A set of compiled chains.
@@ -54,8 +59,8 @@ pub struct Chains(Vec<Arc<Chain>>);
 
 fn selects_findings(rule: &SigmaRule) -> bool {
     let source = &rule.logsource;
-    (source.product.as_deref(), source.service.as_deref())
-        == (Some(OWN_PRODUCT), Some(FINDINGS_SERVICE))
+    source.product.as_deref() == Some(OWN_PRODUCT)
+        && source.service.as_deref() == Some(FINDINGS_SERVICE)
 }
 
 impl Chains {
@@ -64,9 +69,12 @@ impl Chains {
             let mut chains = Chains::default();
             // A test checks that all of them compile.
             if let Ok(parsed) = parse_sigma_yaml(include_str!("chains.yml")) {
-                let rule =
-                    |name: &str| parsed.rules.iter().find(|it| it.name.as_deref() == Some(name));
-                parsed.correlations.iter().for_each(|it| _ = chains.add(it, rule));
+                let rule = |name: &str| {
+                    parsed.rules.iter().find(|rule| rule.name.as_deref() == Some(name))
+                };
+                for correlation in &parsed.correlations {
+                    _ = chains.add(correlation, rule);
+                }
             }
             chains
         });
@@ -84,6 +92,7 @@ impl Chains {
         if rules.is_empty() {
             return Ok(());
         }
+
         let is_ordered = correlation.correlation_type == CorrelationType::TemporalOrdered;
         if !is_ordered && correlation.correlation_type != CorrelationType::Temporal {
             return Err("a correlation of findings must be temporal or temporal_ordered".into());
@@ -91,16 +100,20 @@ impl Chains {
         if rules.len() < correlation.rules.len().max(2) {
             return Err("a correlation of findings needs two or more rules, all of findings".into());
         }
+
         let invalid_group = || format!("`group-by` needs one of {}", GROUP_FIELDS.join(", "));
         let [group] = &correlation.group_by[..] else { return Err(invalid_group()) };
-        let alias = correlation.aliases.iter().find(|it| it.alias == *group);
-        let step = |(name, rule): (&String, &SigmaRule)| {
-            let field = alias.and_then(|it| it.mapping.get(name)).unwrap_or(group);
-            match GROUP_FIELDS.contains(&field.as_str()) {
-                true => Ok((Selection::from_rule(rule.clone())?, field.clone())),
-                false => Err(invalid_group()),
+        let alias = correlation.aliases.iter().find(|alias| alias.alias == *group);
+        let mut steps = Vec::with_capacity(rules.len());
+        for &(name, rule) in &rules {
+            let field = alias.and_then(|alias| alias.mapping.get(name)).unwrap_or(group);
+            if !GROUP_FIELDS.contains(&field.as_str()) {
+                return Err(invalid_group());
             }
-        };
+            let selection = Selection::from_rule(rule.clone())?;
+            steps.push(ChainStep { selection, group_field: field.clone() });
+        }
+
         let CorrelationRule { id, title, level, tags, .. } = correlation;
         let template = HitTemplate::new(id.as_deref(), title, *level, tags);
         let definition = serde_json::to_string(&(correlation, &rules)).unwrap_or_default();
@@ -111,18 +124,18 @@ impl Chains {
             level: template.severity,
             is_ordered,
             timespan_secs: correlation.timespan.seconds as f64,
-            steps: rules.into_iter().map(step).collect::<Result<_, _>>()?,
+            steps,
         }));
         Ok(())
     }
 
     pub(super) fn without(&self, disabled: &BTreeSet<String>) -> Self {
-        Self(self.0.iter().filter(|it| !disabled.contains(it.id.as_str())).cloned().collect())
+        Self(self.0.iter().filter(|chain| !disabled.contains(chain.id.as_str())).cloned().collect())
     }
 
     /// Returns a number that changes whenever a chain does.
     pub fn digest(&self) -> u64 {
-        self.0.iter().fold(0, |all, chain| all ^ chain.digest)
+        self.0.iter().fold(0, |digest, chain| digest ^ chain.digest)
     }
 
     /// Finds the chains among findings, whose `periods` are ordered by their start.
@@ -132,35 +145,55 @@ impl Chains {
 }
 
 impl Chain {
-    fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
-        // For each value of the group, the findings that match each step.
+    /// Returns, for each value of the group field, the findings that match each step.
+    fn group_by_step(
+        &self,
+        finding_count: usize,
+        field: FieldReader<'_, '_>,
+    ) -> BTreeMap<String, Vec<Vec<usize>>> {
         let mut groups = BTreeMap::<String, Vec<Vec<usize>>>::new();
-        for (step, (selection, group)) in self.steps.iter().enumerate() {
-            for index in 0..periods.len() {
+        for (step, ChainStep { selection, group_field }) in self.steps.iter().enumerate() {
+            for index in 0..finding_count {
                 if !selection.matches_fields(&|name| field(index, name)) {
                     continue;
                 }
-                let values = match field(index, group) {
-                    Some(EventValue::Array(all)) => all,
+
+                let values = match field(index, group_field) {
+                    Some(EventValue::Array(values)) => values,
                     one => one.into_iter().collect(),
                 };
                 for value in values.iter().filter_map(EventValue::as_str) {
-                    let steps = groups.entry(value.into_owned());
-                    steps.or_insert_with(|| vec![Vec::new(); self.steps.len()])[step].push(index);
+                    let steps = groups
+                        .entry(value.into_owned())
+                        .or_insert_with(|| vec![Vec::new(); self.steps.len()]);
+                    steps[step].push(index);
                 }
             }
+
             groups.retain(|_, steps| !steps[step].is_empty());
             if groups.is_empty() {
                 break;
             }
         }
+        groups
+    }
+
+    fn find(&self, periods: &[Step], field: FieldReader<'_, '_>) -> Vec<ChainMatch<'_>> {
         let mut found = Vec::new();
-        for steps in groups.values().filter(|steps| steps.iter().all(|it| !it.is_empty())) {
-            for end_step in if self.is_ordered { steps.len() - 1 } else { 0 }..steps.len() {
-                let others =
-                    || steps.iter().enumerate().filter(|it| it.0 != end_step).map(|it| it.1);
-                let trace = |end: &usize| self.trace(others().rev(), *end, periods);
-                found.extend(steps[end_step].iter().filter_map(trace));
+        for steps in self.group_by_step(periods.len(), field).values() {
+            if steps.iter().any(Vec::is_empty) {
+                continue;
+            }
+
+            // Any step can complete an unordered chain.
+            let first_end_step = if self.is_ordered { steps.len() - 1 } else { 0 };
+            for end_step in first_end_step..steps.len() {
+                for &end in &steps[end_step] {
+                    let others = steps[..end_step].iter().chain(&steps[end_step + 1..]);
+                    if let Some(occurrence) = self.trace(others.rev(), end, periods) {
+                        found.push(occurrence);
+                    }
+                }
             }
         }
         found
@@ -173,19 +206,24 @@ impl Chain {
         end: usize,
         periods: &[Step],
     ) -> Option<ChainMatch<'_>> {
-        let (mut steps, mut deadline) = (Vec::new(), periods[end].last);
+        let mut steps = Vec::new();
+        let mut deadline = periods[end].last;
         for candidates in earlier {
-            let begun =
-                &candidates[..candidates.partition_point(|it| periods[*it].first <= deadline)];
-            let step = *begun.iter().rfind(|it| **it != end && (self.is_ordered || **it < end))?;
+            let begun = candidates.partition_point(|&index| periods[index].first <= deadline);
+            let step = candidates[..begun]
+                .iter()
+                .copied()
+                .rfind(|&index| index != end && (self.is_ordered || index < end))?;
             if periods[end].first.since(periods[step].last) > self.timespan_secs {
                 return None;
             }
+
             if self.is_ordered {
                 deadline = deadline.min(periods[step].last);
             }
             steps.push(step);
         }
+
         steps.reverse();
         // One finding can hold consecutive steps, such as guesses and the logon that ends them.
         steps.dedup();

@@ -64,6 +64,16 @@ struct CorrelationGroup {
     touched: u64,
 }
 
+/// Whether a group has several entries, and when it was last used. The lowest is evicted first.
+type EvictionRank = (bool, u64);
+
+/// One correlation's share of the exhausted limit, and the ranks of its groups.
+#[derive(Default)]
+struct CorrelationUsage {
+    size: usize,
+    ranks: Vec<EvictionRank>,
+}
+
 /// The windows of all correlation groups.
 #[derive(Debug, Default)]
 pub struct CorrelationStates {
@@ -77,7 +87,8 @@ pub struct CorrelationStates {
 
 /// Returns the entry limit for a group of this correlation.
 pub fn group_entry_limit(correlation: &CompiledCorrelation) -> usize {
-    let highest = correlation.condition.predicates.iter().map(|p| p.1).fold(0.0, f64::max);
+    let thresholds = correlation.condition.predicates.iter().map(|&(_, threshold)| threshold);
+    let highest = thresholds.fold(0.0, f64::max);
     match correlation.correlation_type {
         CorrelationType::EventCount | CorrelationType::ValueCount => {
             (highest as usize).saturating_add(1).clamp(DEFAULT_GROUP_ENTRIES, MAX_GROUP_ENTRIES)
@@ -115,9 +126,11 @@ impl CorrelationStates {
         let secs = secs.clamp(0, i64::MAX / 2);
         self.evict_if_full();
         self.updates += 1;
+
         let group_key = GroupKey::extract(event, &correlation.group_by, &[key]);
         let group = self.groups.entry((index, self.site, group_key.0.clone())).or_default();
         group.touched = self.updates;
+
         let before = group.entries();
         let timeline = group.timeline(correlation, secs, &mut self.losses.resets);
         let fired = timeline.step(correlation, key, event, secs, &mut self.losses.entries);
@@ -133,21 +146,27 @@ impl CorrelationStates {
         if self.groups.len() < MAX_CORRELATION_GROUPS && !by_entries {
             return;
         }
-        let rank = |group: &CorrelationGroup| (group.entries() > 1, group.touched);
-        let mut by_correlation: BTreeMap<u16, (usize, Vec<(bool, u64)>)> = BTreeMap::new();
+
+        let mut by_correlation: BTreeMap<u16, CorrelationUsage> = BTreeMap::new();
         for ((index, ..), group) in &self.groups {
-            let (size, ranks) = by_correlation.entry(*index).or_default();
-            *size += if by_entries { group.entries() } else { 1 };
-            ranks.push(rank(group));
+            let usage = by_correlation.entry(*index).or_default();
+            usage.size += if by_entries { group.entries() } else { 1 };
+            usage.ranks.push(group.eviction_rank());
         }
-        let mean = by_correlation.values().map(|(size, _)| size).sum::<usize>()
-            / by_correlation.len().max(1);
-        by_correlation.retain(|_, (size, _)| *size >= mean / 2);
-        by_correlation.values_mut().for_each(|(_, ranks)| ranks.sort_unstable());
+
+        let total: usize = by_correlation.values().map(|usage| usage.size).sum();
+        let mean = total / by_correlation.len().max(1);
+        let mut median_ranks = BTreeMap::new();
+        for (index, CorrelationUsage { size, mut ranks }) in by_correlation {
+            if size >= mean / 2 {
+                ranks.sort_unstable();
+                median_ranks.insert(index, ranks[(ranks.len() - 1) / 2]);
+            }
+        }
+
         let before = self.groups.len();
         self.groups.retain(|(index, ..), group| {
-            let ranks = by_correlation.get(index);
-            ranks.is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
+            median_ranks.get(index).is_none_or(|median| group.eviction_rank() > *median)
         });
         self.losses.groups += (before - self.groups.len()) as u64;
         self.entries = self.groups.values().map(CorrelationGroup::entries).sum();
@@ -159,6 +178,10 @@ impl CorrelationGroup {
         self.timelines.iter().map(|timeline| len(&timeline.window)).sum()
     }
 
+    fn eviction_rank(&self) -> EvictionRank {
+        (self.entries() > 1, self.touched)
+    }
+
     /// Returns the first timeline whose window reaches back to `secs`, or else a new one.
     fn timeline(
         &mut self,
@@ -167,8 +190,8 @@ impl CorrelationGroup {
         resets: &mut u64,
     ) -> &mut Timeline {
         let reach = correlation.timespan_secs.max(LATE_SECONDS as u64);
-        let fits = |it: &Timeline| it.latest <= secs.saturating_add_unsigned(reach);
-        let at = self.timelines.iter().position(fits).unwrap_or_else(|| {
+        let fits = |timeline: &Timeline| timeline.latest <= secs.saturating_add_unsigned(reach);
+        let index = self.timelines.iter().position(fits).unwrap_or_else(|| {
             if self.timelines.len() == TIMELINES {
                 self.timelines.pop();
                 *resets += 1;
@@ -178,13 +201,15 @@ impl CorrelationGroup {
             self.timelines.push(Timeline { window, latest: secs, alerted: None });
             self.timelines.len() - 1
         });
-        let timeline = &mut self.timelines[at];
+
+        let timeline = &mut self.timelines[index];
         timeline.latest = timeline.latest.max(secs);
         timeline
     }
 }
 
 impl Timeline {
+    /// Adds an event to the window. Returns the aggregated value if the correlation fires.
     fn step(
         &mut self,
         correlation: &CompiledCorrelation,
@@ -193,23 +218,29 @@ impl Timeline {
         secs: i64,
         dropped: &mut u64,
     ) -> Option<f64> {
-        let (span, mode) = (correlation.timespan_secs, correlation.window_mode);
+        let span = correlation.timespan_secs;
+        let mode = correlation.window_mode;
         let open = apply_window_open(&mut self.window, secs, span, mode, correlation.gap_secs);
         if open == WindowDecision::Discard {
             return None;
         }
+
         push(&mut self.window, correlation, key, event, secs);
         let limit = group_entry_limit(correlation);
         let truncated = truncate_window(&mut self.window, limit);
         // A count's limit exceeds its threshold, so dropping entries does not stop it from firing.
         let is_count =
             matches!(self.window, WindowState::EventCount { .. } | WindowState::ValueCount { .. });
-        *dropped += if is_count && limit < MAX_GROUP_ENTRIES { 0 } else { truncated };
+        if !is_count || limit >= MAX_GROUP_ENTRIES {
+            *dropped += truncated;
+        }
+
         let value = check(&self.window, correlation)?;
         let suppression = correlation.suppress_secs.zip(self.alerted);
         if suppression.is_some_and(|(suppress, last)| secs - last < suppress as i64) {
             return None;
         }
+
         self.alerted = Some(secs);
         if correlation.action == Some(CorrelationAction::Reset) {
             self.window.clear();
@@ -218,6 +249,7 @@ impl Timeline {
     }
 }
 
+/// Adds what the correlation's type aggregates of an event to its window.
 fn push(
     window: &mut WindowState,
     correlation: &CompiledCorrelation,
@@ -242,9 +274,9 @@ fn push(
             window.push_value_count(secs, value);
         }
         _ => {
-            let number = fields.first().and_then(|f| event.get_field(f)?.as_f64());
-            if let Some(n) = number {
-                window.push_numeric(secs, n);
+            let number = fields.first().and_then(|field| event.get_field(field)?.as_f64());
+            if let Some(number) = number {
+                window.push_numeric(secs, number);
             }
         }
     }
@@ -267,6 +299,7 @@ fn distinct_value(event: &impl Event, fields: &[String]) -> Option<String> {
     (!fields.is_empty()).then_some(joined)
 }
 
+/// Returns the aggregated value if the window satisfies the correlation's condition.
 fn check(window: &WindowState, correlation: &CompiledCorrelation) -> Option<f64> {
     let CompiledCorrelation { condition, correlation_type, rule_refs, extended_expr, .. } =
         correlation;
@@ -277,9 +310,10 @@ fn check(window: &WindowState, correlation: &CompiledCorrelation) -> Option<f64>
         // that is late enough is always correct and needs one pass.
         let mut from = i64::MIN;
         for reference in rule_refs {
-            from = *rule_hits.get(reference)?.iter().find(|&&t| t >= from)?;
+            from = *rule_hits.get(reference)?.iter().find(|&&secs| secs >= from)?;
         }
     }
+
     window.check_condition(condition, *correlation_type, rule_refs, extended_expr.as_ref())
 }
 
@@ -299,11 +333,12 @@ fn truncate_window(window: &mut WindowState, limit: usize) -> u64 {
         entries.drain(..over);
         over as u64
     }
+
     match window {
         WindowState::EventCount { timestamps } => truncate(timestamps, limit),
         WindowState::ValueCount { entries } => truncate(entries, limit),
         WindowState::Temporal { rule_hits } => {
-            rule_hits.values_mut().map(|t| truncate(t, limit)).sum()
+            rule_hits.values_mut().map(|hits| truncate(hits, limit)).sum()
         }
         WindowState::NumericAgg { entries } => truncate(entries, limit),
     }

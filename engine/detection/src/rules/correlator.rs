@@ -39,10 +39,10 @@ impl FieldValue {
     pub fn from_event_value(value: &EventValue<'_>) -> Option<Self> {
         Some(match value {
             EventValue::Null => Self::Null,
-            EventValue::Bool(b) => Self::Bool(*b),
-            EventValue::Int(n) => Self::Int(*n),
-            EventValue::Float(f) => Self::Float(*f),
-            EventValue::Str(s) => Self::Text(truncate_with_hash(s)),
+            EventValue::Bool(flag) => Self::Bool(*flag),
+            EventValue::Int(number) => Self::Int(*number),
+            EventValue::Float(number) => Self::Float(*number),
+            EventValue::Str(text) => Self::Text(truncate_with_hash(text)),
             EventValue::Array(_) | EventValue::Map(_) => return None,
         })
     }
@@ -50,10 +50,10 @@ impl FieldValue {
     fn borrow(&self) -> EventValue<'_> {
         match self {
             Self::Null => EventValue::Null,
-            Self::Bool(b) => EventValue::Bool(*b),
-            Self::Int(n) => EventValue::Int(*n),
-            Self::Float(f) => EventValue::Float(*f),
-            Self::Text(t) => EventValue::Str(Cow::Borrowed(t.as_str())),
+            Self::Bool(flag) => EventValue::Bool(*flag),
+            Self::Int(number) => EventValue::Int(*number),
+            Self::Float(number) => EventValue::Float(*number),
+            Self::Text(text) => EventValue::Str(Cow::Borrowed(text.as_str())),
         }
     }
 }
@@ -104,7 +104,7 @@ impl rsigma_eval::Event for FieldsEvent<'_> {
         match self {
             Self::Input(names, fields) => fields
                 .iter()
-                .find(|(index, _)| names.get(*index as usize).is_some_and(|n| **n == *path))
+                .find(|(index, _)| names.get(*index as usize).is_some_and(|name| **name == *path))
                 .map(|(_, value)| value.borrow()),
             Self::Fired(group) => group
                 .iter()
@@ -148,6 +148,7 @@ impl Correlator {
         let mut by_rule: BTreeMap<u32, Vec<u16>> = BTreeMap::new();
         let mut by_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
         for (index, correlation) in set.correlations.iter().enumerate() {
+            // The keys come from `rule_key` and `correlation_key`.
             for key in &correlation.compiled.rule_refs {
                 if let Some(rule) = key.strip_prefix('r') {
                     by_rule.entry(rule.parse().unwrap_or(u32::MAX)).or_default().push(index as u16);
@@ -157,14 +158,22 @@ impl Correlator {
                 }
             }
         }
+
         for indices in by_rule.values_mut().chain(by_correlation.values_mut()) {
             indices.sort_unstable();
             indices.dedup();
         }
-        let (correlations, names) = (Arc::clone(&set.correlations), Arc::clone(&set.names));
-        let states = CorrelationStates::default();
-        let hosts = BTreeMap::new();
-        Self { correlations, names, by_rule, by_correlation, states, inputs: 0, hits: 0, hosts }
+
+        Self {
+            correlations: Arc::clone(&set.correlations),
+            names: Arc::clone(&set.names),
+            by_rule,
+            by_correlation,
+            states: CorrelationStates::default(),
+            inputs: 0,
+            hits: 0,
+            hosts: BTreeMap::new(),
+        }
     }
 
     /// Selects the site of the inputs that follow. Events of different sites never correlate.
@@ -184,23 +193,28 @@ impl Correlator {
         hits
     }
 
+    /// Like [`Self::feed`], without the built-in host rules.
     fn feed_own(&mut self, input: &CorrelationInput) -> Vec<RuleHit> {
         self.inputs += 1;
         let secs = input.time.secs();
         let correlations = Arc::clone(&self.correlations);
         let names = Arc::clone(&self.names);
         let event = FieldsEvent::Input(&names, &input.fields);
+
         let mut fired: Vec<(u16, FiredCorrelation)> = Vec::new();
         for &rule in &input.rules {
             let Some(indices) = self.by_rule.get(&rule) else { continue };
             let key = rule_key(rule as usize);
             for &index in indices {
                 let correlation = &correlations[usize::from(index)].compiled;
-                let result = self.states.update(index, correlation, &key, &event, secs);
-                fired.extend(result.map(|f| (index, f)));
+                if let Some(result) = self.states.update(index, correlation, &key, &event, secs) {
+                    fired.push((index, result));
+                }
             }
         }
-        // Correlations are topologically sorted, so this loop terminates.
+
+        // A correlation that fired is an input of those that refer to it. Correlations are
+        // topologically sorted, so this loop terminates.
         let mut next = 0;
         while let Some((lower, result)) = fired.get(next) {
             let group = result.group.clone();
@@ -208,11 +222,13 @@ impl Correlator {
             for &index in self.by_correlation.get(lower).map_or(&[][..], Vec::as_slice) {
                 let correlation = &correlations[usize::from(index)].compiled;
                 let event = FieldsEvent::Fired(&group);
-                let result = self.states.update(index, correlation, &key, &event, secs);
-                fired.extend(result.map(|f| (index, f)));
+                if let Some(result) = self.states.update(index, correlation, &key, &event, secs) {
+                    fired.push((index, result));
+                }
             }
             next += 1;
         }
+
         let hits: Vec<RuleHit> = fired
             .into_iter()
             .map(|(index, result)| (&correlations[usize::from(index)], result))
@@ -225,7 +241,7 @@ impl Correlator {
 
     pub fn counts(&self) -> CorrelatorCounts {
         let losses = self.states.losses();
-        let own = CorrelatorCounts {
+        let mut counts = CorrelatorCounts {
             inputs: self.inputs,
             hits: self.hits,
             groups: self.states.groups(),
@@ -234,15 +250,17 @@ impl Correlator {
             dropped_entries: losses.entries,
             resets: losses.resets,
         };
-        self.hosts.values().map(Self::counts).fold(own, |sum, more| CorrelatorCounts {
-            inputs: sum.inputs,
-            hits: sum.hits + more.hits,
-            groups: sum.groups + more.groups,
-            entries: sum.entries + more.entries,
-            evicted_groups: sum.evicted_groups + more.evicted_groups,
-            dropped_entries: sum.dropped_entries + more.dropped_entries,
-            resets: sum.resets + more.resets,
-        })
+
+        // The inputs of the host rules are parts of this correlator's inputs.
+        for host in self.hosts.values().map(Self::counts) {
+            counts.hits += host.hits;
+            counts.groups += host.groups;
+            counts.entries += host.entries;
+            counts.evicted_groups += host.evicted_groups;
+            counts.dropped_entries += host.dropped_entries;
+            counts.resets += host.resets;
+        }
+        counts
     }
 }
 
@@ -258,8 +276,9 @@ fn build_hit(correlation: &LoadedCorrelation, result: FiredCorrelation) -> RuleH
         CorrelationType::ValuePercentile => "value_percentile",
         CorrelationType::ValueMedian => "value_median",
     };
+
     let mut fields: Vec<(Text, Text)> =
-        result.group.into_iter().map(|(k, v)| (k.into(), v.into())).collect();
+        result.group.into_iter().map(|(name, value)| (name.into(), value.into())).collect();
     fields.push((kind.into(), format_number(result.value)));
     fields.push(("timespan_seconds".into(), format_number(compiled.timespan_secs as f64)));
     correlation.template.hit(fields, true)

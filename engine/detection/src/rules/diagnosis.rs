@@ -81,9 +81,12 @@ pub struct ItemResult {
 impl RuleDiagnoser {
     /// Prepares the rule with this ID or title. Returns `None` if it is missing or fails to load.
     pub fn from_yaml(yaml: &str, rule: &str) -> Option<Self> {
-        let named = |r: &SigmaRule| r.id.as_deref() == Some(rule) || r.title == rule;
+        let named = |candidate: &SigmaRule| {
+            candidate.id.as_deref() == Some(rule) || candidate.title == rule
+        };
         let rule = parse_within_budget(yaml).ok()?.rules.into_iter().find(named)?;
         compiled_size(&rule.detection).ok()?;
+
         let part = |(name, detection): (&String, &Detection)| {
             Some((name.clone(), DetectionPart::from_detection(&rule, detection)?))
         };
@@ -107,8 +110,11 @@ impl RuleDiagnoser {
         let parts = self.selections.iter();
         let fractions =
             parts.map(|(name, part)| (name.as_str(), part.match_fraction(view))).collect();
-        let best =
-            self.conditions.iter().map(|c| condition_fraction(c, &fractions)).fold(0.0, f32::max);
+        let best = self
+            .conditions
+            .iter()
+            .map(|condition| condition_fraction(condition, &fractions))
+            .fold(0.0, f32::max);
         if self.matches_source(view) { best + SOURCE_BONUS } else { best }
     }
 
@@ -122,11 +128,18 @@ impl RuleDiagnoser {
             part.items(view, &mut items);
             selections.push(SelectionResult { name: name.clone(), holds: share >= 1.0, items });
         }
-        let holds = self.conditions.iter().any(|c| condition_fraction(c, &fractions) >= 1.0);
+
+        let holds = self
+            .conditions
+            .iter()
+            .any(|condition| condition_fraction(condition, &fractions) >= 1.0);
         let mut because = Vec::new();
         if !holds {
-            self.conditions.iter().for_each(|c| collect_failures(c, &fractions, &mut because));
+            for condition in &self.conditions {
+                collect_failures(condition, &fractions, &mut because);
+            }
         }
+
         Diagnosis {
             source: self.source.to_string(),
             record_source: describe_source(view.event()),
@@ -142,11 +155,12 @@ impl DetectionPart {
     fn from_detection(rule: &SigmaRule, detection: &Detection) -> Option<Self> {
         Some(match detection {
             Detection::AllOf(items) => {
-                let one = |item: &DetectionItem| {
-                    let (field, expected) = (item.field.name.clone(), describe_item(item));
+                let compile_item = |item: &DetectionItem| {
+                    let field = item.field.name.clone();
+                    let expected = describe_item(item);
                     Self::item(rule, Detection::AllOf(vec![item.clone()]), field, expected)
                 };
-                Self::All(items.iter().map(one).collect::<Option<_>>()?)
+                Self::All(items.iter().map(compile_item).collect::<Option<_>>()?)
             }
             Detection::AnyOf(parts) => Self::Any(Self::each(rule, parts)?),
             Detection::And(parts) => Self::All(Self::each(rule, parts)?),
@@ -175,9 +189,11 @@ impl DetectionPart {
         field: Option<String>,
         expected: String,
     ) -> Option<Self> {
-        let (mut alone, name) = (rule.clone(), "it".to_owned());
+        let name = "it".to_owned();
+        let mut alone = rule.clone();
         alone.detection.conditions = vec![ConditionExpr::Identifier(name.clone())];
         alone.detection.named = std::iter::once((name, detection)).collect();
+
         normalize(&mut alone.detection).ok()?;
         Some(Self::Item { field, expected, rule: Box::new(compile_rule(&alone).ok()?) })
     }
@@ -193,9 +209,14 @@ impl DetectionPart {
         }
     }
 
+    /// Appends the results of this part's items. Of several alternatives, the closest counts.
     fn items(&self, view: &EventView<'_>, out: &mut Vec<ItemResult>) {
         match self {
-            Self::All(parts) => parts.iter().for_each(|part| part.items(view, out)),
+            Self::All(parts) => {
+                for part in parts {
+                    part.items(view, out);
+                }
+            }
             Self::Any(parts) => {
                 let closest = |a: &&Self, b: &&Self| {
                     a.match_fraction(view).total_cmp(&b.match_fraction(view))
@@ -230,14 +251,17 @@ pub fn field_names(view: &EventView<'_>) -> Vec<String> {
 }
 
 fn describe_item(item: &DetectionItem) -> String {
-    let all = item.field.has_modifier(rsigma_parser::Modifier::All);
-    let modifiers = item.field.modifiers.iter().filter_map(|modifier| {
-        let name = serde_json::to_value(modifier).ok()?;
-        Some(format!("|{}", name.as_str()?))
-    });
-    let name = item.field.name.as_deref().unwrap_or_default();
-    let name = modifiers.fold(name.to_owned(), |name, modifier| name + &modifier);
-    format!("{name}: {}", format_values(&item.values, if all { " and " } else { " or " }))
+    let mut name = item.field.name.clone().unwrap_or_default();
+    for modifier in &item.field.modifiers {
+        if let Ok(serde_json::Value::String(modifier)) = serde_json::to_value(modifier) {
+            name.push('|');
+            name.push_str(&modifier);
+        }
+    }
+
+    let needs_all = item.field.has_modifier(rsigma_parser::Modifier::All);
+    let separator = if needs_all { " and " } else { " or " };
+    format!("{name}: {}", format_values(&item.values, separator))
 }
 
 fn format_values(values: &[SigmaValue], separator: &str) -> String {
@@ -245,6 +269,7 @@ fn format_values(values: &[SigmaValue], separator: &str) -> String {
         SigmaValue::String(text) => format!("'{text}'"),
         other => other.to_string(),
     };
+
     let mut shown_values: Vec<String> = values.iter().take(MAX_SHOWN_VALUES).map(quoted).collect();
     if let more @ 1.. = values.len().saturating_sub(MAX_SHOWN_VALUES) {
         shown_values.push(format!("{more} more"));
@@ -257,6 +282,7 @@ fn mean(shares: impl Iterator<Item = f32>) -> f32 {
     if count > 0.0 { sum / count } else { 0.0 }
 }
 
+/// Returns the selections that `pattern` names, each with the fraction of it that matches.
 fn selected<'h>(
     fractions: &'h BTreeMap<&str, f32>,
     pattern: &SelectorPattern,
@@ -275,7 +301,7 @@ fn condition_fraction(condition: &ConditionExpr, fractions: &BTreeMap<&str, f32>
             mean(parts.iter().map(|part| condition_fraction(part, fractions)))
         }
         ConditionExpr::Or(parts) => {
-            parts.iter().map(|p| condition_fraction(p, fractions)).fold(0.0, f32::max)
+            parts.iter().map(|part| condition_fraction(part, fractions)).fold(0.0, f32::max)
         }
         ConditionExpr::Not(part) => f32::from(condition_fraction(part, fractions) < 1.0),
         ConditionExpr::Selector { quantifier, pattern } => {
@@ -304,16 +330,20 @@ fn collect_failures(
     if condition_fraction(condition, fractions) >= 1.0 {
         return;
     }
+
     match condition {
         ConditionExpr::And(parts) | ConditionExpr::Or(parts) => {
-            parts.iter().for_each(|part| collect_failures(part, fractions, because));
+            for part in parts {
+                collect_failures(part, fractions, because);
+            }
         }
         ConditionExpr::Identifier(name) => because.push(format!("{name} does not match")),
         ConditionExpr::Selector { .. } => because.push(format!("`{condition}` is not satisfied")),
         ConditionExpr::Not(part) => {
             let mut names = Vec::new();
             if let ConditionExpr::Selector { pattern, .. } = &**part {
-                let matching = selected(fractions, pattern).into_iter().filter(|s| s.1 >= 1.0);
+                let matching =
+                    selected(fractions, pattern).into_iter().filter(|&(_, share)| share >= 1.0);
                 names.extend(matching.map(|(name, _)| name));
             }
             let subject = if names.is_empty() { part.to_string() } else { names.join(" and ") };

@@ -46,9 +46,9 @@ impl AddressText {
 }
 
 impl Write for AddressText {
-    fn write_str(&mut self, s: &str) -> std::fmt::Result {
-        let end = self.len + s.len();
-        self.bytes.get_mut(self.len..end).ok_or(std::fmt::Error)?.copy_from_slice(s.as_bytes());
+    fn write_str(&mut self, text: &str) -> std::fmt::Result {
+        let end = self.len + text.len();
+        self.bytes.get_mut(self.len..end).ok_or(std::fmt::Error)?.copy_from_slice(text.as_bytes());
         self.len = end;
         Ok(())
     }
@@ -80,20 +80,23 @@ struct FieldNames {
 
 impl FieldNames {
     fn new(event: &Event) -> Self {
-        let (mut filter, mut has_maps) = ([0; 8], false);
+        let mut filter = [0; 8];
+        let mut has_maps = false;
         for (name, value) in &event.extra {
             let (word, bit) = Self::position(name);
             filter[word] |= bit;
             has_maps |= matches!(value, Value::Map(_));
         }
+
         let has_space =
-            |(name, _): &(Text, _)| name.bytes().fold(false, |has, b| has | (b == b' '));
+            |(name, _): &(Text, _)| name.bytes().fold(false, |has, byte| has | (byte == b' '));
         let has_spaces = event.origin.product == "windows" && event.extra.iter().any(has_space);
         Self { filter, has_spaces, has_maps, is_native: is_native(&event.origin.product) }
     }
 
+    /// Returns the word and the bit of a name in the filter, from its length and two of its bytes.
     fn position(name: &str) -> (usize, u64) {
-        let byte = |at: usize| name.as_bytes().get(at).copied().map_or(0, usize::from);
+        let byte = |index: usize| name.as_bytes().get(index).copied().map_or(0, usize::from);
         let hash = name.len() * 37 + byte(0) * 11 + byte(name.len() / 2);
         (hash / 64 % 8, 1 << (hash % 64))
     }
@@ -107,9 +110,16 @@ impl FieldNames {
 impl<'a> EventView<'a> {
     /// `raw` is the raw record, or empty if unavailable.
     pub const fn new(event: &'a Event, window: &'a WindowValues, raw: &'a [u8]) -> Self {
-        let (src, dst) = (OnceCell::new(), OnceCell::new());
-        let (names, cache) = (OnceCell::new(), None);
-        Self { event, window, raw, src, dst, names, texts: OnceCell::new(), cache }
+        Self {
+            event,
+            window,
+            raw,
+            src: OnceCell::new(),
+            dst: OnceCell::new(),
+            names: OnceCell::new(),
+            texts: OnceCell::new(),
+            cache: None,
+        }
     }
 
     pub const fn event(&self) -> &'a Event {
@@ -122,7 +132,7 @@ impl<'a> EventView<'a> {
 
     /// Returns the raw record up to its first invalid UTF-8 byte.
     pub fn raw_text(&self) -> &'a str {
-        let valid = |e: Utf8Error| std::str::from_utf8(&self.raw[..e.valid_up_to()]);
+        let valid = |error: Utf8Error| std::str::from_utf8(&self.raw[..error.valid_up_to()]);
         std::str::from_utf8(self.raw).or_else(valid).unwrap_or_default()
     }
 
@@ -142,56 +152,72 @@ impl<'a> EventView<'a> {
     /// Returns the value of a pre-parsed field. `path` is its name, used for untyped lookups.
     pub fn value(&self, field: Field, path: &str) -> Option<EventValue<'_>> {
         match field {
-            Field::Window(w) => Some(EventValue::Float(f64::from(self.window.get(w)))),
-            Field::Typed(t) => typed_value(self, t).or_else(|| self.fallback(t, path)),
-            Field::RawFirst(t) => {
-                self.event.extra(path).map(borrowed).or_else(|| typed_value(self, t))
+            Field::Window(window) => Some(EventValue::Float(f64::from(self.window.get(window)))),
+            Field::Typed(typed) => typed_value(self, typed).or_else(|| self.fallback(typed, path)),
+            Field::RawFirst(typed) => {
+                self.event.extra(path).map(borrowed).or_else(|| typed_value(self, typed))
             }
             Field::Untyped => self.untyped_value(path),
             Field::RawRecord => Some(EventValue::Str(Cow::Borrowed(self.raw_text()))),
-            Field::AllStrings => {
-                let all = || {
-                    let mut all = String::with_capacity(2 * self.raw.len());
-                    self.for_each_string(&mut |text| all.extend([&*text, "\n"]));
-                    all
-                };
-                Some(EventValue::Str(Cow::Borrowed(self.texts.get_or_init(all))))
-            }
+            Field::AllStrings => Some(EventValue::Str(Cow::Borrowed(self.all_strings()))),
         }
+    }
+
+    /// Returns the raw record and every string in the event, one per line.
+    fn all_strings(&self) -> &str {
+        self.texts.get_or_init(|| {
+            let mut lines = String::with_capacity(2 * self.raw.len());
+            self.for_each_string(&mut |text| lines.extend([&*text, "\n"]));
+            lines
+        })
     }
 
     /// Looks up an untyped field by its name or by a log-specific alias.
     fn untyped_value(&self, path: &str) -> Option<EventValue<'_>> {
-        let (extra, known) =
-            (&self.event.extra, self.names.get_or_init(|| FieldNames::new(self.event)));
+        let extra = &self.event.extra;
+        let known = self.names.get_or_init(|| FieldNames::new(self.event));
         if !known.is_native {
             return nested_value(extra, path);
         }
-        let find = |name| match known.has_maps {
-            true => untyped(extra, name),
-            false => known.may_contain(name).then(|| self.event.extra(name))?,
+
+        let find = |name| {
+            if known.has_maps {
+                untyped(extra, name)
+            } else if known.may_contain(name) {
+                self.event.extra(name)
+            } else {
+                None
+            }
         };
         let mut names = std::iter::once(path).chain(field_aliases(path).iter().copied());
-        let found = names.clone().find_map(find);
-        found
-            .or_else(|| known.has_spaces.then(|| names.find_map(|it| unspaced(extra, it)))?)
-            .map(borrowed)
+        let mut found = names.clone().find_map(find);
+        if found.is_none() && known.has_spaces {
+            found = names.find_map(|name| unspaced(extra, name));
+        }
+        found.map(borrowed)
     }
 
     /// Calls `visit` with the raw record and with every string in the event.
     fn for_each_string<'v>(&'v self, visit: &mut dyn FnMut(Cow<'v, str>)) {
         visit(Cow::Borrowed(self.raw_text()));
+
         let mut visit_value = |value| {
             if let EventValue::Str(text) = value {
                 visit(text);
             }
         };
-        for value in TypedField::CANONICAL.iter().filter_map(|it| typed_value(self, it.0)) {
+        for value in TypedField::CANONICAL.iter().filter_map(|&(typed, _)| typed_value(self, typed))
+        {
             match value {
-                EventValue::Array(list) => list.into_iter().for_each(&mut visit_value),
+                EventValue::Array(list) => {
+                    for item in list {
+                        visit_value(item);
+                    }
+                }
                 value => visit_value(value),
             }
         }
+
         for (_, value) in logged(self.event) {
             any_text(value, MAX_VALUE_DEPTH, &mut |text| {
                 visit(Cow::Borrowed(text));
@@ -200,6 +226,7 @@ impl<'a> EventView<'a> {
         }
     }
 
+    /// Looks up a typed field that the event lacks. A missing message is the whole record.
     fn fallback(&self, typed: TypedField, path: &str) -> Option<EventValue<'_>> {
         let found = self.untyped_value(path);
         match typed {
@@ -227,6 +254,7 @@ fn untyped<'v, K: AsRef<str>>(fields: &'v [(K, Value)], path: &str) -> Option<&'
     if let Some((_, value)) = fields.iter().find(|(name, _)| name.as_ref() == path) {
         return Some(value);
     }
+
     path.match_indices('.').find_map(|(dot, _)| {
         let (_, value) = fields.iter().find(|(name, _)| name.as_ref() == &path[..dot])?;
         if let Value::Map(inner) = value { untyped(inner, &path[dot + 1..]) } else { None }
@@ -239,6 +267,7 @@ fn nested_value<'v>(fields: &'v [(Text, Value)], path: &str) -> Option<EventValu
     if let Some((_, value)) = fields.iter().find(|(name, _)| name == path) {
         return Some(comparable(value));
     }
+
     let mut found = Vec::new();
     collect_nested(fields, path, &mut found);
     match found[..] {
@@ -268,7 +297,11 @@ fn collect_nested<'v>(fields: &'v [(Text, Value)], path: &str, found: &mut Vec<&
 fn collect_within<'v>(value: &'v Value, path: &str, found: &mut Vec<&'v Value>) {
     match value {
         Value::Map(members) => collect_nested(members, path, found),
-        Value::List(items) => items.iter().for_each(|item| collect_within(item, path, found)),
+        Value::List(items) => {
+            for item in items.iter() {
+                collect_within(item, path, found);
+            }
+        }
         _ => {}
     }
 }
@@ -285,7 +318,7 @@ pub(super) fn comparable(value: &Value) -> EventValue<'_> {
 /// Looks up a Windows field whose name has spaces that Sigma omits, such as `Threat Name`.
 fn unspaced<'v>(fields: &'v [(Text, Value)], path: &str) -> Option<&'v Value> {
     let same = |name: &str| {
-        name.len() > path.len() && name.bytes().filter(|b| *b != b' ').eq(path.bytes())
+        name.len() > path.len() && name.bytes().filter(|byte| *byte != b' ').eq(path.bytes())
     };
     fields.iter().find(|(name, _)| same(name)).map(|(_, value)| value)
 }
@@ -294,13 +327,15 @@ fn unspaced<'v>(fields: &'v [(Text, Value)], path: &str) -> Option<&'v Value> {
 fn borrowed(value: &Value) -> EventValue<'_> {
     match value {
         Value::Null => EventValue::Null,
-        Value::Bool(b) => EventValue::Bool(*b),
-        Value::Int(n) => EventValue::Int(*n),
-        Value::Float(f) => EventValue::Float(*f),
-        Value::Text(t) => EventValue::Str(Cow::Borrowed(t.as_str())),
+        Value::Bool(flag) => EventValue::Bool(*flag),
+        Value::Int(number) => EventValue::Int(*number),
+        Value::Float(number) => EventValue::Float(*number),
+        Value::Text(text) => EventValue::Str(Cow::Borrowed(text.as_str())),
         Value::List(list) => EventValue::Array(list.iter().map(borrowed).collect()),
         Value::Map(map) => EventValue::Map(
-            map.iter().map(|(k, v)| (Cow::Borrowed(k.as_str()), borrowed(v))).collect(),
+            map.iter()
+                .map(|(name, value)| (Cow::Borrowed(name.as_str()), borrowed(value)))
+                .collect(),
         ),
     }
 }
@@ -308,9 +343,11 @@ fn borrowed(value: &Value) -> EventValue<'_> {
 /// Returns `true` if any string in `value` satisfies `pred`, stopping at the first.
 fn any_text<'v>(value: &'v Value, depth: usize, pred: &mut dyn FnMut(&'v str) -> bool) -> bool {
     match value {
-        Value::Text(t) => pred(t.as_str()),
-        Value::List(list) if depth > 0 => list.iter().any(|v| any_text(v, depth - 1, pred)),
-        Value::Map(map) if depth > 0 => map.iter().any(|(_, v)| any_text(v, depth - 1, pred)),
+        Value::Text(text) => pred(text.as_str()),
+        Value::List(list) if depth > 0 => list.iter().any(|value| any_text(value, depth - 1, pred)),
+        Value::Map(map) if depth > 0 => {
+            map.iter().any(|(_, value)| any_text(value, depth - 1, pred))
+        }
         _ => false,
     }
 }
@@ -321,17 +358,22 @@ impl rsigma_eval::Event for EventView<'_> {
     }
 
     fn any_string_value(&self, pred: &dyn Fn(&str) -> bool) -> bool {
-        (!self.raw.is_empty() && pred(self.raw_text()))
-            || TypedField::CANONICAL.iter().any(|&(typed, _)| match typed_value(self, typed) {
-                Some(EventValue::Str(s)) => pred(&s),
+        if !self.raw.is_empty() && pred(self.raw_text()) {
+            return true;
+        }
+
+        let is_in_typed_field =
+            TypedField::CANONICAL.iter().any(|&(typed, _)| match typed_value(self, typed) {
+                Some(EventValue::Str(text)) => pred(&text),
                 Some(EventValue::Array(list)) => {
-                    list.iter().any(|v| matches!(v, EventValue::Str(s) if pred(s)))
+                    list.iter().any(|value| matches!(value, EventValue::Str(text) if pred(text)))
                 }
                 _ => false,
-            })
+            });
+        is_in_typed_field
             || logged(self.event)
                 .iter()
-                .any(|(_, v)| any_text(v, MAX_VALUE_DEPTH, &mut |s| pred(s)))
+                .any(|(_, value)| any_text(value, MAX_VALUE_DEPTH, &mut |text| pred(text)))
     }
 
     fn all_string_values(&self) -> Vec<Cow<'_, str>> {
@@ -341,10 +383,14 @@ impl rsigma_eval::Event for EventView<'_> {
     }
 
     fn to_json(&self) -> serde_json::Value {
-        let typed = TypedField::CANONICAL
+        let typed = TypedField::CANONICAL.iter().filter_map(|&(typed, name)| {
+            Some((name.to_owned(), typed_value(self, typed)?.to_json()))
+        });
+        let extra = self
+            .event
+            .extra
             .iter()
-            .filter_map(|&(t, name)| Some((name.to_owned(), typed_value(self, t)?.to_json())));
-        let extra = self.event.extra.iter().map(|(n, v)| (n.to_string(), borrowed(v).to_json()));
+            .map(|(name, value)| (name.to_string(), borrowed(value).to_json()));
         serde_json::Value::Object(typed.chain(extra).collect())
     }
 }

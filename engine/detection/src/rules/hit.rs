@@ -43,8 +43,10 @@ impl HitTemplate {
 
     pub fn with_credits(mut self, author: Option<&str>, license: Option<&str>) -> Self {
         let named = [("author", author), ("license", license)];
-        self.credits =
-            named.into_iter().filter_map(|(n, v)| Some((n.into(), truncate(v?)))).collect();
+        self.credits = named
+            .into_iter()
+            .filter_map(|(name, value)| Some((name.into(), truncate(value?))))
+            .collect();
         self
     }
 
@@ -74,8 +76,11 @@ fn technique(tags: &[String]) -> Option<Text> {
 pub fn matched_fields(result: &EvaluationResult) -> Vec<(Text, Text)> {
     let Some(body) = result.as_detection() else { return Vec::new() };
     let matched = body.matched_fields.iter();
-    let mut fields: Vec<(Text, Text)> =
-        matched.map(|m| (m.field.as_str().into(), format_field(&m.field, &m.value))).collect();
+    let mut fields: Vec<(Text, Text)> = matched
+        .map(|matched| {
+            (matched.field.as_str().into(), format_field(&matched.field, &matched.value))
+        })
+        .collect();
     fields.sort_unstable();
     fields.dedup();
     fields
@@ -91,18 +96,18 @@ fn format_field(name: &str, value: &Value) -> Text {
 
 fn format_json(value: &Value) -> Text {
     match value {
-        Value::String(s) => truncate(s),
-        Value::Number(n) => match n.as_f64() {
-            Some(f) if !n.is_i64() && !n.is_u64() => format_number(f),
-            _ => truncate(&n.to_string()),
+        Value::String(text) => truncate(text),
+        Value::Number(number) => match number.as_f64() {
+            Some(float) if !number.is_i64() && !number.is_u64() => format_number(float),
+            _ => truncate(&number.to_string()),
         },
         other => truncate(&other.to_string()),
     }
 }
 
 /// Formats a number with at most three decimals and no trailing zeros.
-pub fn format_number(f: f64) -> Text {
-    let text = format!("{f:.3}");
+pub fn format_number(number: f64) -> Text {
+    let text = format!("{number:.3}");
     truncate(text.trim_end_matches('0').trim_end_matches('.'))
 }
 

@@ -35,12 +35,19 @@ pub(super) struct IndexSlot {
     pub text: Option<u32>,
 }
 
+/// A range that a rule requires of a window field.
+struct WindowBound {
+    rule: u32,
+    field: WindowField,
+    range: RangeInclusive<f64>,
+}
+
 /// The index over one log source's rules, which are identified by position.
 pub(super) struct RuleIndex {
     prefilters: Vec<Prefilter>,
     /// The prefilters' [bounds](Prefilter::bounds), each with its rule. Most network rules require
     /// counts that most events do not reach.
-    bounds: Vec<(u32, WindowField, RangeInclusive<f64>)>,
+    bounds: Vec<WindowBound>,
     /// Empty if every rule is a candidate.
     fields: Vec<IndexedField>,
     /// Rules that are always candidates.
@@ -69,15 +76,19 @@ struct IndexedField {
 /// A set of indices, one bit each.
 type BitSet = Vec<u64>;
 
-fn set_bits(bits: &mut BitSet, all: &[u32]) {
-    all.iter().for_each(|slot| bits[*slot as usize / 64] |= 1 << (slot % 64));
+fn set_bits(bits: &mut BitSet, indices: &[u32]) {
+    for &index in indices {
+        bits[index as usize / 64] |= 1 << (index % 64);
+    }
 }
 
+/// Returns the indices of the set bits, ascending.
 fn iter_bits(bits: &[u64]) -> impl Iterator<Item = usize> {
     (0..).step_by(64).zip(bits).flat_map(|(first, &word)| {
-        let rest = |left: &u64| Some(left & (left - 1)).filter(|left| *left != 0);
-        let left = std::iter::successors(Some(word).filter(|word| *word != 0), rest);
-        left.map(move |left| first + left.trailing_zeros() as usize)
+        let clear_lowest =
+            |remaining: &u64| Some(remaining & (remaining - 1)).filter(|remaining| *remaining != 0);
+        let remaining = std::iter::successors(Some(word).filter(|word| *word != 0), clear_lowest);
+        remaining.map(move |remaining| first + remaining.trailing_zeros() as usize)
     })
 }
 
@@ -87,33 +98,83 @@ fn pattern_of(check: &ValueCheck) -> Option<&str> {
         ValueCheck::Equals(text)
         | ValueCheck::StartsWith(text)
         | ValueCheck::EndsWith(text)
-        | ValueCheck::Contains(text) => Some(text).map(|t| &**t).filter(|text| !text.is_empty()),
+        | ValueCheck::Contains(text)
+            if !text.is_empty() =>
+        {
+            Some(text)
+        }
         _ => None,
     }
 }
 
-/// A field's patterns, each with its index and the number of tests that use it.
-type PatternTable = BTreeMap<Box<str>, (u32, u64)>;
+/// A string that tests search for in one field.
+struct PatternUsage {
+    index: u32,
+    /// The number of those tests.
+    uses: u64,
+}
 
-/// The tested fields by name, each with its index, resolved field and patterns.
-type FieldTable = BTreeMap<Box<str>, (u16, Field, PatternTable)>;
+/// A field that tests read, while the index is built.
+struct TestedField {
+    index: u16,
+    field: Field,
+    patterns: BTreeMap<Box<str>, PatternUsage>,
+}
+
+/// The tested fields by name.
+type FieldTable = BTreeMap<Box<str>, TestedField>;
+
+/// The [`frequency`] of a test that most events pass.
+const COMMON_FREQUENCY: u64 = 100_000;
+
+/// Numbers the fields and patterns in order of first use, and gives each test its slot.
+fn assign_slots(tests: Vec<&mut FieldTest>) -> FieldTable {
+    let mut table = FieldTable::new();
+    for test in tests {
+        let index = table.len() as u16;
+        let tested = table.entry(test.path.clone()).or_insert_with(|| TestedField {
+            index,
+            field: test.field,
+            patterns: BTreeMap::new(),
+        });
+
+        let mut slot = IndexSlot { field: tested.index, text: None };
+        if let Some(pattern) = pattern_of(&test.check) {
+            let unused = PatternUsage { index: tested.patterns.len() as u32, uses: 0 };
+            let usage = tested.patterns.entry(pattern.into()).or_insert(unused);
+            usage.uses += 1;
+            slot.text = Some(usage.index);
+        }
+        test.slot = Some(slot);
+    }
+    table
+}
+
+/// Counts the tests that search for a string. A keyword alone reaches [`MIN_INDEXED_PATTERNS`].
+fn count_patterns(tests: &[&mut FieldTest]) -> usize {
+    tests
+        .iter()
+        .filter(|test| pattern_of(&test.check).is_some())
+        .map(|test| if test.field == Field::AllStrings { MIN_INDEXED_PATTERNS } else { 1 })
+        .sum()
+}
 
 /// Estimates how often a test holds, on an arbitrary scale. Short strings and strings used by many
 /// rules are assumed to be common.
 fn frequency(test: &FieldTest, names: &FieldTable) -> u64 {
     match pattern_of(&test.check) {
         Some(text) => {
-            let uses = names.get(&test.path).and_then(|(_, _, patterns)| patterns.get(text));
-            let uses = uses.map_or(0, |(_, uses)| *uses);
+            let usage = names.get(&test.path).and_then(|tested| tested.patterns.get(text));
+            let uses = usage.map_or(0, |usage| usage.uses);
             let base = if COMMON_STRINGS.contains(text) {
-                100_000
+                COMMON_FREQUENCY
             } else {
                 4096 >> (2 * text.len().min(6))
             };
             uses * uses + base
         }
         None if matches!(test.check, ValueCheck::Is(_)) => 1,
-        None => 100_000,
+        None => COMMON_FREQUENCY,
     }
 }
 
@@ -142,54 +203,49 @@ fn rarest<'g>(
 impl RuleIndex {
     /// With fewer than `min_patterns` patterns, no index is built and every rule is a candidate.
     pub fn new(mut prefilters: Vec<Prefilter>, min_patterns: usize) -> Self {
+        let mut bounds = Vec::new();
+        for (rule, prefilter) in (0u32..).zip(&prefilters) {
+            for (field, range) in prefilter.bounds() {
+                bounds.push(WindowBound { rule, field, range });
+            }
+        }
         let mut always = vec![0; prefilters.len().div_ceil(64)];
-        let bounds = (0u32..).zip(&prefilters).flat_map(|(rule, prefilter)| {
-            prefilter.bounds().into_iter().map(move |(window, range)| (rule, window, range))
-        });
-        let bounds = bounds.collect();
+
         let mut tests = Vec::new();
-        prefilters.iter_mut().for_each(|prefilter| prefilter.collect_tests(&mut tests));
+        for prefilter in &mut prefilters {
+            prefilter.collect_tests(&mut tests);
+        }
         let mut paths = PathTable::default();
         let mut bind = |field, path: &str| (field == Field::Untyped).then(|| paths.insert(path));
-        tests.iter_mut().for_each(|test| test.path_id = bind(test.field, &test.path));
-        let weight = |test: &FieldTest| {
-            if test.field == Field::AllStrings { MIN_INDEXED_PATTERNS } else { 1 }
-        };
-        let searches = tests.iter().filter(|test| pattern_of(&test.check).is_some());
-        if searches.map(|test| weight(test)).sum::<usize>() < min_patterns {
+        for test in &mut tests {
+            test.path_id = bind(test.field, &test.path);
+        }
+        if count_patterns(&tests) < min_patterns {
             return Self { prefilters, bounds, fields: Vec::new(), always, paths };
         }
-        let mut names = FieldTable::new();
-        for test in tests {
-            let next = names.len() as u16;
-            let new = || (next, test.field, PatternTable::new());
-            let (field, _, patterns) = names.entry(test.path.clone()).or_insert_with(new);
-            let text = pattern_of(&test.check).map(|text| {
-                let next = patterns.len() as u32;
-                let (slot, uses) = patterns.entry(text.into()).or_insert((next, 0));
-                *uses += 1;
-                *slot
-            });
-            test.slot = Some(IndexSlot { field: *field, text });
-        }
-        let mut fields: Vec<_> = names.iter().collect();
-        fields.sort_by_key(|(_, (slot, ..))| *slot);
-        let mut fields: Vec<IndexedField> = fields
+
+        let names = assign_slots(tests);
+        let mut by_index: Vec<_> = names.iter().collect();
+        by_index.sort_by_key(|(_, tested)| tested.index);
+        let mut fields: Vec<IndexedField> = by_index
             .into_iter()
-            .map(|(path, (_, field, patterns))| {
-                IndexedField::new(path, bind(*field, path), *field, patterns)
-            })
+            .map(|(path, tested)| IndexedField::new(path, bind(tested.field, path), tested))
             .collect();
+
         for (rule, prefilter) in (0u32..).zip(&prefilters) {
             let Some((_, tests)) = rarest(prefilter, &|test| frequency(test, &names)) else {
                 set_bits(&mut always, &[rule]);
                 continue;
             };
-            for (test, slot) in tests.into_iter().filter_map(|test| Some((test, test.slot?))) {
+            for test in tests {
+                let Some(slot) = test.slot else { continue };
                 fields[usize::from(slot.field)].add_trigger(rule, slot.text, &test.check);
             }
         }
-        prefilters.iter_mut().for_each(Prefilter::group_patterns);
+
+        for prefilter in &mut prefilters {
+            prefilter.group_patterns();
+        }
         Self { prefilters, bounds, fields, always, paths }
     }
 
@@ -197,24 +253,30 @@ impl RuleIndex {
     pub fn for_each_candidate(&self, view: &EventView<'_>, visit: &mut dyn FnMut(usize)) {
         let lookups = self.fields.iter().map(|_| OnceCell::new()).collect();
         let lookups = FieldLookups { view, index: self, lookups, nested: OnceCell::new() };
-        let mut found = Vec::new();
+
+        let mut candidates = Vec::new();
         if !self.fields.is_empty() {
-            found.clone_from(&self.always);
-            for (slot, field) in self.fields.iter().enumerate().filter(|it| it.1.has_triggers) {
-                field.add_candidates(lookups.lookup(slot), &mut found);
+            candidates.clone_from(&self.always);
+            for (slot, field) in
+                self.fields.iter().enumerate().filter(|(_, field)| field.has_triggers)
+            {
+                field.add_candidates(lookups.lookup(slot), &mut candidates);
             }
         }
+
         let mut bounds = self.bounds.iter().peekable();
         for (word, first) in (0..self.prefilters.len()).step_by(64).enumerate() {
+            // Without an index, all of this word's rules are candidates.
             let all = u64::MAX >> (first + 64).saturating_sub(self.prefilters.len());
-            let mut rules = found.get(word).copied().unwrap_or(all);
+            let mut rules = candidates.get(word).copied().unwrap_or(all);
+
             // These comparisons are unpredictable, so it is faster to make all than to branch.
-            while let Some((rule, window, range)) = bounds.next_if(|it| it.0 as usize / 64 == word)
-            {
-                let value = f64::from(view.window(*window));
-                let holds = (value >= *range.start()) & (value <= *range.end());
-                rules &= !(u64::from(!holds) << (rule % 64));
+            while let Some(bound) = bounds.next_if(|bound| bound.rule as usize / 64 == word) {
+                let value = f64::from(view.window(bound.field));
+                let holds = (value >= *bound.range.start()) & (value <= *bound.range.end());
+                rules &= !(u64::from(!holds) << (bound.rule % 64));
             }
+
             for rule in iter_bits(&[rules]).map(|bit| first + bit) {
                 if self.prefilters[rule].may_match(&lookups) {
                     visit(rule);
@@ -225,9 +287,14 @@ impl RuleIndex {
 }
 
 impl IndexedField {
-    fn new(path: &str, path_id: Option<PathId>, field: Field, patterns: &PatternTable) -> Self {
+    fn new(path: &str, path_id: Option<PathId>, tested: &TestedField) -> Self {
+        let field = tested.field;
+        let patterns = &tested.patterns;
         let mut by_index = vec![""; patterns.len()];
-        patterns.iter().for_each(|(text, (slot, _))| by_index[*slot as usize] = text);
+        for (text, usage) in patterns {
+            by_index[usage.index as usize] = text;
+        }
+
         Self {
             field,
             path: path.into(),
@@ -245,8 +312,8 @@ impl IndexedField {
         self.has_triggers = true;
         match (text, check) {
             (Some(text), _) => self.by_text[text as usize].push(rule),
-            (None, ValueCheck::Is(n)) if n.fract() == 0.0 => {
-                self.by_number.entry(*n as i64).or_default().push(rule);
+            (None, ValueCheck::Is(number)) if number.fract() == 0.0 => {
+                self.by_number.entry(*number as i64).or_default().push(rule);
             }
             _ => self.by_presence.push(rule),
         }
@@ -256,37 +323,60 @@ impl IndexedField {
     fn add_candidates(&self, lookup: &FieldLookup<'_>, rules: &mut BitSet) {
         let Some(value) = &lookup.value else { return };
         set_bits(rules, &self.by_presence);
+
         match &lookup.found {
             Occurrences::None => {}
             Occurrences::Some(found) => {
-                iter_bits(found).for_each(|text| set_bits(rules, &self.by_text[text]));
+                for pattern in iter_bits(found) {
+                    set_bits(rules, &self.by_text[pattern]);
+                }
             }
-            Occurrences::Unknown => self.by_text.iter().for_each(|it| set_bits(rules, it)),
+            Occurrences::Unknown => {
+                for triggered in &self.by_text {
+                    set_bits(rules, triggered);
+                }
+            }
         }
-        let number = match value {
-            _ if self.by_number.is_empty() => None,
+
+        if self.by_number.is_empty() {
+            return;
+        }
+        let number: Option<f64> = match value {
             EventValue::Str(text) => text.parse().ok(),
-            EventValue::Int(n) => Some(*n as f64),
-            EventValue::Float(n) => Some(*n),
+            EventValue::Int(number) => Some(*number as f64),
+            EventValue::Float(number) => Some(*number),
             EventValue::Array(_) => {
-                return self.by_number.values().for_each(|triggered| set_bits(rules, triggered));
+                for triggered in self.by_number.values() {
+                    set_bits(rules, triggered);
+                }
+                return;
             }
             _ => None,
         };
-        let triggered = number.and_then(|n: f64| self.by_number.get(&(n.round() as i64)));
-        triggered.into_iter().for_each(|triggered| set_bits(rules, triggered));
+        if let Some(number) = number
+            && let Some(triggered) = self.by_number.get(&(number.round() as i64))
+        {
+            set_bits(rules, triggered);
+        }
     }
 
+    /// Reads this field of an event, and searches it for all patterns.
     fn lookup<'v>(&self, lookups: &FieldLookups<'_, 'v>) -> FieldLookup<'v> {
-        let (view, value) = (lookups.view, lookups.value(self.field, &self.path, self.path_id));
+        let view = lookups.view;
+        let value = lookups.value(self.field, &self.path, self.path_id);
+
         // The rule engine also matches numbers as strings.
         let found = match (&self.patterns, &value) {
             (_, None) => Occurrences::None,
             (Some(patterns), Some(EventValue::Str(text))) => {
                 patterns.find(text, view.cache.filter(|_| self.field != Field::AllStrings))
             }
-            (Some(patterns), Some(EventValue::Int(n))) => patterns.find(&n.to_string(), None),
-            (Some(patterns), Some(EventValue::Float(n))) => patterns.find(&n.to_string(), None),
+            (Some(patterns), Some(EventValue::Int(number))) => {
+                patterns.find(&number.to_string(), None)
+            }
+            (Some(patterns), Some(EventValue::Float(number))) => {
+                patterns.find(&number.to_string(), None)
+            }
             _ => Occurrences::Unknown,
         };
         FieldLookup { value, found }
@@ -322,11 +412,13 @@ impl<'v> FieldLookups<'_, 'v> {
             && let Some(nested) = self.nested.get_or_init(resolve)
         {
             let mut values = nested.get(id);
+            let first = values.next()?;
             // Among several values, the view gives precedence to the exact name.
-            if let (only, None) = (values.next()?, values.next()) {
-                return Some(comparable(only));
+            if values.next().is_none() {
+                return Some(comparable(first));
             }
         }
+
         self.view.value(field, path)
     }
 

@@ -15,7 +15,9 @@ const MAX_CLASS_SIZE: usize = 10;
 pub(super) fn required_literals(expression: &str) -> Option<Vec<String>> {
     // Try byte classes first: Unicode classes dominate the parse time and are rarely needed.
     let bytes = ParserBuilder::new().unicode(false).utf8(false).build().parse(expression);
-    let found = extract(&bytes.ok().or_else(|| regex_syntax::parse(expression).ok())?);
+    let parsed = bytes.ok().or_else(|| regex_syntax::parse(expression).ok())?;
+
+    let found = extract(&parsed);
     (shortest(&found) > 0).then_some(found)
 }
 
@@ -29,35 +31,42 @@ fn extract(expression: &Hir) -> Vec<String> {
         HirKind::Capture(capture) => extract(&capture.sub),
         HirKind::Repetition(repeated) if repeated.min > 0 => extract(&repeated.sub),
         HirKind::Alternation(parts) => {
-            let all: Vec<Vec<String>> = parts.iter().map(extract).collect();
-            if all.iter().any(Vec::is_empty) { Vec::new() } else { all.concat() }
+            let branches: Vec<Vec<String>> = parts.iter().map(extract).collect();
+            if branches.iter().any(Vec::is_empty) { Vec::new() } else { branches.concat() }
         }
-        HirKind::Concat(parts) => {
-            let (mut best, mut run) = (Vec::new(), vec![String::new()]);
-            let mut keep = |found: Vec<String>| {
-                if shortest(&found) > shortest(&best) {
-                    best = found;
-                }
-            };
-            for part in parts {
-                let texts = expand(part);
-                if let Some(longer) = texts.as_ref().and_then(|texts| cross_product(&run, texts)) {
-                    run = longer;
-                    continue;
-                }
-                keep(extract(part));
-                keep(std::mem::replace(&mut run, texts.unwrap_or_else(|| vec![String::new()])));
-            }
-            keep(run);
-            best
-        }
+        HirKind::Concat(parts) => extract_from_sequence(parts),
         _ => expand(expression).unwrap_or_default(),
     }
 }
 
+/// Joins runs of adjacent parts that expand to few strings. Of these runs and the other parts,
+/// returns the literals whose shortest member is longest.
+fn extract_from_sequence(parts: &[Hir]) -> Vec<String> {
+    let mut best = Vec::new();
+    let mut keep_if_better = |found: Vec<String>| {
+        if shortest(&found) > shortest(&best) {
+            best = found;
+        }
+    };
+
+    let mut run = vec![String::new()];
+    for part in parts {
+        let texts = expand(part);
+        if let Some(longer) = texts.as_ref().and_then(|texts| cross_product(&run, texts)) {
+            run = longer;
+            continue;
+        }
+
+        keep_if_better(extract(part));
+        keep_if_better(std::mem::replace(&mut run, texts.unwrap_or_else(|| vec![String::new()])));
+    }
+    keep_if_better(run);
+    best
+}
+
 /// Returns all strings that `part` can match, if there are few enough.
 fn expand(part: &Hir) -> Option<Vec<String>> {
-    let all = |parts: &[Hir]| parts.iter().map(expand).collect::<Option<Vec<_>>>();
+    let expand_all = |parts: &[Hir]| parts.iter().map(expand).collect::<Option<Vec<_>>>();
     match part.kind() {
         HirKind::Empty | HirKind::Look(_) => Some(vec![String::new()]),
         HirKind::Literal(literal) => {
@@ -76,18 +85,27 @@ fn expand(part: &Hir) -> Option<Vec<String>> {
             texts.push(String::new());
             Some(texts)
         }
-        HirKind::Alternation(parts) => all(parts).map(|all| all.concat()),
-        HirKind::Concat(parts) => {
-            all(parts)?.iter().try_fold(vec![String::new()], |run, part| cross_product(&run, part))
-        }
+        HirKind::Alternation(parts) => Some(expand_all(parts)?.concat()),
+        HirKind::Concat(parts) => expand_all(parts)?
+            .iter()
+            .try_fold(vec![String::new()], |run, part| cross_product(&run, part)),
         _ => None,
     }
 }
 
 /// Returns the cross product of two sets of strings, unless it is too large.
 fn cross_product(texts: &[String], others: &[String]) -> Option<Vec<String>> {
-    let join = |text: &String| others.iter().map(|o| text.clone() + o).collect::<Vec<_>>();
-    (texts.len() * others.len() <= MAX_LITERALS).then(|| texts.iter().flat_map(join).collect())
+    if texts.len() * others.len() > MAX_LITERALS {
+        return None;
+    }
+
+    let mut product = Vec::with_capacity(texts.len() * others.len());
+    for text in texts {
+        for other in others {
+            product.push(text.clone() + other);
+        }
+    }
+    Some(product)
 }
 
 /// Expands a character class. Classes with whitespace are not selective and yield `None`.

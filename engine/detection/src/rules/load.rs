@@ -93,7 +93,7 @@ pub(super) fn fields_read<'c>(
     correlation: &'c CompiledCorrelation,
     key: &'c str,
 ) -> impl Iterator<Item = &'c str> {
-    let group = correlation.group_by.iter().map(move |g| GroupByField::resolve(g, &[key]));
+    let group = correlation.group_by.iter().map(move |field| GroupByField::resolve(field, &[key]));
     let values = correlation.condition.field.iter().flatten().map(String::as_str);
     group.chain(values)
 }
@@ -138,37 +138,24 @@ impl ParsedRules {
         self.problems.push(LoadProblem { file: file.to_owned(), reason, loaded: true });
     }
 
-    fn add_file(&mut self, (file, yaml): RuleFile<'_>, built_in: bool, ids: &mut BTreeSet<String>) {
+    fn add_file(&mut self, file: &str, yaml: &str, built_in: bool, ids: &mut BTreeSet<String>) {
         if yaml.len() > MAX_RULE_FILE_BYTES {
-            let (size, limit) = (yaml.len(), MAX_RULE_FILE_BYTES);
+            let size = yaml.len();
+            let limit = MAX_RULE_FILE_BYTES;
             let reason = format!("the file has {size} bytes, and the limit is {limit}; split it");
             return self.problem(file, reason);
         }
+
         for document in documents(yaml) {
-            let title = title(document).map_or_else(String::new, |title| format!("{title}: "));
-            let parsed = if built_in {
-                parse_sigma_yaml(document).map_err(|error| error.to_string())
-            } else {
-                parse_within_budget(document)
-            };
-            let collection = match parsed {
-                Ok(collection) => collection,
-                Err(e) => {
-                    self.problem(file, format!("{title}{e}"));
-                    continue;
-                }
-            };
-            let empty = collection.is_empty();
-            for error in &collection.errors {
-                let reason = format!("{title}{}", condense_error(error));
-                if empty { self.problem(file, reason) } else { self.warn(file, reason) }
-            }
+            let Some(collection) = self.parse_document(file, document, built_in) else { continue };
+
             for rule in collection.rules {
                 if self.rules.len() >= MAX_RULES {
                     return self.problem(file, format!("limit of {MAX_RULES} rules reached"));
                 }
                 self.add_rule(file, rule, built_in, ids);
             }
+
             for mut correlation in collection.correlations {
                 if self.correlations.len() >= MAX_CORRELATIONS {
                     let reason = format!("limit of {MAX_CORRELATIONS} correlations reached");
@@ -177,13 +164,57 @@ impl ParsedRules {
                 require_all_rules(&mut correlation, document);
                 self.correlations.push((correlation, file.to_owned()));
             }
+
             for mut filter in collection.filters {
                 match self.prepare(&mut filter.detection, built_in) {
                     Ok(()) => self.filters.push((filter, file.to_owned())),
-                    Err(e) => self.problem(file, format!("{}: {e}", filter.title)),
+                    Err(error) => self.problem(file, format!("{}: {error}", filter.title)),
                 }
             }
         }
+    }
+
+    /// Parses one YAML document, and records its problems under its title.
+    fn parse_document(
+        &mut self,
+        file: &str,
+        document: &str,
+        built_in: bool,
+    ) -> Option<SigmaCollection> {
+        let title = title(document).map_or_else(String::new, |title| format!("{title}: "));
+        let parsed = if built_in {
+            parse_sigma_yaml(document).map_err(|error| error.to_string())
+        } else {
+            parse_within_budget(document)
+        };
+        let collection = match parsed {
+            Ok(collection) => collection,
+            Err(error) => {
+                self.problem(file, format!("{title}{error}"));
+                return None;
+            }
+        };
+
+        for error in &collection.errors {
+            let reason = format!("{title}{}", condense_error(error));
+            if collection.is_empty() { self.problem(file, reason) } else { self.warn(file, reason) }
+        }
+        Some(collection)
+    }
+
+    /// Prepares a rule. A user's rule is also compiled, so that its errors show at load time.
+    fn compile(
+        &mut self,
+        rule: &mut SigmaRule,
+        built_in: bool,
+    ) -> Result<OnceLock<Option<CompiledRule>>, String> {
+        self.prepare(&mut rule.detection, built_in)?;
+        if built_in {
+            return Ok(OnceLock::new());
+        }
+
+        let compiled = compile_rule(rule).map_err(|error| error.to_string())?;
+        Ok(OnceLock::from(Some(compiled)))
     }
 
     fn add_rule(
@@ -193,13 +224,11 @@ impl ParsedRules {
         built_in: bool,
         ids: &mut BTreeSet<String>,
     ) {
-        let compile = |rule: &SigmaRule| compile_rule(rule).map_err(|e| e.to_string());
-        let normalized = self.prepare(&mut rule.detection, built_in);
-        let compiled =
-            match normalized.and_then(|()| (!built_in).then(|| compile(&rule)).transpose()) {
-                Ok(compiled) => compiled.map_or_else(OnceLock::new, |it| OnceLock::from(Some(it))),
-                Err(error) => return self.problem(file, format!("{}: {error}", rule.title)),
-            };
+        let compiled = match self.compile(&mut rule, built_in) {
+            Ok(compiled) => compiled,
+            Err(error) => return self.problem(file, format!("{}: {error}", rule.title)),
+        };
+
         if rule.id.as_ref().is_some_and(|id| !ids.insert(id.clone())) {
             return self.problem(file, format!("{}: another rule has the same `id`", rule.title));
         }
@@ -207,6 +236,7 @@ impl ParsedRules {
             let reason = "`timeframe` is ignored; use a correlation rule";
             self.warn(file, format!("{}: {reason}", rule.title));
         }
+
         let template = HitTemplate::new(rule.id.as_deref(), &rule.title, rule.level, &rule.tags)
             .with_credits(rule.author.as_deref(), rule.license.as_deref());
         let file = file.to_owned();
@@ -236,7 +266,7 @@ impl ParsedRules {
 
         // All at once, because the engine rebuilds its index after each call.
         let mut engine = Engine::new();
-        engine.extend_compiled_rules(self.rules.iter().filter_map(|r| r.compiled().cloned()));
+        engine.extend_compiled_rules(self.rules.iter().filter_map(|rule| rule.compiled().cloned()));
         if let Err(error) = engine.add_collection(&valid) {
             return self.problem("filters", error.to_string());
         }
@@ -267,18 +297,21 @@ impl ParsedRules {
 /// Splits a file into YAML documents, so that an error in one is attributed to it and does not
 /// affect the others. Files whose documents depend on each other are not split.
 pub(super) fn documents(yaml: &str) -> Vec<&str> {
-    let (mut found, mut start, mut at) = (Vec::new(), 0, 0);
+    let mut found = Vec::new();
+    let mut start = 0;
+    let mut offset = 0;
     for line in yaml.split_inclusive('\n') {
         if line.starts_with("action:") {
             return vec![yaml];
         }
         if line.trim_end() == "---" {
-            found.push(&yaml[start..at]);
-            start = at + line.len();
+            found.push(&yaml[start..offset]);
+            start = offset + line.len();
         }
-        at += line.len();
+        offset += line.len();
     }
     found.push(&yaml[start..]);
+
     let has_content = |line: &str| !line.trim().is_empty() && !line.trim_start().starts_with('#');
     found.retain(|document| document.lines().any(has_content));
     found
@@ -311,15 +344,21 @@ pub(super) fn load<'f>(
 ) -> LoadedRules {
     let mut parsed = ParsedRules::default();
     let mut ids = BTreeSet::new();
-    built_in.for_each(|file| parsed.add_file(file, true, &mut ids));
-    custom.for_each(|file| parsed.add_file(file, false, &mut ids));
+    for (file, yaml) in built_in {
+        parsed.add_file(file, yaml, true, &mut ids);
+    }
+    for (file, yaml) in custom {
+        parsed.add_file(file, yaml, false, &mut ids);
+    }
+
     let mut indices = BTreeMap::new();
     for (index, LoadedRule { rule, .. }) in parsed.rules.iter().enumerate() {
-        for name in names_of([&rule.id, &rule.name], &rule.title) {
+        for name in names_of(rule.id.as_deref(), rule.name.as_deref(), &rule.title) {
             indices.entry(name).or_insert(index);
         }
     }
     parsed.apply_filters(&indices);
+
     let mut chains = Chains::default();
     for (correlation, file) in std::mem::take(&mut parsed.correlations) {
         match chains.add(&correlation, |name| Some(&parsed.rules[*indices.get(name)?].rule)) {
@@ -327,19 +366,26 @@ pub(super) fn load<'f>(
             Err(error) => parsed.problem(&file, format!("{}: {error}", correlation.title)),
         }
     }
+
     let mut names = indices.into_iter().map(|(name, index)| (name, rule_key(index))).collect();
-    let (rules, problems) = (parsed.rules, parsed.problems);
-    let mut loaded = LoadedRules { rules, correlations: Vec::new(), chains, problems };
+    let mut loaded = LoadedRules {
+        rules: parsed.rules,
+        correlations: Vec::new(),
+        chains,
+        problems: parsed.problems,
+    };
     order_correlations(parsed.correlations, &mut names, &mut loaded);
     set_generation(&mut loaded);
     loaded
 }
 
 /// Returns the names by which filters and correlations can refer to a rule.
-fn names_of(id_and_name: [&Option<String>; 2], title: &str) -> Vec<String> {
-    let previous = super::pack::RENAMED.iter().filter(|it| it.1 == title).map(|it| it.0);
-    let titles = previous.chain([title]).map(str::to_owned);
-    id_and_name.into_iter().flatten().cloned().chain(titles).collect()
+fn names_of(id: Option<&str>, name: Option<&str>, title: &str) -> Vec<String> {
+    let previous_titles = super::pack::RENAMED
+        .iter()
+        .filter(|(_, current)| *current == title)
+        .map(|&(previous, _)| previous);
+    id.into_iter().chain(name).chain(previous_titles).chain([title]).map(str::to_owned).collect()
 }
 
 /// Repeatedly adds the correlations whose references are all resolved, until there is no progress.
@@ -351,21 +397,23 @@ fn order_correlations(
     loop {
         let before = pending.len();
         for (mut rule, file) in std::mem::take(&mut pending) {
-            if rule.rules.iter().any(|r| !names.contains_key(r)) {
+            if rule.rules.iter().any(|reference| !names.contains_key(reference)) {
                 pending.push((rule, file));
                 continue;
             }
-            let own_names = names_of([&rule.id, &rule.name], &rule.title);
+
+            let own_names = names_of(rule.id.as_deref(), rule.name.as_deref(), &rule.title);
             resolve(&mut rule, names);
-            let compiled = compile_correlation(&rule).map_err(|e| e.to_string());
+            let compiled = compile_correlation(&rule).map_err(|error| error.to_string());
             let compiled = match compiled.and_then(validate_correlation) {
                 Ok(compiled) => compiled,
-                Err(e) => {
-                    let reason = format!("{}: {e}", rule.title);
+                Err(error) => {
+                    let reason = format!("{}: {error}", rule.title);
                     loaded.problems.push(LoadProblem { file, reason, loaded: false });
                     continue;
                 }
             };
+
             let key = correlation_key(loaded.correlations.len());
             for name in own_names {
                 names.entry(name).or_insert_with(|| key.clone());
@@ -379,8 +427,10 @@ fn order_correlations(
             break;
         }
     }
+
     for (rule, file) in pending {
-        let missing: Vec<_> = rule.rules.iter().filter(|r| !names.contains_key(*r)).collect();
+        let missing: Vec<_> =
+            rule.rules.iter().filter(|reference| !names.contains_key(*reference)).collect();
         let problem = "refers to rules that are not loaded or that refer back to it";
         let reason = format!("{}: {problem}: {missing:?}", rule.title);
         loaded.problems.push(LoadProblem { file, reason, loaded: false });
@@ -392,10 +442,11 @@ fn order_correlations(
 fn require_all_rules(rule: &mut CorrelationRule, yaml: &str) {
     // The parsed default cannot be distinguished from an explicit `gte: 1`.
     let has_condition = |document: &str| {
-        yaml_serde::from_str::<yaml_serde::Value>(document).is_ok_and(|it| {
-            it["title"] == rule.title.as_str() && !it["correlation"]["condition"].is_null()
+        yaml_serde::from_str::<yaml_serde::Value>(document).is_ok_and(|parsed| {
+            parsed["title"] == rule.title.as_str() && !parsed["correlation"]["condition"].is_null()
         })
     };
+
     if let CorrelationCondition::Threshold { predicates, .. } = &mut rule.condition
         && let [(ConditionOperator::Gte, count @ 1)] = &mut predicates[..]
         && rule.correlation_type == CorrelationType::Temporal
@@ -407,15 +458,18 @@ fn require_all_rules(rule: &mut CorrelationRule, yaml: &str) {
 
 /// Rejects a correlation that can never fire.
 fn validate_correlation(correlation: CompiledCorrelation) -> Result<CompiledCorrelation, String> {
-    let events = matches!(
+    if correlation.rule_refs.is_empty() {
+        return Err("the correlation refers to no rules".to_owned());
+    }
+
+    let needs_field = !matches!(
         correlation.correlation_type,
         CorrelationType::EventCount | CorrelationType::Temporal | CorrelationType::TemporalOrdered
     );
-    match (events || correlation.condition.field.is_some(), correlation.rule_refs.is_empty()) {
-        (_, true) => Err("the correlation refers to no rules".to_owned()),
-        (false, _) => Err("the correlation condition needs a `field`".to_owned()),
-        (true, false) => Ok(correlation),
+    if needs_field && correlation.condition.field.is_none() {
+        return Err("the correlation condition needs a `field`".to_owned());
     }
+    Ok(correlation)
 }
 
 /// Replaces every reference in a correlation with its key.
@@ -440,7 +494,9 @@ fn resolve_expression(expr: &mut ConditionExpr, names: &BTreeMap<String, String>
             }
         }
         ConditionExpr::And(parts) | ConditionExpr::Or(parts) => {
-            parts.iter_mut().for_each(|p| resolve_expression(p, names));
+            for part in parts {
+                resolve_expression(part, names);
+            }
         }
         ConditionExpr::Not(inner) => resolve_expression(inner, names),
         ConditionExpr::Selector { .. } => {}
@@ -455,6 +511,7 @@ fn set_generation(loaded: &mut LoadedRules) {
             *generate.entry(key.clone()).or_default() |= correlation.compiled.generate;
         }
     }
+
     for (index, rule) in loaded.rules.iter_mut().enumerate() {
         if let Some(&shown) = generate.get(&rule_key(index)) {
             rule.feeds = true;

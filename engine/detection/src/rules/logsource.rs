@@ -23,6 +23,9 @@ pub const OWN_PRODUCT: &str = "watchfire";
 /// The product of access logs.
 const WEB_SERVER: &str = "web";
 
+/// The Sysmon event ID that covers both the creation and the deletion of registry keys.
+const REGISTRY_KEY_EVENT: i64 = 12;
+
 /// A rule's log source, in lowercase.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct RuleSource {
@@ -33,7 +36,7 @@ pub(super) struct RuleSource {
 
 impl RuleSource {
     pub fn from_sigma(logsource: &rsigma_parser::LogSource) -> Self {
-        let lower = |s: &Option<String>| s.as_ref().map(|s| s.to_ascii_lowercase());
+        let lower = |name: &Option<String>| name.as_ref().map(|name| name.to_ascii_lowercase());
         Self {
             product: lower(&logsource.product),
             service: lower(&logsource.service),
@@ -47,22 +50,24 @@ impl RuleSource {
             return self
                 .category
                 .as_deref()
-                .is_none_or(|c| c == "any" || EventClass::parse(c).is_some());
+                .is_none_or(|category| category == "any" || EventClass::parse(category).is_some());
         }
+
         if self.product.as_deref().is_some_and(|product| !is_native(product)) {
-            let matches = |(product, service), class| {
-                Facets { product, service, class, kind: &[] }.matches(self)
-            };
-            let mut sources = parsers.iter().flat_map(Parser::log_sources);
-            return sources.any(|it| EventClass::ALL.into_iter().any(|class| matches(it, class)));
+            return parsers.iter().flat_map(Parser::log_sources).any(|(product, service)| {
+                EventClass::ALL
+                    .into_iter()
+                    .any(|class| Facets { product, service, class, kind: &[] }.matches(self))
+            });
         }
-        self.category.as_deref().is_none_or(|category| {
-            let in_class = |class| class_categories(class).contains(&category);
-            EventClass::ALL.into_iter().any(in_class)
-                || EVENT_ID_CATEGORIES.iter().any(|&(service, _, categories)| {
-                    categories.contains(&category)
-                        && self.product.as_deref().is_none_or(|p| p == product_of(service))
-                })
+
+        let Some(category) = self.category.as_deref() else { return true };
+        if EventClass::ALL.into_iter().any(|class| class_categories(class).contains(&category)) {
+            return true;
+        }
+        EVENT_ID_CATEGORIES.iter().any(|&(service, _, categories)| {
+            categories.contains(&category)
+                && self.product.as_deref().is_none_or(|product| product == product_of(service))
         })
     }
 }
@@ -92,7 +97,7 @@ struct Facets<'a> {
 impl Facets<'_> {
     fn is_category(&self, category: &str) -> bool {
         // Proxy rules are about the organization's own clients, and not about its visitors.
-        if (self.product, category) == (WEB_SERVER, "proxy") {
+        if self.product == WEB_SERVER && category == "proxy" {
             return false;
         }
         class_categories(self.class).contains(&category)
@@ -101,26 +106,35 @@ impl Facets<'_> {
     }
 
     fn is_service(&self, service: &str) -> bool {
-        let aliases = ALIASES.iter().find(|(name, _)| *name == service).map_or(&[][..], |a| a.1);
-        self.service == service
-            || aliases.contains(&self.service)
-            || match service {
-                // The generic services of category `network`.
-                "connection" => self.class == EventClass::Flow,
-                "dns" => self.class == EventClass::Dns,
-                "syslog" => self.product == "linux" && !self.is_service("auditd"),
-                _ => false,
-            }
+        let aliases = ALIASES
+            .iter()
+            .find(|(name, _)| *name == service)
+            .map_or(&[][..], |&(_, aliases)| aliases);
+        if self.service == service || aliases.contains(&self.service) {
+            return true;
+        }
+
+        match service {
+            // The generic services of category `network`.
+            "connection" => self.class == EventClass::Flow,
+            "dns" => self.class == EventClass::Dns,
+            "syslog" => self.product == "linux" && !self.is_service("auditd"),
+            _ => false,
+        }
     }
 
     fn matches(&self, source: &RuleSource) -> bool {
         if source.product.as_deref() == Some(OWN_PRODUCT) {
             return source.service.is_none()
-                && source.category.as_deref().is_none_or(|c| c == "any" || c == self.class.name());
+                && source
+                    .category
+                    .as_deref()
+                    .is_none_or(|category| category == "any" || category == self.class.name());
         }
-        source.product.as_deref().is_none_or(|p| p == self.product)
-            && source.service.as_deref().is_none_or(|s| self.is_service(s))
-            && source.category.as_deref().is_none_or(|c| self.is_category(c))
+
+        source.product.as_deref().is_none_or(|product| product == self.product)
+            && source.service.as_deref().is_none_or(|service| self.is_service(service))
+            && source.category.as_deref().is_none_or(|category| self.is_category(category))
     }
 }
 
@@ -165,7 +179,7 @@ impl Names {
     /// Returns [`Self::len`] for any other name.
     fn index_of(&self, name: &str) -> usize {
         let found = self.hashes.binary_search(&hash_bytes(name.as_bytes()));
-        found.ok().filter(|at| self.names[*at] == name).unwrap_or(self.len())
+        found.ok().filter(|index| self.names[*index] == name).unwrap_or(self.len())
     }
 
     fn name(&self, index: usize) -> &str {
@@ -175,24 +189,29 @@ impl Names {
 
 impl Router {
     pub fn new(sources: Vec<RuleSource>) -> Self {
-        let products = sources.iter().filter_map(|s| s.product.as_deref());
+        let products = sources.iter().filter_map(|source| source.product.as_deref());
         let products = Names::new(products.chain(["linux", "windows", WEB_SERVER]));
+
         let aliases = ALIASES.iter().flat_map(|(service, names)| names.iter().chain([service]));
         let known = aliases.chain(CHANNELS.iter().map(|(_, service)| service));
-        let services = sources.iter().filter_map(|s| s.service.as_deref());
+        let services = sources.iter().filter_map(|source| source.service.as_deref());
         let services = Names::new(services.chain(known.map(|name| &**name)));
+
         let mut channels: Vec<(String, usize)> = CHANNELS
             .iter()
-            .flat_map(|&(channel, s)| [(channel, s), (s, s)])
+            .flat_map(|&(channel, service)| [(channel, service), (service, service)])
             .map(|(name, service)| (name.to_owned(), services.index_of(service)))
             .collect();
-        channels.sort_unstable_by(|a, b| (a.0.len(), a).cmp(&(b.0.len(), b)));
+        channels.sort_unstable_by(|(left, left_service), (right, right_service)| {
+            (left.len(), left, left_service).cmp(&(right.len(), right, right_service))
+        });
         channels.dedup();
-        let cells = (products.len() + 1) * (services.len() + 1) * EventClass::ALL.len();
-        let empty = |n| std::iter::repeat_with(OnceLock::new).take(n).collect();
-        let linux_routes =
-            empty(LINUX_FIELD_CATEGORIES.len() * (services.len() + 1) * EventClass::ALL.len());
-        let (routes, kinds) = (empty(cells), empty(EVENT_ID_CATEGORIES.len()));
+
+        let empty_routes = |count| std::iter::repeat_with(OnceLock::new).take(count).collect();
+        let routes_per_product = (services.len() + 1) * EventClass::ALL.len();
+        let routes = empty_routes((products.len() + 1) * routes_per_product);
+        let linux_routes = empty_routes(LINUX_FIELD_CATEGORIES.len() * routes_per_product);
+        let kinds = empty_routes(EVENT_ID_CATEGORIES.len());
         Self { sources, products, services, channels, routes, kinds, linux_routes }
     }
 
@@ -206,51 +225,65 @@ impl Router {
         if event.origin.product == "windows" {
             return self.channel_route(event);
         }
+
         let service = self.services.index_of(&event.origin.service);
         let has_field = |(field, _): &(&str, _)| event.extra(field).is_some();
         if event.origin.product == "linux"
             && let Some(row) = LINUX_FIELD_CATEGORIES.iter().position(has_field)
         {
             let class = event.class();
-            let at = (row * (self.services.len() + 1) + service) * EventClass::ALL.len();
-            return self.linux_routes[at + class as usize].get_or_init(|| {
+            return self.linux_routes[self.route_index(row, service, class)].get_or_init(|| {
                 let service = self.services.name(service);
-                let kind = LINUX_FIELD_CATEGORIES[row].1;
+                let (_, kind) = LINUX_FIELD_CATEGORIES[row];
                 self.matching_sources(&Facets { product: "linux", service, class, kind })
             });
         }
-        self.cell(self.products.index_of(&event.origin.product), service, event.class())
+
+        self.product_route(self.products.index_of(&event.origin.product), service, event.class())
+    }
+
+    /// Returns the index in `services` of an event's Windows channel.
+    fn channel_service(&self, event: &Event) -> usize {
+        let channel = event.extra("Channel").and_then(Value::as_str);
+        let name = channel.unwrap_or(&event.origin.service);
+
+        let first = self.channels.partition_point(|(channel, _)| channel.len() < name.len());
+        let mut same_length =
+            self.channels[first..].iter().take_while(|(channel, _)| channel.len() == name.len());
+        let known = same_length.find(|(channel, _)| channel.eq_ignore_ascii_case(name));
+        known.map_or_else(|| self.services.index_of(name), |(_, index)| *index)
     }
 
     /// Routes an event that has a channel and an event ID.
     fn channel_route(&self, event: &Event) -> &[u16] {
-        let channel = event.extra("Channel").and_then(Value::as_str);
-        let name = channel.unwrap_or(&event.origin.service);
-        let first = self.channels.partition_point(|(channel, _)| channel.len() < name.len());
-        let mut same_length =
-            self.channels[first..].iter().take_while(|it| it.0.len() == name.len());
-        let known = same_length.find(|(channel, _)| channel.eq_ignore_ascii_case(name));
-        let service = known.map_or_else(|| self.services.index_of(name), |(_, index)| *index);
+        let service = self.channel_service(event);
         let service_name = self.services.name(service);
         let product = product_of(service_name);
         let row = event_id(event).and_then(|id| {
-            EVENT_ID_CATEGORIES.iter().position(|(s, i, _)| i.contains(&id) && *s == service_name)
+            EVENT_ID_CATEGORIES
+                .iter()
+                .position(|(service, ids, _)| ids.contains(&id) && *service == service_name)
         });
-        match row {
-            None => self.cell(self.products.index_of(product), service, event.class()),
-            Some(row) => self.kinds[row].get_or_init(|| {
-                let kind = EVENT_ID_CATEGORIES[row].2;
-                let starts = kind.contains(&"process_creation");
-                let class = if starts { EventClass::Process } else { EventClass::Generic };
-                self.matching_sources(&Facets { product, service: service_name, class, kind })
-            }),
-        }
+        let Some(row) = row else {
+            return self.product_route(self.products.index_of(product), service, event.class());
+        };
+
+        self.kinds[row].get_or_init(|| {
+            let (_, _, kind) = EVENT_ID_CATEGORIES[row];
+            let is_process_start = kind.contains(&"process_creation");
+            let class = if is_process_start { EventClass::Process } else { EventClass::Generic };
+            self.matching_sources(&Facets { product, service: service_name, class, kind })
+        })
     }
 
-    fn cell(&self, product: usize, service: usize, class: EventClass) -> &[u16] {
-        let cell = (product * (self.services.len() + 1) + service) * EventClass::ALL.len()
-            + class as usize;
-        self.routes[cell].get_or_init(|| {
+    /// Returns the position of a route in `routes` or `linux_routes`.
+    fn route_index(&self, row: usize, service: usize, class: EventClass) -> usize {
+        (row * (self.services.len() + 1) + service) * EventClass::ALL.len() + class as usize
+    }
+
+    /// Routes an event whose categories follow from its class alone.
+    fn product_route(&self, product: usize, service: usize, class: EventClass) -> &[u16] {
+        self.routes[self.route_index(product, service, class)].get_or_init(|| {
             let product = self.products.name(product);
             let service = self.services.name(service);
             self.matching_sources(&Facets { product, service, class, kind: &[] })
@@ -259,7 +292,7 @@ impl Router {
 
     fn matching_sources(&self, facets: &Facets<'_>) -> Box<[u16]> {
         let matching = self.sources.iter().enumerate().filter(|(_, source)| facets.matches(source));
-        matching.filter_map(|(i, _)| u16::try_from(i).ok()).collect()
+        matching.filter_map(|(index, _)| u16::try_from(index).ok()).collect()
     }
 }
 
@@ -268,15 +301,18 @@ pub(super) fn describe_source(event: &Event) -> String {
     let of_kinds = EVENT_ID_CATEGORIES.iter().flat_map(|(_, _, categories)| *categories);
     let of_classes = EventClass::ALL.into_iter().flat_map(class_categories);
     let categories = Vec::from_iter(of_kinds.chain(of_classes).copied().collect::<BTreeSet<_>>());
+
+    // A router with one log source per category finds those of the event.
     let source_for = |category: &&str| RuleSource {
         category: Some((*category).to_owned()),
         ..RuleSource::default()
     };
-    let met = Router::new(categories.iter().map(source_for).collect());
-    let met: Vec<&str> =
-        met.route(event).iter().map(|&index| categories[usize::from(index)]).collect();
+    let router = Router::new(categories.iter().map(source_for).collect());
+    let matching: Vec<&str> =
+        router.route(event).iter().map(|&index| categories[usize::from(index)]).collect();
+
     let name = format!("{}/{}", event.origin.product, event.origin.service);
-    if met.is_empty() { name } else { format!("{name} ({})", met.join(", ")) }
+    if matching.is_empty() { name } else { format!("{name} ({})", matching.join(", ")) }
 }
 
 fn event_id(event: &Event) -> Option<i64> {
@@ -285,7 +321,8 @@ fn event_id(event: &Event) -> Option<i64> {
         Value::Text(id) => id.parse().ok()?,
         _ => return None,
     };
-    if id != 12 {
+
+    if id != REGISTRY_KEY_EVENT {
         return Some(id);
     }
     Some(match event.extra("EventType").and_then(Value::as_str) {

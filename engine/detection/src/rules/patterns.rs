@@ -48,8 +48,12 @@ pub(super) struct PatternSet {
 impl PatternSet {
     /// Returns `None` if there are no patterns, or too many for an automaton.
     pub fn new(patterns: &[&str], is_screened: bool) -> Option<Self> {
-        let automaton = AhoCorasick::new(patterns).ok().filter(|_| !patterns.is_empty())?;
-        let screen = is_screened.then(|| packed::Searcher::new(patterns)).flatten();
+        if patterns.is_empty() {
+            return None;
+        }
+
+        let automaton = AhoCorasick::new(patterns).ok()?;
+        let screen = if is_screened { packed::Searcher::new(patterns) } else { None };
         Some(Self { automaton, screen })
     }
 
@@ -57,11 +61,14 @@ impl PatternSet {
         let Some(cache) = cache.filter(|_| text.len() <= MAX_CACHED_BYTES) else {
             return self.search(text);
         };
+
         let owner = std::ptr::from_ref(self).addr();
         let mut entries = cache.0.borrow_mut();
         let search = || CacheEntry { owner, text: text.into(), found: self.search(text) };
         let key = hash_bytes(text.as_bytes()) ^ domain::entropy::mix64(owner as u64);
         let entry = entries.entry(key).or_insert_with(search);
+
+        // Another value may have the same key.
         let is_same = entry.owner == owner && entry.text == text;
         if is_same { entry.found.clone() } else { self.search(text) }
     }
@@ -71,10 +78,12 @@ impl PatternSet {
         if self.screen.as_ref().is_some_and(|screen| screen.find(&text).is_none()) {
             return Occurrences::None;
         }
+
         let mut found = Vec::new();
         for hit in self.automaton.find_overlapping_iter(&text) {
             found.resize(self.automaton.patterns_len().div_ceil(64), 0);
-            found[hit.pattern().as_usize() / 64] |= 1 << (hit.pattern().as_usize() % 64);
+            let pattern = hit.pattern().as_usize();
+            found[pattern / 64] |= 1 << (pattern % 64);
         }
         if found.is_empty() { Occurrences::None } else { Occurrences::Some(found.into()) }
     }
@@ -85,8 +94,11 @@ fn lowercase(text: &str) -> Option<String> {
     // Most non-ASCII text is ASCII with a few signs, as in `Microsoft® Windows®`.
     const CHUNK: usize = 32;
     let chunks = (0..).step_by(CHUNK).zip(text.as_bytes().chunks(CHUNK));
-    let offsets = chunks.filter(|(_, chunk)| !chunk.is_ascii()).flat_map(|(at, _)| at..at + CHUNK);
-    let letters = offsets.filter_map(|at| text.get(at..)?.chars().next());
+    let offsets = chunks
+        .filter(|(_, chunk)| !chunk.is_ascii())
+        .flat_map(|(offset, _)| offset..offset + CHUNK);
+    let letters = offsets.filter_map(|offset| text.get(offset..)?.chars().next());
+
     let mut is_ascii_enough = true;
     for letter in letters.filter(|letter| !letter.is_ascii()) {
         if SPECIAL_CASE_LETTERS.contains(&letter) {

@@ -84,16 +84,20 @@ pub(super) enum ValueCheck {
 impl Prefilter {
     /// Builds the prefilter for the disjunction of a rule's conditions.
     pub fn from_detections(rule: &Detections) -> Self {
-        any(rule.conditions.iter().map(|c| from_condition(c, &rule.named)).collect())
+        any(rule
+            .conditions
+            .iter()
+            .map(|condition| from_condition(condition, &rule.named))
+            .collect())
     }
 
     /// Returns `false` only if the rule cannot match.
     pub fn may_match(&self, lookups: &FieldLookups<'_, '_>) -> bool {
         match self {
             Self::Unknown => true,
-            Self::All(prefilters) => prefilters.iter().all(|g| g.may_match(lookups)),
-            Self::Any(prefilters) => prefilters.iter().any(|g| g.may_match(lookups)),
-            Self::AnyPattern(tests) => tests.any(lookups, |g| g.may_match(lookups)),
+            Self::All(prefilters) => prefilters.iter().all(|part| part.may_match(lookups)),
+            Self::Any(prefilters) => prefilters.iter().any(|part| part.may_match(lookups)),
+            Self::AnyPattern(tests) => tests.any(lookups, |part| part.may_match(lookups)),
             Self::Not(prefilter) => !prefilter.must_match(lookups),
             Self::Test(test) => test.evaluate(lookups) != Some(false),
         }
@@ -105,7 +109,9 @@ impl Prefilter {
             Self::Test(FieldTest { field: Field::Window(window), check, .. }) => match *check {
                 ValueCheck::AtLeast(min) => vec![(*window, min..=f64::INFINITY)],
                 ValueCheck::AtMost(max) => vec![(*window, f64::NEG_INFINITY..=max)],
-                ValueCheck::Is(n) => vec![(*window, n - f64::EPSILON..=n + f64::EPSILON)],
+                ValueCheck::Is(number) => {
+                    vec![(*window, number - f64::EPSILON..=number + f64::EPSILON)]
+                }
                 _ => Vec::new(),
             },
             Self::All(prefilters) => prefilters.iter().flat_map(Self::bounds).collect(),
@@ -117,9 +123,9 @@ impl Prefilter {
     fn must_match(&self, lookups: &FieldLookups<'_, '_>) -> bool {
         match self {
             Self::Unknown => false,
-            Self::All(prefilters) => prefilters.iter().all(|g| g.must_match(lookups)),
-            Self::Any(prefilters) => prefilters.iter().any(|g| g.must_match(lookups)),
-            Self::AnyPattern(tests) => tests.any(lookups, |g| g.must_match(lookups)),
+            Self::All(prefilters) => prefilters.iter().all(|part| part.must_match(lookups)),
+            Self::Any(prefilters) => prefilters.iter().any(|part| part.must_match(lookups)),
+            Self::AnyPattern(tests) => tests.any(lookups, |part| part.must_match(lookups)),
             Self::Not(prefilter) => !prefilter.may_match(lookups),
             Self::Test(test) => test.exact && test.evaluate(lookups) == Some(true),
         }
@@ -134,14 +140,19 @@ impl Prefilter {
         if let Self::Any(parts) = self
             && let Some(slots) = parts.iter().map(slot).collect::<Option<Vec<_>>>()
             && let Some(&(field, _)) = slots.first()
-            && slots.iter().all(|slot| slot.0 == field)
+            && slots.iter().all(|&(other_field, _)| other_field == field)
         {
-            let patterns = slots.iter().map(|slot| slot.1).collect();
+            let patterns = slots.iter().map(|&(_, pattern)| pattern).collect();
             let tests = std::mem::take(parts).into();
             *self = Self::AnyPattern(PatternTests { field, patterns, tests });
         }
+
         match self {
-            Self::All(parts) | Self::Any(parts) => parts.iter_mut().for_each(Self::group_patterns),
+            Self::All(parts) | Self::Any(parts) => {
+                for part in parts {
+                    part.group_patterns();
+                }
+            }
             Self::Not(part) => part.group_patterns(),
             Self::Unknown | Self::Test(_) | Self::AnyPattern(_) => {}
         }
@@ -153,7 +164,9 @@ impl Prefilter {
             Self::Unknown | Self::AnyPattern(_) => {}
             Self::Test(FieldTest { field: Field::Window(_), .. }) => {}
             Self::All(prefilters) | Self::Any(prefilters) => {
-                prefilters.iter_mut().for_each(|g| g.collect_tests(tests))
+                for prefilter in prefilters {
+                    prefilter.collect_tests(tests);
+                }
             }
             Self::Not(prefilter) => prefilter.collect_tests(tests),
             Self::Test(test) => tests.push(test),
@@ -202,11 +215,11 @@ impl ValueCheck {
     /// Evaluates the check on `value`. Returns `None` if the outcome is unknown.
     pub fn evaluate(&self, value: &EventValue<'_>) -> Option<bool> {
         match value {
-            EventValue::Str(s) => self.evaluate_text(s),
-            EventValue::Int(n) => self.evaluate_number(*n as f64),
-            EventValue::Float(f) => self.evaluate_number(*f),
-            EventValue::Bool(b) => match self {
-                Self::Bool(expected) => Some(b == expected),
+            EventValue::Str(text) => self.evaluate_text(text),
+            EventValue::Int(number) => self.evaluate_number(*number as f64),
+            EventValue::Float(number) => self.evaluate_number(*number),
+            EventValue::Bool(flag) => match self {
+                Self::Bool(expected) => Some(flag == expected),
                 Self::AtLeast(_) | Self::AtMost(_) | Self::Is(_) => Some(false),
                 _ => None,
             },
@@ -216,11 +229,11 @@ impl ValueCheck {
     }
 
     /// String patterns on numbers are rare and are left to the engine.
-    fn evaluate_number(&self, n: f64) -> Option<bool> {
+    fn evaluate_number(&self, number: f64) -> Option<bool> {
         match self {
-            Self::AtLeast(limit) => Some(n >= *limit),
-            Self::AtMost(limit) => Some(n <= *limit),
-            Self::Is(expected) => Some((n - expected).abs() < f64::EPSILON),
+            Self::AtLeast(limit) => Some(number >= *limit),
+            Self::AtMost(limit) => Some(number <= *limit),
+            Self::Is(expected) => Some((number - expected).abs() < f64::EPSILON),
             Self::Bool(_) => Some(false),
             _ => None,
         }
@@ -228,34 +241,35 @@ impl ValueCheck {
 
     fn evaluate_text(&self, text: &str) -> Option<bool> {
         // Lowercasing can map non-ASCII letters to ASCII, so leave such text to the engine.
-        let plain = |predicate: fn(&[u8], &[u8]) -> bool, needle: &str| {
+        let compare_ascii = |predicate: fn(&[u8], &[u8]) -> bool, needle: &str| {
             text.is_ascii().then(|| predicate(text.as_bytes(), needle.as_bytes()))
         };
+
         match self {
             Self::Present | Self::Bool(_) => None,
-            Self::Equals(v) => plain(<[u8]>::eq_ignore_ascii_case, v),
-            Self::StartsWith(v) => plain(starts_with, v),
-            Self::EndsWith(v) => plain(ends_with, v),
-            Self::Contains(v) => plain(contains, v),
+            Self::Equals(needle) => compare_ascii(<[u8]>::eq_ignore_ascii_case, needle),
+            Self::StartsWith(needle) => compare_ascii(starts_with, needle),
+            Self::EndsWith(needle) => compare_ascii(ends_with, needle),
+            Self::Contains(needle) => compare_ascii(contains, needle),
             Self::AtLeast(_) | Self::AtMost(_) | Self::Is(_) => {
-                text.parse().map_or(Some(false), |n| self.evaluate_number(n))
+                text.parse().map_or(Some(false), |number| self.evaluate_number(number))
             }
         }
     }
 }
 
 fn starts_with(text: &[u8], start: &[u8]) -> bool {
-    text.get(..start.len()).is_some_and(|t| t.eq_ignore_ascii_case(start))
+    text.get(..start.len()).is_some_and(|prefix| prefix.eq_ignore_ascii_case(start))
 }
 
 fn ends_with(text: &[u8], end: &[u8]) -> bool {
-    text.len().checked_sub(end.len()).is_some_and(|at| text[at..].eq_ignore_ascii_case(end))
+    text.len().checked_sub(end.len()).is_some_and(|start| text[start..].eq_ignore_ascii_case(end))
 }
 
 fn contains(text: &[u8], part: &[u8]) -> bool {
     let Some(&first) = part.first() else { return true };
     let mut starts = memchr::memchr2_iter(first, first.to_ascii_uppercase(), text);
-    starts.any(|at| starts_with(&text[at..], part))
+    starts.any(|start| starts_with(&text[start..], part))
 }
 
 /// Combines prefilters, cheapest first. An empty list defers to the engine.
@@ -283,15 +297,19 @@ fn from_condition(expr: &ConditionExpr, named: &HashMap<String, Detection>) -> P
         ConditionExpr::Identifier(name) => {
             named.get(name).map_or(Prefilter::Unknown, from_detection)
         }
-        ConditionExpr::And(parts) => all(parts.iter().map(|p| from_condition(p, named)).collect()),
-        ConditionExpr::Or(parts) => any(parts.iter().map(|p| from_condition(p, named)).collect()),
+        ConditionExpr::And(parts) => {
+            all(parts.iter().map(|part| from_condition(part, named)).collect())
+        }
+        ConditionExpr::Or(parts) => {
+            any(parts.iter().map(|part| from_condition(part, named)).collect())
+        }
         ConditionExpr::Not(part) => Prefilter::Not(Box::new(from_condition(part, named))),
         ConditionExpr::Selector { quantifier, pattern } => {
             // Sort, so that equal rules get equal prefilters.
             let mut names: Vec<&String> =
                 named.keys().filter(|name| pattern.matches_detection_name(name)).collect();
             names.sort_unstable();
-            let prefilters = names.into_iter().map(|n| from_detection(&named[n])).collect();
+            let prefilters = names.into_iter().map(|name| from_detection(&named[name])).collect();
             match quantifier {
                 Quantifier::All => all(prefilters),
                 Quantifier::Any | Quantifier::Count(1) => any(prefilters),
@@ -318,35 +336,40 @@ fn from_item(item: &DetectionItem) -> Prefilter {
     let Some(path) = &item.field.name else {
         return any(item.values.iter().map(|value| from_keyword(value, &item.field)).collect());
     };
+
     if item.field.has_modifier(Modifier::Exists) {
         let must_exist = item.values == [SigmaValue::Bool(true)];
-        return if must_exist { test(path, ValueCheck::Present) } else { Prefilter::Unknown };
+        return if must_exist { necessary(path, ValueCheck::Present) } else { Prefilter::Unknown };
     }
     // A missing field matches only `null`.
     if item.values == [SigmaValue::Null] {
         return Prefilter::Unknown;
     }
+
     let prefilters = item.values.iter().map(|value| from_value(path, value, &item.field)).collect();
     if item.field.has_modifier(Modifier::All) { all(prefilters) } else { any(prefilters) }
 }
 
 /// A keyword found in any one string must also occur in the concatenation of all strings.
 fn from_keyword(value: &SigmaValue, field: &FieldSpec) -> Prefilter {
-    fn loose(prefilter: Prefilter) -> Prefilter {
+    fn over_all_strings(prefilter: Prefilter) -> Prefilter {
         match prefilter {
-            Prefilter::Any(prefilters) => any(prefilters.into_iter().map(loose).collect()),
+            Prefilter::Any(prefilters) => {
+                any(prefilters.into_iter().map(over_all_strings).collect())
+            }
             Prefilter::Test(test @ FieldTest { check: ValueCheck::Contains(_), .. }) => {
                 Prefilter::Test(FieldTest { field: Field::AllStrings, exact: false, ..test })
             }
             _ => Prefilter::Unknown,
         }
     }
+
     // The empty path is not the name of any field.
-    loose(from_value("", value, field))
+    over_all_strings(from_value("", value, field))
 }
 
 /// Builds a test that is necessary for the rule's condition.
-fn test(path: &str, check: ValueCheck) -> Prefilter {
+fn necessary(path: &str, check: ValueCheck) -> Prefilter {
     Prefilter::Test(FieldTest::new(path, check, false))
 }
 
@@ -368,43 +391,69 @@ const COMPARISONS: &[Modifier] = {
 /// Builds the prefilter for one rule value, assuming that the field is present.
 fn from_value(path: &str, value: &SigmaValue, field: &FieldSpec) -> Prefilter {
     let has = |modifier| field.has_modifier(modifier);
-    let any_has = |modifiers: &[Modifier]| modifiers.iter().any(|m| has(*m));
-    let parts = |texts: Option<Vec<String>>| match texts {
-        Some(texts) => {
-            any(texts.iter().map(|t| test(path, ValueCheck::Contains(lower(t)))).collect())
-        }
-        None => test(path, ValueCheck::Present),
-    };
+    let has_any = |modifiers: &[Modifier]| modifiers.iter().copied().any(has);
+    if has_any(COMPARISONS) {
+        return necessary(path, ValueCheck::Present);
+    }
+    if has_any(ENCODINGS) {
+        return contains_any(path, encoded(value, field));
+    }
+
     let text = match value {
-        _ if any_has(COMPARISONS) => return test(path, ValueCheck::Present),
-        _ if any_has(ENCODINGS) => return parts(encoded(value, field)),
-        SigmaValue::Null => return test(path, ValueCheck::Present),
-        SigmaValue::Bool(b) => return test(path, ValueCheck::Bool(*b)),
+        SigmaValue::Null => return necessary(path, ValueCheck::Present),
+        SigmaValue::Bool(flag) => return necessary(path, ValueCheck::Bool(*flag)),
         SigmaValue::String(text) => match text.as_plain() {
             Some(text) => text,
             None if has(Modifier::Re) => text.original.clone(),
-            None => return test(path, ValueCheck::Present),
+            None => return necessary(path, ValueCheck::Present),
         },
-        SigmaValue::Integer(n) => n.to_string(),
-        SigmaValue::Float(n) => n.to_string(),
+        SigmaValue::Integer(number) => number.to_string(),
+        SigmaValue::Float(number) => number.to_string(),
     };
-    let number =
-        |check: fn(f64) -> ValueCheck| test(path, text.parse().map_or(ValueCheck::Present, check));
-    let compared = |check: fn(Box<str>) -> ValueCheck| {
-        let build = if has(Modifier::Cased) { test } else { exact };
-        let texts = if has(Modifier::WindAsh) { dash_variants(&text) } else { vec![text.clone()] };
-        any(texts.iter().map(|t| build(path, check(lower(t)))).collect())
+
+    let bound = |check: fn(f64) -> ValueCheck| {
+        necessary(path, text.parse().map_or(ValueCheck::Present, check))
     };
-    match value {
-        _ if has(Modifier::Re) => parts(required_literals(&text)),
-        _ if has(Modifier::Gt) || has(Modifier::Gte) => number(ValueCheck::AtLeast),
-        _ if has(Modifier::Lt) || has(Modifier::Lte) => number(ValueCheck::AtMost),
-        _ if has(Modifier::Contains) => compared(ValueCheck::Contains),
-        _ if has(Modifier::StartsWith) => compared(ValueCheck::StartsWith),
-        _ if has(Modifier::EndsWith) => compared(ValueCheck::EndsWith),
-        SigmaValue::String(_) => compared(ValueCheck::Equals),
-        _ => text.parse().map_or(Prefilter::Unknown, |n| exact(path, ValueCheck::Is(n))),
+    if has(Modifier::Re) {
+        contains_any(path, required_literals(&text))
+    } else if has(Modifier::Gt) || has(Modifier::Gte) {
+        bound(ValueCheck::AtLeast)
+    } else if has(Modifier::Lt) || has(Modifier::Lte) {
+        bound(ValueCheck::AtMost)
+    } else if has(Modifier::Contains) {
+        from_text(path, &text, field, ValueCheck::Contains)
+    } else if has(Modifier::StartsWith) {
+        from_text(path, &text, field, ValueCheck::StartsWith)
+    } else if has(Modifier::EndsWith) {
+        from_text(path, &text, field, ValueCheck::EndsWith)
+    } else if matches!(value, SigmaValue::String(_)) {
+        from_text(path, &text, field, ValueCheck::Equals)
+    } else {
+        text.parse().map_or(Prefilter::Unknown, |number| exact(path, ValueCheck::Is(number)))
     }
+}
+
+/// Builds the prefilter for a string comparison. Checks ignore case, so under `|cased` they are
+/// only necessary.
+fn from_text(
+    path: &str,
+    text: &str,
+    field: &FieldSpec,
+    check: fn(Box<str>) -> ValueCheck,
+) -> Prefilter {
+    let build = if field.has_modifier(Modifier::Cased) { necessary } else { exact };
+    let variants = if field.has_modifier(Modifier::WindAsh) {
+        dash_variants(text)
+    } else {
+        vec![text.to_owned()]
+    };
+    any(variants.iter().map(|variant| build(path, check(lower(variant)))).collect())
+}
+
+/// Requires one of `texts` in the field, or only its presence if they are unknown.
+fn contains_any(path: &str, texts: Option<Vec<String>>) -> Prefilter {
+    let Some(texts) = texts else { return necessary(path, ValueCheck::Present) };
+    any(texts.iter().map(|text| necessary(path, ValueCheck::Contains(lower(text)))).collect())
 }
 
 fn lower(text: &str) -> Box<str> {
@@ -425,8 +474,9 @@ fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
             _ => None,
         }
     }
+
     let mut field = field.clone();
-    field.modifiers.retain(|m| *m != Modifier::All);
+    field.modifiers.retain(|modifier| *modifier != Modifier::All);
     let item = DetectionItem { field, values: vec![value.clone()] };
     match compile_detection(&Detection::AllOf(vec![item])).ok()? {
         CompiledDetection::AllOf(items) => texts(&items.first()?.matcher),

@@ -32,7 +32,10 @@ pub(super) fn version<'t>(
     let mut parts: Vec<blake3::Hash> = texts.map(|text| blake3::hash(text.as_bytes())).collect();
     parts.extend(disabled.map(|id| blake3::keyed_hash(&[0; 32], id.as_bytes())));
     parts.sort_unstable_by_key(|hash| *hash.as_bytes());
-    let mut all = blake3::Hasher::new();
-    parts.iter().for_each(|hash| _ = all.update(hash.as_bytes()));
-    all.finalize().to_hex()[..VERSION_DIGITS].into()
+
+    let mut hasher = blake3::Hasher::new();
+    for part in &parts {
+        hasher.update(part.as_bytes());
+    }
+    hasher.finalize().to_hex()[..VERSION_DIGITS].into()
 }

@@ -69,6 +69,7 @@ impl<T> Resequencer<T> {
         if sequence < self.next {
             return Err(Error::AlreadyReleased(sequence));
         }
+
         let new = || PendingBatch { parts, seen: 0, items: Vec::new() };
         let batch = self.waiting.entry(sequence).or_insert_with(new);
         if batch.parts != parts || batch.seen == parts {
@@ -77,6 +78,7 @@ impl<T> Resequencer<T> {
         }
         batch.seen += 1;
         batch.items.extend(items);
+
         self.release(out);
         while self.waiting.len() > MAX_PENDING_BATCHES {
             self.abandon_gap(out);
@@ -107,6 +109,7 @@ impl<T> Resequencer<T> {
         let sequence = *entry.key();
         self.abandoned += sequence - self.next;
         self.next = sequence;
+
         if entry.get().seen < entry.get().parts {
             self.abandoned += 1;
             self.next += 1;

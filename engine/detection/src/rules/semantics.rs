@@ -45,16 +45,18 @@ pub(super) fn normalize(detections: &mut Detections) -> Result<(), Error> {
     detections.named.values_mut().try_for_each(normalize_detection)
 }
 
-fn normalize_detection(it: &mut Detection) -> Result<(), Error> {
-    match it {
+fn normalize_detection(detection: &mut Detection) -> Result<(), Error> {
+    match detection {
         Detection::Keywords(values) => {
             // Keywords search the whole record, so numbers are matched as strings.
-            values.iter_mut().for_each(number_as_text);
+            for value in values.iter_mut() {
+                number_as_text(value);
+            }
             if values.iter().any(has_wildcard) {
                 let field = FieldSpec::new(None, vec![Modifier::Contains]);
                 let mut keywords = DetectionItem { field, values: std::mem::take(values) };
                 normalize_item(&mut keywords)?;
-                *it = Detection::AllOf(vec![keywords]);
+                *detection = Detection::AllOf(vec![keywords]);
             }
             Ok(())
         }
@@ -77,62 +79,80 @@ fn split_all_keywords(keywords: DetectionItem) -> Vec<DetectionItem> {
     if keywords.field.name.is_some() || !keywords.field.has_modifier(Modifier::All) {
         return vec![keywords];
     }
+
     let mut field = keywords.field;
-    field.modifiers.retain(|m| *m != Modifier::All);
-    if !field.modifiers.iter().any(|m| COMPARISONS.contains(m)) {
+    field.modifiers.retain(|modifier| *modifier != Modifier::All);
+    if !field.modifiers.iter().any(|modifier| COMPARISONS.contains(modifier)) {
         field.modifiers.push(Modifier::Contains);
     }
-    let one = |mut value| {
+
+    let to_item = |mut value| {
         number_as_text(&mut value);
         DetectionItem { field: field.clone(), values: vec![value] }
     };
-    keywords.values.into_iter().map(one).collect()
+    keywords.values.into_iter().map(to_item).collect()
 }
 
-fn normalize_item(it: &mut DetectionItem) -> Result<(), Error> {
-    let has = |modifier| it.field.has_modifier(modifier);
-    let any = |modifiers: &[Modifier]| modifiers.iter().any(|m| it.field.has_modifier(*m));
-    let name = || it.field.name.clone().unwrap_or_else(|| "keywords".to_owned());
+fn normalize_item(item: &mut DetectionItem) -> Result<(), Error> {
+    let has = |modifier| item.field.has_modifier(modifier);
+    let has_any = |modifiers: &[Modifier]| {
+        modifiers.iter().any(|modifier| item.field.has_modifier(*modifier))
+    };
+    let name = || item.field.name.clone().unwrap_or_else(|| "keywords".to_owned());
+
     if has(Modifier::Expand) {
         return Err(Error::Placeholders(name()));
     }
-    let wildcards = !any(COMPARISONS) && it.values.iter().any(has_wildcard);
-    if wildcards && any(ENCODINGS) {
+
+    let wildcards = !has_any(COMPARISONS) && item.values.iter().any(has_wildcard);
+    if wildcards && has_any(ENCODINGS) {
         return Err(Error::Wildcards(name()));
     }
+
     let one_ended = has(Modifier::StartsWith) || has(Modifier::EndsWith);
     if has(Modifier::Neq) {
-        if any(COMPARISONS) || (wildcards && one_ended) {
+        if has_any(COMPARISONS) || (wildcards && one_ended) {
             return Err(Error::Neq(name()));
         }
         // The field must differ from every value.
-        if it.values.len() > 1 && !has(Modifier::All) {
-            it.field.modifiers.push(Modifier::All);
+        if item.values.len() > 1 && !has(Modifier::All) {
+            item.field.modifiers.push(Modifier::All);
         }
     } else if wildcards {
-        wildcards_to_regex(it);
+        wildcards_to_regex(item);
     }
     Ok(())
 }
 
 /// Rewrites wildcard strings as regular expressions in which `*` and `?` also match line breaks.
-fn wildcards_to_regex(it: &mut DetectionItem) {
-    let has = |modifier| it.field.has_modifier(modifier);
+fn wildcards_to_regex(item: &mut DetectionItem) {
+    let has = |modifier| item.field.has_modifier(modifier);
     let open_start = has(Modifier::Contains) || has(Modifier::EndsWith);
     let open_end = has(Modifier::Contains) || has(Modifier::StartsWith);
+
     let mut modifiers = vec![Modifier::Re, Modifier::DotAll];
-    modifiers.extend((!has(Modifier::Cased)).then_some(Modifier::IgnoreCase));
-    modifiers.extend(has(Modifier::All).then_some(Modifier::All));
-    for value in &mut it.values {
+    if !has(Modifier::Cased) {
+        modifiers.push(Modifier::IgnoreCase);
+    }
+    if has(Modifier::All) {
+        modifiers.push(Modifier::All);
+    }
+
+    for value in &mut item.values {
         number_as_text(value);
         if let SigmaValue::String(text) = value {
-            let whole = sigma_string_to_regex(&text.parts, false);
-            let start = whole.strip_prefix('^').filter(|_| open_start).unwrap_or(&whole);
-            let both = start.strip_suffix('$').filter(|_| open_end).unwrap_or(start);
-            *text = SigmaString::from_raw(both);
+            let anchored = sigma_string_to_regex(&text.parts, false);
+            let mut regex = anchored.as_str();
+            if open_start {
+                regex = regex.strip_prefix('^').unwrap_or(regex);
+            }
+            if open_end {
+                regex = regex.strip_suffix('$').unwrap_or(regex);
+            }
+            *text = SigmaString::from_raw(regex);
         }
     }
-    it.field.modifiers = modifiers;
+    item.field.modifiers = modifiers;
 }
 
 fn has_wildcard(value: &SigmaValue) -> bool {
@@ -141,8 +161,8 @@ fn has_wildcard(value: &SigmaValue) -> bool {
 
 fn number_as_text(value: &mut SigmaValue) {
     let text = match value {
-        SigmaValue::Integer(n) => n.to_string(),
-        SigmaValue::Float(n) => n.to_string(),
+        SigmaValue::Integer(number) => number.to_string(),
+        SigmaValue::Float(number) => number.to_string(),
         _ => return,
     };
     *value = SigmaValue::String(SigmaString::from_raw(&text));

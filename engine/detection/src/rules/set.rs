@@ -23,33 +23,47 @@ use crate::features::population::HostRole;
 use crate::window_fields::WindowField;
 use domain::{RuleHit, Severity, Text};
 use parsers::Parsers;
-use rsigma_eval::evaluate_rule;
+use rsigma_eval::{EvaluationResult, evaluate_rule};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, LazyLock, OnceLock};
+
+/// Indices in [`HOST_RULES`].
+const LINUX: usize = 0;
+const WINDOWS: usize = 1;
+const PARSED_PRODUCTS: usize = 2;
 
 /// The built-in rules for Linux, for Windows, and for the products that parsers read. There are
 /// hundreds, and loading them takes longer than analyzing a short network log, so each set is
 /// loaded on its first record.
 static HOST_RULES: [LazyLock<RuleSet>; 3] = [
-    LazyLock::new(|| RuleSet::build(built_in_files(Some(0)), std::iter::empty()).0),
-    LazyLock::new(|| RuleSet::build(built_in_files(Some(1)), std::iter::empty()).0),
-    LazyLock::new(|| RuleSet::build(built_in_files(Some(2)), std::iter::empty()).0),
+    LazyLock::new(|| load_host_rules(LINUX)),
+    LazyLock::new(|| load_host_rules(WINDOWS)),
+    LazyLock::new(|| load_host_rules(PARSED_PRODUCTS)),
 ];
+
+fn load_host_rules(system: usize) -> RuleSet {
+    let (set, _) = RuleSet::build(built_in_files(Some(system)), std::iter::empty());
+    set
+}
 
 /// Returns the built-in files at an index of [`HOST_RULES`], or all other files for `None`.
 fn built_in_files(system: Option<usize>) -> impl Iterator<Item = (&'static str, &'static str)> {
-    let index =
-        |directory| ["linux", "windows"].iter().position(|it| *it == directory).unwrap_or(2);
-    let system_of = move |name: &'static str| name.split_once('/').map(|(it, _)| index(it));
+    let system_of = |path: &str| match path.split_once('/')? {
+        ("linux", _) => Some(LINUX),
+        ("windows", _) => Some(WINDOWS),
+        _ => Some(PARSED_PRODUCTS),
+    };
     PACK.iter().copied().filter(move |(name, _)| system_of(name) == system)
 }
 
 /// Returns the index in [`HOST_RULES`] for the system that wrote `event`.
 fn system_index(event: &domain::Event) -> Option<usize> {
     match event.origin.product.as_str() {
-        "linux" => Some(0),
-        "windows" => Some(usize::from(event.origin.service != LINUX_SYSMON)),
-        product => (!is_native(product)).then_some(2),
+        "linux" => Some(LINUX),
+        "windows" if event.origin.service == LINUX_SYSMON => Some(LINUX),
+        "windows" => Some(WINDOWS),
+        product if is_native(product) => None,
+        _ => Some(PARSED_PRODUCTS),
     }
 }
 
@@ -72,6 +86,7 @@ fn correlated_fields(
     let keys: Vec<String> = (0..rules.len()).map(rule_key).collect();
     let indices: BTreeMap<&str, usize> =
         keys.iter().enumerate().map(|(position, key)| (key.as_str(), position)).collect();
+
     for correlation in correlations {
         for key in &correlation.compiled.rule_refs {
             if let Some(&position) = indices.get(key.as_str()) {
@@ -79,11 +94,26 @@ fn correlated_fields(
             }
         }
     }
+
     let names: BTreeSet<&str> = reads.iter().flatten().copied().collect();
     let positions = |read: &Vec<&str>| {
-        (0u32..).zip(&names).filter(|(_, name)| read.contains(name)).map(|(at, _)| at).collect()
+        (0u32..)
+            .zip(&names)
+            .filter(|(_, name)| read.contains(name))
+            .map(|(index, _)| index)
+            .collect()
     };
     (names.iter().copied().map(Box::from).collect(), reads.iter().map(positions).collect())
+}
+
+/// Builds the hit of a rule that matched, with the source's role and the rates of any flood.
+fn build_hit(rule: &LoadedRule, result: &EvaluationResult, view: &EventView<'_>) -> RuleHit {
+    let mut fields = matched_fields(result);
+    if let Some(role) = HostRole::from_value(view.window(WindowField::SrcRole)).name() {
+        fields.insert(0, ("src_role".into(), role.into()));
+    }
+    crate::floods::annotate(&mut fields, view.event(), view.windows());
+    rule.template.hit(fields, false)
 }
 
 /// A rule's static metadata.
@@ -176,6 +206,7 @@ impl RuleSet {
         let custom = files.iter().map(|(name, yaml)| (name.as_str(), yaml.as_str()));
         let texts = pack.iter().map(|(_, yaml)| *yaml).chain(custom.clone().map(|(_, yaml)| yaml));
         let version = version(texts, std::iter::empty());
+
         let (set, problems) = Self::build(pack.iter().copied(), custom);
         (Self { version, ..set }, problems)
     }
@@ -195,6 +226,7 @@ impl RuleSet {
             by_source.entry(source).or_default().rules.push(position);
         }
         let (sources, groups) = by_source.into_iter().unzip();
+
         let set = Self {
             rules,
             reads,
@@ -219,16 +251,25 @@ impl RuleSet {
     pub fn without(mut self, disabled: &BTreeSet<String>) -> Self {
         self.chains = Arc::new(self.chains.without(disabled));
         self.version = self.version_without(disabled);
+
         let is_disabled = |template: &HitTemplate| disabled.contains(template.id.as_str());
-        let rules = &mut self.rules;
-        rules.iter_mut().filter(|it| is_disabled(&it.template)).for_each(|it| it.emits = false);
+        for rule in &mut self.rules {
+            if is_disabled(&rule.template) {
+                rule.emits = false;
+            }
+        }
         // The `Arc` is not shared until the set is in use.
-        let correlations = Arc::get_mut(&mut self.correlations).into_iter().flatten();
-        correlations.filter(|it| is_disabled(&it.template)).for_each(|it| it.emits = false);
-        let idle =
-            |position: &u32| !rules[*position as usize].emits && !rules[*position as usize].feeds;
+        for correlation in Arc::get_mut(&mut self.correlations).into_iter().flatten() {
+            if is_disabled(&correlation.template) {
+                correlation.emits = false;
+            }
+        }
+
         for group in &mut self.groups {
-            group.rules.retain(|position| !idle(position));
+            group.rules.retain(|&position| {
+                let rule = &self.rules[position as usize];
+                rule.emits || rule.feeds
+            });
             group.index = OnceLock::new();
         }
         self
@@ -251,23 +292,33 @@ impl RuleSet {
 
     /// Returns the provenance to store with findings. Built-in rules need no attribution.
     pub fn provenance(&self) -> Provenance {
-        let plain_rules = self.rules.iter().map(|it| (&it.template, it.file.as_str()));
-        let correlations = self.correlations.iter().map(|it| (&it.template, it.file.as_str()));
+        let plain_rules = self.rules.iter().map(|rule| (&rule.template, rule.file.as_str()));
+        let correlations = self
+            .correlations
+            .iter()
+            .map(|correlation| (&correlation.template, correlation.file.as_str()));
         let is_custom = |file: &str| !PACK.iter().any(|(name, _)| *name == file);
         let custom = plain_rules.chain(correlations).filter(|(_, file)| is_custom(file));
+
         Provenance {
             version: self.version.clone(),
-            credits: custom.map(|(it, _)| (it.id.clone(), it.credits.clone())).collect(),
+            credits: custom
+                .map(|(template, _)| (template.id.clone(), template.credits.clone()))
+                .collect(),
         }
     }
 
     /// Reports the hits of rules that only feed correlations, so that test cases can check them.
     #[must_use]
     pub fn with_all_hits(mut self) -> Self {
-        self.rules.iter_mut().for_each(|rule| rule.emits = true);
+        for rule in &mut self.rules {
+            rule.emits = true;
+        }
         // The `Arc` is not shared until the set is in use.
         if let Some(correlations) = Arc::get_mut(&mut self.correlations) {
-            correlations.iter_mut().for_each(|correlation| correlation.emits = true);
+            for correlation in correlations {
+                correlation.emits = true;
+            }
         }
         self
     }
@@ -294,8 +345,8 @@ impl RuleSet {
 
     /// Returns the rules and correlations in load order.
     pub fn rules(&self) -> impl Iterator<Item = RuleInfo<'_>> {
-        let hosts = self.hosts.then(|| HOST_RULES.iter()).into_iter().flatten();
-        self.own_rules().chain(hosts.flat_map(|hosts| hosts.own_rules()))
+        let hosts = if self.hosts { &HOST_RULES[..] } else { &[] };
+        self.own_rules().chain(hosts.iter().flat_map(|hosts| hosts.own_rules()))
     }
 
     /// Returns the built-in host rules for the operating system at index `system`.
@@ -309,15 +360,22 @@ impl RuleSet {
             let technique = technique.as_deref();
             RuleInfo { id, title, severity: *severity, technique, file, correlation, credits }
         };
-        let rules = self.rules.iter().map(move |r| info(&r.template, r.file.as_str(), false));
+
+        let rules =
+            self.rules.iter().map(move |rule| info(&rule.template, rule.file.as_str(), false));
         let correlations = self.correlations.iter();
-        rules.chain(correlations.map(move |c| info(&c.template, c.file.as_str(), true)))
+        rules.chain(
+            correlations.map(move |correlation| {
+                info(&correlation.template, correlation.file.as_str(), true)
+            }),
+        )
     }
 
     /// Returns the rules that the correlation with this ID refers to.
     pub fn correlated_rules(&self, id: &str) -> impl Iterator<Item = RuleInfo<'_>> {
-        let correlation = self.correlations.iter().find(|c| c.template.id == id);
-        let keys = correlation.map_or(&[][..], |c| &c.compiled.rule_refs);
+        let correlation =
+            self.correlations.iter().find(|correlation| correlation.template.id == id);
+        let keys = correlation.map_or(&[][..], |correlation| &correlation.compiled.rule_refs);
         let is_counted = move |(position, _): &(usize, RuleInfo<'_>)| {
             let key = match position.checked_sub(self.rules.len()) {
                 None => rule_key(*position),
@@ -339,7 +397,11 @@ impl RuleSet {
     /// Returns the number of rules that are routed to this kind of event.
     pub fn routed_count(&self, event: &domain::Event) -> usize {
         let hosts = system_index(event).filter(|_| self.hosts).map(Self::host_rules);
-        let own = self.router.route(event).iter().map(|&g| self.groups[usize::from(g)].rules.len());
+        let own = self
+            .router
+            .route(event)
+            .iter()
+            .map(|&group| self.groups[usize::from(group)].rules.len());
         own.sum::<usize>() + hosts.map_or(0, |hosts| hosts.routed_count(event))
     }
 
@@ -351,54 +413,63 @@ impl RuleSet {
     /// Returns the hits and the correlation input for one event.
     pub fn evaluate(&self, view: &EventView<'_>) -> RuleMatches {
         let mut matched = self.evaluate_own(view);
-        if let Some(system) = system_index(view.event()).filter(|_| self.hosts) {
-            let more = Self::host_rules(system).evaluate_own(view);
-            matched.hits.extend(more.hits);
-            if let Some(more) = more.correlation {
-                let empty = CorrelationInput { rules: Vec::new(), ..more.clone() };
+        if self.hosts
+            && let Some(system) = system_index(view.event())
+        {
+            let host_matches = Self::host_rules(system).evaluate_own(view);
+            matched.hits.extend(host_matches.hits);
+            if let Some(host_input) = host_matches.correlation {
+                let empty = CorrelationInput { rules: Vec::new(), ..host_input.clone() };
                 let input = matched.correlation.get_or_insert(empty);
-                input.hosts = Some((system, Box::new(more)));
+                input.hosts = Some((system, Box::new(host_input)));
             }
         }
+
         let (hits, dropped) = self.indicators.hits(view.event());
         matched.hits.extend(hits);
         matched.dropped_hits = dropped;
         matched
     }
 
+    fn build_index(&self, rules: &[u32]) -> RuleIndex {
+        let prefilters = rules
+            .iter()
+            .map(|&position| {
+                Prefilter::from_detections(&self.rules[position as usize].rule.detection)
+            })
+            .collect();
+        RuleIndex::new(prefilters, MIN_INDEXED_PATTERNS)
+    }
+
+    /// Like [`Self::evaluate`], without [`HOST_RULES`] and indicators.
     fn evaluate_own(&self, view: &EventView<'_>) -> RuleMatches {
         let mut hits: Vec<(u32, RuleHit)> = Vec::new();
-        let mut fed: Vec<u32> = Vec::new();
+        let mut correlated: Vec<u32> = Vec::new();
         for &group in self.router.route(view.event()) {
             let SourceGroup { rules, index } = &self.groups[usize::from(group)];
-            let prefilter = |position: &u32| {
-                Prefilter::from_detections(&self.rules[*position as usize].rule.detection)
-            };
-            let index = index.get_or_init(|| {
-                RuleIndex::new(rules.iter().map(prefilter).collect(), MIN_INDEXED_PATTERNS)
-            });
-            index.for_each_candidate(view, &mut |at| {
-                let (position, rule) = (rules[at], &self.rules[rules[at] as usize]);
-                let Some(result) = rule.compiled().and_then(|it| evaluate_rule(it, view)) else {
-                    return;
-                };
+            let index = index.get_or_init(|| self.build_index(rules));
+            index.for_each_candidate(view, &mut |candidate| {
+                let position = rules[candidate];
+                let rule = &self.rules[position as usize];
+                let Some(compiled) = rule.compiled() else { return };
+                let Some(result) = evaluate_rule(compiled, view) else { return };
+
                 if rule.emits {
-                    let mut fields = matched_fields(&result);
-                    let role = HostRole::from_value(view.window(WindowField::SrcRole)).name();
-                    fields.splice(0..0, role.map(|role| ("src_role".into(), role.into())));
-                    crate::floods::annotate(&mut fields, view.event(), view.windows());
-                    hits.push((position, rule.template.hit(fields, false)));
+                    hits.push((position, build_hit(rule, &result, view)));
                 }
                 if rule.feeds {
-                    fed.push(position);
+                    correlated.push(position);
                 }
             });
         }
-        if hits.is_empty() && fed.is_empty() {
+
+        if hits.is_empty() && correlated.is_empty() {
             return RuleMatches::default();
         }
+
         hits.sort_by_key(|(position, _)| *position);
-        let correlation = (!fed.is_empty()).then(|| self.correlation_input(view, fed));
+        let correlation =
+            (!correlated.is_empty()).then(|| self.correlation_input(view, correlated));
         let hits = hits.into_iter().map(|(_, hit)| hit).collect();
         RuleMatches { hits, correlation, dropped_hits: 0 }
     }
@@ -406,12 +477,13 @@ impl RuleSet {
     fn correlation_input(&self, view: &EventView<'_>, mut rules: Vec<u32>) -> CorrelationInput {
         rules.sort_unstable();
         let mut indices: Vec<u32> =
-            rules.iter().flat_map(|&r| self.reads[r as usize].iter().copied()).collect();
+            rules.iter().flat_map(|&rule| self.reads[rule as usize].iter().copied()).collect();
         indices.sort_unstable();
         indices.dedup();
+
         let fields = indices.into_iter().filter_map(|position| {
-            let at = position as usize;
-            let value = view.value(self.fields[at], &self.names[at])?;
+            let index = position as usize;
+            let value = view.value(self.fields[index], &self.names[index])?;
             Some((position, FieldValue::from_event_value(&value)?))
         });
         CorrelationInput { time: view.event().time, rules, fields: fields.collect(), hosts: None }

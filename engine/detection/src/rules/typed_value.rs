@@ -9,20 +9,20 @@ use domain::{Body, Severity, Text};
 use rsigma_eval::EventValue;
 use std::borrow::Cow;
 
-fn text(t: &str) -> Option<EventValue<'_>> {
-    Some(EventValue::Str(Cow::Borrowed(t)))
+fn text(value: &str) -> Option<EventValue<'_>> {
+    Some(EventValue::Str(Cow::Borrowed(value)))
 }
 
-fn optional_text(t: Option<&Text>) -> Option<EventValue<'_>> {
-    t.and_then(|t| text(t))
+fn optional_text(value: Option<&Text>) -> Option<EventValue<'_>> {
+    value.and_then(|value| text(value))
 }
 
-fn count(n: Option<u64>) -> Option<EventValue<'static>> {
-    n.map(|n| EventValue::Int(i64::try_from(n).unwrap_or(i64::MAX)))
+fn count(value: Option<u64>) -> Option<EventValue<'static>> {
+    value.map(|value| EventValue::Int(i64::try_from(value).unwrap_or(i64::MAX)))
 }
 
-fn flag(b: Option<bool>) -> Option<EventValue<'static>> {
-    b.map(EventValue::Bool)
+fn flag(value: Option<bool>) -> Option<EventValue<'static>> {
+    value.map(EventValue::Bool)
 }
 
 pub(super) fn typed_value<'v>(
@@ -30,9 +30,8 @@ pub(super) fn typed_value<'v>(
     typed: TypedField,
 ) -> Option<EventValue<'v>> {
     let event = view.event();
-    let port = |side: Option<&domain::Endpoint>| {
-        side.and_then(|s| s.port).map(|p| EventValue::Int(i64::from(p)))
-    };
+    let port = |side: Option<&domain::Endpoint>| Some(EventValue::Int(i64::from(side?.port?)));
+
     match typed {
         TypedField::SrcHost => view.src_text(),
         TypedField::DstHost => view.dst_text(),
@@ -86,7 +85,7 @@ fn flow_value(flow: &Flow, typed: TypedField) -> Option<EventValue<'_>> {
 }
 
 fn http_value(http: &Http, typed: TypedField) -> Option<EventValue<'_>> {
-    let split = || http.uri.as_ref().map(|u| u.split_once('?').unwrap_or((u, "")));
+    let split = || http.uri.as_ref().map(|uri| uri.split_once('?').unwrap_or((uri, "")));
     match typed {
         TypedField::Method => optional_text(http.method.as_ref()),
         TypedField::HttpHost => optional_text(http.host.as_ref()),
@@ -95,7 +94,7 @@ fn http_value(http: &Http, typed: TypedField) -> Option<EventValue<'_>> {
         TypedField::UriQuery => split().and_then(|(_, query)| text(query)),
         TypedField::Referrer => optional_text(http.referrer.as_ref()),
         TypedField::UserAgent => optional_text(http.user_agent.as_ref()),
-        TypedField::HttpStatus => http.status.map(|s| EventValue::Int(i64::from(s))),
+        TypedField::HttpStatus => http.status.map(|status| EventValue::Int(i64::from(status))),
         TypedField::RequestBytes => count(http.request_bytes),
         TypedField::ResponseBytes => count(http.response_bytes),
         TypedField::Mime => optional_text(http.mime.as_ref()),
@@ -112,7 +111,7 @@ fn dns_value(dns: &Dns, typed: TypedField) -> Option<EventValue<'_>> {
         TypedField::Rejected => flag(dns.rejected),
         TypedField::Answers if dns.answers.is_empty() => None,
         TypedField::Answers => {
-            Some(EventValue::Array(dns.answers.iter().filter_map(|a| text(a)).collect()))
+            Some(EventValue::Array(dns.answers.iter().filter_map(|answer| text(answer)).collect()))
         }
         _ => None,
     }
