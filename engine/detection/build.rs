@@ -9,10 +9,12 @@ fn walk(dir: &Path, paths: &mut Vec<String>) -> std::io::Result<()> {
     println!("cargo::rerun-if-changed={}", dir.display());
     let mut entries = std::fs::read_dir(dir)?.collect::<Result<Vec<_>, _>>()?;
     entries.sort_by_key(std::fs::DirEntry::file_name);
+
     for entry in entries {
-        match entry.file_type()?.is_dir() {
-            true => walk(&entry.path(), paths)?,
-            false => paths.push(entry.path().display().to_string()),
+        if entry.file_type()?.is_dir() {
+            walk(&entry.path(), paths)?;
+        } else {
+            paths.push(entry.path().display().to_string());
         }
     }
     Ok(())
@@ -22,8 +24,11 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     let root = std::env::var("CARGO_MANIFEST_DIR")? + "/rules/";
     let mut files = Vec::new();
     walk(Path::new(&root), &mut files)?;
-    let (cases, rules): (Vec<_>, Vec<_>) =
-        files.iter().filter(|f| f.ends_with(".yml")).partition(|f| f.ends_with(".cases.yml"));
+    let (cases, rules): (Vec<_>, Vec<_>) = files
+        .iter()
+        .filter(|path| path.ends_with(".yml"))
+        .partition(|path| path.ends_with(".cases.yml"));
+
     let mut lists = String::new();
     for list in [rules, cases] {
         lists += "&[";
@@ -32,6 +37,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         }
         lists += "],";
     }
+
     let out = std::env::var("OUT_DIR")? + "/pack.rs";
     std::fs::write(out, format!("({lists})"))?;
     Ok(())

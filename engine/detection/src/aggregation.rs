@@ -52,8 +52,14 @@ const MAX_DOMAIN_BYTES: usize = 1_024;
 /// The longest account name in a finding's targets.
 const MAX_ACCOUNT_BYTES: usize = 128;
 
-/// The hash of a target, with the class, severity and hour of the attacks on it.
-type AttackKey = (u64, FindingClass, Severity, i64);
+/// Identifies the attacks of one class and severity on one target in one hour.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct AttackKey {
+    target_hash: u64,
+    class: FindingClass,
+    severity: Severity,
+    hour: i64,
+}
 
 /// An open finding and the quota that it is charged to.
 #[derive(Debug)]
@@ -98,6 +104,14 @@ impl Default for FindingAggregator {
     }
 }
 
+/// The entity and the kind of attack that a finding is about.
+#[derive(Clone, Debug)]
+pub struct FindingSubject {
+    pub entity: Entity,
+    pub class: FindingClass,
+    pub technique: Option<Text>,
+}
+
 /// The outcome of adding a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AggregateOutcome {
@@ -125,28 +139,38 @@ impl FindingAggregator {
         repeats: u32,
     ) -> AggregateOutcome {
         let (class, technique) = classify(verdict);
-        let subject = (finding_entity(event, verdict), class, technique);
+        let subject = FindingSubject { entity: finding_entity(event, verdict), class, technique };
         self.add_as(subject, source, event, verdict, repeats)
     }
 
     /// Like [`Self::add`], with the finding's entity, class and technique chosen by the caller.
     pub fn add_as(
         &mut self,
-        (mut entity, class, technique): (Entity, FindingClass, Option<Text>),
+        subject: FindingSubject,
         source: SourceId,
         event: &Event,
         verdict: &Verdict,
         repeats: u32,
     ) -> AggregateOutcome {
+        let FindingSubject { mut entity, class, technique } = subject;
         let hour = event.time.hour();
         let mut id = FindingId::new(&entity, class, hour);
         let holder = QuotaHolder::new(source.0.into(), class, verdict.severity);
         let mut attack = None;
+
         if !self.open.contains_key(&id) {
             if let Some(target) = external_target(event, &entity) {
-                let key = (target.hash64(), class, verdict.severity, hour);
+                let key = AttackKey {
+                    target_hash: target.hash64(),
+                    class,
+                    severity: verdict.severity,
+                    hour,
+                };
                 let is_flood = (is_about_target(verdict) && repeats < REPEAT_LIMIT)
-                    || self.attackers.get(&key).is_some_and(|n| *n >= MAX_SOURCES_PER_TARGET);
+                    || self
+                        .attackers
+                        .get(&key)
+                        .is_some_and(|count| *count >= MAX_SOURCES_PER_TARGET);
                 if is_flood {
                     entity = Entity::crowd(Some(target));
                     id = FindingId::new(&entity, class, hour);
@@ -154,12 +178,15 @@ impl FindingAggregator {
                     attack = Some(key);
                 }
             }
+
             if !self.quota.admits(holder) && !self.open.contains_key(&id) {
                 self.losses.merged += 1;
-                (entity, attack) = (Entity::crowd(None), None);
+                entity = Entity::crowd(None);
+                attack = None;
                 id = FindingId::new(&entity, class, hour);
             }
         }
+
         let exists = self.open.contains_key(&id);
         if !exists && self.open.len() < MAX_OPEN_FINDINGS {
             let finding = new_finding(id, entity, class, technique, event.time);
@@ -169,6 +196,7 @@ impl FindingAggregator {
             self.losses.refused += 1;
             return AggregateOutcome::Rejected;
         };
+
         update_finding(&mut open.finding, event, verdict);
         self.changed.insert(id);
         if exists { AggregateOutcome::Updated(id) } else { AggregateOutcome::New(id) }
@@ -213,15 +241,19 @@ impl FindingAggregator {
     /// unchanged for [`CLOSE_AFTER_QUIET`]. `now` is monotonic time since startup. The quiet period
     /// is skipped once the table is 10% full.
     pub fn close(&mut self, latest: Timestamp, now: Duration) -> Vec<Finding> {
-        let crowded = self.open.len() >= MAX_OPEN_FINDINGS / 10;
-        let quiet = |id| {
+        let is_crowded = self.open.len() >= MAX_OPEN_FINDINGS / 10;
+        let can_close = |id| {
             let changed_at = self.changed_at.get(id).copied().unwrap_or_default();
-            let quiet = now.saturating_sub(changed_at) >= CLOSE_AFTER_QUIET;
-            (quiet || crowded) && !self.changed.contains(id)
+            let is_quiet = now.saturating_sub(changed_at) >= CLOSE_AFTER_QUIET;
+            (is_quiet || is_crowded) && !self.changed.contains(id)
         };
-        let expired =
-            self.open.iter().filter(|(id, open)| is_expired(&open.finding, latest) && quiet(id));
-        let expired: Vec<FindingId> = expired.map(|(id, _)| *id).collect();
+
+        let expired: Vec<FindingId> = self
+            .open
+            .iter()
+            .filter(|(id, open)| is_expired(&open.finding, latest) && can_close(id))
+            .map(|(id, _)| *id)
+            .collect();
         expired.into_iter().filter_map(|id| self.remove(id)).collect()
     }
 
@@ -250,11 +282,15 @@ impl FindingAggregator {
 /// Returns the target of an event that is blamed on an external address.
 fn external_target<'e>(event: &'e Event, entity: &Entity) -> Option<&'e Host> {
     let is_external = matches!(entity, Entity::Host(host @ Host::Ip(_)) if !host.is_internal());
-    let is_external = is_external && event.src.is_some() && !event.is_src_internal();
-    let target = event.dst.as_ref().filter(|_| is_external)?;
-    // A name from a log must not make the entity too long to be replicated.
-    Some(&target.host)
-        .filter(|host| !matches!(host, Host::Name(name) if name.len() > MAX_DOMAIN_BYTES))
+    if !is_external || event.src.is_none() || event.is_src_internal() {
+        return None;
+    }
+
+    match &event.dst.as_ref()?.host {
+        // A name from a log must not make the entity too long to be replicated.
+        Host::Name(name) if name.len() > MAX_DOMAIN_BYTES => None,
+        target => Some(target),
+    }
 }
 
 /// Returns `true` if all rules that flag `verdict` describe the target and not the source.
@@ -283,6 +319,7 @@ pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
         let is_specific = is_decisive || class != Some(FindingClass::InsiderMisuse);
         (is_decisive, class.is_some(), hit.severity, is_specific)
     };
+
     let hit = floods::hit(verdict).or_else(|| verdict.rules.iter().max_by_key(rank));
     let by_users = |vote: &Vote| vote.detector == DetectorKind::Users && vote.ballot.is_flagged();
     let class = match hit {
@@ -290,16 +327,19 @@ pub fn classify(verdict: &Verdict) -> (FindingClass, Option<Text>) {
         None if verdict.votes.iter().any(by_users) => FindingClass::InsiderMisuse,
         None => FindingClass::Anomaly,
     };
+
     let technique = hit.and_then(|hit| hit.technique.clone());
     (class, technique.or_else(|| class.technique().map(Text::from)))
 }
 
 /// Returns the entity that a verdict's finding is about.
 pub fn finding_entity(event: &Event, verdict: &Verdict) -> Entity {
-    match floods::hit(verdict).and_then(floods::target) {
-        Some(target) => Entity::crowd(Some(&Host::parse(target))),
-        None => entity_for_class(event, classify(verdict).0),
+    if let Some(target) = floods::hit(verdict).and_then(floods::target) {
+        return Entity::crowd(Some(&Host::parse(target)));
     }
+
+    let (class, _) = classify(verdict);
+    entity_for_class(event, class)
 }
 
 /// Returns the account for insider misuse and for its sign-ins to a service, and otherwise the
@@ -323,7 +363,8 @@ fn is_about_account(event: &Event, class: FindingClass) -> bool {
         FindingClass::Anomaly => auth.outcome != AuthOutcome::Success,
         _ => auth.invalid_user,
     };
-    let is_plausible = event.user.as_ref().is_some_and(|it| it.len() <= MAX_ACCOUNT_BYTES);
+    let is_plausible = event.user.as_ref().is_some_and(|user| user.len() <= MAX_ACCOUNT_BYTES);
+
     event.is_service_sign_in() && is_plausible && !is_guess
 }
 
@@ -355,14 +396,18 @@ fn new_finding(
 fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
     if verdict.severity > finding.severity && finding.count > 0 {
         // The technique follows the most severe event, not the first one.
-        finding.technique = classify(verdict).1.or(finding.technique.take());
+        let (_, technique) = classify(verdict);
+        finding.technique = technique.or(finding.technique.take());
     }
+
     record_votes(finding, verdict);
     finding.first_seen = finding.first_seen.min(event.time);
     finding.last_seen = finding.last_seen.max(event.time);
     finding.count += 1;
+
     // The ports of a flood are often random.
-    let flooded = floods::hit(verdict).and(floods::receiver(event)).map(|it| it.host.to_string());
+    let flooded =
+        floods::hit(verdict).and(floods::receiver(event)).map(|receiver| receiver.host.to_string());
     if let Some(target) = flooded.or_else(|| event_target(event)) {
         finding.targets.add(&target, 1);
     }
@@ -370,6 +415,7 @@ fn update_finding(finding: &mut Finding, event: &Event, verdict: &Verdict) {
         let account = &account[..account.floor_char_boundary(MAX_ACCOUNT_BYTES)];
         finding.targets.add(&format!("{ACCOUNT_PREFIX}{account}"), 1);
     }
+
     for hit in &verdict.rules {
         finding.rules.add_within(MAX_FINDING_RULES, &hit.title, 1);
     }
@@ -384,7 +430,7 @@ fn guessed_account<'e>(event: &'e Event, verdict: &Verdict) -> Option<&'e str> {
         Body::Authentication(auth) => auth.outcome == AuthOutcome::Success,
         _ => DomainLogon::of(event).is_some_and(|logon| logon.is_success),
     };
-    let is_guessed = is_success && classify(verdict).0 == FindingClass::BruteForce;
+    let is_guessed = is_success && matches!(classify(verdict), (FindingClass::BruteForce, _));
     event.user.as_deref().filter(|_| is_guessed)
 }
 
@@ -414,11 +460,13 @@ pub fn event_target(event: &Event) -> Option<String> {
         return Some(domain[..domain.floor_char_boundary(MAX_DOMAIN_BYTES)].to_owned());
     }
     // A response must block the server behind a proxy, and not the proxy.
-    if let Some(name) =
-        event.server_name().filter(|_| event.is_proxied() && !event.is_from_access_log())
+    if let Some(name) = event.server_name()
+        && event.is_proxied()
+        && !event.is_from_access_log()
     {
         return Some(name[..name.floor_char_boundary(MAX_DOMAIN_BYTES)].to_owned());
     }
+
     let dst = event.dst.as_ref()?;
     let protocol = match &event.body {
         Body::Flow(flow) => flow.protocol.name(),

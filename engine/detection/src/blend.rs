@@ -54,43 +54,56 @@ pub struct BlendDecision {
 impl Tails {
     /// Returns the second-highest voter tail, or `None` if fewer than two voted.
     pub fn second_highest(&self) -> Option<f32> {
-        let (mut first, mut second) = (None, None);
+        let mut first = None;
+        let mut second = None;
         for &(_, tail) in &self.voters {
-            let beats = |other: Option<f32>| other.is_none_or(|it| tail.total_cmp(&it).is_gt());
+            let beats =
+                |other: Option<f32>| other.is_none_or(|other| tail.total_cmp(&other).is_gt());
             if beats(first) {
                 second = first.replace(tail);
             } else if beats(second) {
                 second = Some(tail);
             }
         }
+
         second.or_else(|| first.filter(|_| is_live(Mutant::MissingVoteAgrees)))
     }
 
+    /// Returns the weighted mean of the voters' tails, or `None` if nobody voted.
     fn mean(&self, weights: &[(DetectorKind, f32)]) -> Option<f32> {
-        let weight = |kind| weights.iter().find(|w| w.0 == kind).map_or(0.0, |w| w.1);
-        let total: f32 = self.voters.iter().map(|t| weight(t.0)).sum();
-        let sum: f32 = self.voters.iter().map(|t| weight(t.0) * t.1).sum();
-        // If all weights are zero, weight the voters equally.
-        match self.voters.len() {
-            0 => None,
-            n if total <= 0.0 => Some(self.voters.iter().map(|t| t.1).sum::<f32>() / n as f32),
-            _ => Some(sum / total),
+        if self.voters.is_empty() {
+            return None;
         }
+
+        let weight_of = |voter| {
+            weights.iter().find(|(kind, _)| *kind == voter).map_or(0.0, |&(_, weight)| weight)
+        };
+        let total_weight: f32 = self.voters.iter().map(|&(voter, _)| weight_of(voter)).sum();
+        // If all weights are zero, weight the voters equally.
+        if total_weight <= 0.0 {
+            let sum: f32 = self.voters.iter().map(|&(_, tail)| tail).sum();
+            return Some(sum / self.voters.len() as f32);
+        }
+
+        let weighted_sum: f32 =
+            self.voters.iter().map(|&(voter, tail)| weight_of(voter) * tail).sum();
+        Some(weighted_sum / total_weight)
     }
 
     /// Returns the uncalibrated decision statistic, or `None` if fewer than two voted.
-    pub fn decision_statistic(&self, labels: f32) -> Option<f32> {
-        Some(self.with_labels(self.second_highest()?, labels, f32::INFINITY))
+    pub fn decision_statistic(&self, label_weight: f32) -> Option<f32> {
+        Some(self.with_labels(self.second_highest()?, label_weight, f32::INFINITY))
     }
 
-    fn ranking_statistic(&self, weights: &[(DetectorKind, f32)], labels: f32) -> Option<f32> {
-        let labels = labels.min(MAX_LABELLED_RANK_WEIGHT);
-        Some(self.with_labels(self.mean(weights)?, labels, MAX_LABELLED_RANK_TAIL))
+    fn ranking_statistic(&self, weights: &[(DetectorKind, f32)], label_weight: f32) -> Option<f32> {
+        let label_weight = label_weight.min(MAX_LABELLED_RANK_WEIGHT);
+        Some(self.with_labels(self.mean(weights)?, label_weight, MAX_LABELLED_RANK_TAIL))
     }
 
-    fn with_labels(&self, tail: f32, labels: f32, max_tail: f32) -> f32 {
-        let Some(labelled) = self.labelled.filter(|_| labels > 0.0) else { return tail };
-        (1.0 - labels) * tail + labels * labelled.min(max_tail)
+    /// Mixes `tail` with the supervised detector's tail, which is capped at `max_tail`.
+    fn with_labels(&self, tail: f32, label_weight: f32, max_tail: f32) -> f32 {
+        let Some(labelled) = self.labelled.filter(|_| label_weight > 0.0) else { return tail };
+        (1.0 - label_weight) * tail + label_weight * labelled.min(max_tail)
     }
 }
 
@@ -101,40 +114,36 @@ impl Blend {
         labels: f32,
         held_out: &[Tails],
     ) -> Result<Self, Error> {
-        let decisive: Vec<f32> =
-            held_out.iter().filter_map(|t| t.decision_statistic(labels)).collect();
-        let full = held_out.iter().filter(|t| t.voters.len() > 1);
-        let ranking: Vec<f32> =
-            full.filter_map(|t| t.ranking_statistic(&weights, labels)).collect();
-        let (decision, rank) = (Calibrator::fit(&decisive)?, Calibrator::fit(&ranking)?);
+        let decision = Calibrator::fit(&decision_statistics(held_out, labels))?;
+        let rank = Calibrator::fit(&ranking_statistics(held_out, &weights, labels))?;
         Ok(Self { weights, labels, decision, rank })
     }
 
     /// Returns this blend recalibrated with analyst-labelled rows; see [`Calibrator::with_benign`].
     /// The lowest-scoring attack bounds the range that benign rows can affect.
     pub fn with_feedback(&self, benign: &[Tails], attacks: &[Tails]) -> Self {
-        let decisive = |tails: &[Tails]| -> Vec<f32> {
-            tails.iter().filter_map(|t| t.decision_statistic(self.labels)).collect()
-        };
-        let ranking = |tails: &[Tails]| -> Vec<f32> {
-            let full = tails.iter().filter(|t| t.voters.len() > 1);
-            full.filter_map(|t| t.ranking_statistic(&self.weights, self.labels)).collect()
-        };
-        let min = |all: Vec<f32>| all.into_iter().fold(f32::INFINITY, f32::min);
-        Self {
-            weights: self.weights.clone(),
-            labels: self.labels,
-            decision: self.decision.with_benign(&decisive(benign), min(decisive(attacks))),
-            rank: self.rank.with_benign(&ranking(benign), min(ranking(attacks))),
-        }
+        let lowest = |statistics: Vec<f32>| statistics.into_iter().fold(f32::INFINITY, f32::min);
+        let decision = self.decision.with_benign(
+            &decision_statistics(benign, self.labels),
+            lowest(decision_statistics(attacks, self.labels)),
+        );
+        let rank = self.rank.with_benign(
+            &ranking_statistics(benign, &self.weights, self.labels),
+            lowest(ranking_statistics(attacks, &self.weights, self.labels)),
+        );
+
+        Self { weights: self.weights.clone(), labels: self.labels, decision, rank }
     }
 
     /// Validates a deserialized blend and returns the first problem, if any.
     pub fn problem(&self) -> Option<&'static str> {
-        if !self.weights.iter().all(|w| w.1.is_finite() && w.1 >= 0.0) {
+        if !self.weights.iter().all(|&(_, weight)| weight.is_finite() && weight >= 0.0) {
             return Some("a detector weight is negative or not finite");
         }
-        (!(0.0..=1.0).contains(&self.labels)).then_some("the label weight is not between 0 and 1")
+        if !(0.0..=1.0).contains(&self.labels) {
+            return Some("the label weight is not between 0 and 1");
+        }
+        None
     }
 
     /// Decides one row against a threshold, given both as an uncalibrated decision statistic and as
@@ -142,16 +151,36 @@ impl Blend {
     pub fn decide(&self, tails: &Tails, (raw, calibrated): (f32, f32)) -> Option<BlendDecision> {
         let flagged = tails.decision_statistic(self.labels)? >= raw;
         let tail = self.rank.tail(tails.ranking_statistic(&self.weights, self.labels)?);
+
         // Flagged rows keep their tail from `over` upward, and benign rows up to `under`.
-        let (over, under) =
-            (calibrated * (1.0 + THRESHOLD_MARGIN), calibrated * (1.0 - THRESHOLD_MARGIN));
-        let score = match flagged {
-            true if tail < over => calibrated + (over - calibrated) * (tail / over),
-            false if tail > under => calibrated - (calibrated - under) * (under / tail),
-            _ => tail,
+        let over = calibrated * (1.0 + THRESHOLD_MARGIN);
+        let under = calibrated * (1.0 - THRESHOLD_MARGIN);
+        let score = if flagged && tail < over {
+            calibrated + (over - calibrated) * (tail / over)
+        } else if !flagged && tail > under {
+            calibrated - (calibrated - under) * (under / tail)
+        } else {
+            tail
         };
         Some(BlendDecision { flagged, score })
     }
+}
+
+/// Returns the decision statistic of each row that has at least two voters.
+fn decision_statistics(rows: &[Tails], label_weight: f32) -> Vec<f32> {
+    rows.iter().filter_map(|tails| tails.decision_statistic(label_weight)).collect()
+}
+
+/// Returns the ranking statistic of each row that has at least two voters.
+fn ranking_statistics(
+    rows: &[Tails],
+    weights: &[(DetectorKind, f32)],
+    label_weight: f32,
+) -> Vec<f32> {
+    rows.iter()
+        .filter(|tails| tails.voters.len() > 1)
+        .filter_map(|tails| tails.ranking_statistic(weights, label_weight))
+        .collect()
 }
 
 #[cfg(test)]

@@ -38,6 +38,7 @@ impl History {
             self.tokens[HISTORY_CARRY..].fill(0);
             self.len = HISTORY_CARRY as u8;
         }
+
         self.tokens[usize::from(self.len)] = token;
         self.len += 1;
         full
@@ -83,18 +84,19 @@ impl Block {
     /// Concatenates blocks of one schema. Returns `None` if there are none or their columns differ.
     pub fn concat(blocks: &[Self]) -> Option<Self> {
         let first = blocks.first()?;
-        let raw: Vec<_> = blocks.iter().map(|b| b.raw.view()).collect();
-        let categories: Vec<_> = blocks.iter().map(|b| b.categories.view()).collect();
-        let encoded: Vec<_> = blocks.iter().map(|b| b.encoded.view()).collect();
+        let raw: Vec<_> = blocks.iter().map(|block| block.raw.view()).collect();
+        let categories: Vec<_> = blocks.iter().map(|block| block.categories.view()).collect();
+        let encoded: Vec<_> = blocks.iter().map(|block| block.encoded.view()).collect();
+
         Some(Self {
             schema: Arc::clone(&first.schema),
             raw: concatenate(Axis(0), &raw).ok()?,
             categories: concatenate(Axis(0), &categories).ok()?,
             encoded: concatenate(Axis(0), &encoded).ok()?,
-            entity: blocks.iter().flat_map(|b| &b.entity).copied().collect(),
-            token: blocks.iter().flat_map(|b| &b.token).copied().collect(),
-            history: blocks.iter().flat_map(|b| &b.history).copied().collect(),
-            time: blocks.iter().flat_map(|b| &b.time).copied().collect(),
+            entity: blocks.iter().flat_map(|block| &block.entity).copied().collect(),
+            token: blocks.iter().flat_map(|block| &block.token).copied().collect(),
+            history: blocks.iter().flat_map(|block| &block.history).copied().collect(),
+            time: blocks.iter().flat_map(|block| &block.time).copied().collect(),
         })
     }
 
@@ -105,10 +107,10 @@ impl Block {
             raw: self.raw.select(Axis(0), rows),
             categories: self.categories.select(Axis(0), rows),
             encoded: self.encoded.select(Axis(0), rows),
-            entity: rows.iter().map(|&r| self.entity[r]).collect(),
-            token: rows.iter().map(|&r| self.token[r]).collect(),
-            history: rows.iter().map(|&r| self.history[r]).collect(),
-            time: rows.iter().map(|&r| self.time[r]).collect(),
+            entity: rows.iter().map(|&row| self.entity[row]).collect(),
+            token: rows.iter().map(|&row| self.token[row]).collect(),
+            history: rows.iter().map(|&row| self.history[row]).collect(),
+            time: rows.iter().map(|&row| self.time[row]).collect(),
         }
     }
 }

@@ -85,23 +85,28 @@ pub struct Artifact {
 impl Artifact {
     /// Verifies the hash and decodes the model through the catalogue.
     pub fn open(&self, class: EventClass) -> Result<Arc<dyn Model>, Error> {
-        let (class, detector) = (class.name(), self.kind.name());
+        let class = class.name();
+        let detector = self.kind.name();
         if blake3::hash(&self.bytes) != self.hash {
             return Err(Error::Hash(format!("the {detector} model for {class} events")));
         }
+
         let entry = CATALOGUE
             .iter()
-            .find(|e| e.kind == self.kind && self.format <= e.format)
+            .find(|entry| entry.kind == self.kind && self.format <= entry.format)
             .filter(|_| self.bytes.first() == Some(&self.format))
             .ok_or(Error::UnknownDetector { class, detector, format: self.format })?;
-        let model = (entry.decode)(&self.bytes);
-        let model = model.map_err(|source| Error::Model { class, detector, source })?;
-        if model.kind() == self.kind {
-            Ok(model)
-        } else {
+        let model = (entry.decode)(&self.bytes).map_err(|source| Error::Model {
+            class,
+            detector,
+            source,
+        })?;
+
+        if model.kind() != self.kind {
             let reason = format!("the {detector} entry holds the {} model", model.kind().name());
-            Err(Error::Class { class, reason })
+            return Err(Error::Class { class, reason });
         }
+        Ok(model)
     }
 }
 
@@ -130,12 +135,14 @@ pub struct ClassModels {
 
 impl ClassModels {
     pub fn model(&self, kind: DetectorKind) -> Option<(&Arc<dyn Model>, &Calibrator)> {
-        self.models.iter().find(|m| m.0 == kind).map(|m| (&m.1, &m.2))
+        let (_, model, calibrator) = self.models.iter().find(|(detector, ..)| *detector == kind)?;
+        Some((model, calibrator))
     }
 
     /// Returns rows per day over the training window, or `None` if the window is under a minute.
     pub fn events_per_day(&self) -> Option<f64> {
-        let seconds = self.window.1.since(self.window.0);
+        let (first, last) = self.window;
+        let seconds = last.since(first);
         (seconds >= 60.0).then(|| self.rows as f64 * 86_400.0 / seconds)
     }
 }
@@ -200,7 +207,9 @@ impl Bundle {
 
     /// Returns `true` if `entity` is known to be absent from all training data.
     pub fn is_unseen_entity(&self, entity: EntityId) -> bool {
-        self.classes.values().all(|m| !m.entities.is_empty() && !m.entities.contains(&entity))
+        self.classes
+            .values()
+            .all(|models| !models.entities.is_empty() && !models.entities.contains(&entity))
     }
 
     /// Returns the canonical encoding. Fails if the bundle changed after it was hashed.
@@ -218,6 +227,7 @@ impl Bundle {
         if blake3::hash(&content) != hash {
             return Err(Error::Hash("the model bundle".into()));
         }
+
         let (stored, mut entities, windows): (BundleContent, BTreeMap<EventClass, _>, _) =
             match content.first() {
                 Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new(), None),
@@ -227,15 +237,19 @@ impl Bundle {
                 }
                 _ => codec::decode(WINDOWS_FORMAT, &content)?,
             };
-        let classes = stored.classes.into_iter();
-        let classes = classes.map(|(class, s)| {
-            let entities = entities.remove(&class).unwrap_or_default();
-            Ok((class, ClassModels::from_stored(class, s, stored.seed, entities)?))
-        });
+
+        let mut classes = BTreeMap::new();
+        for (class, stored_class) in stored.classes {
+            let class_entities = entities.remove(&class).unwrap_or_default();
+            let models =
+                ClassModels::from_stored(class, stored_class, stored.seed, class_entities)?;
+            classes.insert(class, models);
+        }
+
         let bundle = Self {
             version: stored.version,
             hash,
-            classes: classes.collect::<Result<_, Error>>()?,
+            classes,
             created_from: stored.created_from,
             seed: stored.seed,
             windows,
@@ -246,27 +260,38 @@ impl Bundle {
 
     /// Re-scores the reference rows of every class and compares the scores bit for bit.
     pub fn self_test(&self) -> Result<(), Error> {
-        self.classes.iter().try_for_each(|(&class, models)| models.self_test(class))
+        for (&class, models) in &self.classes {
+            models.self_test(class)?;
+        }
+        Ok(())
     }
 
     fn validate(&self) -> Result<(), Error> {
         if self.created_from.len() > MAX_DESCRIPTION_BYTES {
             return Err(Error::Description(self.created_from.len()));
         }
-        self.classes.iter().try_for_each(|(&class, models)| models.validate(class))?;
+
+        for (&class, models) in &self.classes {
+            models.validate(class)?;
+        }
         self.self_test()
     }
 
+    /// Encodes the content in the earliest format that can hold it.
     fn content(&self) -> Result<Vec<u8>, Error> {
-        let classes = self.classes.iter();
-        let classes = classes.map(|(&class, m)| Ok((class, m.to_stored(class, self.seed)?)));
+        let mut classes = BTreeMap::new();
+        for (&class, models) in &self.classes {
+            classes.insert(class, models.to_stored(class, self.seed)?);
+        }
         let stored = BundleContent {
             version: self.version,
             seed: self.seed,
             created_from: self.created_from.clone(),
-            classes: classes.collect::<Result<_, Error>>()?,
+            classes,
         };
-        let entities: BTreeMap<_, _> = self.classes.iter().map(|(c, m)| (c, &m.entities)).collect();
+
+        let entities: BTreeMap<_, _> =
+            self.classes.iter().map(|(class, models)| (class, &models.entities)).collect();
         Ok(if self.windows.is_some() {
             codec::encode(WINDOWS_FORMAT, &(stored, entities, &self.windows))?
         } else if entities.values().all(|entities| entities.is_empty()) {

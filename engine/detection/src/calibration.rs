@@ -76,8 +76,8 @@ struct CalibratorParams {
 }
 
 impl From<Calibrator> for CalibratorParams {
-    fn from(c: Calibrator) -> Self {
-        c.params
+    fn from(calibrator: Calibrator) -> Self {
+        calibrator.params
     }
 }
 
@@ -85,13 +85,19 @@ impl TryFrom<CalibratorParams> for Calibrator {
     type Error = &'static str;
 
     fn try_from(params: CalibratorParams) -> Result<Self, &'static str> {
-        let finite = params.knots.iter().all(|k| k.0.is_finite() && k.1.is_finite() && k.1 >= 0.0);
-        let ascending = params.knots.is_sorted_by(|a, b| a.0 < b.0 && a.1 <= b.1);
-        let last = params.knots.last().map_or(f64::INFINITY, |k| f64::from(k.1));
+        let finite = params
+            .knots
+            .iter()
+            .all(|&(score, tail)| score.is_finite() && tail.is_finite() && tail >= 0.0);
+        let ascending = params.knots.is_sorted_by(|(score, tail), (next_score, next_tail)| {
+            score < next_score && tail <= next_tail
+        });
+        let last_tail = params.knots.last().map_or(f64::INFINITY, |&(_, tail)| f64::from(tail));
+
         if !finite || !ascending || params.knots.len() > 2 * MAX_QUANTILES {
             return Err("calibration knots are invalid or out of order");
         }
-        if !(params.beyond.is_finite() && params.beyond >= last) {
+        if !(params.beyond.is_finite() && params.beyond >= last_tail) {
             return Err("calibration tail is not monotonic");
         }
         if !(params.scale.is_finite() && params.scale > 0.0) {
@@ -100,13 +106,14 @@ impl TryFrom<CalibratorParams> for Calibrator {
         if !(0.0..=MAX_SHAPE).contains(&params.shape) {
             return Err("calibration shape is out of range");
         }
+
         Ok(Self::new(params))
     }
 }
 
 impl Calibrator {
     fn new(params: CalibratorParams) -> Self {
-        Self { index: RankIndex::new(params.knots.iter().map(|knot| knot.0)), params }
+        Self { index: RankIndex::new(params.knots.iter().map(|&(score, _)| score)), params }
     }
 
     /// Fits a calibrator to the scores of held-out benign rows, in any order.
@@ -114,20 +121,23 @@ impl Calibrator {
         if scores.len() < MIN_CALIBRATION_ROWS {
             return Err(Error::TooFew(scores.len()));
         }
-        if let Some(index) = scores.iter().position(|s| !s.is_finite()) {
+        if let Some(index) = scores.iter().position(|score| !score.is_finite()) {
             return Err(Error::NotFinite { index, value: scores[index] });
         }
+
         // Normalize −0 to 0.
-        let mut sorted: Vec<f32> = scores.iter().map(|&s| s + 0.0).collect();
+        let mut sorted: Vec<f32> = scores.iter().map(|&score| score + 0.0).collect();
         sorted.sort_unstable_by(f32::total_cmp);
-        let n = sorted.len();
-        let last = sorted[(n as f64 * EMPIRICAL_QUANTILE).ceil() as usize - 1];
-        let above = sorted.partition_point(|&s| s <= last);
-        let count = n - above;
-        let beyond = ((n + 1) as f64 / count.max(1) as f64).log10();
-        let (scale, shape) = fit_pareto(&sorted, above, last);
-        let knots = select_knots(&sorted[..above], n);
-        let params = CalibratorParams { rows: n as u64, knots, beyond, scale, shape };
+
+        let rows = sorted.len();
+        let last_knot = sorted[(rows as f64 * EMPIRICAL_QUANTILE).ceil() as usize - 1];
+        let tail_start = sorted.partition_point(|&score| score <= last_knot);
+        let excesses = rows - tail_start;
+        let beyond = ((rows + 1) as f64 / excesses.max(1) as f64).log10();
+        let (scale, shape) = fit_pareto(&sorted, tail_start, last_knot);
+
+        let knots = select_knots(&sorted[..tail_start], rows);
+        let params = CalibratorParams { rows: rows as u64, knots, beyond, scale, shape };
         Ok(Self::new(params))
     }
 
@@ -140,17 +150,19 @@ impl Calibrator {
     #[inline]
     pub fn tail(&self, score: f32) -> f32 {
         match self.params.knots.get(self.index.count_below(score)) {
-            Some(knot) => knot.1.min(MAX_TAIL),
+            Some((_, tail)) => tail.min(MAX_TAIL),
             None => self.tail_beyond_knots(score),
         }
     }
 
+    /// Extrapolates the tail with the generalized Pareto distribution.
     fn tail_beyond_knots(&self, score: f32) -> f32 {
         let knots = &self.params.knots;
         if score.is_nan() {
             return 0.0;
         }
-        let last = knots.last().map_or(0.0, |k| f64::from(k.0));
+
+        let last = knots.last().map_or(0.0, |&(score, _)| f64::from(score));
         let CalibratorParams { beyond, scale, shape, .. } = self.params;
         let excess = (f64::from(score) - last) / scale;
         let decades = if shape < EXPONENTIAL_SHAPE {
@@ -158,6 +170,7 @@ impl Calibrator {
         } else {
             (1.0 + shape * excess).log10() / shape
         };
+
         (beyond + decades).min(f64::from(MAX_TAIL)) as f32
     }
 
@@ -165,17 +178,21 @@ impl Calibrator {
     /// percentile, and above it the lowest such `f32`.
     pub fn score_at(&self, tail: f32) -> f32 {
         let knots = &self.params.knots;
-        if let Some(knot) = knots.get(knots.partition_point(|k| k.1 < tail)) {
-            return knot.0;
+        let first_reaching = knots.partition_point(|&(_, knot_tail)| knot_tail < tail);
+        if let Some(&(score, _)) = knots.get(first_reaching) {
+            return score;
         }
-        let last = knots.last().map_or(0.0, |k| k.0);
-        let over = (f64::from(tail.min(MAX_TAIL)) - self.params.beyond).max(0.0);
+
+        // This inverts `tail_beyond_knots`.
+        let last = knots.last().map_or(0.0, |&(score, _)| score);
+        let decades = (f64::from(tail.min(MAX_TAIL)) - self.params.beyond).max(0.0);
         let CalibratorParams { scale, shape, .. } = self.params;
         let excess = if shape < EXPONENTIAL_SHAPE {
-            over / std::f64::consts::LOG10_E
+            decades / std::f64::consts::LOG10_E
         } else {
-            (10f64.powf(over * shape) - 1.0) / shape
+            (10f64.powf(decades * shape) - 1.0) / shape
         };
+
         let score = f64::from(last) + excess * scale;
         (score.min(f64::from(f32::MAX)) as f32).max(last.next_up())
     }
@@ -192,15 +209,18 @@ fn fit_pareto(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     if beyond.len() < MIN_SHAPE_ROWS {
         return (mean * (1.0 - SHAPE_PRIOR), SHAPE_PRIOR);
     }
-    let n = beyond.len() as f64;
-    let weighted = beyond.iter().enumerate().map(|(i, &s)| {
-        let rank = (i as f64 + 0.65) / n;
-        (f64::from(s) - f64::from(last)) * (1.0 - rank)
+
+    let count = beyond.len() as f64;
+    let weighted = beyond.iter().enumerate().map(|(i, &score)| {
+        let rank = (i as f64 + 0.65) / count;
+        (f64::from(score) - f64::from(last)) * (1.0 - rank)
     });
-    let second = weighted.sum::<f64>() / n;
-    let raw = 2.0 - mean / (mean - 2.0 * second).max(mean * 1e-6);
+    let weighted_moment = weighted.sum::<f64>() / count;
+    let estimate = 2.0 - mean / (mean - 2.0 * weighted_moment).max(mean * 1e-6);
+
     // Shrink the estimate toward the prior, because a few excesses barely constrain the shape.
-    let shrunk = (raw * n + SHAPE_PRIOR * MIN_SHAPE_ROWS as f64) / (n + MIN_SHAPE_ROWS as f64);
+    let shrunk =
+        (estimate * count + SHAPE_PRIOR * MIN_SHAPE_ROWS as f64) / (count + MIN_SHAPE_ROWS as f64);
     let shape = shrunk.clamp(0.0, MAX_SHAPE);
     (mean * (1.0 - shape), shape)
 }
@@ -211,29 +231,32 @@ fn fit_pareto(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
 fn mean_excess(sorted: &[f32], above: usize, last: f32) -> f64 {
     let last = f64::from(last);
     let beyond = &sorted[above..];
-    let sum: f64 = beyond.iter().map(|&s| f64::from(s) - last).sum();
+    let sum: f64 = beyond.iter().map(|&score| f64::from(score) - last).sum();
     let body = (last - f64::from(sorted[sorted.len() / 2])) / std::f64::consts::LN_10;
     let floor = last.abs().max(1e-3) * 1e-4;
+
     if beyond.is_empty() { body.max(floor) } else { (sum / beyond.len() as f64).max(1e-30) }
 }
 
 /// Selects about [`MAX_QUANTILES`] distinct scores at most from `body`, each with its tail among
-/// `n` scores, from p = (#{≥ s} + 1)/(n + 1). A score is dropped only if the next retained score is
-/// within a thousandth of the rows, so heavily tied values are always retained.
-fn select_knots(body: &[f32], n: usize) -> Vec<(f32, f32)> {
-    let step = n.div_ceil(MAX_QUANTILES);
-    let exact = body.chunk_by(|a, b| a == b).count() <= MAX_QUANTILES;
+/// `rows` scores, from p = (#{≥ s} + 1)/(rows + 1). A score is dropped only if the next retained
+/// score is within a thousandth of the rows, so heavily tied values are always retained.
+fn select_knots(body: &[f32], rows: usize) -> Vec<(f32, f32)> {
+    let step = rows.div_ceil(MAX_QUANTILES);
+    let keeps_all = body.chunk_by(|a, b| a == b).count() <= MAX_QUANTILES;
+
     let mut retained: Vec<(f32, f32)> = Vec::new();
     let mut start = body.len();
     let mut retained_start = None;
-    for same in body.chunk_by(|a, b| a == b).rev() {
-        start -= same.len();
-        if exact || retained_start.is_none_or(|k| k - start >= step) {
-            let p = (n - start + 1) as f64 / (n + 1) as f64;
-            retained.push((same[0], -p.log10() as f32 + 0.0));
+    for ties in body.chunk_by(|a, b| a == b).rev() {
+        start -= ties.len();
+        if keeps_all || retained_start.is_none_or(|next| next - start >= step) {
+            let probability = (rows - start + 1) as f64 / (rows + 1) as f64;
+            retained.push((ties[0], -probability.log10() as f32 + 0.0));
             retained_start = Some(start);
         }
     }
+
     retained.reverse();
     retained
 }

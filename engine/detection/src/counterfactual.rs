@@ -63,33 +63,43 @@ pub fn search(
     if !is_flagged(&row)? {
         return Some(Vec::new());
     }
-    let width = raw.len() + categories.len();
-    let mut tried = vec![false; width];
-    let mut changes: Vec<FeatureChange> = Vec::new();
-    let mut benign = false;
-    for column in order.iter().copied().filter(|&c| c < width).chain(0..width) {
-        if std::mem::replace(&mut tried[column], true) {
-            continue;
-        }
-        let typical = typical_value(encoder, raw.len(), column);
-        let Some((from, to)) = row.get(column).zip(typical).filter(|(from, to)| from != to) else {
-            continue;
-        };
-        row.set(column, to);
-        changes.push(FeatureChange { column, from, to });
-        if !is_flagged(&row)? {
-            benign = true;
-            break;
-        }
-    }
-    if !benign {
-        return None;
-    }
+
+    let mut changes = change_until_benign(encoder, &mut row, order, &mut is_flagged)?;
     prune(&mut row, &mut changes, &mut is_flagged);
     for change in &mut changes {
         bisect_boundary(encoder, &mut row, change, &mut is_flagged);
     }
     Some(changes)
+}
+
+/// Sets one column after another to its typical value. Returns `None` if the row stays flagged or
+/// the evaluation budget runs out.
+fn change_until_benign(
+    encoder: &Encoder,
+    row: &mut Row,
+    order: &[usize],
+    is_flagged: &mut impl FnMut(&Row) -> Option<bool>,
+) -> Option<Vec<FeatureChange>> {
+    let width = row.raw.len() + row.categories.len();
+    let mut tried = vec![false; width];
+    let mut changes = Vec::new();
+
+    for column in order.iter().copied().filter(|&column| column < width).chain(0..width) {
+        if std::mem::replace(&mut tried[column], true) {
+            continue;
+        }
+        let typical = typical_value(encoder, row.raw.len(), column);
+        let Some((from, to)) = row.get(column).zip(typical).filter(|(from, to)| from != to) else {
+            continue;
+        };
+
+        row.set(column, to);
+        changes.push(FeatureChange { column, from, to });
+        if !is_flagged(row)? {
+            return Some(changes);
+        }
+    }
+    None
 }
 
 /// Repeatedly reverts unnecessary changes, smallest contributors first. If the evaluation budget
@@ -101,15 +111,16 @@ fn prune(
 ) {
     loop {
         let before = changes.len();
-        for at in (0..before).rev() {
-            let FeatureChange { column, from, to } = changes[at];
+        for index in (0..before).rev() {
+            let FeatureChange { column, from, to } = changes[index];
             row.set(column, from);
             if is_flagged(row) == Some(false) {
-                changes.remove(at);
+                changes.remove(index);
             } else {
                 row.set(column, to);
             }
         }
+
         if changes.len() == before {
             return;
         }
@@ -126,19 +137,24 @@ fn bisect_boundary(
     let (FeatureValue::Number(from), FeatureValue::Number(to)) = (change.from, change.to) else {
         return;
     };
+
     let column = change.column;
-    let mut far = encoder.encode_numeric(column, from);
-    let mut near = encoder.encode_numeric(column, to);
+    let mut flagged_end = encoder.encode_numeric(column, from);
+    let mut benign_end = encoder.encode_numeric(column, to);
     for _ in 0..BISECTION_STEPS {
-        let middle = (far + near) / 2.0;
+        let middle = (flagged_end + benign_end) / 2.0;
         let value = FeatureValue::Number(encoder.decode_numeric(column, middle));
         row.set(column, value);
         match is_flagged(row) {
-            Some(false) if near != far => (near, change.to) = (middle, value),
-            Some(true) => far = middle,
+            Some(false) if benign_end != flagged_end => {
+                benign_end = middle;
+                change.to = value;
+            }
+            Some(true) => flagged_end = middle,
             _ => break,
         }
     }
+
     row.set(column, change.to);
 }
 
@@ -160,14 +176,14 @@ impl Row {
     fn get(&self, column: usize) -> Option<FeatureValue> {
         match column.checked_sub(self.raw.len()) {
             None => self.raw.get(column).copied().map(FeatureValue::Number),
-            Some(c) => self.categories.get(c).copied().map(FeatureValue::Category),
+            Some(category) => self.categories.get(category).copied().map(FeatureValue::Category),
         }
     }
 
     fn set(&mut self, column: usize, value: FeatureValue) {
         let numeric = self.raw.len();
         match value {
-            FeatureValue::Number(x) => self.raw[column] = x,
+            FeatureValue::Number(number) => self.raw[column] = number,
             FeatureValue::Category(hash) => self.categories[column - numeric] = hash,
         }
     }

@@ -116,7 +116,7 @@ const COLUMNS: &[(&str, &str)] = &[
 
 /// Returns the description of a column, or `None` if it is not in a built-in schema.
 pub fn describe_column(name: &str) -> Option<&'static str> {
-    COLUMNS.iter().find(|c| c.0 == name).map(|c| c.1)
+    COLUMNS.iter().find(|(column, _)| *column == name).map(|&(_, description)| description)
 }
 
 #[cfg(test)]

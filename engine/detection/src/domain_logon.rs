@@ -31,6 +31,7 @@ impl DomainLogon {
         if event.origin.service != "security" {
             return None;
         }
+
         let text = |name| event.extra(name).and_then(Value::as_str);
         let number = |name| match event.extra(name)? {
             Value::Int(number) => u64::try_from(*number).ok(),
@@ -39,12 +40,14 @@ impl DomainLogon {
                 None => text(name)?.parse().ok(),
             },
         };
+
         let client = match number("EventID")? {
             4768 | 4771 => event.src.as_ref()?.host.hash64(),
-            4776 => name_hash(text("Workstation").filter(|it| !matches!(*it, "" | "-"))?),
+            4776 => name_hash(text("Workstation").filter(|name| !matches!(*name, "" | "-"))?),
             _ => return None,
         };
-        let status = number("Status").filter(|it| *it == 0 || FAILURES.contains(it))?;
+        let status = number("Status").filter(|code| *code == 0 || FAILURES.contains(code))?;
+        // The names of machine accounts end in `$`.
         let account = text("TargetUserName").filter(|name| !name.ends_with('$'))?;
         Some(Self { client, account: name_hash(account), is_success: status == 0 })
     }

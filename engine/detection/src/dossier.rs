@@ -17,6 +17,9 @@ use utoipa::ToSchema;
 
 pub const NEAREST: usize = 3;
 
+/// Number of features listed for each of the nearest rows.
+const MAX_DIFFERENCES: usize = 3;
+
 /// The steps by which a voter reached its score.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct DecisionPath {
@@ -61,7 +64,7 @@ pub struct Verification {
 impl Verification {
     /// Returns `true` if the inputs and all scores match bit for bit.
     pub fn is_exact(&self) -> bool {
-        self.inputs && self.scores.iter().all(|s| s.3)
+        self.inputs && self.scores.iter().all(|&(_, _, _, is_equal)| is_equal)
     }
 }
 
@@ -75,15 +78,16 @@ pub fn verify(
     let (scores, inputs) = rescore(bundle, class, replay)?;
     let scores = verdict.votes.iter().filter_map(|vote| {
         let Ballot::Voted { score, .. } = vote.ballot else { return None };
-        let again = score_of(&scores, vote.detector);
-        let same = again.is_some_and(|a| a.to_bits() == score.to_bits());
-        Some((vote.detector, score, again, same))
+        let recomputed = score_of(&scores, vote.detector);
+        let is_equal = recomputed.is_some_and(|value| value.to_bits() == score.to_bits());
+        Some((vote.detector, score, recomputed, is_equal))
     });
     Ok(Verification { scores: scores.collect(), inputs: inputs == verdict.inputs })
 }
 
 fn score_of(scores: &[(DetectorKind, RowScore)], detector: DetectorKind) -> Option<f32> {
-    scores.iter().find(|(kind, _)| *kind == detector)?.1.value()
+    let (_, score) = scores.iter().find(|(kind, _)| *kind == detector)?;
+    score.value()
 }
 
 /// Builds the dossier of a stored verdict under `budget`.
@@ -95,34 +99,50 @@ pub fn dossier(
 ) -> Result<Dossier, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let block = replay_block(bundle, class, replay)?;
-    let observed = ObservedRow { block: &block, row: 0, encoder: &models.encoder };
-    let paths = detectors_for(class).into_iter().filter_map(|detector| {
-        let (model, _) = models.model(detector)?;
-        let explanation = model.explain(&block, 0);
-        let name = |(column, c): &(usize, f32)| (block.schema.column(*column).to_owned(), *c);
-        Some(DecisionPath {
-            detector,
-            steps: model.decision_path(&observed),
-            contributions: explanation.contributions.iter().map(name).collect(),
-            unattributed: explanation.unattributed,
-        })
-    });
+
     let order = columns_by_contribution(models, &block, class);
     let is_flagged = |numeric: &[f32], categories: &[u64]| {
-        let (numeric, categories) = (numeric.to_vec(), categories.to_vec());
-        let changed = Replay { numeric, categories, ..replay.clone() };
+        let changed =
+            Replay { numeric: numeric.to_vec(), categories: categories.to_vec(), ..replay.clone() };
         // Treat a row that cannot be scored as not flagged.
-        decide(bundle, class, &changed, budget).is_ok_and(|a| a.is_some_and(|a| a.flagged))
+        let decision = decide(bundle, class, &changed, budget);
+        matches!(decision, Ok(Some(BlendDecision { flagged: true, .. })))
     };
     let Replay { numeric, categories, .. } = replay;
     let counterfactual =
         counterfactual::search(&models.encoder, numeric, categories, &order, is_flagged);
+
     Ok(Dossier {
-        paths: paths.collect(),
+        paths: decision_paths(models, &block, class),
         nearest: nearest_rows(models, &block),
         counterfactual,
-        columns: (0..block.schema.width()).map(|c| block.schema.column(c).to_owned()).collect(),
+        columns: (0..block.schema.width())
+            .map(|column| block.schema.column(column).to_owned())
+            .collect(),
     })
+}
+
+/// Explains the only row of `block` with each detector that has a model.
+fn decision_paths(models: &ClassModels, block: &Block, class: EventClass) -> Vec<DecisionPath> {
+    let observed = ObservedRow { block, row: 0, encoder: &models.encoder };
+
+    let mut paths = Vec::new();
+    for detector in detectors_for(class) {
+        let Some((model, _)) = models.model(detector) else { continue };
+        let explanation = model.explain(block, 0);
+        let contributions = explanation
+            .contributions
+            .iter()
+            .map(|&(column, share)| (block.schema.column(column).to_owned(), share))
+            .collect();
+        paths.push(DecisionPath {
+            detector,
+            steps: model.decision_path(&observed),
+            contributions,
+            unattributed: explanation.unattributed,
+        });
+    }
+    paths
 }
 
 /// Returns all columns, ordered by descending contribution to the voters' scores.
@@ -131,11 +151,13 @@ fn columns_by_contribution(models: &ClassModels, block: &Block, class: EventClas
     for detector in detectors_for(class) {
         let Some((model, _)) = models.model(detector) else { continue };
         let reasons = model.explain(block, 0).contributions;
-        let total: f32 = reasons.iter().map(|r| r.1.max(0.0)).sum();
-        for (column, c) in reasons {
-            shares[column] += if total > 0.0 { c.max(0.0) / total } else { 0.0 };
+        // The detectors' scores have different scales, so each one's shares are normalized.
+        let total: f32 = reasons.iter().map(|(_, share)| share.max(0.0)).sum();
+        for (column, share) in reasons {
+            shares[column] += if total > 0.0 { share.max(0.0) / total } else { 0.0 };
         }
     }
+
     let mut order: Vec<usize> = (0..shares.len()).collect();
     order.sort_by(|&a, &b| shares[b].total_cmp(&shares[a]).then(a.cmp(&b)));
     order
@@ -157,27 +179,37 @@ pub fn decide(
 pub fn tails(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Tails, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let (scores, _) = rescore(bundle, class, replay)?;
-    let tail = |detector| Some(models.model(detector)?.1.tail(score_of(&scores, detector)?));
+
+    let tail = |detector| {
+        let (_, calibrator) = models.model(detector)?;
+        Some(calibrator.tail(score_of(&scores, detector)?))
+    };
     let voters = voters(class).into_iter().filter_map(|kind| Some((kind, tail(kind)?)));
     Ok(Tails { voters: voters.collect(), labelled: tail(DetectorKind::Labelled) })
 }
 
-fn nearest_rows(models: &ClassModels, block: &Block) -> Vec<NearestRow> {
+/// Compares the only row of `block` with a benign reference row.
+fn compare_rows(models: &ClassModels, block: &Block, row: &ReferenceRow) -> NearestRow {
     let observed = block.encoded.row(0);
-    let compare = |row: &ReferenceRow| {
-        let mut reference = vec![0.0; models.encoder.width()];
-        models.encoder.encode_row(&row.raw, &row.categories, &mut reference);
-        let difference = |c: usize| (observed[c] - reference[c]).abs();
-        let sum: f32 = (0..reference.len()).map(difference).sum();
-        let mut columns: Vec<usize> = (0..row.raw.len()).collect();
-        columns.sort_by(|&a, &b| difference(b).total_cmp(&difference(a)).then(a.cmp(&b)));
-        let values = |c: usize| (block.schema.column(c).to_owned(), block.raw[(0, c)], row.raw[c]);
-        let differences = columns.into_iter().take(3).map(values).collect();
-        NearestRow { distance: sum / reference.len().max(1) as f32, differences }
+    let mut reference = vec![0.0; models.encoder.width()];
+    models.encoder.encode_row(&row.raw, &row.categories, &mut reference);
+    let difference = |column: usize| (observed[column] - reference[column]).abs();
+    let sum: f32 = (0..reference.len()).map(difference).sum();
+
+    let mut columns: Vec<usize> = (0..row.raw.len()).collect();
+    columns.sort_by(|&a, &b| difference(b).total_cmp(&difference(a)).then(a.cmp(&b)));
+    let values = |column: usize| {
+        (block.schema.column(column).to_owned(), block.raw[(0, column)], row.raw[column])
     };
+    let differences = columns.into_iter().take(MAX_DIFFERENCES).map(values).collect();
+
+    NearestRow { distance: sum / reference.len().max(1) as f32, differences }
+}
+
+fn nearest_rows(models: &ClassModels, block: &Block) -> Vec<NearestRow> {
     let rows = models.reference.rows.iter().filter(|row| row.raw.len() == block.raw.ncols());
-    let mut all: Vec<NearestRow> = rows.map(compare).collect();
-    all.sort_by(|a, b| a.distance.total_cmp(&b.distance));
-    all.truncate(NEAREST);
-    all
+    let mut nearest: Vec<NearestRow> = rows.map(|row| compare_rows(models, block, row)).collect();
+    nearest.sort_by(|a, b| a.distance.total_cmp(&b.distance));
+    nearest.truncate(NEAREST);
+    nearest
 }

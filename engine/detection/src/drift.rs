@@ -74,22 +74,25 @@ impl DriftDetector {
     }
 
     /// Observes a p-value and resets after an alarm. NaN is ignored.
-    pub fn observe(&mut self, p: f64) -> Option<DriftAlarm> {
-        if p.is_nan() {
+    pub fn observe(&mut self, p_value: f64) -> Option<DriftAlarm> {
+        if p_value.is_nan() {
             return None;
         }
-        let p = p.clamp(MIN_P_VALUE, 1.0);
+
+        let p_value = p_value.clamp(MIN_P_VALUE, 1.0);
         self.observations += 1;
-        for (bet, payoff) in payoffs(p).into_iter().enumerate() {
+        for (bet, payoff) in payoffs(p_value).into_iter().enumerate() {
             self.wealth[bet] = (self.wealth[bet] + 1.0) * payoff;
             if self.wealth[bet] <= 2.0 {
                 self.last_low[bet] = self.observations;
             }
         }
+
         let mean = self.wealth.iter().sum::<f64>() / BETS as f64;
         if mean < self.run_length {
             return None;
         }
+
         let best = (0..BETS).max_by(|&a, &b| self.wealth[a].total_cmp(&self.wealth[b]));
         let best = best.unwrap_or(0);
         let alarm = DriftAlarm {
@@ -105,19 +108,23 @@ impl DriftDetector {
 /// Returns each bet's payoff for `p`. Every payoff has mean 1 under a uniform `p`.
 fn payoffs(p: f64) -> [f64; BETS] {
     // Both have a mean of 0 over a uniform p, and lie between -1 and 1.
-    let (location, spread) = (1.0 - 2.0 * p, 4.0 * (p - 0.5).abs() - 1.0);
-    let mut all = [1.0; BETS];
+    let location = 1.0 - 2.0 * p;
+    let spread = 4.0 * (p - 0.5).abs() - 1.0;
+
+    let mut payoffs = [1.0; BETS];
     for (i, stake) in STAKES.into_iter().enumerate() {
-        all[4 * i] = 1.0 + stake * location;
-        all[4 * i + 1] = 1.0 - stake * location;
-        all[4 * i + 2] = 1.0 + stake * spread;
-        all[4 * i + 3] = 1.0 - stake * spread;
+        payoffs[4 * i] = 1.0 + stake * location;
+        payoffs[4 * i + 1] = 1.0 - stake * location;
+        payoffs[4 * i + 2] = 1.0 + stake * spread;
+        payoffs[4 * i + 3] = 1.0 - stake * spread;
     }
+
     // A power bet with density ½·p^(-½) (Vovk 2021), allowing for the clamped p-values.
-    all[BETS - 1] = 0.5 / p.sqrt();
-    all
+    payoffs[BETS - 1] = 0.5 / p.sqrt();
+    payoffs
 }
 
+/// Returns the change that a bet is placed on, in the order of [`payoffs`].
 fn drift_kind(bet: usize) -> DriftKind {
     match bet % 4 {
         _ if bet == BETS - 1 => DriftKind::HeavierTail,

@@ -36,9 +36,9 @@ struct StoredEncoder {
 }
 
 impl From<Encoder> for StoredEncoder {
-    fn from(e: Encoder) -> Self {
-        let categories = e.categories.into_iter().map(CategoryEncoder::into_parts).collect();
-        Self { rows: e.rows, numeric: e.numeric, categories }
+    fn from(encoder: Encoder) -> Self {
+        let categories = encoder.categories.into_iter().map(CategoryEncoder::into_parts).collect();
+        Self { rows: encoder.rows, numeric: encoder.numeric, categories }
     }
 }
 
@@ -46,9 +46,10 @@ impl TryFrom<StoredEncoder> for Encoder {
     type Error = String;
 
     fn try_from(stored: StoredEncoder) -> Result<Self, String> {
-        if let Some(bad) = stored.numeric.iter().find(|n| !n.is_valid()) {
+        if let Some(bad) = stored.numeric.iter().find(|encoder| !encoder.is_valid()) {
             return Err(format!("invalid numeric column: {bad:?}"));
         }
+
         let column = |stats| CategoryEncoder::from_parts(stats, stored.rows);
         let categories = stored.categories.into_iter().map(column).collect::<Result<_, _>>()?;
         Ok(Self { numeric: stored.numeric, categories, rows: stored.rows })
@@ -62,10 +63,12 @@ impl Encoder {
     pub fn fit(schema: &Schema, raw: &Array2<f32>, categories: &Array2<u64>) -> Self {
         assert_eq!(raw.ncols(), schema.numeric.len());
         assert_eq!(categories.ncols(), schema.categories.len());
-        let numeric = raw.columns().into_iter().map(|c| NumericEncoder::fit(c.to_vec())).collect();
+
+        let numeric =
+            raw.columns().into_iter().map(|column| NumericEncoder::fit(column.to_vec())).collect();
         let rows = raw.nrows() as u64;
         let categories = categories.columns().into_iter().zip(&schema.categories);
-        let categories = categories.map(|(values, c)| match c.group {
+        let categories = categories.map(|(values, column)| match column.group {
             // With no counts, every value encodes to 0.
             FeatureGroup::Identity => CategoryEncoder::fit(Vec::new()),
             _ => CategoryEncoder::fit(values.to_vec()),
@@ -77,18 +80,24 @@ impl Encoder {
     pub fn encode(&self, raw: ArrayView2<f32>, categories: ArrayView2<u64>) -> Array2<f32> {
         let width = self.width();
         let mut out = vec![0.0f32; raw.nrows() * width];
+
         // Column order keeps each table in cache.
         let mut values = vec![0.0; raw.nrows()];
-        for (at, (column, code)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
+        for (index, (column, encoder)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
             ArrayViewMut1::from(&mut values[..]).assign(&column);
-            code.encode_all(&mut values);
-            out.chunks_exact_mut(width).zip(&values).for_each(|(row, x)| row[at] = *x);
+            encoder.encode_all(&mut values);
+            for (row, value) in out.chunks_exact_mut(width).zip(&values) {
+                row[index] = *value;
+            }
         }
-        let codes = categories.columns().into_iter().zip(&self.categories);
-        for (at, (column, code)) in (self.numeric.len()..).zip(codes) {
-            let rows = out.chunks_exact_mut(width).zip(column);
-            rows.for_each(|(row, hash)| row[at] = code.surprisal(*hash));
+
+        let category_columns = categories.columns().into_iter().zip(&self.categories);
+        for (index, (column, encoder)) in (self.numeric.len()..).zip(category_columns) {
+            for (row, hash) in out.chunks_exact_mut(width).zip(column) {
+                row[index] = encoder.surprisal(*hash);
+            }
         }
+
         let shape = (raw.nrows(), width);
         Array2::from_shape_vec(shape, out).unwrap_or_else(|_| Array2::zeros(shape))
     }
@@ -96,17 +105,17 @@ impl Encoder {
     /// Encodes one row into `out`, which must have [`width`](Self::width) elements.
     pub fn encode_row(&self, raw: &[f32], categories: &[u64], out: &mut [f32]) {
         let (numbers, surprisals) = out.split_at_mut(self.numeric.len().min(out.len()));
-        for ((out, &x), code) in numbers.iter_mut().zip(raw).zip(&self.numeric) {
-            *out = code.encode(x);
+        for ((out, &value), encoder) in numbers.iter_mut().zip(raw).zip(&self.numeric) {
+            *out = encoder.encode(value);
         }
-        for ((out, &hash), code) in surprisals.iter_mut().zip(categories).zip(&self.categories) {
-            *out = code.surprisal(hash);
+        for ((out, &hash), encoder) in surprisals.iter_mut().zip(categories).zip(&self.categories) {
+            *out = encoder.surprisal(hash);
         }
     }
 
     /// Encodes one value of a numeric column. Returns 0 if the column is not numeric.
-    pub fn encode_numeric(&self, column: usize, x: f32) -> f32 {
-        self.numeric.get(column).map_or(0.0, |n| n.encode(x))
+    pub fn encode_numeric(&self, column: usize, value: f32) -> f32 {
+        self.numeric.get(column).map_or(0.0, |encoder| encoder.encode(value))
     }
 
     /// Returns the number of encoded columns: the numeric ones, then one per category.
@@ -130,13 +139,13 @@ impl Encoder {
     /// Returns the 5th, 50th and 95th percentiles of a numeric column's training values, in its
     /// native unit. Returns zeros if the column is not numeric.
     pub fn baseline(&self, column: usize) -> [f32; 3] {
-        self.numeric.get(column).map_or([0.0; 3], |n| n.stored.quantiles)
+        self.numeric.get(column).map_or([0.0; 3], |encoder| encoder.stored.quantiles)
     }
 
     /// Returns the training frequency of a value, or 0 if it is unseen. `column` counts from the
     /// first category.
     pub fn frequency(&self, column: usize, hash: u64) -> f32 {
-        let count = self.categories.get(column).map_or(0, |c| c.count(hash));
+        let count = self.categories.get(column).map_or(0, |encoder| encoder.count(hash));
         if self.rows == 0 { 0.0 } else { (count as f64 / self.rows as f64) as f32 }
     }
 
@@ -149,7 +158,7 @@ impl Encoder {
     /// Returns the native value that encodes to `encoded` in a numeric column. Returns the constant
     /// for a constant column, and 0 if the column is not numeric.
     pub fn decode_numeric(&self, column: usize, encoded: f32) -> f32 {
-        self.numeric.get(column).map_or(0.0, |n| n.decode(encoded))
+        self.numeric.get(column).map_or(0.0, |encoder| encoder.decode(encoded))
     }
 }
 
@@ -165,12 +174,14 @@ pub(crate) fn signed_log(x: f32) -> f64 {
 #[inline(always)]
 pub(crate) fn ln_from_one(y: f64) -> f64 {
     const SQRT_HALF: u64 = 0x3fe6_a09e_667f_3bcd;
+
     let bits = y.to_bits();
     // Offset by √½, so that m lies in [√½, √2) and small arguments lose no precision.
     let offset = bits.wrapping_sub(SQRT_HALF);
     // Baseline SIMD has signed shifts for 32 bits only.
     let exponent = (offset >> 32) as i32 >> 20;
     let m = f64::from_bits(bits.wrapping_sub(offset >> 52 << 52));
+
     let s = (m - 1.0) / (m + 1.0);
     let q = s * s;
     let high = q * (1.0 / 9.0 + q * (1.0 / 11.0 + q * (1.0 / 13.0 + q * (1.0 / 15.0))));

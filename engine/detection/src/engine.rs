@@ -50,7 +50,8 @@ impl Engine {
     ) -> (FeatureBatch, Vec<Verdict>, Vec<Option<CorrelationInput>>) {
         let features = self.featurizer.extract(batch, rows, contexts, bundle);
         let matches = match_rules(&self.rules, &features).into_iter();
-        let (hits, correlations) = matches.map(|m| (m.hits, m.correlation)).unzip();
+        let (hits, correlations) = matches.map(|row| (row.hits, row.correlation)).unzip();
+
         let results = score_all(&mut self.scorers, &features);
         let verdicts = self.ensemble.decide(&features, &results, hits);
         (features, verdicts, correlations)
@@ -59,8 +60,8 @@ impl Engine {
 
 pub fn match_rules(rules: &RuleSet, features: &FeatureBatch) -> Vec<RuleMatches> {
     let cache = PatternCache::default();
-    let evaluate = |(&at, window): (&u32, &WindowValues)| {
-        let event = &features.batch.events[at as usize];
+    let evaluate = |(&index, window): (&u32, &WindowValues)| {
+        let event = &features.batch.events[index as usize];
         let mut view = EventView::new(event, window, features.batch.raw(event));
         view.cache = Some(&cache);
         rules.evaluate(&view)

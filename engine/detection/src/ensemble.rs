@@ -4,7 +4,7 @@
 //! missing or abstains, the other two must agree. With fewer than two voters, the rules decide
 //! alone and the verdict records that. This is model voting, not distributed consensus.
 
-use crate::blend::Tails;
+use crate::blend::{Blend, BlendDecision, Tails};
 use crate::block::{Block, Token};
 use crate::bundle::{Bundle, ClassModels};
 use crate::calibration::{Budget, Calibrator};
@@ -33,6 +33,9 @@ pub const MAX_REPEAT_TAIL: f32 = 1.7;
 
 /// A score that exceeds its threshold by less than this has low severity.
 const LOW_MARGIN: f32 = 1.0;
+
+/// A score that exceeds its threshold by at least this has high severity.
+const HIGH_MARGIN: f32 = 3.0;
 
 /// A rule of at least this severity flags an event without the voters.
 pub const MIN_RULE_SEVERITY: Severity = Severity::Medium;
@@ -70,8 +73,8 @@ pub const fn voters(class: EventClass) -> [DetectorKind; 3] {
 
 /// Returns the detectors that score an event class: its voters and the supervised detector.
 pub const fn detectors_for(class: EventClass) -> [DetectorKind; 4] {
-    let [a, b, c] = voters(class);
-    [a, b, c, DetectorKind::Labelled]
+    let [first, second, third] = voters(class);
+    [first, second, third, DetectorKind::Labelled]
 }
 
 /// Each detector's result for one feature batch.
@@ -94,9 +97,11 @@ impl Ensemble {
         if self.bundle == bundle.id() {
             return;
         }
+
         self.bundle = bundle.id();
         let classes = bundle.classes.iter();
-        self.thresholds = classes.map(|(&class, m)| (class, thresholds(m, &self.budget))).collect();
+        self.thresholds =
+            classes.map(|(&class, models)| (class, thresholds(models, &self.budget))).collect();
     }
 
     /// Returns one verdict per row, in order. `hits` holds the rules that matched each row.
@@ -110,60 +115,115 @@ impl Ensemble {
         if let Some(bundle) = &features.bundle {
             self.refresh_thresholds(bundle);
         }
+
         let mut verdicts: Vec<Option<Verdict>> = vec![None; features.rows.len()];
         let mut tails = Tails::default();
         for (index, (class, block, positions)) in features.blocks.iter().enumerate() {
-            let models = features.bundle.as_ref().and_then(|b| b.classes.get(class));
-            let scoring = models.zip(self.thresholds.get(class).copied());
-            let voters = voters(*class).map(|detector| match (&features.bundle, scoring) {
-                (None, _) => (detector, Err(Ballot::Missing(Absence::Learning))),
-                (_, None) => (detector, Err(Ballot::Abstained(Abstention::NoModel))),
-                (_, Some((models, _))) => (detector, Voter::new(detector, models, results, index)),
-            });
-            let labelled = models.filter(|models| models.ensemble.labels > 0.0);
-            let labelled =
-                labelled.and_then(|it| Voter::new(DetectorKind::Labelled, it, results, index).ok());
-            let raw_threshold = scoring.map_or(f32::INFINITY, |(_, (raw, _))| raw);
-            let is_untrained = models.is_some_and(|it| is_weekend(it.window));
+            let thresholds = self.thresholds.get(class).copied();
+            let voters =
+                BlockVoters::new(features.bundle.as_deref(), *class, thresholds, results, index);
             let inputs = inputs_hashes(block, 0..positions.len());
+
             for (row, (&position, inputs)) in positions.iter().zip(inputs).enumerate() {
-                let at = position as usize;
-                let ballot =
-                    |voter: Voter<'_>| voter.ballot(row, features.repeats[at], raw_threshold);
-                let votes = voters.map(|(detector, voter)| Vote {
-                    detector,
-                    ballot: voter.map_or_else(|absent| absent, ballot),
-                });
-                tails.voters.clear();
-                tails.voters.extend(voted_tails(&votes));
-                tails.labelled = labelled.map(ballot).and_then(tail);
-                let decision = scoring.and_then(|(models, limits)| {
-                    Some((models.ensemble.decide(&tails, limits)?, limits.1))
-                });
-                let verdict = verdicts[at].insert(Verdict {
-                    event: features.rows[at],
-                    flagged: decision.is_some_and(|(decision, _)| decision.flagged),
-                    score: decision.map_or(0.0, |(decision, _)| decision.score),
+                let position = position as usize;
+                let votes = voters.vote(row, features.repeats[position], &mut tails);
+                let decision = voters.decide(&tails);
+
+                let verdict = verdicts[position].insert(Verdict {
+                    event: features.rows[position],
+                    flagged: decision.is_some_and(|decision| decision.flagged),
+                    score: decision.map_or(0.0, |decision| decision.score),
                     severity: Severity::Informational,
                     source: decision.map_or(VerdictSource::Rules, |_| VerdictSource::Ml),
                     votes,
-                    rules: std::mem::take(&mut hits[at]),
+                    rules: std::mem::take(&mut hits[position]),
                     bundle: features.bundle.as_ref().map_or(0, |bundle| bundle.id()),
                     inputs,
                 });
-                let threshold = decision.map_or(f32::INFINITY, |(_, threshold)| threshold);
-                set_severity(verdict, (features, at), threshold, is_untrained);
+                let threshold = decision.map_or(f32::INFINITY, |_| voters.calibrated_threshold);
+                set_severity(verdict, features, position, threshold, voters.is_untrained);
             }
         }
+
         // Every row is in exactly one block, so every row has a verdict.
         verdicts.into_iter().flatten().collect()
+    }
+}
+
+/// The voters and thresholds that decide the rows of one block.
+struct BlockVoters<'a> {
+    /// Each voter's scores, or else its ballot for all rows.
+    voters: [(DetectorKind, Result<Voter<'a>, Ballot>); 3],
+    /// The supervised detector, if it has any weight.
+    labelled: Option<Voter<'a>>,
+    /// `None` if no models score the block. The thresholds are then infinite.
+    blend: Option<&'a Blend>,
+    raw_threshold: f32,
+    calibrated_threshold: f32,
+    /// Whether the models have seen only a weekend.
+    is_untrained: bool,
+}
+
+impl<'a> BlockVoters<'a> {
+    fn new(
+        bundle: Option<&'a Bundle>,
+        class: EventClass,
+        thresholds: Option<(f32, f32)>,
+        results: &'a DetectorResults,
+        block: usize,
+    ) -> Self {
+        let models = bundle.and_then(|bundle| bundle.classes.get(&class));
+        let scoring_models = thresholds.and(models);
+        let (raw_threshold, calibrated_threshold) =
+            models.and(thresholds).unwrap_or((f32::INFINITY, f32::INFINITY));
+
+        let voter = |detector| match scoring_models {
+            Some(models) => Voter::new(detector, models, results, block),
+            None if bundle.is_none() => Err(Ballot::Missing(Absence::Learning)),
+            None => Err(Ballot::Abstained(Abstention::NoModel)),
+        };
+        let labelled = models
+            .filter(|models| models.ensemble.labels > 0.0)
+            .and_then(|models| Voter::new(DetectorKind::Labelled, models, results, block).ok());
+
+        Self {
+            voters: voters(class).map(|detector| (detector, voter(detector))),
+            labelled,
+            blend: scoring_models.map(|models| &models.ensemble),
+            raw_threshold,
+            calibrated_threshold,
+            is_untrained: models
+                .map(|models| models.window)
+                .is_some_and(|(first, last)| is_weekend(first, last)),
+        }
+    }
+
+    /// Returns the votes on a row, and overwrites `tails` with its tail scores.
+    #[inline]
+    fn vote(&self, row: usize, repeats: u32, tails: &mut Tails) -> [Vote; 3] {
+        let ballot = |voter: Voter<'_>| voter.ballot(row, repeats, self.raw_threshold);
+        let votes = self.voters.map(|(detector, voter)| Vote {
+            detector,
+            ballot: voter.map_or_else(|absent| absent, ballot),
+        });
+
+        tails.voters.clear();
+        tails.voters.extend(voted_tails(&votes));
+        tails.labelled = self.labelled.map(ballot).and_then(tail);
+        votes
+    }
+
+    #[inline]
+    fn decide(&self, tails: &Tails) -> Option<BlendDecision> {
+        self.blend?.decide(tails, (self.raw_threshold, self.calibrated_threshold))
     }
 }
 
 /// Caps the score of a verdict whose anomaly cannot be severe, and finalizes it.
 fn set_severity(
     verdict: &mut Verdict,
-    (features, at): (&FeatureBatch, usize),
+    features: &FeatureBatch,
+    position: usize,
     threshold: f32,
     is_untrained: bool,
 ) {
@@ -172,10 +232,12 @@ fn set_severity(
     if !verdict.flagged && verdict.rules.is_empty() && verdict.score <= cap {
         return;
     }
+
     // Rows from a table have no events, so no rules apply.
-    let event = features.batch.events.get(features.rows[at] as usize);
-    let min_severity =
-        event.map_or(MIN_RULE_SEVERITY, |event| min_rule_severity(event, &features.windows[at]));
+    let event = features.batch.events.get(features.rows[position] as usize);
+    let min_severity = event
+        .map_or(MIN_RULE_SEVERITY, |event| min_rule_severity(event, &features.windows[position]));
+
     if event.is_some_and(|event| is_untrained || is_often_rare(event)) {
         verdict.score = verdict.score.min(cap);
     }
@@ -192,7 +254,7 @@ fn is_often_rare(event: &Event) -> bool {
 
 /// Returns whether a training window lies within one weekend (UTC). Much ordinary activity is new
 /// to such models, so they cannot tell how severe an anomaly is.
-fn is_weekend((first, last): (Timestamp, Timestamp)) -> bool {
+fn is_weekend(first: Timestamp, last: Timestamp) -> bool {
     // The epoch is a Thursday, and little happens in the first hours of Monday.
     let hours_since_saturday = (first.hour() - 2 * 24).rem_euclid(7 * 24);
     hours_since_saturday < 2 * 24 && hours_since_saturday + last.hour() - first.hour() < 2 * 24 + 8
@@ -264,21 +326,27 @@ pub fn finalize_verdict(verdict: &mut Verdict, threshold: f32, min_severity: Sev
     // because it is always on the same side of the threshold as their vote.
     let by_voters =
         verdict.source == VerdictSource::Ml && verdict.flagged && verdict.score >= threshold;
-    let ml = match verdict.score - threshold {
+    let model_severity = match verdict.score - threshold {
         _ if !by_voters => Severity::Informational,
-        over if over < LOW_MARGIN => Severity::Low,
-        over if over < 3.0 => Severity::Medium,
+        margin if margin < LOW_MARGIN => Severity::Low,
+        margin if margin < HIGH_MARGIN => Severity::Medium,
         _ => Severity::High,
     };
-    let off = verdict.source == VerdictSource::Rules && is_live(Mutant::RulesFallbackOff);
-    let rules = verdict.rules.iter().map(|h| h.severity).filter(|_| !off);
-    let rules = rules.max().unwrap_or_default();
-    verdict.flagged |= rules >= min_severity;
-    verdict.severity = verdict.severity.max(match (ml, rules) {
-        // Agreement between the voters and a rule raises the severity by one level.
-        (m, r) if m > Severity::Informational && r >= MIN_RULE_SEVERITY => raise(m.max(r)),
-        (m, r) => m.max(r),
-    });
+
+    let ignores_rules = verdict.source == VerdictSource::Rules && is_live(Mutant::RulesFallbackOff);
+    let rule_severity = if ignores_rules {
+        Severity::default()
+    } else {
+        verdict.rules.iter().map(|hit| hit.severity).max().unwrap_or_default()
+    };
+    verdict.flagged |= rule_severity >= min_severity;
+
+    let mut severity = model_severity.max(rule_severity);
+    // Agreement between the voters and a rule raises the severity by one level.
+    if model_severity > Severity::Informational && rule_severity >= MIN_RULE_SEVERITY {
+        severity = raise(severity);
+    }
+    verdict.severity = verdict.severity.max(severity);
 }
 
 /// Returns the next higher severity, capped at `Critical`.
@@ -295,15 +363,22 @@ pub fn inputs_hash(block: &Block, row: usize) -> u64 {
 fn inputs_hashes(block: &Block, rows: Range<usize>) -> Vec<u64> {
     let tokens = block.token[rows.clone()].iter();
     let mut hashes: Vec<u64> = tokens.map(|token| mix64(u64::from(*token))).collect();
+
     for column in block.raw.columns() {
         let values = rows.clone().map(|row| u64::from(column[row].to_bits()));
-        hashes.iter_mut().zip(values).for_each(|(hash, value)| *hash = mix64(*hash ^ value));
+        for (hash, value) in hashes.iter_mut().zip(values) {
+            *hash = mix64(*hash ^ value);
+        }
     }
     for column in block.categories.columns().into_iter().take(block.used_categories()) {
         let values = rows.clone().map(|row| column[row]);
-        hashes.iter_mut().zip(values).for_each(|(hash, value)| *hash = mix64(*hash ^ value));
+        for (hash, value) in hashes.iter_mut().zip(values) {
+            *hash = mix64(*hash ^ value);
+        }
     }
-    let pack = |tokens: &[Token]| tokens.iter().fold(1u64, |all, &it| all << 16 | u64::from(it));
+
+    let pack =
+        |tokens: &[Token]| tokens.iter().fold(1u64, |word, &token| word << 16 | u64::from(token));
     for (hash, history) in hashes.iter_mut().zip(&block.history[rows]) {
         let (words, rest) = history.as_slice().as_chunks::<4>();
         *hash = words.iter().fold(*hash, |hash, word| mix64(hash ^ pack(word)));
@@ -362,7 +437,7 @@ mod tests {
         // Hours since the start of Saturday, 3 January 2026.
         let at = |hour: i64| Timestamp::from_micros((490_944 + hour) * 3_600_000_000);
         let windows = [(8, 14), (8, 50), (8, 60), (-9, 9), (48, 50)];
-        let results = windows.map(|(first, last)| is_weekend((at(first), at(last))));
+        let results = windows.map(|(first, last)| is_weekend(at(first), at(last)));
         assert_eq!(results, [true, true, false, false, false]);
     }
 

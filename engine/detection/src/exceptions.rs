@@ -36,7 +36,7 @@ enum HostPattern {
 /// Parses a CIDR network, or an address as a single-host network.
 pub fn parse_network(text: &str) -> Option<IpNet> {
     let net = text.parse::<IpNet>().map(|net| net.trunc()).ok();
-    net.or_else(|| text.parse::<IpAddr>().ok().map(|a| IpNet::from(a.to_canonical())))
+    net.or_else(|| text.parse::<IpAddr>().ok().map(|address| IpNet::from(address.to_canonical())))
 }
 
 impl HostPattern {
@@ -77,23 +77,24 @@ struct CompiledException {
 impl CompiledException {
     /// Returns `true` if the exception's scope covers this event, ignoring its rule list.
     fn covers_event(&self, event: &Event, raw: &[u8], subject: &Entity) -> bool {
-        let host = |pattern: &HostPattern| match subject {
+        let matches_host = |pattern: &HostPattern| match subject {
             Entity::Host(host) => pattern.matches_in(event, host),
             // A log that names no entity stands for its host.
             Entity::Source(name) => pattern.matches_in(event, &Host::Name(name.clone())),
             Entity::User(_) => event.src.iter().any(|src| pattern.matches_in(event, &src.host)),
         };
-        let address = |pattern: &HostPattern| {
+        let matches_address = |pattern: &HostPattern| {
             event.src.iter().chain(&event.dst).any(|end| pattern.matches_in(event, &end.host))
         };
-        let account = |account: &Text| match &self.account {
+        let matches_account = |account: &Text| match &self.account {
             Some(selector) => selector.matches(event, Party::User),
             None => event.user.as_ref().is_some_and(|user| user.eq_ignore_ascii_case(account)),
         };
+
         event.time < self.exception.until
-            && self.host.as_ref().is_none_or(host)
-            && self.exception.account.as_ref().is_none_or(account)
-            && self.address.as_ref().is_none_or(address)
+            && self.host.as_ref().is_none_or(matches_host)
+            && self.exception.account.as_ref().is_none_or(matches_account)
+            && self.address.as_ref().is_none_or(matches_address)
             && (self.exception.filter.is_none()
                 || self.filter.as_ref().is_some_and(|filter| filter.matches_event(event, raw)))
     }
@@ -168,35 +169,41 @@ impl Exceptions {
         &self,
         event: &Event,
         raw: &[u8],
-        (verdict, min_severity): (&Verdict, Severity),
+        verdict: &Verdict,
+        min_severity: Severity,
         threshold: impl FnOnce() -> f32,
     ) -> Option<SuppressedVerdict> {
         if !verdict.flagged || self.0.is_empty() {
             return None;
         }
+
         let subject = finding_entity(event, verdict);
         let mut matching =
             self.0.iter().filter(|compiled| compiled.covers_event(event, raw, &subject)).peekable();
         matching.peek()?;
+
         let threshold = threshold();
         let mut remaining = verdict.clone();
         // The score and the vote never disagree.
         let mut voted = verdict.source == VerdictSource::Ml && verdict.score >= threshold;
         let mut suppressed_by = Vec::new();
         for compiled in matching {
-            let hits = remaining.rules.len();
+            let hits_before = remaining.rules.len();
             let covers = |rule: &str| covers_rule(&compiled.exception, rule);
             remaining.rules.retain(|hit| !(covers(&hit.id) || covers(&hit.title)));
+
             let suppresses_vote = voted && covers(MODELS);
             voted &= !suppresses_vote;
-            if suppresses_vote || remaining.rules.len() < hits {
+            if suppresses_vote || remaining.rules.len() < hits_before {
                 suppressed_by.push(compiled.id);
             }
         }
         if suppressed_by.is_empty() {
             return None;
         }
-        (remaining.flagged, remaining.severity) = (voted, Severity::default());
+
+        remaining.flagged = voted;
+        remaining.severity = Severity::default();
         finalize_verdict(&mut remaining, threshold, min_severity);
         Some(SuppressedVerdict { verdict: remaining, suppressed_by })
     }

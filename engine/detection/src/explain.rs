@@ -3,7 +3,7 @@
 
 use crate::block::{Block, History};
 use crate::bundle::{Bundle, ClassModels};
-use crate::detector::RowScore;
+use crate::detector::{RowScore, sort_contributions};
 use crate::ensemble::{detectors_for, inputs_hash};
 use crate::features::FeatureBatch;
 use crate::features::rows::{self, FeatureRow};
@@ -52,13 +52,20 @@ pub fn example(
     let class = event.class();
     let raw = features.batch.raw(event);
     let shown = &raw[..raw.len().min(MAX_RAW_BYTES)];
+
     let row = features.blocks.iter().find_map(|(_, block, positions)| {
-        positions.iter().position(|&p| p as usize == position).map(|row| (block, row))
+        positions
+            .iter()
+            .position(|&candidate| candidate as usize == position)
+            .map(|row| (block, row))
     });
-    let models = features.bundle.as_ref().and_then(|b| b.classes.get(&class));
+    let models = features.bundle.as_ref().and_then(|bundle| bundle.classes.get(&class));
+
+    // A block holds only the hashes of categories, so the row is built again for their text.
     let mut labelled_row = FeatureRow { labels: Some(Vec::new()), ..FeatureRow::default() };
     rows::fill(event, raw.len(), &features.windows[position], &mut labelled_row);
     let labels = labelled_row.labels.unwrap_or_default();
+
     Example {
         time: event.time,
         source: source.into(),
@@ -103,23 +110,28 @@ pub fn contributions(
     verdict: &Verdict,
     labels: &[Text],
 ) -> Vec<Contribution> {
-    let any = verdict.votes.iter().any(|vote| vote.ballot.is_flagged());
+    let any_flagged = verdict.votes.iter().any(|vote| vote.ballot.is_flagged());
     let mut shares: BTreeMap<usize, f32> = BTreeMap::new();
     let mut account_frequency: BTreeMap<usize, f32> = BTreeMap::new();
     for vote in &verdict.votes {
-        let counted = matches!(vote.ballot, Ballot::Voted { flagged, .. } if flagged || !any);
+        let counted =
+            matches!(vote.ballot, Ballot::Voted { flagged, .. } if flagged || !any_flagged);
         let Some((model, _)) = models.model(vote.detector).filter(|_| counted) else { continue };
         let explanation = model.explain(block, row);
         account_frequency.extend(&explanation.account_frequency);
+
         let reasons = explanation.contributions;
-        let total: f32 = reasons.iter().map(|(_, c)| c.max(0.0)).sum();
-        for (column, c) in reasons.into_iter().filter(|&(_, c)| c > 0.0 && total > 0.0) {
-            *shares.entry(column).or_default() += c / total;
+        let total: f32 = reasons.iter().map(|(_, share)| share.max(0.0)).sum();
+        for (column, share) in reasons.into_iter().filter(|&(_, share)| share > 0.0 && total > 0.0)
+        {
+            *shares.entry(column).or_default() += share / total;
         }
     }
+
     let sum: f32 = shares.values().sum();
     let mut sorted: Vec<(usize, f32)> = shares.into_iter().collect();
-    sorted.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
+    sort_contributions(&mut sorted);
+
     let describe = |(column, share): (usize, f32)| {
         let mut entry = contribution(models, block, row, column, share / sum, labels);
         // The account's own frequency is more informative than the global one.
@@ -139,14 +151,16 @@ fn contribution(
 ) -> Contribution {
     let category = column.checked_sub(block.schema.numeric.len());
     let value = category.is_none().then(|| block.raw[(row, column)]);
-    let label = category.and_then(|c| labels.get(c)).map_or("?", |label| truncate(label));
+    let label = category.and_then(|index| labels.get(index)).map_or("?", |label| truncate(label));
+
     Contribution {
         feature: block.schema.column(column).into(),
         share,
         observed: value.map_or_else(|| label.into(), |value| value.to_string().into()),
         value,
         baseline: value.map(|_| models.encoder.baseline(column)),
-        frequency: category.map(|c| models.encoder.frequency(c, block.categories[(row, c)])),
+        frequency: category
+            .map(|index| models.encoder.frequency(index, block.categories[(row, index)])),
     }
 }
 
@@ -155,20 +169,26 @@ pub fn replay_block(bundle: &Bundle, class: EventClass, replay: &Replay) -> Resu
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let schema = Arc::clone(&models.schema);
     let got = replay.numeric.len() + replay.categories.len();
-    let shape = Error::Shape { expected: schema.width(), got };
-    let raw = Array2::from_shape_vec((1, schema.numeric.len()), replay.numeric.clone());
+    let wrong_shape = |_| Error::Shape { expected: schema.width(), got };
+    let raw = Array2::from_shape_vec((1, schema.numeric.len()), replay.numeric.clone())
+        .map_err(wrong_shape)?;
+
     let mut categories = replay.categories.clone();
     // Labelled logons outlive bundles, and either may predate the habits column.
-    let without = schema.categories.iter().filter(|c| c.name != HABITS).count();
-    if class == EventClass::Authentication && (without..=without + 1).contains(&categories.len()) {
+    let without_habits = schema.categories.iter().filter(|column| column.name != HABITS).count();
+    if class == EventClass::Authentication
+        && (without_habits..=without_habits + 1).contains(&categories.len())
+    {
         categories.resize(schema.categories.len(), 0);
     }
-    let categories = Array2::from_shape_vec((1, schema.categories.len()), categories);
-    let (Ok(raw), Ok(categories)) = (raw, categories) else { return Err(shape) };
+    let categories =
+        Array2::from_shape_vec((1, schema.categories.len()), categories).map_err(wrong_shape)?;
+
     let mut history = History::default();
     for &token in &replay.history {
         history.push(token);
     }
+
     Ok(Block {
         encoded: models.encoder.encode(raw.view(), categories.view()),
         schema,
@@ -189,12 +209,15 @@ pub fn rescore(
 ) -> Result<(Vec<(DetectorKind, RowScore)>, u64), Error> {
     let block = replay_block(bundle, class, replay)?;
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
+
     let mut scores = Vec::new();
     for kind in detectors_for(class) {
         if let Some((model, _)) = models.model(kind) {
             let mut out = Vec::new();
             Arc::clone(model).scorer().score(&block, &mut out)?;
-            scores.extend(out.first().map(|&s| (kind, s)));
+            if let Some(&score) = out.first() {
+                scores.push((kind, score));
+            }
         }
     }
     Ok((scores, inputs_hash(&block, 0)))

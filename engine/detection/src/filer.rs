@@ -37,6 +37,7 @@ fn name_and_address(event: &Event) -> Option<(&str, &Host)> {
     let text = |name| event.extra(name).and_then(Value::as_str);
     let src = || event.src.as_ref().map(|src| &src.host);
     let dst = || event.dst.as_ref().map(|dst| &dst.host);
+
     match (event.origin.product.as_str(), event.origin.service.as_str()) {
         // One end of a connection logged by Sysmon is the logging host.
         ("windows", "sysmon") => {
@@ -76,29 +77,43 @@ impl Filer {
         let Some((name, address @ Host::Ip(_))) = name_and_address(event) else { return };
         let is_valid =
             |name: &Text| !matches!(name.as_str(), "" | "-") && name.len() <= MAX_NAME_BYTES;
-        let name = short_name(&Host::parse(name)).filter(is_valid);
-        let Some(name) = name.filter(|_| !address.is_loopback()) else { return };
+        let Some(name) = short_name(&Host::parse(name)).filter(is_valid) else { return };
+        if address.is_loopback() {
+            return;
+        }
+
         for id in self.take_waiting(site, address) {
             self.file_name(id, event.time, name.clone());
         }
         for id in self.take_waiting(site, &Host::Name(name.clone())) {
             self.file_alias(id, address);
         }
-        let key = (site, address.clone());
-        if self.names.len() < MAX_ADDRESSES || self.names.contains_key(&key) {
-            let previous = self.names.insert(key, name.clone()).filter(|it| *it != name);
-            if let Some(previous) = previous.map(|name| (site, name))
-                && self.addresses.get(&previous) == Some(address)
-            {
-                self.addresses.remove(&previous);
-            }
-            self.addresses.insert((site, name), address.clone());
-        }
+        self.record_name(site, address, name);
     }
 
+    /// Makes `name` the latest name of `address`, unless the address is new and the table is full.
+    fn record_name(&mut self, site: SiteId, address: &Host, name: Text) {
+        let key = (site, address.clone());
+        if self.names.len() >= MAX_ADDRESSES && !self.names.contains_key(&key) {
+            return;
+        }
+
+        if let Some(previous) = self.names.insert(key, name.clone())
+            && previous != name
+        {
+            // The previous name may have moved to another address in the meantime.
+            let previous_key = (site, previous);
+            if self.addresses.get(&previous_key) == Some(address) {
+                self.addresses.remove(&previous_key);
+            }
+        }
+        self.addresses.insert((site, name), address.clone());
+    }
+
+    /// Removes and returns the findings about `host` that still lack its name or address.
     fn take_waiting(&mut self, site: SiteId, host: &Host) -> Vec<FindingId> {
-        let all = (host.clone(), FindingId(0))..=(host.clone(), FindingId(u128::MAX));
-        let waiting = self.unnamed.extract_if(all, |_, own| own.is_none_or(|own| own == site));
+        let of_host = (host.clone(), FindingId(0))..=(host.clone(), FindingId(u128::MAX));
+        let waiting = self.unnamed.extract_if(of_host, |_, own| own.is_none_or(|own| own == site));
         waiting.map(|((_, id), _)| id).collect()
     }
 
@@ -106,6 +121,7 @@ impl Filer {
     pub fn add(&mut self, site: SiteId, finding: &Finding, event: &Event, verdict: &Verdict) {
         let filing = self.filings.entry(finding.id).or_default();
         let is_changed = terms::add(&mut filing.terms, finding, event, verdict);
+
         // A technique that the finding's record has is not worth a filing of its own.
         let is_recorded = |(kind, text): (TermKind, &str)| {
             kind == TermKind::Technique && finding.technique.as_deref() == Some(text)
@@ -113,12 +129,15 @@ impl Filer {
         if is_changed && !filing.terms.iter().all(is_recorded) {
             self.changed.insert(finding.id, filing.clone());
         }
+
         let Some(Host::Name(name)) = host_key(finding) else {
             return self.add_name(site, finding, event);
         };
         match self.addresses.get(&(site, name.clone())).cloned() {
             Some(address) => self.file_alias(finding.id, &address),
-            None => _ = self.unnamed.insert((Host::Name(name), finding.id), Some(site)),
+            None => {
+                self.unnamed.insert((Host::Name(name), finding.id), Some(site));
+            }
         }
     }
 
@@ -130,13 +149,14 @@ impl Filer {
         if is_marked {
             self.file(finding.id, &Filing { is_internal: true, ..Filing::default() });
         }
+
         if self.filings.get(&finding.id).is_some_and(|filing| filing.host_name.is_some()) {
             return;
         }
         match self.names.get(&(site, address.clone())) {
             Some(name) => self.file_name(finding.id, event.time, name.clone()),
             None if is_marked || address.is_internal() => {
-                _ = self.unnamed.insert((address.clone(), finding.id), Some(site))
+                self.unnamed.insert((address.clone(), finding.id), Some(site));
             }
             None => {}
         }
@@ -148,18 +168,20 @@ impl Filer {
             Entity::Host(host) => self.names.get(&(site, host.clone())),
             _ => None,
         };
-        let (id, host_name) = (signal.id(), host_name.map(|name| (signal.time, name.clone())));
+        let host_name = host_name.map(|name| (signal.time, name.clone()));
+
+        let id = signal.id();
         let filing = Filing { host_name, signal: Some(Box::new(signal)), ..Filing::default() };
         self.changed.entry(id).or_default().join(&filing);
     }
 
-    fn file_name(&mut self, id: FindingId, at: Timestamp, name: Text) {
-        self.file(id, &Filing { host_name: Some((at, name)), ..Filing::default() });
+    fn file_name(&mut self, id: FindingId, time: Timestamp, name: Text) {
+        self.file(id, &Filing { host_name: Some((time, name)), ..Filing::default() });
     }
 
     fn file_alias(&mut self, id: FindingId, address: &Host) {
-        let (mut filing, rank) = (Filing::default(), TermRank::LAST);
-        filing.terms.add(TermKind::Alias, rank, &address.to_string());
+        let mut filing = Filing::default();
+        filing.terms.add(TermKind::Alias, TermRank::LAST, &address.to_string());
         self.file(id, &filing);
     }
 
@@ -173,13 +195,12 @@ impl Filer {
     pub fn take_changed(&mut self, changed: &[Finding]) -> Filings {
         for finding in changed.iter().filter(|finding| finding.targets.counts.len() > 1) {
             let Some(victim) = most_frequent_target(finding) else { continue };
-            let is_filed = self.filings.get(&finding.id).is_some_and(|it| it.victim.is_some());
+            let is_filed =
+                self.filings.get(&finding.id).is_some_and(|filing| filing.victim.is_some());
             // Most findings need no filing, because their record leads to the same host.
             if is_filed || replicated_victim(finding).as_ref() != Some(&victim) {
-                self.file(
-                    finding.id,
-                    &Filing { victim: Some((finding.count, victim)), ..Filing::default() },
-                );
+                let filing = Filing { victim: Some((finding.count, victim)), ..Filing::default() };
+                self.file(finding.id, &filing);
             }
         }
         std::mem::take(&mut self.changed)

@@ -1,7 +1,7 @@
 //! Connects flood measurements to findings. The feature stage sets the `window.flood.*` fields. A
 //! rule that matches on them reports the flood's target, because the sources may be forged.
 
-use crate::window_fields::{WINDOW_PREFIX, WindowField as W, WindowValues};
+use crate::window_fields::{WINDOW_PREFIX, WindowField, WindowValues};
 use domain::event::Protocol;
 use domain::terms::TermRank;
 use domain::{Body, Endpoint, Event, Finding, Host, RuleHit, Text, Verdict};
@@ -12,7 +12,8 @@ use std::net::IpAddr;
 const TARGET_FIELD: &str = "flood_target";
 
 /// The measurements that every hit of a flood rule shows.
-const RATE_FIELDS: [W; 3] = [W::FloodPacketRate, W::FloodMbitRate, W::FloodUsualRate];
+const RATE_FIELDS: [WindowField; 3] =
+    [WindowField::FloodPacketRate, WindowField::FloodMbitRate, WindowField::FloodUsualRate];
 
 /// Returns whether a flow's only packets came from its responder. Zeek takes the sender of a
 /// datagram from a service port for the server, even if it saw no request.
@@ -35,16 +36,19 @@ pub(crate) fn network(address: IpAddr) -> IpNet {
 /// Adds the target and the rates to the `fields` of a rule that matched on a flood.
 pub(crate) fn annotate(fields: &mut Vec<(Text, Text)>, event: &Event, window: &WindowValues) {
     let is_about_flood = |(name, _): &(Text, Text)| name.starts_with("window.flood.");
-    if window.get(W::FloodVector) == 0.0 || !fields.iter().any(is_about_flood) {
+    if window.get(WindowField::FloodVector) == 0.0 || !fields.iter().any(is_about_flood) {
         return;
     }
+
     let Some(&Endpoint { host: Host::Ip(address), .. }) = receiver(event) else { return };
-    let is_spread = window.get(W::FloodHosts) > 1.0;
+    let is_spread = window.get(WindowField::FloodHosts) > 1.0;
     let target = if is_spread { network(address).to_string() } else { address.to_string() };
     let mut added: Vec<(Text, Text)> = vec![(TARGET_FIELD.into(), target.into())];
-    added.extend(RATE_FIELDS.map(|field| {
-        (Text::from(WINDOW_PREFIX) + field.name(), window.get(field).to_string().into())
-    }));
+    for field in RATE_FIELDS {
+        let name = Text::from(WINDOW_PREFIX) + field.name();
+        added.push((name, window.get(field).to_string().into()));
+    }
+
     fields.retain(|(name, _)| added.iter().all(|(other, _)| name != other));
     fields.splice(0..0, added);
 }
@@ -61,18 +65,25 @@ pub(crate) fn hit(verdict: &Verdict) -> Option<&RuleHit> {
 
 /// Returns the flooded address or network if `finding` reports a flood by many sources.
 pub(crate) fn finding_target(finding: &Finding) -> Option<Host> {
-    finding.is_denial_of_service().then(|| finding.entity.crowd_target()).flatten()
+    if finding.is_denial_of_service() { finding.entity.crowd_target() } else { None }
 }
 
 /// Describes a flood by its vector, target and rates. A higher rate has a better rank.
 pub(crate) fn describe(hit: &RuleHit) -> Option<(TermRank, String)> {
-    let rate = |index: usize| hit.fields.get(1 + index)?.1.parse::<f32>().ok();
-    let (target, packets, mbits, usual) = (target(hit)?, rate(0)?, rate(1)?, rate(2)?);
+    // `annotate` puts the target first, followed by `RATE_FIELDS`.
+    let target = target(hit)?;
+    let [_, (_, packets), (_, mbits), (_, usual), ..] = &hit.fields[..] else { return None };
+    let packets: f32 = packets.parse().ok()?;
+    let mbits: f32 = mbits.parse().ok()?;
+    let usual: f32 = usual.parse().ok()?;
+
     let count = |rate: f32| text::number(two_digits(rate) as u64);
     // Some logs have no byte counts, and a small bandwidth explains nothing.
     let bandwidth = if mbits >= 1.0 { format!(", {} Mbit/s", count(mbits)) } else { String::new() };
     let usual = if usual >= 1.0 { format!("at most {}", count(usual)) } else { "none".into() };
-    let (title, rate) = (&hit.title, count(packets));
+
+    let title = &hit.title;
+    let rate = count(packets);
     let text = format!("{title} against {target}: {rate} packets/s (usually {usual}){bandwidth}");
     Some((TermRank::by_size(two_digits(packets)), text))
 }

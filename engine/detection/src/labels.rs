@@ -31,7 +31,8 @@ pub enum Error {
 
 /// Returns `true` if `bundle` was produced by [`apply_labels`].
 pub fn has_feedback(bundle: &Bundle) -> bool {
-    let mut metrics = bundle.classes.values().filter_map(|m| m.metrics.get(&DetectorKind::Bayes));
+    let mut metrics =
+        bundle.classes.values().filter_map(|models| models.metrics.get(&DetectorKind::Bayes));
     metrics.any(|metrics| metrics.contains_key(FEEDBACK_METRIC))
 }
 
@@ -45,6 +46,7 @@ pub fn apply_labels(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>,
             absorb(bundle, class, models, &benign)?;
         }
     }
+
     let rebuild = |classes| {
         Bundle::new(bundle.version, bundle.seed, &*bundle.created_from, classes)?
             .with_windows(bundle.windows.clone())
@@ -53,15 +55,18 @@ pub fn apply_labels(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>,
     if absorbed.hash == bundle.hash {
         return Ok(None);
     }
+
+    // The thresholds move by the scores that the updated models give to the labelled rows.
     for (&class, models) in &mut classes {
         let tails_of = |examples: Vec<&Example>| {
-            let tails = examples.into_iter().map(|e| tails(&absorbed, class, &e.replay));
+            let tails =
+                examples.into_iter().map(|example| tails(&absorbed, class, &example.replay));
             tails.collect::<Result<Vec<_>, _>>()
         };
         let benign =
             tails_of(labelled_examples(&absorbed, class, labels, Classification::FalsePositive))?;
         let mut attacks = labelled_examples(&absorbed, class, labels, Classification::TruePositive);
-        attacks.retain(|e| is_flagged_by_voters(e));
+        attacks.retain(|example| is_flagged_by_voters(example));
         models.ensemble = models.ensemble.with_feedback(&benign, &tails_of(attacks)?);
     }
     Ok(Some(rebuild(classes)?))
@@ -74,9 +79,10 @@ fn labelled_examples<'a>(
     labels: &'a [Label],
     classification: Classification,
 ) -> Vec<&'a Example> {
-    let labels = labels.iter().filter(|l| l.classification == classification);
-    let examples = labels.flat_map(|l| &l.examples).filter(|e| e.class == class);
-    examples.filter(|e| replay_block(bundle, class, &e.replay).is_ok()).collect()
+    let labels = labels.iter().filter(|label| label.classification == classification);
+    let examples =
+        labels.flat_map(|label| &label.examples).filter(|example| example.class == class);
+    examples.filter(|example| replay_block(bundle, class, &example.replay).is_ok()).collect()
 }
 
 /// Returns `true` if at least two voters flagged the example.
@@ -84,23 +90,32 @@ fn is_flagged_by_voters(example: &Example) -> bool {
     example.verdict.votes.iter().filter(|vote| vote.ballot.is_flagged()).count() > 1
 }
 
+/// Adds `benign` rows to the class's Bayes model, and updates its self-test scores.
 fn absorb(
     bundle: &Bundle,
     class: EventClass,
     models: &mut ClassModels,
     benign: &[&Example],
 ) -> Result<(), Error> {
-    let Some(model) = models.models.iter_mut().find(|m| m.0 == DetectorKind::Bayes) else {
+    let Some((_, model, _)) =
+        models.models.iter_mut().find(|(kind, ..)| *kind == DetectorKind::Bayes)
+    else {
         return Ok(());
     };
-    let mut bayes = Bayes::decode(&model.1.encode()?)?;
+
+    let mut bayes = Bayes::decode(&model.encode()?)?;
     for example in benign {
         bayes = bayes.absorb(&replay_block(bundle, class, &example.replay)?, 1.0)?;
     }
     let bayes: Arc<dyn Model> = Arc::new(bayes);
-    model.1 = Arc::clone(&bayes);
-    let shape = (&models.schema, &models.encoder);
-    models.reference.update_expected(DetectorKind::Bayes, shape, &bayes)?;
+    *model = Arc::clone(&bayes);
+
+    models.reference.update_expected(
+        DetectorKind::Bayes,
+        &models.schema,
+        &models.encoder,
+        &bayes,
+    )?;
     let metrics = models.metrics.entry(DetectorKind::Bayes).or_default();
     metrics.insert(FEEDBACK_METRIC.into(), benign.len() as f64);
     Ok(())

@@ -15,10 +15,17 @@ const MAX_PROCESSES: usize = 65_536;
 /// Maximum number of ancestors reported, enough to reach from a user's application to its payload.
 const MAX_GENERATIONS: usize = 6;
 
+#[derive(Debug)]
+struct StartedProcess {
+    program: Text,
+    parent: Option<u64>,
+}
+
 /// Recent processes and their parents.
 #[derive(Debug, Default)]
 pub struct Lineage {
-    started: BTreeMap<u64, (Text, Option<u64>)>,
+    started: BTreeMap<u64, StartedProcess>,
+    /// The keys of `started`, oldest first.
     order: VecDeque<u64>,
     /// The site of the events that follow.
     pub site: SiteId,
@@ -40,9 +47,12 @@ impl Lineage {
         let Some(process) = event.process() else { return };
         let Some(own) = process.id.and_then(|id| self.key(event, id)) else { return };
         let parent = process.parent_id.and_then(|id| self.key(event, id)).filter(|id| *id != own);
-        if self.started.insert(own, (file_name(process.program).into(), parent)).is_none() {
+
+        let started = StartedProcess { program: file_name(process.program).into(), parent };
+        if self.started.insert(own, started).is_none() {
             self.order.push_back(own);
         }
+
         if self.order.len() > MAX_PROCESSES
             && let Some(oldest) = self.order.pop_front()
         {
@@ -54,12 +64,14 @@ impl Lineage {
     pub fn ancestors(&self, event: &Event, process: &Process<'_>) -> Vec<Text> {
         let mut programs = Vec::new();
         let mut next = process.parent_id.and_then(|id| self.key(event, id));
-        while let Some((program, parent)) = next.and_then(|id| self.started.get(&id))
+        while let Some(StartedProcess { program, parent }) =
+            next.and_then(|id| self.started.get(&id))
             && programs.len() < MAX_GENERATIONS
         {
             programs.push(program.clone());
             next = *parent;
         }
+
         if programs.is_empty() && !process.parent.is_empty() {
             programs.push(file_name(process.parent).into());
         }

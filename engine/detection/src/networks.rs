@@ -12,7 +12,8 @@ pub struct InternalNetworks(Vec<IpNet>);
 
 impl InternalNetworks {
     pub fn contains(&self, host: &Host) -> bool {
-        matches!(host, Host::Ip(address) if self.0.iter().any(|it| it.contains(address)))
+        let Host::Ip(address) = host else { return false };
+        self.0.iter().any(|network| network.contains(address))
     }
 
     pub fn networks(&self) -> &[IpNet] {
@@ -33,6 +34,7 @@ impl FromStr for InternalNetworks {
                 Err(_) => Err(format!("{item:?} is not a network such as 192.0.2.0/24")),
             }
         };
+
         let items = text.split([',', ' ']).filter(|item| !item.is_empty());
         items.map(parse).collect::<Result<_, _>>().map(Self)
     }

@@ -39,6 +39,7 @@ impl ObservedRow<'_> {
         if self.category(column).is_some() {
             return share(f64::from(-code).exp());
         }
+
         let amount = self.encoder.decode_numeric(column, code);
         // Clamp values just below the minimum, which would otherwise read as negative byte counts.
         let min = if self.encoder.baseline(column)[0] < 0.0 { f32::MIN } else { 0.0 };
@@ -47,22 +48,25 @@ impl ObservedRow<'_> {
 
     /// Formats another event's encoded value next to the row's own.
     pub fn format_comparison(&self, column: usize, code: f32) -> String {
-        let (name, there) = (self.name(column), self.format_encoded(column, code));
-        let here = self.format_value(column);
+        let name = self.name(column);
+        let other = self.format_encoded(column, code);
+        let own = self.format_value(column);
         match self.category(column) {
-            None => format!("{name} = {there} (this event: {here})"),
-            Some(_) => format!("{name} seen in {there} of benign events (this event's: {here})"),
+            None => format!("{name} = {other} (this event: {own})"),
+            Some(_) => format!("{name} seen in {other} of benign events (this event's: {own})"),
         }
     }
 
     /// Describes the side of a split that the row falls on.
     pub fn format_split(&self, column: usize, split: f32, above: bool) -> String {
-        let (name, here) = (self.name(column), self.format_value(column));
+        let name = self.name(column);
+        let own = self.format_value(column);
         let split = self.format_encoded(column, split);
-        let benign = format!("of benign events (this event's value is seen in {here})");
+        let benign = format!("of benign events (this event's value is seen in {own})");
+
         match (self.category(column), above) {
-            (None, true) => format!("{name} at least {split} (observed {here})"),
-            (None, false) => format!("{name} below {split} (observed {here})"),
+            (None, true) => format!("{name} at least {split} (observed {own})"),
+            (None, false) => format!("{name} below {split} (observed {own})"),
             // Rarer values have larger encodings.
             (_, true) => format!("{name} seen in at most {split} {benign}"),
             (_, false) => format!("{name} seen in over {split} {benign}"),

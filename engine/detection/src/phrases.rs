@@ -98,6 +98,12 @@ const ACTIVITIES: [Forms; 3] =
 const CREDENTIALS: [&str; 4] =
     ["", " with a password", " with a public key", " with other credentials"];
 
+/// Events that one phrase describes.
+struct EventGroup {
+    components: Vec<Token>,
+    count: usize,
+}
+
 /// Describes `count` events with the same token, such as "3 failed logons with a password".
 pub fn describe_events(schema: &Schema, token: Token, count: usize) -> String {
     describe_group(schema, &token_components(schema, token), count)
@@ -107,21 +113,26 @@ pub fn describe_events(schema: &Schema, token: Token, count: usize) -> String {
 /// registered ports and a DNS query". If there are too many groups, those that differ only in
 /// the last component are merged.
 pub fn describe_history(schema: &Schema, history: &[Token]) -> String {
-    let mut groups: Vec<(Vec<Token>, usize)> = Vec::new();
+    let mut groups: Vec<EventGroup> = Vec::new();
     // Iterate newest first, so that the most recent group wins ties.
     for components in history.iter().rev().map(|&token| token_components(schema, token)) {
-        match groups.iter_mut().find(|g| g.0 == components) {
-            Some(group) => group.1 += 1,
-            None => groups.push((components, 1)),
+        match groups.iter_mut().find(|group| group.components == components) {
+            Some(group) => group.count += 1,
+            None => groups.push(EventGroup { components, count: 1 }),
         }
     }
+
     if groups.len() > MAX_GROUPS {
         groups = merge_groups(groups);
     }
-    groups.sort_by_key(|g| std::cmp::Reverse(g.1));
-    let rest: usize = groups.iter().skip(MAX_GROUPS).map(|g| g.1).sum();
-    let named = groups.iter().take(MAX_GROUPS);
-    let mut words: Vec<_> = named.map(|(parts, n)| describe_group(schema, parts, *n)).collect();
+    groups.sort_by_key(|group| std::cmp::Reverse(group.count));
+
+    let rest: usize = groups.iter().skip(MAX_GROUPS).map(|group| group.count).sum();
+    let mut words: Vec<_> = groups
+        .iter()
+        .take(MAX_GROUPS)
+        .map(|group| describe_group(schema, &group.components, group.count))
+        .collect();
     if rest > 0 {
         words.push(format!("{} more", number(rest as u64)));
     }
@@ -129,16 +140,16 @@ pub fn describe_history(schema: &Schema, history: &[Token]) -> String {
 }
 
 /// Merges groups that differ only in their last component.
-fn merge_groups(groups: Vec<(Vec<Token>, usize)>) -> Vec<(Vec<Token>, usize)> {
-    let mut merged: Vec<(Vec<Token>, usize)> = Vec::new();
-    for (components, count) in groups {
-        let last = components.len() - 1;
-        match merged.iter_mut().find(|(other, _)| other[..last] == components[..last]) {
-            Some((other, sum)) => {
-                other[last] = DIFFERENT;
-                *sum += count;
+fn merge_groups(groups: Vec<EventGroup>) -> Vec<EventGroup> {
+    let mut merged: Vec<EventGroup> = Vec::new();
+    for group in groups {
+        let last = group.components.len() - 1;
+        match merged.iter_mut().find(|other| other.components[..last] == group.components[..last]) {
+            Some(other) => {
+                other.components[last] = DIFFERENT;
+                other.count += group.count;
             }
-            None => merged.push((components, count)),
+            None => merged.push(group),
         }
     }
     merged
@@ -151,28 +162,32 @@ fn token_components(schema: &Schema, token: Token) -> Vec<Token> {
 }
 
 fn describe_group(schema: &Schema, components: &[Token], count: usize) -> String {
+    // The index of the singular or the plural in `Forms`.
     let form = usize::from(count != 1);
     let phrase = match (schema.name.as_str(), components) {
         ("flow", &[protocol, state, port]) => flow(form, protocol, state, port),
         ("dns", &[kind, answer, length]) => {
             let queries = ["DNS query", "DNS queries"][form];
-            let (kind, answer) = (word(&QUERIES, kind), word(&ANSWERS, answer));
+            let kind = word(&QUERIES, kind);
+            let answer = word(&ANSWERS, answer);
             format!("{queries}{kind}{}{answer}", forms(&LENGTHS, length, form))
         }
         ("http", &[method, status, content]) => {
             let requests = ["request", "requests"][form];
-            let (method, status) = (word(&METHODS, method), word(&STATUSES, status));
+            let method = word(&METHODS, method);
+            let status = word(&STATUSES, status);
             format!("HTTP {method}{requests}{status}{}", word(&CONTENTS, content))
         }
         ("tls", &[version, handshake, certificate, port]) => {
             let sessions = ["session", "sessions"][form];
-            let (handshake, version) = (word(&HANDSHAKES, handshake), word(&VERSIONS, version));
+            let handshake = word(&HANDSHAKES, handshake);
+            let version = word(&VERSIONS, version);
             let certificate = forms(&CERTIFICATES, certificate, form);
             format!("{handshake}{version} {sessions}{}{certificate}", ports(&TLS_PORTS, port, form))
         }
         ("authentication", &[activity, outcome, unknown, method]) => {
-            let (outcome, activity) =
-                (word(&OUTCOMES, outcome), forms(&ACTIVITIES, activity, form));
+            let outcome = word(&OUTCOMES, outcome);
+            let activity = forms(&ACTIVITIES, activity, form);
             let user =
                 if unknown == 1 { [" as an unknown user", " as unknown users"][form] } else { "" };
             format!("{outcome}{activity}{}{user}", word(&CREDENTIALS, method))
@@ -183,6 +198,7 @@ fn describe_group(schema: &Schema, components: &[Token], count: usize) -> String
             format!("{} of type {kind}", ["event", "events"][form])
         }
     };
+
     match count {
         1 => format!("{} {phrase}", article(&phrase)),
         _ => format!("{} {phrase}", number(count as u64)),

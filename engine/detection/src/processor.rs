@@ -24,8 +24,8 @@ use domain::evidence::{ExampleCoverage, Selection};
 use domain::exception::{ExceptionId, SuppressionCounts};
 use domain::timeline::Match;
 use domain::{
-    BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, Finding, FindingId,
-    Severity, SiteId, SourceNames, Timestamp, Verdict, VerdictSource,
+    BatchSpan, CounterKind, EntityId, Event, EventBatch, EventClass, Example, Finding,
+    FindingClass, FindingId, Severity, SiteId, SourceNames, Timestamp, Verdict, VerdictSource,
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -105,6 +105,30 @@ impl FinalizedBatch {
     fn count(&mut self, hour: i64, counted: CounterKind) {
         *self.hours.entry((hour, counted)).or_default() += 1;
     }
+
+    /// Folds a verdict into the hash of all verdicts.
+    fn hash_verdict(&mut self, verdict: &Verdict) {
+        let decision = u64::from(verdict.score.to_bits()) ^ u64::from(verdict.flagged) << 40;
+        self.verdicts = mix64(self.verdicts ^ verdict.inputs ^ decision);
+    }
+
+    /// Returns the finding that received an event, if any, and counts it if it is new.
+    fn record_outcome(
+        &mut self,
+        outcome: AggregateOutcome,
+        hour: i64,
+        class: FindingClass,
+    ) -> Option<FindingId> {
+        match outcome {
+            AggregateOutcome::Rejected => None,
+            AggregateOutcome::New(id) => {
+                self.count(hour, CounterKind::Findings(class));
+                self.new.push(id);
+                Some(id)
+            }
+            AggregateOutcome::Updated(id) => Some(id),
+        }
+    }
 }
 
 /// Counts of the data that a [`VerdictProcessor`] has discarded since it started.
@@ -183,7 +207,8 @@ impl VerdictProcessor {
     }
 
     pub fn losses(&self) -> ProcessorLosses {
-        let (earlier, counts) = (self.losses, self.correlator.counts());
+        let earlier = self.losses;
+        let counts = self.correlator.counts();
         ProcessorLosses {
             aggregation: self.aggregator.losses(),
             examples: earlier.examples,
@@ -210,10 +235,12 @@ impl VerdictProcessor {
         let mut items = scored.into_iter();
         let mut released = Vec::new();
         for (sequence, span) in (batch.sequence..).zip(batch.spans()) {
-            let count = items.as_slice().partition_point(|it| it.verdict.event < span.rows.end);
-            let mut own = items.by_ref().take(count).map(|it| (it.verdict.event, it));
+            let count = items.as_slice().partition_point(|item| item.verdict.event < span.rows.end);
+            let mut own = items.by_ref().take(count).map(|item| (item.verdict.event, item));
             match self.resequencer.push(sequence, parts, &mut own, &mut released) {
-                Ok(()) => drop(self.batches.insert(sequence, span)),
+                Ok(()) => {
+                    self.batches.insert(sequence, span);
+                }
                 // Discard a part that arrives after its batch was abandoned.
                 Err(_) => own.for_each(drop),
             }
@@ -238,68 +265,80 @@ impl VerdictProcessor {
     ) -> FinalizedBatch {
         let events = batch.items.first().map(|(_, scored)| Arc::clone(&scored.features.batch));
         let mut finalized = FinalizedBatch::new(batch.sequence, span, events);
-        let first_row = finalized.span.rows.start;
-        for &mut (row, ref mut scored) in &mut batch.items {
-            let event = &scored.features.batch.events[row as usize];
-            finalized.latest = finalized.latest.max(Some(event.time));
-            let site = scored.features.batch.site;
-            self.correlator.set_site(site);
-            self.lineage.site = site;
-            let verdict = &mut scored.verdict;
-            let window = &scored.features.windows[scored.position as usize];
-            let is_explained = window.is_flood_surge() || window.is_old_password(event);
-            finalized.explained.extend(is_explained.then_some(row - first_row));
-            let min_severity = || min_rule_severity(event, window);
-            if let Some(input) = &scored.correlation {
-                let hits = self.correlator.feed(input);
-                if !hits.is_empty() {
-                    verdict.rules.extend(hits);
-                    let threshold = self.threshold(&scored.features, event.class());
-                    finalize_verdict(verdict, threshold, min_severity());
-                }
-            }
-            let verdict = &*verdict;
-            let flagging = verdict.flagged.then(|| (verdict, min_severity()));
-            let remaining = flagging
-                .and_then(|it| self.apply_exceptions(event, it, &scored.features, &mut finalized));
-            // Exceptions affect only reporting. Everything else uses the original verdict.
-            let reported = remaining.as_ref().unwrap_or(verdict);
-            self.tally.add(event, reported);
-            self.lineage.observe(event);
-            self.filer.observe(site, event);
-            finalized.count(event.time.hour(), CounterKind::Events(event.class()));
-            if let Some(account) = event.user.as_ref() {
-                self.tally.accounts.observe(account, event.time, window);
-            }
-            finalized.verdicts = mix64(
-                finalized.verdicts
-                    ^ verdict.inputs
-                    ^ u64::from(verdict.score.to_bits())
-                    ^ u64::from(verdict.flagged) << 40,
-            );
-            let entity = event.entity_id();
-            self.update_digest(&scored.features, scored.position, entity, verdict);
-            let is_trainable =
-                !self.update_suspects(event, site, verdict) && verdict.rules.is_empty();
-            if is_trainable && !verdict.flagged && self.selects_training_rows {
-                finalized.training_rows.push((Arc::clone(&scored.features), scored.position));
-            }
-            let adds_facts = self.visits.observe(site, event, window);
-            if reported.flagged {
-                finalized.flagged.push(row - first_row);
-                let membership = self.aggregate(
-                    &scored.features,
-                    scored.position,
-                    reported,
-                    adds_facts,
-                    &mut finalized,
-                );
-                self.note_match(&scored.features, reported, membership, &mut finalized);
-            } else if !reported.rules.is_empty() {
-                self.note_match(&scored.features, reported, None, &mut finalized);
-            }
+
+        for (row, scored) in &mut batch.items {
+            self.correlate(*row, scored);
+            self.finalize_row(*row, scored, &mut finalized);
         }
         finalized
+    }
+
+    /// Adds the hits of the correlations that a row completes to its verdict.
+    #[inline]
+    fn correlate(&mut self, row: u32, scored: &mut ShardVerdict) {
+        let features = &scored.features;
+        self.correlator.set_site(features.batch.site);
+        let Some(input) = &scored.correlation else { return };
+        let hits = self.correlator.feed(input);
+        if hits.is_empty() {
+            return;
+        }
+
+        let event = &features.batch.events[row as usize];
+        let threshold = self.threshold(features, event.class());
+        let min_severity = min_rule_severity(event, &features.windows[scored.position as usize]);
+        scored.verdict.rules.extend(hits);
+        finalize_verdict(&mut scored.verdict, threshold, min_severity);
+    }
+
+    /// Counts a row, selects it for training if it is benign, and reports it if it is flagged.
+    #[inline]
+    fn finalize_row(&mut self, row: u32, scored: &ShardVerdict, finalized: &mut FinalizedBatch) {
+        let ShardVerdict { features, position, verdict, .. } = scored;
+        let event = &features.batch.events[row as usize];
+        let window = &features.windows[*position as usize];
+        let site = features.batch.site;
+        let row_in_batch = row - finalized.span.rows.start;
+
+        finalized.latest = finalized.latest.max(Some(event.time));
+        finalized.count(event.time.hour(), CounterKind::Events(event.class()));
+        finalized.hash_verdict(verdict);
+        if window.is_flood_surge() || window.is_old_password(event) {
+            finalized.explained.push(row_in_batch);
+        }
+
+        // Exceptions affect only reporting. Everything else uses the original verdict.
+        let remaining = if verdict.flagged {
+            let min_severity = min_rule_severity(event, window);
+            self.apply_exceptions(event, verdict, min_severity, features, finalized)
+        } else {
+            None
+        };
+        let reported = remaining.as_ref().unwrap_or(verdict);
+
+        self.tally.add(event, reported);
+        self.lineage.site = site;
+        self.lineage.observe(event);
+        self.filer.observe(site, event);
+        if let Some(account) = &event.user {
+            self.tally.accounts.observe(account, event.time, window);
+        }
+        self.update_digest(features, *position, event.entity_id(), verdict);
+
+        let is_suspect = self.update_suspects(event, site, verdict);
+        let is_trainable = !is_suspect && verdict.rules.is_empty() && !verdict.flagged;
+        if is_trainable && self.selects_training_rows {
+            finalized.training_rows.push((Arc::clone(features), *position));
+        }
+
+        let adds_facts = self.visits.observe(site, event, window);
+        if reported.flagged {
+            finalized.flagged.push(row_in_batch);
+            let membership = self.aggregate(features, *position, reported, adds_facts, finalized);
+            self.note_match(features, reported, membership, finalized);
+        } else if !reported.rules.is_empty() {
+            self.note_match(features, reported, None, finalized);
+        }
     }
 
     /// Makes the event's entity a suspect if a rule above low severity matched, and returns whether
@@ -328,8 +367,12 @@ impl VerdictProcessor {
         if verdict.source != VerdictSource::Ml || !NewDeviceDigest::is_local_device(event) {
             return;
         }
+
         let bundle = features.bundle.as_ref().filter(|bundle| bundle.is_unseen_entity(entity));
-        let Some(models) = bundle.and_then(|b| b.classes.get(&event.class())) else { return };
+        let Some(models) = bundle.and_then(|bundle| bundle.classes.get(&event.class())) else {
+            return;
+        };
+
         let budget = self.budget.probability(models.events_per_day());
         let over_threshold = verdict.score >= self.threshold(features, event.class());
         if self.tally.digest.count(event, budget, over_threshold, verdict.score)
@@ -346,15 +389,18 @@ impl VerdictProcessor {
     fn apply_exceptions(
         &mut self,
         event: &Event,
-        verdict: (&Verdict, Severity),
+        verdict: &Verdict,
+        min_severity: Severity,
         features: &FeatureBatch,
         finalized: &mut FinalizedBatch,
     ) -> Option<Verdict> {
         let exceptions = Arc::clone(&self.exceptions);
         let threshold = || self.threshold(features, event.class());
         let SuppressedVerdict { verdict: remaining, suppressed_by } =
-            exceptions.apply(event, features.batch.raw(event), verdict, threshold)?;
-        let (verdicts, partly) = (u64::from(!remaining.flagged), u64::from(remaining.flagged));
+            exceptions.apply(event, features.batch.raw(event), verdict, min_severity, threshold)?;
+
+        let verdicts = u64::from(!remaining.flagged);
+        let partly = u64::from(remaining.flagged);
         let hidden = SuppressionCounts { verdicts, partly, last: event.time };
         for id in suppressed_by {
             finalized.hidden.entry(id).or_default().add(&hidden);
@@ -364,6 +410,8 @@ impl VerdictProcessor {
         Some(remaining)
     }
 
+    /// Adds a flagged row to its finding, and keeps it as an example if it brings new evidence.
+    /// Returns `None` if there is no room for the finding.
     fn aggregate(
         &mut self,
         features: &FeatureBatch,
@@ -373,24 +421,21 @@ impl VerdictProcessor {
         finalized: &mut FinalizedBatch,
     ) -> Option<Membership> {
         let event = &features.batch.events[verdict.event as usize];
-        let (hour, class) = (event.time.hour(), classify(verdict).0);
+        let hour = event.time.hour();
+        let (class, _) = classify(verdict);
         finalized.count(hour, CounterKind::Attacks(class));
+
         let repeats = features.repeats[position as usize];
-        let id = match self.aggregator.add(finalized.span.source, event, verdict, repeats) {
-            AggregateOutcome::Rejected => return None,
-            AggregateOutcome::New(id) => {
-                finalized.count(hour, CounterKind::Findings(class));
-                finalized.new.push(id);
-                id
-            }
-            AggregateOutcome::Updated(id) => id,
-        };
+        let outcome = self.aggregator.add(finalized.span.source, event, verdict, repeats);
+        let id = finalized.record_outcome(outcome, hour, class)?;
         if let Some(finding) = self.aggregator.get(id) {
             self.filer.add(features.batch.site, finding, event, verdict);
         }
+
         // Use the row in the original batch: stored data must not depend on how batches joined.
         let row = verdict.event - finalized.span.rows.start;
         finalized.aggregated.push((id, row));
+
         let coverage = self.examples.entry(id).or_default();
         let selection =
             if adds_facts { coverage.select_notable(verdict) } else { coverage.select(verdict) };
@@ -405,6 +450,7 @@ impl VerdictProcessor {
             self.provenance.annotate(&mut example.verdict.rules);
             finalized.examples.push((id, example));
         }
+
         Some(Membership { finding: id, is_example: selection == Selection::Keep })
     }
 
@@ -415,11 +461,14 @@ impl VerdictProcessor {
         }
     }
 
+    /// Returns the calibrated threshold of a class, or infinity if it has no models.
     fn threshold(&mut self, features: &FeatureBatch, class: EventClass) -> f32 {
         let Some(bundle) = &features.bundle else { return f32::INFINITY };
         let budget = &self.budget;
         *self.thresholds.entry((bundle.id(), class)).or_insert_with(|| {
-            bundle.classes.get(&class).map_or(f32::INFINITY, |m| thresholds(m, budget).1)
+            let Some(models) = bundle.classes.get(&class) else { return f32::INFINITY };
+            let (_, calibrated) = thresholds(models, budget);
+            calibrated
         })
     }
 }

@@ -35,14 +35,21 @@ impl RankIndex {
         let count = keys.len() - WINDOW;
         #[cfg(test)]
         assert!(keys.is_sorted() && u16::try_from(count).is_ok());
+
         let buckets = if count <= WINDOW { 1 } else { MIN_BUCKETS.max(count * BUCKETS_PER_KEY) };
-        let (min, last_bucket) = (keys[0], (buckets - 1) as f32);
+        let min = keys[0];
+        let last_bucket = (buckets - 1) as f32;
         let scale = last_bucket / (keys[count.saturating_sub(1)] - min);
         let scale = if scale.is_finite() { scale } else { 0.0 };
         let mut index = Self { keys, starts: Box::default(), min, scale, last_bucket };
+
         let mut starts = vec![0; buckets + 1];
-        index.keys[..count].iter().for_each(|key| starts[index.bucket(*key) + 1] += 1);
-        (1..=buckets).for_each(|bucket| starts[bucket] += starts[bucket - 1]);
+        for &key in &index.keys[..count] {
+            starts[index.bucket(key) + 1] += 1;
+        }
+        for bucket in 1..=buckets {
+            starts[bucket] += starts[bucket - 1];
+        }
         index.starts = starts.into();
         index
     }
@@ -64,6 +71,7 @@ impl RankIndex {
         let start = usize::from(self.starts[bucket]);
         let window = &self.keys[start..start + WINDOW];
         let below: u32 = window.iter().map(|key| u32::from(*key < value)).sum();
+
         if below as usize == WINDOW {
             let keys = &self.keys[start..usize::from(self.starts[bucket + 1])];
             return start + keys.partition_point(|key| *key < value);

@@ -82,30 +82,32 @@ impl Schema {
     pub fn column(&self, index: usize) -> &str {
         match index.checked_sub(self.numeric.len()) {
             None => &self.numeric[index].name,
-            Some(c) => self.categories.get(c).map_or("?", |c| &c.name),
+            Some(category) => self.categories.get(category).map_or("?", |feature| &feature.name),
         }
     }
 
     /// Returns the indices of the volume columns.
     pub fn volumes(&self) -> Vec<usize> {
-        (0..self.numeric.len()).filter(|&i| self.numeric[i].volume).collect()
+        (0..self.numeric.len()).filter(|&column| self.numeric[column].volume).collect()
     }
 
     /// Returns the BLAKE3 hash of the canonical form, which identifies the schema in artifacts.
     pub fn hash(&self) -> [u8; 32] {
-        let mut h = blake3::Hasher::new();
-        h.update(self.name.as_bytes());
-        h.update(&self.version.to_le_bytes());
-        h.update(&self.tokens.to_le_bytes());
-        for n in &self.numeric {
-            h.update(b"\0n");
-            h.update(n.name.as_bytes());
-            h.update(&[u8::from(n.volume)]);
+        let mut hasher = blake3::Hasher::new();
+        hasher.update(self.name.as_bytes());
+        hasher.update(&self.version.to_le_bytes());
+        hasher.update(&self.tokens.to_le_bytes());
+
+        for feature in &self.numeric {
+            hasher.update(b"\0n");
+            hasher.update(feature.name.as_bytes());
+            hasher.update(&[u8::from(feature.volume)]);
         }
-        for c in &self.categories {
-            h.update(b"\0c");
-            h.update(c.name.as_bytes());
+        for feature in &self.categories {
+            hasher.update(b"\0c");
+            hasher.update(feature.name.as_bytes());
         }
-        *h.finalize().as_bytes()
+
+        *hasher.finalize().as_bytes()
     }
 }

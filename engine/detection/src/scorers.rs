@@ -1,6 +1,6 @@
 //! Runs one detector on one shard, with a scorer per event class and bundle.
 
-use crate::bundle::{Bundle, ClassModels};
+use crate::bundle::Bundle;
 use crate::detector::{BatchScores, Error, Scorer};
 use crate::ensemble::{DetectorResults, detectors_for};
 use crate::features::FeatureBatch;
@@ -26,14 +26,19 @@ impl Scorers {
         self.kind
     }
 
+    /// Replaces the scorers, and so their state, if the bundle has changed.
     fn sync_bundle(&mut self, bundle: &Bundle) {
         if self.bundle == bundle.id() {
             return;
         }
+
         self.bundle = bundle.id();
-        let scorer = |models: &ClassModels| Some(Arc::clone(models.model(self.kind)?.0).scorer());
-        let classes = bundle.classes.iter();
-        self.by_class = classes.filter_map(|(&class, m)| Some((class, scorer(m)?))).collect();
+        self.by_class.clear();
+        for (&class, models) in &bundle.classes {
+            if let Some((model, _)) = models.model(self.kind) {
+                self.by_class.insert(class, Arc::clone(model).scorer());
+            }
+        }
     }
 
     /// Scores the blocks that this detector applies to. One failing block fails the whole batch.
@@ -42,20 +47,27 @@ impl Scorers {
             return Ok(vec![None; features.blocks.len()]);
         };
         self.sync_bundle(bundle);
-        let scores = features.blocks.iter().map(|(class, block, _)| {
-            let applies = detectors_for(*class).contains(&self.kind);
-            let Some(scorer) = self.by_class.get_mut(class).filter(|_| applies) else {
-                return Ok(None);
-            };
-            let mut out = Vec::with_capacity(block.len());
-            scorer.score(block, &mut out)?;
-            Ok(Some(out))
-        });
-        scores.collect()
+
+        let mut scores = Vec::with_capacity(features.blocks.len());
+        for (class, block, _) in &features.blocks {
+            if detectors_for(*class).contains(&self.kind)
+                && let Some(scorer) = self.by_class.get_mut(class)
+            {
+                let mut block_scores = Vec::with_capacity(block.len());
+                scorer.score(block, &mut block_scores)?;
+                scores.push(Some(block_scores));
+            } else {
+                scores.push(None);
+            }
+        }
+        Ok(scores)
     }
 }
 
 /// Scores a batch with each detector in turn.
 pub(crate) fn score_all(scorers: &mut [Scorers], features: &FeatureBatch) -> DetectorResults {
-    scorers.iter_mut().map(|s| (s.kind, s.score(features).map_err(|_| Absence::Failed))).collect()
+    scorers
+        .iter_mut()
+        .map(|detector| (detector.kind, detector.score(features).map_err(|_| Absence::Failed)))
+        .collect()
 }

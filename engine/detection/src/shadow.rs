@@ -7,7 +7,7 @@ use crate::calibration::Budget;
 use crate::ensemble::Ensemble;
 use crate::features::FeatureBatch;
 use crate::scorers::{Scorers, score_all};
-use domain::{DetectorKind, EventClass, Severity, Verdict, VerdictSource};
+use domain::{DetectorKind, Severity, Verdict, VerdictSource};
 use ndarray::Array2;
 use std::sync::Arc;
 
@@ -32,34 +32,35 @@ impl ShadowScorer {
     ) -> Vec<Verdict> {
         let features = reencode(features, bundle);
         let results = score_all(&mut self.scorers, &features);
-        let hits = verdicts.iter().map(|v| v.rules.clone()).collect();
+        let hits = verdicts.iter().map(|verdict| verdict.rules.clone()).collect();
         self.ensemble.decide(&features, &results, hits)
     }
 }
 
 /// Re-encodes a batch's rows for another bundle.
 fn reencode(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
-    let block = |(class, block, positions): &(EventClass, Block, Vec<u32>)| {
-        let models = bundle.and_then(|b| b.classes.get(class));
-        let encoded = models.map_or_else(
-            || Array2::zeros((block.len(), 0)),
-            |m| m.encoder.encode(block.raw.view(), block.categories.view()),
-        );
-        (*class, Block { encoded, ..block.clone() }, positions.clone())
-    };
+    let mut blocks = Vec::with_capacity(features.blocks.len());
+    for (class, block, positions) in &features.blocks {
+        let encoded = match bundle.and_then(|bundle| bundle.classes.get(class)) {
+            Some(models) => models.encoder.encode(block.raw.view(), block.categories.view()),
+            None => Array2::zeros((block.len(), 0)),
+        };
+        blocks.push((*class, Block { encoded, ..block.clone() }, positions.clone()));
+    }
+
     FeatureBatch {
         batch: Arc::clone(&features.batch),
         rows: features.rows.clone(),
         windows: features.windows.clone(),
         repeats: features.repeats.clone(),
-        blocks: features.blocks.iter().map(block).collect(),
+        blocks,
         bundle: bundle.cloned(),
     }
 }
 
 /// Returns `true` if the models flagged the event and no rule could have flagged it.
 pub fn is_model_alarm(verdict: &Verdict) -> bool {
-    verdict.flagged && verdict.rules.iter().all(|r| r.severity < Severity::Low)
+    verdict.flagged && verdict.rules.iter().all(|hit| hit.severity < Severity::Low)
 }
 
 /// Returns `true` if a voter is missing or the rules decided alone.

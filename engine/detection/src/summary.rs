@@ -2,7 +2,7 @@
 
 use crate::lineage::Lineage;
 use domain::event::{ApiCall, AuthActivity, Http, Process, Value, file_name};
-use domain::{Body, Event, Text};
+use domain::{Body, Endpoint, Event, Text};
 
 /// Descriptive fields of host logs, most informative first.
 const SUMMARY_FIELDS: [&str; 30] = [
@@ -55,48 +55,67 @@ pub fn summarize(event: &Event, lineage: &Lineage) -> String {
     if let Some(call) = event.api_call() {
         return summarize_call(event, &call);
     }
-    let side = |e: &Option<domain::Endpoint>| match e {
-        None => "?".to_owned(),
-        Some(domain::Endpoint { host, port: None }) => host.to_string(),
-        Some(domain::Endpoint { host, port: Some(port) }) => format!("{host}:{port}"),
-    };
-    let text = |t: &Option<Text>| t.as_deref().unwrap_or("-").to_owned();
-    let action = match &event.body {
-        Body::Flow(f) => format!(
-            "{} {} {}, {} bytes out, {} in",
-            f.protocol.name(),
-            text(&f.service),
-            f.state.name(),
-            f.orig_bytes.unwrap_or(0),
-            f.resp_bytes.unwrap_or(0)
-        ),
-        Body::Http(h) => summarize_request(event, h),
-        Body::Dns(d) => format!("query {} {}: {}", text(&d.qtype), text(&d.query), text(&d.rcode)),
-        Body::Tls(t) => format!("TLS to {}", text(&t.server_name)),
-        Body::Authentication(a) => format!(
-            "{}{} {} as {}{}",
-            a.service.as_ref().map_or_else(String::new, |service| format!("{service} ")),
-            if a.activity == AuthActivity::Logoff { "logoff" } else { "logon" },
-            a.outcome.name(),
-            event.user.as_deref().unwrap_or("?"),
-            sudo_command(event).unwrap_or_default()
-        ),
-        Body::Finding(f) => format!("alert: {}", f.name),
-        Body::File(f) => format!("file {} ({})", text(&f.name), text(&f.mime)),
-        Body::Anomaly(a) => format!("protocol anomaly: {}", a.name),
-        Body::Generic if event.is_host_activity() => summarize_host_record(event),
-        Body::Generic => {
-            let by = event.user.as_ref().map_or(String::new(), |user| format!(", by {user}"));
-            summarize_host_record(event) + &by
-        }
-    };
+
+    let action = summarize_action(event);
     match (&event.src, &event.dst) {
         (None, None) => action,
         (None, Some(own)) if event.is_host_activity() || own.port.is_none() => {
             format!("{}: {action}", own.host)
         }
-        (Some(_), None) => format!("{}: {action}", side(&event.src)),
-        _ => format!("{} -> {} {action}", side(&event.src), side(&event.dst)),
+        (None, Some(dst)) => format!("? -> {} {action}", format_endpoint(dst)),
+        (Some(src), None) => format!("{}: {action}", format_endpoint(src)),
+        (Some(src), Some(dst)) => {
+            format!("{} -> {} {action}", format_endpoint(src), format_endpoint(dst))
+        }
+    }
+}
+
+fn format_endpoint(Endpoint { host, port }: &Endpoint) -> String {
+    match port {
+        None => host.to_string(),
+        Some(port) => format!("{host}:{port}"),
+    }
+}
+
+fn or_dash(text: &Option<Text>) -> &str {
+    text.as_deref().unwrap_or("-")
+}
+
+/// Describes what happened, without the endpoints.
+fn summarize_action(event: &Event) -> String {
+    match &event.body {
+        Body::Flow(flow) => format!(
+            "{} {} {}, {} bytes out, {} in",
+            flow.protocol.name(),
+            or_dash(&flow.service),
+            flow.state.name(),
+            flow.orig_bytes.unwrap_or(0),
+            flow.resp_bytes.unwrap_or(0)
+        ),
+        Body::Http(http) => summarize_request(event, http),
+        Body::Dns(dns) => format!(
+            "query {} {}: {}",
+            or_dash(&dns.qtype),
+            or_dash(&dns.query),
+            or_dash(&dns.rcode)
+        ),
+        Body::Tls(tls) => format!("TLS to {}", or_dash(&tls.server_name)),
+        Body::Authentication(auth) => format!(
+            "{}{} {} as {}{}",
+            auth.service.as_ref().map_or_else(String::new, |service| format!("{service} ")),
+            if auth.activity == AuthActivity::Logoff { "logoff" } else { "logon" },
+            auth.outcome.name(),
+            event.user.as_deref().unwrap_or("?"),
+            sudo_command(event).unwrap_or_default()
+        ),
+        Body::Finding(alert) => format!("alert: {}", alert.name),
+        Body::File(file) => format!("file {} ({})", or_dash(&file.name), or_dash(&file.mime)),
+        Body::Anomaly(anomaly) => format!("protocol anomaly: {}", anomaly.name),
+        Body::Generic if event.is_host_activity() => summarize_host_record(event),
+        Body::Generic => {
+            let by = event.user.as_ref().map_or(String::new(), |user| format!(", by {user}"));
+            summarize_host_record(event) + &by
+        }
     }
 }
 
@@ -120,6 +139,7 @@ fn summarize_call(event: &Event, call: &ApiCall<'_>) -> String {
         text.map_or(String::new(), |text| format!("{before}{}", abbreviate(text, MAX_VALUE_CHARS)))
     };
     let source = event.src.as_ref().map(|src| src.host.to_string());
+
     [
         part("", event.user.as_deref().or(Some("an anonymous client"))),
         part(" called ", Some(call.operation)),
@@ -136,9 +156,11 @@ fn summarize_call(event: &Event, call: &ApiCall<'_>) -> String {
 
 /// Summarizes a web request. An access log adds the status, which shows whether an attack worked.
 fn summarize_request(event: &Event, http: &Http) -> String {
-    let [method, uri] = [&http.method, &http.uri].map(|text| text.as_deref().unwrap_or("-"));
+    let method = or_dash(&http.method);
+    let uri = or_dash(&http.uri);
     let status = http.status.filter(|_| event.is_from_access_log());
     let status = status.map_or(String::new(), |status| format!(": {status}"));
+
     match &http.host {
         // A request to a proxy has the host in its URI.
         Some(host) if uri.starts_with('/') || !uri.contains(host.as_str()) => {
@@ -155,6 +177,7 @@ fn summarize_process(event: &Event, process: &Process<'_>, ancestors: &[Text]) -
         line += &format!("{program} > ");
     }
     line.push_str(file_name(process.program));
+
     if !process.user.is_empty() {
         line += &format!(", as {}", process.user);
     }

@@ -55,19 +55,22 @@ impl Timeline {
             Some(last) if *last.key() == number => last.into_mut(),
             _ => self.stretches.entry(number).or_default(),
         };
+
         bucket.events += 1;
         if let Some(severity) = flagged {
             *bucket.flagged.entry(severity).or_default() += 1;
         }
+
         let is_new = bucket.events == 1;
         while is_new && self.span() > MAX_BUCKETS as i64 {
             self.widen();
         }
     }
 
+    /// Returns the number of buckets from the first to the last, including empty ones.
     fn span(&self) -> i64 {
-        let first = self.stretches.first_key_value().map_or(0, |(&k, _)| k);
-        let last = self.stretches.last_key_value().map_or(0, |(&k, _)| k);
+        let first = self.stretches.first_key_value().map_or(0, |(&number, _)| number);
+        let last = self.stretches.last_key_value().map_or(0, |(&number, _)| number);
         last - first + 1
     }
 
@@ -76,8 +79,8 @@ impl Timeline {
         for (number, bucket) in std::mem::take(&mut self.stretches) {
             let wider = self.stretches.entry(number.div_euclid(2)).or_default();
             wider.events += bucket.events;
-            for (severity, n) in bucket.flagged {
-                *wider.flagged.entry(severity).or_default() += n;
+            for (severity, count) in bucket.flagged {
+                *wider.flagged.entry(severity).or_default() += count;
             }
         }
     }
@@ -188,13 +191,15 @@ const fn absence_name(absence: Absence) -> &'static str {
 impl Tally {
     pub fn add(&mut self, event: &Event, verdict: &Verdict) {
         self.total += 1;
-        self.first = Some(self.first.map_or(event.time, |t| t.min(event.time)));
-        self.last = Some(self.last.map_or(event.time, |t| t.max(event.time)));
+        self.first = Some(self.first.map_or(event.time, |first| first.min(event.time)));
+        self.last = Some(self.last.map_or(event.time, |last| last.max(event.time)));
+
         let flagged = verdict.flagged.then_some(verdict.severity);
         if let Some(severity) = flagged {
             *self.flagged.entry(severity).or_default() += 1;
         }
         self.timeline.add(event.time, flagged);
+
         self.count_votes(event.class(), verdict);
         self.drift.observe(event.class(), event.entity_id(), event.time, verdict);
         if let Some(label) = &event.label {
@@ -210,6 +215,7 @@ impl Tally {
         if let Some(bucket) = self.timeline.stretches.get_mut(&stretch) {
             *bucket.flagged.entry(verdict.severity).or_default() += 1;
         }
+
         if let Some(count) = event.label.as_ref().and_then(|label| self.labels.get_mut(label)) {
             count.found += 1;
         }
@@ -224,6 +230,7 @@ impl Tally {
             self.by_voters += 1;
             scores[0].get_or_insert_default().add(verdict.score, verdict.flagged);
         }
+
         for vote in &verdict.votes {
             match vote.ballot {
                 Ballot::Voted { tail, .. } => {
@@ -232,7 +239,8 @@ impl Tally {
                 }
                 Ballot::Missing(reason) => {
                     let key = (vote.detector, absence_name(reason));
-                    self.missing.entry(key).or_insert((reason, 0)).1 += 1;
+                    let (_, count) = self.missing.entry(key).or_insert((reason, 0));
+                    *count += 1;
                 }
                 Ballot::Abstained(_) => {}
             }
@@ -253,8 +261,11 @@ impl Tally {
         let count = self.entities.touch(id);
         if count.entity.is_none() {
             count.entity = Some(event.entity());
-            self.entity_ids.extend((self.entity_ids.len() < MAX_ENTITIES).then_some(id));
+            if self.entity_ids.len() < MAX_ENTITIES {
+                self.entity_ids.push(id);
+            }
         }
+
         count.events += 1;
         count.flagged += u64::from(verdict.flagged);
         count.max_score = count.max_score.max(verdict.score);
@@ -266,19 +277,21 @@ impl Tally {
     ) -> impl Iterator<Item = (EventClass, Option<DetectorKind>, &ScoreHistogram)> {
         self.scores.iter().flat_map(|(class, histograms)| {
             let detectors = std::iter::once(None).chain(DetectorKind::ALL.map(Some));
-            detectors.zip(histograms).filter_map(|(by, bins)| Some((*class, by, bins.as_ref()?)))
+            detectors
+                .zip(histograms)
+                .filter_map(|(detector, bins)| Some((*class, detector, bins.as_ref()?)))
         })
     }
 
     /// Returns the top `n` entities by flagged events, then by total events.
     pub fn top_entities(&mut self, n: usize) -> Vec<EntityCount> {
-        let mut all: Vec<EntityCount> =
+        let mut entities: Vec<EntityCount> =
             self.entity_ids.iter().filter_map(|&id| self.entities.get(id).cloned()).collect();
-        all.sort_by(|a, b| {
+        entities.sort_by(|a, b| {
             (b.flagged.cmp(&a.flagged)).then(b.events.cmp(&a.events)).then(a.entity.cmp(&b.entity))
         });
-        all.truncate(n);
-        all
+        entities.truncate(n);
+        entities
     }
 }
 

@@ -83,8 +83,8 @@ pub fn port_class(port: Option<u16>) -> u16 {
         Some(137 | 138 | 1900 | 5353 | 5355) => 10,
         Some(88 | 389 | 636) => 11,
         Some(23 | 2323) => 12,
-        Some(p) if p < 1_024 => 13,
-        Some(p) if p < 32_768 => 14,
+        Some(port) if port < 1_024 => 13,
+        Some(port) if port < 32_768 => 14,
         Some(_) => 15,
     }
 }
@@ -102,39 +102,46 @@ pub fn flow(flow: &Flow, port: Option<u16>) -> Token {
         ConnState::OTH => 3,
         _ => 2,
     };
+
     (protocol * 4 + state) * 16 + port_class(port)
 }
 
+/// Returns 0 for a missing value, its position in `known` from 1, or else the number after those.
 fn index_of(text: Option<&str>, known: &[&str]) -> u16 {
     let Some(text) = text else { return 0 };
-    1 + known.iter().position(|k| text.eq_ignore_ascii_case(k)).unwrap_or(known.len()) as u16
+    1 + known.iter().position(|name| text.eq_ignore_ascii_case(name)).unwrap_or(known.len()) as u16
 }
 
 pub fn dns(dns: &Dns) -> Token {
     let qtype = index_of(dns.qtype.as_deref(), &["A", "AAAA", "PTR", "TXT", "SRV", "CNAME"]);
     let rcode = index_of(dns.rcode.as_deref(), &["NOERROR", "NXDOMAIN"]);
-    let length = match dns.query.as_ref().map_or(0, |q| q.len()) {
+    let length = match dns.query.as_ref().map_or(0, |query| query.len()) {
         0..=12 => 0,
         13..=30 => 1,
         31..=60 => 2,
         _ => 3,
     };
+
     (qtype * 4 + rcode) * 4 + length
 }
 
 pub fn http(http: &Http) -> Token {
     let method = index_of(http.method.as_deref(), &["GET", "POST", "HEAD", "PUT"]);
-    let status = http.status.map_or(0, |s| (s / 100).clamp(1, 5));
+    let status = http.status.map_or(0, |status| (status / 100).clamp(1, 5));
+
     let prefixes = ["text/", "image/", "application/json", "application/"];
-    let kind = |mime: &str| prefixes.iter().position(|p| mime.starts_with(p)).unwrap_or(4) as u16;
+    let kind = |mime: &str| {
+        prefixes.iter().position(|prefix| mime.starts_with(prefix)).unwrap_or(4) as u16
+    };
     let mime = http.mime.as_deref().map_or(0, |mime| 1 + kind(mime));
+
     (method * 6 + status) * 6 + mime
 }
 
 pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
     let version = match tls.version.as_deref() {
         None => 0,
-        Some(v) if v.ends_with('2') || v.ends_with('3') => 1,
+        Some(version) if version.ends_with('2') || version.ends_with('3') => 1,
         Some(_) => 2,
     };
     let outcome = match tls.established {
@@ -149,10 +156,11 @@ pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
     };
     let port = match port {
         Some(443) => 0,
-        Some(p) if p < 1_024 => 1,
-        Some(p) if p < 32_768 => 2,
+        Some(port) if port < 1_024 => 1,
+        Some(port) if port < 32_768 => 2,
         _ => 3,
     };
+
     ((version * 3 + outcome) * 3 + validation) * 4 + port
 }
 
@@ -168,6 +176,7 @@ pub fn authentication(auth: &Authentication) -> Token {
         Some("publickey") => 2,
         Some(_) => 3,
     };
+
     ((auth.activity as u16 * 3 + outcome) * 2 + u16::from(auth.invalid_user)) * 4 + method
 }
 

@@ -236,7 +236,8 @@ window_fields! {
 impl WindowField {
     /// Returns the field's name in [`WINDOW_FIELDS`], without the prefix.
     pub const fn name(self) -> &'static str {
-        WINDOW_FIELDS[self as usize].0
+        let (name, _) = WINDOW_FIELDS[self as usize];
+        name
     }
 
     /// Returns whether the field counts things. Sliding windows and sketches only estimate a count,
@@ -261,7 +262,7 @@ impl WindowField {
 
     /// Looks up a field by its name without the prefix.
     pub fn parse(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|f| f.name() == name)
+        Self::ALL.into_iter().find(|field| field.name() == name)
     }
 }
 

@@ -25,8 +25,11 @@ pub(super) struct StoredClass {
 impl ClassModels {
     pub(super) fn to_stored(&self, class: EventClass, seed: u64) -> Result<StoredClass, Error> {
         let schema_hash = self.schema.hash();
-        let models = self.models.iter().map(|(kind, model, calibrator)| {
-            let (class, detector) = (class.name(), kind.name());
+        let class = class.name();
+
+        let mut models = Vec::with_capacity(self.models.len());
+        for (kind, model, calibrator) in &self.models {
+            let detector = kind.name();
             let bytes =
                 model.encode().map_err(|source| Error::Model { class, detector, source })?;
             let format = bytes.first().copied();
@@ -41,13 +44,14 @@ impl ClassModels {
                 seed,
                 metrics: self.metrics.get(kind).cloned().unwrap_or_default(),
             };
-            Ok((artifact, calibrator.clone()))
-        });
+            models.push((artifact, calibrator.clone()));
+        }
+
         Ok(StoredClass {
             schema: self.schema.as_ref().clone(),
             encoder: self.encoder.clone(),
             voters: self.voters,
-            models: models.collect::<Result<_, Error>>()?,
+            models,
             ensemble: self.ensemble.clone(),
             reference: self.reference.clone(),
             rows: self.rows,
@@ -71,11 +75,13 @@ impl ClassModels {
                     format!("the {} model is from another training run", artifact.kind.name());
                 return Err(Error::Class { class: class.name(), reason });
             }
+
             models.push((artifact.kind, artifact.open(class)?, calibrator));
             if !artifact.metrics.is_empty() {
                 metrics.insert(artifact.kind, artifact.metrics);
             }
         }
+
         Ok(Self {
             schema: Arc::new(stored.schema),
             encoder: stored.encoder,
@@ -99,45 +105,64 @@ impl ClassModels {
         if let Some(problem) = self.ensemble.problem() {
             return reject(problem);
         }
-        let [a, b, c] = self.voters;
-        if a == b || b == c || a == c {
+
+        let [first, second, third] = self.voters;
+        if first == second || second == third || first == third {
             return reject("a detector is listed twice");
         }
-        if !self.models.is_sorted_by(|a, b| a.0 < b.0) {
+        if !self.models.is_sorted_by(|(earlier, ..), (later, ..)| earlier < later) {
             return reject("the models are not in catalogue order");
         }
         if self.models.iter().any(|(kind, model, _)| model.kind() != *kind) {
             return reject("a model does not match its declared detector");
         }
-        if self.metrics.keys().any(|k| self.models.iter().all(|m| m.0 != *k)) {
+
+        if self.metrics.keys().any(|&kind| self.model(kind).is_none()) {
             return reject("a metric refers to a missing model");
         }
-        if self.metrics.values().flat_map(|m| m.values()).any(|v| !v.is_finite()) {
+        if self
+            .metrics
+            .values()
+            .flat_map(|metrics| metrics.values())
+            .any(|value| !value.is_finite())
+        {
             return reject("a metric is not finite");
         }
-        if self.window.0 > self.window.1 {
+
+        let (start, end) = self.window;
+        if start > end {
             return reject("the training window ends before it starts");
         }
+
         self.reference.validate(self).or_else(|reason| reject(&reason))
     }
 
     pub(super) fn self_test(&self, class: EventClass) -> Result<(), Error> {
         for (kind, model, _) in &self.models {
-            let (class, detector) = (class.name(), kind.name());
-            let got = self.reference.score(&self.schema, &self.encoder, model);
-            let got = got.map_err(|source| Error::Model { class, detector, source })?;
+            let class = class.name();
+            let detector = kind.name();
+            let got = self
+                .reference
+                .score(&self.schema, &self.encoder, model)
+                .map_err(|source| Error::Model { class, detector, source })?;
+
             let expected = self.reference.expected.get(kind).map_or(&[][..], Vec::as_slice);
-            let differs = (0..got.len()).find(|&row| expected.get(row) != Some(&got[row]));
-            if let Some(row) = differs {
-                let describe = |bits: Option<&Option<u32>>| match bits {
-                    Some(Some(bits)) => format!("{} ({bits:#010x})", f32::from_bits(*bits)),
-                    Some(None) => "abstained".to_owned(),
-                    None => "nothing".to_owned(),
-                };
-                let (expected, got) = (describe(expected.get(row)), describe(got.get(row)));
+            let first_mismatch = (0..got.len()).find(|&row| expected.get(row) != Some(&got[row]));
+            if let Some(row) = first_mismatch {
+                let expected = describe_score(expected.get(row));
+                let got = describe_score(got.get(row));
                 return Err(Error::SelfTest { class, detector, row, expected, got });
             }
         }
         Ok(())
+    }
+}
+
+/// Formats a reference row's score for an error. The bits show differences that decimals hide.
+fn describe_score(bits: Option<&Option<u32>>) -> String {
+    match bits {
+        Some(Some(bits)) => format!("{} ({bits:#010x})", f32::from_bits(*bits)),
+        Some(None) => "abstained".to_owned(),
+        None => "nothing".to_owned(),
     }
 }

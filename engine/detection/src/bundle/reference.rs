@@ -44,17 +44,18 @@ impl ReferenceSet {
         models: &[(DetectorKind, Arc<dyn Model>, Calibrator)],
     ) -> Result<Self, Error> {
         let step = block.len().div_ceil(REFERENCE_ROWS).max(1);
-        let rows = (0..block.len()).step_by(step).map(|r| ReferenceRow {
-            raw: block.raw.row(r).to_vec(),
-            categories: block.categories.row(r).to_vec(),
-            entity: block.entity[r],
-            token: block.token[r],
-            history: block.history[r],
-            time: block.time[r],
+        let rows = (0..block.len()).step_by(step).map(|row| ReferenceRow {
+            raw: block.raw.row(row).to_vec(),
+            categories: block.categories.row(row).to_vec(),
+            entity: block.entity[row],
+            token: block.token[row],
+            history: block.history[row],
+            time: block.time[row],
         });
+
         let mut reference = Self { rows: rows.collect(), expected: BTreeMap::new() };
         for (kind, model, _) in models {
-            reference.update_expected(*kind, (&block.schema, encoder), model)?;
+            reference.update_expected(*kind, &block.schema, encoder, model)?;
         }
         Ok(reference)
     }
@@ -63,7 +64,8 @@ impl ReferenceSet {
     pub fn update_expected(
         &mut self,
         kind: DetectorKind,
-        (schema, encoder): (&Arc<Schema>, &Encoder),
+        schema: &Arc<Schema>,
+        encoder: &Encoder,
         model: &Arc<dyn Model>,
     ) -> Result<(), Error> {
         self.expected.insert(kind, self.score(schema, encoder, model)?);
@@ -72,19 +74,22 @@ impl ReferenceSet {
 
     /// Returns the rows as an encoded block. Every row must match the schema.
     fn block(&self, schema: &Arc<Schema>, encoder: &Encoder) -> Block {
-        let (rows, numeric) = (self.rows.len(), schema.numeric.len());
-        let kinds = schema.categories.len();
-        let raw = Array2::from_shape_fn((rows, numeric), |(r, c)| self.rows[r].raw[c]);
-        let categories = Array2::from_shape_fn((rows, kinds), |(r, c)| self.rows[r].categories[c]);
+        let raw_shape = (self.rows.len(), schema.numeric.len());
+        let raw = Array2::from_shape_fn(raw_shape, |(row, column)| self.rows[row].raw[column]);
+        let category_shape = (self.rows.len(), schema.categories.len());
+        let categories = Array2::from_shape_fn(category_shape, |(row, column)| {
+            self.rows[row].categories[column]
+        });
+
         Block {
             schema: Arc::clone(schema),
             encoded: encoder.encode(raw.view(), categories.view()),
             raw,
             categories,
-            entity: self.rows.iter().map(|r| r.entity).collect(),
-            token: self.rows.iter().map(|r| r.token).collect(),
-            history: self.rows.iter().map(|r| r.history).collect(),
-            time: self.rows.iter().map(|r| r.time).collect(),
+            entity: self.rows.iter().map(|row| row.entity).collect(),
+            token: self.rows.iter().map(|row| row.token).collect(),
+            history: self.rows.iter().map(|row| row.history).collect(),
+            time: self.rows.iter().map(|row| row.time).collect(),
         }
     }
 
@@ -103,16 +108,17 @@ impl ReferenceSet {
     /// Checks that the rows and expected scores have the shapes that `class` requires.
     pub(super) fn validate(&self, class: &ClassModels) -> Result<(), String> {
         let schema = &class.schema;
-        let fits = |r: &ReferenceRow| {
-            r.raw.len() == schema.numeric.len()
-                && r.categories.len() == schema.categories.len()
-                && (r.token == 0 || r.token < schema.tokens)
-                && r.history.as_slice().iter().all(|&t| t == 0 || t < schema.tokens)
+        let matches_schema = |row: &ReferenceRow| {
+            row.raw.len() == schema.numeric.len()
+                && row.categories.len() == schema.categories.len()
+                && (row.token == 0 || row.token < schema.tokens)
+                && row.history.as_slice().iter().all(|&token| token == 0 || token < schema.tokens)
         };
-        if self.rows.len() > REFERENCE_ROWS || !self.rows.iter().all(fits) {
+
+        if self.rows.len() > REFERENCE_ROWS || !self.rows.iter().all(matches_schema) {
             return Err("the reference rows do not match the schema".into());
         }
-        if !self.expected.keys().eq(class.models.iter().map(|m| &m.0)) {
+        if !self.expected.keys().eq(class.models.iter().map(|(kind, ..)| kind)) {
             return Err("the reference scores do not match the models".into());
         }
         if self.expected.values().any(|scores| scores.len() != self.rows.len()) {

@@ -25,15 +25,15 @@ impl Budget {
     /// Returns the per-event false positive probability that exactly exhausts the budget. A per-day
     /// budget uses [`DEFAULT_EVENTS_PER_DAY`] if `events_per_day` is unknown or not positive.
     pub fn probability(&self, events_per_day: Option<f64>) -> f64 {
-        let p = match *self {
-            Self::PerDay(n) => {
-                let known = events_per_day.filter(|r| r.is_finite() && *r > 0.0);
-                n / known.unwrap_or(DEFAULT_EVENTS_PER_DAY)
+        let probability = match *self {
+            Self::PerDay(limit) => {
+                let known = events_per_day.filter(|rate| rate.is_finite() && *rate > 0.0);
+                limit / known.unwrap_or(DEFAULT_EVENTS_PER_DAY)
             }
-            Self::PerMillion(n) => n / 1e6,
-            Self::Percent(n) => n / 1e2,
+            Self::PerMillion(limit) => limit / 1e6,
+            Self::Percent(limit) => limit / 1e2,
         };
-        p.clamp(MIN_PROBABILITY, 1.0)
+        probability.clamp(MIN_PROBABILITY, 1.0)
     }
 
     /// Returns the tail score above which an event is flagged: −log10 of the probability.
@@ -45,9 +45,9 @@ impl Budget {
 impl fmt::Display for Budget {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::PerDay(n) => write!(f, "{n}/day"),
-            Self::PerMillion(n) => write!(f, "{n}/million"),
-            Self::Percent(n) => write!(f, "{n}%"),
+            Self::PerDay(limit) => write!(f, "{limit}/day"),
+            Self::PerMillion(limit) => write!(f, "{limit}/million"),
+            Self::Percent(limit) => write!(f, "{limit}%"),
         }
     }
 }
@@ -59,24 +59,29 @@ impl FromStr for Budget {
     fn from_str(text: &str) -> Result<Self, Error> {
         let invalid = |reason| Error::Budget { text: text.into(), reason };
         let trimmed = text.trim();
-        let (number, make): (&str, fn(f64) -> Self) = if let Some(n) = trimmed.strip_suffix('%') {
-            (n, Self::Percent)
-        } else {
-            match trimmed.split_once('/').map(|(n, unit)| (n, unit.trim())) {
-                Some((n, "day")) => (n, Self::PerDay),
-                Some((n, "million")) => (n, Self::PerMillion),
-                Some(_) => return Err(invalid("the unit must be `day` or `million`")),
-                None => return Err(invalid("missing unit")),
-            }
-        };
+        let (number, with_unit): (&str, fn(f64) -> Self) =
+            if let Some(number) = trimmed.strip_suffix('%') {
+                (number, Self::Percent)
+            } else {
+                match trimmed.split_once('/').map(|(number, unit)| (number, unit.trim())) {
+                    Some((number, "day")) => (number, Self::PerDay),
+                    Some((number, "million")) => (number, Self::PerMillion),
+                    Some(_) => return Err(invalid("the unit must be `day` or `million`")),
+                    None => return Err(invalid("missing unit")),
+                }
+            };
+
         let number: f64 = number.trim().parse().map_err(|_| invalid("expected a number"))?;
         if !(number.is_finite() && number > 0.0) {
             return Err(invalid("the number must be positive"));
         }
-        let budget = make(number);
+
+        let budget = with_unit(number);
         match budget {
-            Self::Percent(n) if n > 100.0 => Err(invalid("the maximum is 100%")),
-            Self::PerMillion(n) if n > 1e6 => Err(invalid("the maximum is 1000000/million")),
+            Self::Percent(limit) if limit > 100.0 => Err(invalid("the maximum is 100%")),
+            Self::PerMillion(limit) if limit > 1e6 => {
+                Err(invalid("the maximum is 1000000/million"))
+            }
             _ => Ok(budget),
         }
     }
@@ -91,7 +96,7 @@ impl TryFrom<String> for Budget {
 }
 
 impl From<Budget> for String {
-    fn from(b: Budget) -> Self {
-        b.to_string()
+    fn from(budget: Budget) -> Self {
+        budget.to_string()
     }
 }

@@ -21,23 +21,28 @@ impl Calibrator {
     /// Scores at or above `attack_score` are ignored. Pass infinity if no attack is known.
     pub fn with_benign(&self, scores: &[f32], attack_score: f32) -> Self {
         let Some(&(last, floor)) = self.params.knots.last() else { return self.clone() };
-        let is_relevant = |s: &f32| s.is_finite() && *s > last && *s < attack_score;
+        let is_relevant = |score: &f32| score.is_finite() && *score > last && *score < attack_score;
         let mut above: Vec<f32> = scores.iter().copied().filter(is_relevant).collect();
         above.sort_unstable_by(f32::total_cmp);
         let Some(&highest) = above.last() else { return self.clone() };
-        let tail = |s: f32| {
-            let reach = above.len() - above.partition_point(|&a| a < s);
-            (self.tail(s) - ((1 + reach) as f32).log10()).max(floor)
-        };
-        let steps = (1..).map(|i| floor + KNOT_STEP * i as f32).take_while(|t| *t < MAX_KNOT_TAIL);
+
+        let steps = (1..)
+            .map(|step| floor + KNOT_STEP * step as f32)
+            .take_while(|tail| *tail < MAX_KNOT_TAIL);
         let mut knot_scores: Vec<f32> =
-            steps.map(|t| self.score_at(t)).filter(|s| *s < highest).collect();
+            steps.map(|tail| self.score_at(tail)).filter(|score| *score < highest).collect();
         knot_scores.extend(&above);
         knot_scores.sort_unstable_by(f32::total_cmp);
         knot_scores.dedup();
-        knot_scores.retain(|s| *s > last);
+        knot_scores.retain(|score| *score > last);
+
         let mut params = self.params.clone();
-        params.knots.extend(knot_scores.into_iter().map(|s| (s, tail(s))));
+        for score in knot_scores {
+            let rows_reaching = above.len() - above.partition_point(|&labelled| labelled < score);
+            let tail = self.tail(score) - ((1 + rows_reaching) as f32).log10();
+            params.knots.push((score, tail.max(floor)));
+        }
+
         // The distribution is unchanged above the highest labelled score: a generalized Pareto
         // distribution keeps its shape over a higher threshold (Pickands 1975).
         params.beyond = f64::from(self.tail(highest));

@@ -33,11 +33,18 @@ struct VoterDrift {
     drift: Option<DriftStatus>,
 }
 
+/// A ring buffer of the most recently observed entities.
+#[derive(Clone, Debug, Default)]
+struct RecentEntities {
+    ids: [u64; RECENT_ENTITIES],
+    next: usize,
+}
+
 /// One drift detector per class and voter. A bundle change resets them.
 #[derive(Clone, Debug, Default)]
 pub struct DriftMonitor {
     voters: BTreeMap<(EventClass, DetectorKind), VoterDrift>,
-    recent: BTreeMap<EventClass, ([u64; RECENT_ENTITIES], usize)>,
+    recent: BTreeMap<EventClass, RecentEntities>,
 }
 
 impl DriftMonitor {
@@ -52,29 +59,32 @@ impl DriftMonitor {
         if verdict.flagged || !verdict.rules.is_empty() || verdict.bundle == 0 {
             return;
         }
-        let (recent, next) = self.recent.entry(class).or_insert(([0; RECENT_ENTITIES], 0));
-        if recent.contains(&entity.0) {
+
+        let recent = self.recent.entry(class).or_default();
+        if recent.ids.contains(&entity.0) {
             return;
         }
-        recent[*next] = entity.0;
-        *next = (*next + 1) % RECENT_ENTITIES;
+        recent.ids[recent.next] = entity.0;
+        recent.next = (recent.next + 1) % RECENT_ENTITIES;
+
         for vote in &verdict.votes {
             let Ballot::Voted { tail, .. } = vote.ballot else { continue };
-            let p = 10f64.powf(-f64::from(tail));
+            let p_value = 10f64.powf(-f64::from(tail));
             let new = || VoterDrift::new(verdict.bundle);
             let voter = self.voters.entry((class, vote.detector)).or_insert_with(new);
             if voter.bundle != verdict.bundle {
                 *voter = new();
             }
-            voter.observe(class, vote.detector, time, p);
+            voter.observe(class, vote.detector, time, p_value);
         }
     }
 
     /// Returns the voters that have drifted under the current bundle.
     pub fn drifts(&self) -> Vec<DriftStatus> {
-        let with_all =
-            |w: &VoterDrift| Some(DriftStatus { observations: w.observations, ..w.drift? });
-        self.voters.values().filter_map(with_all).collect()
+        let current_status = |voter: &VoterDrift| {
+            Some(DriftStatus { observations: voter.observations, ..voter.drift? })
+        };
+        self.voters.values().filter_map(current_status).collect()
     }
 }
 
@@ -84,16 +94,22 @@ impl VoterDrift {
         Self { bundle, detector_state, observations: 0, drift: None }
     }
 
-    fn observe(&mut self, class: EventClass, detector: DetectorKind, time: Timestamp, p: f64) {
+    fn observe(
+        &mut self,
+        class: EventClass,
+        detector: DetectorKind,
+        time: Timestamp,
+        p_value: f64,
+    ) {
         self.observations += 1;
-        let Some(DriftAlarm { change, .. }) = self.detector_state.observe(p) else { return };
-        let before = self.drift.map_or((0, time), |d| (d.alarms, d.first));
+        let Some(DriftAlarm { change, .. }) = self.detector_state.observe(p_value) else { return };
+
         self.drift = Some(DriftStatus {
             class,
             detector,
             observations: self.observations,
-            alarms: before.0.saturating_add(1),
-            first: before.1,
+            alarms: self.drift.map_or(1, |drift| drift.alarms.saturating_add(1)),
+            first: self.drift.map_or(time, |drift| drift.first),
             last: time,
             change,
         });

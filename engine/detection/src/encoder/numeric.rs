@@ -64,8 +64,8 @@ impl From<NumericStats> for NumericEncoder {
 }
 
 impl From<NumericEncoder> for NumericStats {
-    fn from(code: NumericEncoder) -> Self {
-        code.stored
+    fn from(encoder: NumericEncoder) -> Self {
+        encoder.stored
     }
 }
 
@@ -73,32 +73,43 @@ impl From<NumericEncoder> for NumericStats {
 #[derive(Clone, Debug, PartialEq)]
 struct RankTable {
     positions: RankIndex,
-    /// `(start, rank at start, slope)` of the segment before each knot and after the last.
-    lines: [(f32, f32, f32); KNOTS + 1],
+    /// The line before each knot and after the last.
+    lines: [Line; KNOTS + 1],
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Line {
+    start: f32,
+    rank_at_start: f32,
+    slope: f32,
 }
 
 impl RankTable {
     /// Builds the table from 1 to [`KNOTS`] knots.
     fn from_knots(knots: &[(f32, f32)]) -> Self {
-        let last = knots.last().map_or(0.0, |k| k.1);
-        // A stored table is validated only after it is built.
-        let is_sorted = knots.is_sorted_by(|a, b| a.0 < b.0) && !knots.iter().any(|k| k.0.is_nan());
-        let positions = knots.iter().take(if is_sorted { KNOTS } else { 0 }).map(|knot| knot.0);
-        let mut ranks =
-            Self { positions: RankIndex::new(positions), lines: [(0.0, last, 0.0); KNOTS + 1] };
-        for (i, &(position, rank)) in knots.iter().enumerate().take(KNOTS) {
-            ranks.lines[i] = match i.checked_sub(1).map(|before| knots[before]) {
-                None => (position, rank, 0.0),
-                Some((from, low)) => (from, low, (rank - low) / (position - from)),
+        let last_rank = knots.last().map_or(0.0, |&(_, rank)| rank);
+        let mut lines = [Line { start: 0.0, rank_at_start: last_rank, slope: 0.0 }; KNOTS + 1];
+        for (index, &(position, rank)) in knots.iter().enumerate().take(KNOTS) {
+            lines[index] = if index == 0 {
+                Line { start: position, rank_at_start: rank, slope: 0.0 }
+            } else {
+                let (start, rank_at_start) = knots[index - 1];
+                Line { start, rank_at_start, slope: (rank - rank_at_start) / (position - start) }
             };
         }
-        ranks
+
+        // A stored table is validated only after it is built.
+        let positions = knots.iter().map(|&(position, _)| position);
+        let is_sorted =
+            positions.clone().is_sorted_by(|a, b| a < b) && !positions.clone().any(f32::is_nan);
+        let indexed = if is_sorted { KNOTS } else { 0 };
+        Self { positions: RankIndex::new(positions.take(indexed)), lines }
     }
 
     #[inline(always)]
     fn at(&self, position: f32) -> f32 {
-        let (from, low, slope) = self.lines[self.positions.count_below(position)];
-        low + slope * (position - from)
+        let line = self.lines[self.positions.count_below(position)];
+        line.rank_at_start + line.slope * (position - line.start)
     }
 }
 
@@ -106,32 +117,42 @@ impl NumericEncoder {
     pub(super) fn fit(mut values: Vec<f32>) -> Self {
         let stored =
             NumericStats { mean: 0.0, deviation: 0.0, quantiles: [0.0; 3], knots: Vec::new() };
-        values.iter_mut().for_each(|v| *v = finite(*v));
-        let Some(&first) = values.first() else { return Self::from(stored) };
-        let n = values.len() as f64;
-        let mean = values.iter().map(|&v| signed_log(v)).sum::<f64>() / n;
-        let variance = values.iter().map(|&v| (signed_log(v) - mean).powi(2)).sum::<f64>() / n;
-        let constant = values.iter().all(|&v| v == first);
-        let deviation = if constant { 0.0 } else { (variance.sqrt() as f32).max(DEVIATION_FLOOR) };
-        values.sort_unstable_by(f32::total_cmp);
-        let quantiles = BASELINE.map(|q| values[((n - 1.0) * q).round() as usize]);
-        let stored = NumericStats { mean: mean as f32, deviation, quantiles, ..stored };
-        let code = Self::from(stored.clone());
-        if constant {
-            code
-        } else {
-            Self::from(NumericStats { knots: code.knots(&values), ..stored })
+        for value in &mut values {
+            *value = finite(*value);
         }
+        let Some(&first) = values.first() else { return Self::from(stored) };
+
+        let count = values.len() as f64;
+        let mean = values.iter().map(|&value| signed_log(value)).sum::<f64>() / count;
+        let variance =
+            values.iter().map(|&value| (signed_log(value) - mean).powi(2)).sum::<f64>() / count;
+        let constant = values.iter().all(|&value| value == first);
+        let deviation = if constant { 0.0 } else { (variance.sqrt() as f32).max(DEVIATION_FLOOR) };
+
+        values.sort_unstable_by(f32::total_cmp);
+        let quantiles =
+            BASELINE.map(|quantile| values[((count - 1.0) * quantile).round() as usize]);
+        let stored = NumericStats { mean: mean as f32, deviation, quantiles, ..stored };
+        let without_ranks = Self::from(stored.clone());
+        if constant {
+            return without_ranks;
+        }
+
+        Self::from(NumericStats { knots: without_ranks.knots(&values), ..stored })
     }
 
     /// Returns `true` if a deserialized column satisfies its invariants.
     pub(super) fn is_valid(&self) -> bool {
         let NumericStats { mean, deviation, quantiles, knots } = &self.stored;
-        let finite = mean.is_finite() && quantiles.iter().all(|q| q.is_finite());
-        let ranks = knots.iter().all(|k| k.0.is_finite() && k.1.is_finite());
-        let ascending = knots.is_sorted_by(|a, b| a.0 < b.0 && a.1 <= b.1);
+        let finite = mean.is_finite() && quantiles.iter().all(|quantile| quantile.is_finite());
+        let finite_knots =
+            knots.iter().all(|(position, rank)| position.is_finite() && rank.is_finite());
+        let ascending = knots.is_sorted_by(|(position, rank), (next_position, next_rank)| {
+            position < next_position && rank <= next_rank
+        });
+
         finite
-            && ranks
+            && finite_knots
             && ascending
             && knots.len() <= KNOTS
             && *deviation >= 0.0
@@ -140,39 +161,45 @@ impl NumericEncoder {
 
     /// Computes the rank knots of sorted values as normal scores, centred on the rows' mean.
     fn knots(&self, sorted: &[f32]) -> Vec<(f32, f32)> {
-        let n = sorted.len();
+        let count = sorted.len();
         let mut knots: Vec<(f32, f32)> = Vec::with_capacity(KNOTS);
         let mut last = None;
+
         for i in 0..KNOTS {
-            let value = sorted[(n - 1) * i / (KNOTS - 1)];
+            let value = sorted[(count - 1) * i / (KNOTS - 1)];
             // Two values may be too close for their z-scores to differ.
             let position = self.z_score(value);
-            if last.is_some_and(|l| position <= l) {
+            if last.is_some_and(|last| position <= last) {
                 continue;
             }
             last = Some(position);
-            let below = sorted.partition_point(|&v| v < value);
-            let upto = sorted.partition_point(|&v| v <= value);
-            let share = (below + upto) as f64 / (2 * n) as f64;
+
+            let below = sorted.partition_point(|&other| other < value);
+            let upto = sorted.partition_point(|&other| other <= value);
+            let share = (below + upto) as f64 / (2 * count) as f64;
             let score = match (below, upto) {
                 (0, _) => -RANK_END,
-                (_, upto) if upto == n => RANK_END,
+                (_, upto) if upto == count => RANK_END,
                 _ => normal_score(share).clamp(-RANK_END, RANK_END),
             };
             knots.push((position, score as f32));
         }
-        let raw = RankTable::from_knots(&knots);
-        let ranks = sorted.iter().map(|&v| f64::from(raw.at(self.z_score(v))));
-        let mean = (ranks.sum::<f64>() / n as f64) as f32;
-        knots.iter_mut().for_each(|k| k.1 -= mean);
+
+        let uncentred = RankTable::from_knots(&knots);
+        let ranks = sorted.iter().map(|&value| f64::from(uncentred.at(self.z_score(value))));
+        let mean = (ranks.sum::<f64>() / count as f64) as f32;
+        for (_, rank) in &mut knots {
+            *rank -= mean;
+        }
         knots
     }
 
     #[inline(always)]
-    fn z_score(&self, x: f32) -> f32 {
-        ((signed_log(x) as f32 - self.stored.mean) * self.scale).clamp(-CLIP, CLIP)
+    fn z_score(&self, value: f32) -> f32 {
+        ((signed_log(value) as f32 - self.stored.mean) * self.scale).clamp(-CLIP, CLIP)
     }
 
+    /// Returns the mean of a z-score and its rank.
     #[inline(always)]
     fn code(&self, position: f32) -> f32 {
         let rank = if let Some(ranks) = &self.ranks { ranks.at(position) } else { 0.0 };
@@ -180,8 +207,8 @@ impl NumericEncoder {
     }
 
     #[inline(always)]
-    pub(super) fn encode(&self, x: f32) -> f32 {
-        self.code(self.z_score(finite(x)))
+    pub(super) fn encode(&self, value: f32) -> f32 {
+        self.code(self.z_score(finite(value)))
     }
 
     /// Replaces each value with its encoding. The first pass is separate so that it vectorizes.
@@ -189,8 +216,8 @@ impl NumericEncoder {
         crate::simd::vectorized(
             #[inline(always)]
             || {
-                for x in &mut *values {
-                    *x = self.z_score(finite(*x));
+                for value in &mut *values {
+                    *value = self.z_score(finite(*value));
                 }
                 for position in values {
                     *position = self.code(*position);
@@ -203,13 +230,15 @@ impl NumericEncoder {
     pub(super) fn decode(&self, code: f32) -> f32 {
         let value_at = |position: f64| {
             let log = f64::from(self.stored.mean) + position * f64::from(self.stored.deviation);
-            let value_at = log.abs().exp_m1().min(f64::from(f32::MAX));
-            if log < 0.0 { -value_at as f32 } else { value_at as f32 }
+            let magnitude = log.abs().exp_m1().min(f64::from(f32::MAX));
+            if log < 0.0 { -magnitude as f32 } else { magnitude as f32 }
         };
         if self.ranks.is_none() {
             return value_at(0.0);
         }
-        let (mut low, mut high) = (f64::from(-CLIP), f64::from(CLIP));
+
+        let mut low = f64::from(-CLIP);
+        let mut high = f64::from(CLIP);
         for _ in 0..BISECTION_STEPS {
             let middle = (low + high) / 2.0;
             if self.code(middle as f32) < code { low = middle } else { high = middle }
@@ -229,9 +258,9 @@ fn finite(x: f32) -> f32 {
 fn normal_score(share: f64) -> f64 {
     let tail = share.min(1.0 - share);
     let t = (2.0 * ln_from_one(1.0 / tail)).sqrt();
-    let above = 2.515_517 + t * (0.802_853 + t * 0.010_328);
-    let below = 1.0 + t * (1.432_788 + t * (0.189_269 + t * 0.001_308));
-    let z = t - above / below;
+    let numerator = 2.515_517 + t * (0.802_853 + t * 0.010_328);
+    let denominator = 1.0 + t * (1.432_788 + t * (0.189_269 + t * 0.001_308));
+    let z = t - numerator / denominator;
     if share < 0.5 { -z } else { z }
 }
 

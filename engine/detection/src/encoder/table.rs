@@ -5,6 +5,7 @@
 
 use super::ln_from_one;
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 
 /// Maximum number of distinct values per column; the most frequent are retained. Rarer values
 /// encode as unseen, which makes little difference at this size. A column with more values is an
@@ -47,9 +48,10 @@ impl CategoryEncoder {
         values.sort_unstable();
         let mut counts: Vec<(u64, u64)> =
             values.chunk_by(|a, b| a == b).map(|same| (same[0], same.len() as u64)).collect();
+
         let distinct = counts.len() as u64;
         if counts.len() > MAX_CATEGORY_VALUES {
-            counts.sort_unstable_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(&b.0)));
+            counts.sort_unstable_by_key(|&(hash, count)| (Reverse(count), hash));
             counts.truncate(MAX_CATEGORY_VALUES);
             counts.sort_unstable();
         }
@@ -65,10 +67,12 @@ impl CategoryEncoder {
         if counts.len() > MAX_CATEGORY_VALUES || distinct < counts.len() as u64 {
             return Err(format!("invalid category: {} values, {distinct} distinct", counts.len()));
         }
-        let sum = counts.iter().try_fold(0u64, |a, c| a.checked_add(c.1));
-        if !counts.is_sorted_by(|a, b| a.0 < b.0) || sum.is_none_or(|s| s > rows) {
+
+        let sum = counts.iter().try_fold(0u64, |sum, &(_, count)| sum.checked_add(count));
+        if !counts.is_sorted_by(|(a, _), (b, _)| a < b) || sum.is_none_or(|sum| sum > rows) {
             return Err("category counts are unsorted or exceed the row count".into());
         }
+
         // Identity columns have no counts.
         Ok(Self::build(counts, distinct, if distinct == 0 { 0 } else { rows }))
     }
@@ -77,16 +81,18 @@ impl CategoryEncoder {
         // V is the number of distinct values, plus one for all unseen values.
         let total = rows as f64 + PRIOR * (distinct + 1) as f64;
         let surprisal = |count: u64| ln_from_one(total / (count as f64 + PRIOR)) as f32;
+
         // Keep the load factor at or below one half, so that probes stay short.
         let mut slots = vec![EMPTY; (counts.len() * 2).next_power_of_two().max(2)];
         let mask = slots.len() - 1;
         for &(hash, count) in &counts {
-            let mut at = probe_start(hash) & mask;
-            while slots[at].surprisal >= 0.0 {
-                at = (at + 1) & mask;
+            let mut index = probe_start(hash) & mask;
+            while slots[index].surprisal >= 0.0 {
+                index = (index + 1) & mask;
             }
-            slots[at] = Slot { hash, surprisal: surprisal(count) };
+            slots[index] = Slot { hash, surprisal: surprisal(count) };
         }
+
         Self { counts, distinct, unseen: surprisal(0), slots }
     }
 
@@ -94,25 +100,30 @@ impl CategoryEncoder {
     #[inline]
     pub(super) fn surprisal(&self, hash: u64) -> f32 {
         let mask = self.slots.len() - 1;
-        let mut at = probe_start(hash) & mask;
+        let mut index = probe_start(hash) & mask;
         loop {
-            let slot = self.slots[at & mask];
+            let slot = self.slots[index & mask];
             if slot.surprisal < 0.0 {
                 return self.unseen;
             }
             if slot.hash == hash {
                 return slot.surprisal;
             }
-            at += 1;
+            index += 1;
         }
     }
 
     pub(super) fn count(&self, hash: u64) -> u64 {
-        self.counts.binary_search_by_key(&hash, |c| c.0).map_or(0, |i| self.counts[i].1)
+        let Ok(index) = self.counts.binary_search_by_key(&hash, |&(hash, _)| hash) else {
+            return 0;
+        };
+        let (_, count) = self.counts[index];
+        count
     }
 
     pub(super) fn most_frequent(&self) -> Option<u64> {
-        self.counts.iter().max_by(|a, b| a.1.cmp(&b.1).then(b.0.cmp(&a.0))).map(|c| c.0)
+        let &(hash, _) = self.counts.iter().max_by_key(|&&(hash, count)| (count, Reverse(hash)))?;
+        Some(hash)
     }
 }
 

@@ -14,7 +14,9 @@ pub fn propose(finding: &Finding) -> Exception {
     if !finding.voters.is_empty() || rules.is_empty() {
         rules.insert(MODELS.into());
     }
-    let (mut host, mut account) = (None, None);
+
+    let mut host = None;
+    let mut account = None;
     match &finding.entity {
         Entity::Host(name) => host = Some(name.to_string().into()),
         // A flood is identified by its target alone.
@@ -22,16 +24,18 @@ pub fn propose(finding: &Finding) -> Exception {
         Entity::Source(name) => host = Some(name.clone()),
         Entity::User(name) => account = Some(name.clone()),
     }
+
     Exception { host, account, address: sole_peer(finding), rules, ..Exception::default() }
 }
 
 /// Returns the finding's peer address, if all of its events share one.
 fn sole_peer(finding: &Finding) -> Option<Text> {
-    let targets = finding.targets.counts.keys().filter(|it| target_account(it).is_none());
+    let targets = finding.targets.counts.keys().filter(|target| target_account(target).is_none());
     let mut peers = targets.map(|target| match target_host(target) {
         Some((Host::Ip(address), _)) => Some(address),
         _ => None,
     });
+
     let first = peers.next()??;
     let is_unique = finding.targets.overflow == 0 && peers.all(|peer| peer == Some(first));
     is_unique.then(|| first.to_string().into())
@@ -40,33 +44,38 @@ fn sole_peer(finding: &Finding) -> Option<Text> {
 /// Returns `true` if `exception` would have suppressed the whole finding. This is approximate,
 /// because a finding records rules by title and does not always record its accounts and peers.
 pub fn suppresses(exception: &Exception, finding: &Finding) -> bool {
-    let pattern = |text: &Text| HostPattern::parse(text);
-    let host = |text: &Text| match &finding.entity {
-        Entity::Host(host) => pattern(text).matches(host),
-        Entity::Source(name) => pattern(text).matches(&Host::Name(name.clone())),
-        Entity::User(_) => false,
-    };
-    let account = |text: &Text| match &finding.entity {
-        Entity::User(name) => name.eq_ignore_ascii_case(text),
-        _ => false,
-    };
-    let address = |text: &Text| {
-        let pattern = pattern(text);
-        let own = matches!(&finding.entity, Entity::Host(host) if pattern.matches(host));
-        let peer =
-            |target: &Text| target_host(target).is_some_and(|(host, _)| pattern.matches(&host));
-        let peers = || {
-            let targets = &finding.targets;
-            !targets.counts.is_empty() && targets.overflow == 0 && targets.counts.keys().all(peer)
-        };
-        own || peers()
-    };
     let by_models = !finding.voters.is_empty() || finding.rules.counts.is_empty();
+
     finding.last_seen < exception.until
         && exception.filter.is_none()
-        && exception.host.as_ref().is_none_or(host)
-        && exception.account.as_ref().is_none_or(account)
-        && exception.address.as_ref().is_none_or(address)
+        && exception.host.as_ref().is_none_or(|host| has_host(finding, host))
+        && exception.account.as_ref().is_none_or(|account| has_account(finding, account))
+        && exception.address.as_ref().is_none_or(|address| has_address(finding, address))
         && finding.rules.counts.keys().all(|rule| covers_rule(exception, rule))
         && (!by_models || covers_rule(exception, MODELS))
+}
+
+fn has_host(finding: &Finding, pattern: &Text) -> bool {
+    match &finding.entity {
+        Entity::Host(host) => HostPattern::parse(pattern).matches(host),
+        Entity::Source(name) => HostPattern::parse(pattern).matches(&Host::Name(name.clone())),
+        Entity::User(_) => false,
+    }
+}
+
+fn has_account(finding: &Finding, account: &Text) -> bool {
+    matches!(&finding.entity, Entity::User(name) if name.eq_ignore_ascii_case(account))
+}
+
+/// Returns whether `pattern` matches the finding's own host, or else all of its targets.
+fn has_address(finding: &Finding, pattern: &Text) -> bool {
+    let pattern = HostPattern::parse(pattern);
+    if matches!(&finding.entity, Entity::Host(host) if pattern.matches(host)) {
+        return true;
+    }
+
+    let is_match =
+        |target: &Text| target_host(target).is_some_and(|(host, _)| pattern.matches(&host));
+    let targets = &finding.targets;
+    !targets.counts.is_empty() && targets.overflow == 0 && targets.counts.keys().all(is_match)
 }

@@ -60,7 +60,7 @@ fn exception(host: &str, rules: &[&str]) -> Exception {
 fn apply(all: Vec<Exception>, event: &Event, verdict: &Verdict) -> Option<(Vec<String>, bool)> {
     let remaining =
         Exceptions::new(all, |_| None)
-            .apply(event, &[], (verdict, MIN_RULE_SEVERITY), || THRESHOLD)?;
+            .apply(event, &[], verdict, MIN_RULE_SEVERITY, || THRESHOLD)?;
     let rules = remaining.verdict.rules.iter().map(|hit| hit.title.to_string()).collect();
     Some((rules, remaining.verdict.flagged))
 }
@@ -86,7 +86,8 @@ fn exception_for_one_rule_leaves_others_active() {
     let together = Exceptions::new([one.clone(), other.clone()], |_| None).apply(
         &event,
         &[],
-        (&both, MIN_RULE_SEVERITY),
+        &both,
+        MIN_RULE_SEVERITY,
         || THRESHOLD,
     );
     assert_eq!(together.unwrap().suppressed_by.len(), 2);

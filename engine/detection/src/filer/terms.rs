@@ -4,7 +4,7 @@ use domain::context::{Attribute, Party};
 use domain::entity::Entity;
 use domain::event::{AuthOutcome, ExternalAlert, Value, file_name};
 use domain::terms::{MAX_TERM_BYTES, TermKind, TermRank, Terms};
-use domain::{Body, Event, Finding, Host, Severity, Verdict};
+use domain::{Body, Event, Finding, Severity, Verdict};
 use std::net::IpAddr;
 
 /// The part of a command line that is searched for files and URLs.
@@ -19,24 +19,18 @@ pub(super) fn add(terms: &mut Terms, finding: &Finding, event: &Event, verdict: 
     let rank = TermRank::new(verdict.severity, event.time);
     let flood = crate::floods::hit(verdict).and_then(crate::floods::describe);
     let is_changed = flood.is_some_and(|(rank, text)| terms.add(TermKind::Flood, rank, &text));
+
     let mut collector = Collector { terms, rank, is_changed };
     for technique in verdict.rules.iter().filter_map(|hit| hit.technique.as_deref()) {
         collector.add(TermKind::Technique, technique);
     }
-    let is_other = |host: &&Host| !matches!(&finding.entity, Entity::Host(own) if own == *host);
-    let is_dst_target = !matches!(event.body, Body::Dns(_)) && !event.is_proxied();
-    let ends = event.src.iter().chain(event.dst.iter().filter(|_| !is_dst_target));
-    for host in ends.map(|end| &end.host).filter(is_other) {
-        collector.add(TermKind::Peer, &host.to_string());
-    }
+    collector.add_peers(finding, event);
     collector.add_body(event);
-    event.extra.iter().for_each(|(name, value)| collector.add_field(name, value));
-    collector.add_all(TermKind::Country, crate::features::geo::country(event));
-    if !domain::context::split(event).1.is_empty() {
-        for (attribute, _, kind) in Attribute::SEARCHABLE {
-            collector.add_all(kind, Party::ALL.iter().filter_map(|it| attribute.get(event, *it)));
-        }
+    for (name, value) in event.extra.iter() {
+        collector.add_field(name, value);
     }
+    collector.add_context(event);
+
     // Among many guessed names, the accounts that exist matter, and those that logged on most.
     collector.rank = match &event.body {
         Body::Authentication(auth) if auth.invalid_user => TermRank::LAST,
@@ -64,15 +58,48 @@ impl Collector<'_> {
     }
 
     fn add_all(&mut self, kind: TermKind, texts: impl IntoIterator<Item = impl AsRef<str>>) {
-        texts.into_iter().for_each(|text| self.add(kind, text.as_ref()));
+        for text in texts {
+            self.add(kind, text.as_ref());
+        }
+    }
+
+    /// Adds the ends of an event that are neither the finding's entity nor its target.
+    fn add_peers(&mut self, finding: &Finding, event: &Event) {
+        let is_dst_target = !matches!(event.body, Body::Dns(_)) && !event.is_proxied();
+        let dst = if is_dst_target { None } else { event.dst.as_ref() };
+
+        for end in event.src.iter().chain(dst) {
+            if !matches!(&finding.entity, Entity::Host(own) if *own == end.host) {
+                self.add(TermKind::Peer, &end.host.to_string());
+            }
+        }
+    }
+
+    /// Adds the source's country, and the searchable attributes that enrichment has added.
+    fn add_context(&mut self, event: &Event) {
+        self.add_all(TermKind::Country, crate::features::geo::country(event));
+
+        let (_, added) = domain::context::split(event);
+        if added.is_empty() {
+            return;
+        }
+        for (attribute, _, kind) in Attribute::SEARCHABLE {
+            self.add_all(kind, Party::ALL.iter().filter_map(|party| attribute.get(event, *party)));
+        }
     }
 
     fn add_body(&mut self, event: &Event) {
-        event.server_name().into_iter().for_each(|name| self.add_domain(name));
+        if let Some(name) = event.server_name() {
+            self.add_domain(name);
+        }
+
         match &event.body {
             Body::Dns(dns) => {
-                dns.query.iter().for_each(|name| self.add_domain(name));
-                let addresses = dns.answers.iter().filter(|it| it.parse::<IpAddr>().is_ok());
+                if let Some(name) = &dns.query {
+                    self.add_domain(name);
+                }
+                let addresses =
+                    dns.answers.iter().filter(|answer| answer.parse::<IpAddr>().is_ok());
                 self.add_all(TermKind::Peer, addresses);
             }
             Body::Tls(tls) => self.add_all(TermKind::Hash, &tls.ja3),
@@ -95,9 +122,15 @@ impl Collector<'_> {
     fn add_field(&mut self, name: &str, value: &Value) {
         let text = match value {
             Value::Text(text) => text.as_str(),
-            Value::List(all) => return all.iter().for_each(|it| self.add_field(name, it)),
+            Value::List(items) => {
+                for item in items.iter() {
+                    self.add_field(name, item);
+                }
+                return;
+            }
             _ => return,
         };
+
         match name {
             "User" | "SubjectUserName" | "TargetUserName" => self.add(TermKind::User, text),
             "Image" | "NewProcessName" | "ProcessName" | "ParentImage" | "ParentProcessName"
@@ -111,7 +144,7 @@ impl Collector<'_> {
             // Sysmon writes `MD5=…,SHA256=…`.
             "Hashes" | "Hash" | "fileinfo.md5" | "fileinfo.sha1" | "fileinfo.sha256"
             | "tls.ja3.hash" => {
-                let hashes = text.split(',').filter_map(|it| it.rsplit('=').next());
+                let hashes = text.split(',').filter_map(|entry| entry.rsplit('=').next());
                 self.add_all(TermKind::Hash, hashes);
             }
             "CommandLine" | "ScriptBlockText" | "ImagePath" | "ServiceFileName" | "Details" => {
@@ -121,27 +154,35 @@ impl Collector<'_> {
         }
     }
 
+    /// Adds the host in the authority of a URL or UNC path.
+    fn add_server(&mut self, authority: &str) {
+        // A URL may have a password before the host, which must not be replicated.
+        let server = authority.rsplit('@').next().unwrap_or(authority);
+        let host = server.split(':').next().unwrap_or(server);
+
+        if host.parse::<IpAddr>().is_err() && host.contains('.') {
+            self.add_domain(host);
+        } else {
+            self.add(TermKind::Peer, host);
+        }
+    }
+
     /// Adds the servers and files that a command names.
     fn add_command(&mut self, command: &str) {
         let is_separator = |c: char| c.is_whitespace() || "\"'`,;|&()<>=?".contains(c);
         for word in command.split(is_separator).filter(|word| word.contains('.')) {
-            let remote = word.split_once("://").map(|it| it.1).or(word.strip_prefix(r"\\"));
+            let remote = word.split_once("://").map(|(_, rest)| rest).or(word.strip_prefix(r"\\"));
             let mut path = word;
             if let Some(remote) = remote {
                 let (server, rest) = remote.split_once(['/', '\\']).unwrap_or((remote, ""));
-                // A URL may have a password before the host, which must not be replicated.
-                let server = server.rsplit('@').next().unwrap_or(server);
-                let host = server.split(':').next().unwrap_or(server);
-                match host.parse::<IpAddr>() {
-                    Err(_) if host.contains('.') => self.add_domain(host),
-                    _ => self.add(TermKind::Peer, host),
-                }
+                self.add_server(server);
                 path = rest;
             }
+
             let name = file_name(path);
             if name.parse::<IpAddr>().is_ok() {
                 self.add(TermKind::Peer, name);
-            } else if name.rsplit_once('.').is_some_and(|(_, it)| is_extension(it)) {
+            } else if name.rsplit_once('.').is_some_and(|(_, suffix)| is_extension(suffix)) {
                 self.add(TermKind::File, name);
             }
         }

@@ -1,7 +1,7 @@
 //! Adds the alerts of the window detectors to the findings of a finalized batch.
 
 use super::{FinalizedBatch, VerdictProcessor};
-use crate::aggregation::AggregateOutcome;
+use crate::aggregation::FindingSubject;
 use domain::entity::Entity;
 use domain::evidence::Selection;
 use domain::exception::SuppressionCounts;
@@ -43,10 +43,12 @@ impl VerdictProcessor {
         finalized: &mut FinalizedBatch,
     ) {
         let event = &batch.events[example.verdict.event as usize];
-        let (hour, row) = (event.time.hour(), example.verdict.event - finalized.span.rows.start);
+        let hour = event.time.hour();
+        let row = example.verdict.event - finalized.span.rows.start;
         if finalized.explained.contains(&row) {
             return;
         }
+
         if let Some(id) = self.exceptions.covering_models(event, batch.raw(event), &entity) {
             let hidden = SuppressionCounts { verdicts: 1, partly: 0, last: event.time };
             finalized.hidden.entry(id).or_default().add(&hidden);
@@ -54,26 +56,26 @@ impl VerdictProcessor {
             self.tally.hidden_verdicts += 1;
             return;
         }
+
         example.verdict.event = row;
-        let (source, verdict) = (finalized.span.source, &example.verdict);
+        let source = finalized.span.source;
+        let verdict = &example.verdict;
+
+        // The event's own verdict may already have added it to this finding.
         let mut id = FindingId::new(&entity, class, hour);
         if finalized.aggregated.contains(&(id, row)) {
             self.aggregator.add_votes(id, verdict);
         } else {
-            let subject = (entity, class, class.technique().map(Text::from));
-            id = match self.aggregator.add_as(subject, source, event, verdict, 0) {
-                AggregateOutcome::Rejected => return,
-                AggregateOutcome::New(id) => {
-                    finalized.count(hour, CounterKind::Findings(class));
-                    finalized.new.push(id);
-                    id
-                }
-                AggregateOutcome::Updated(id) => id,
-            };
+            let technique = class.technique().map(Text::from);
+            let subject = FindingSubject { entity, class, technique };
+            let outcome = self.aggregator.add_as(subject, source, event, verdict, 0);
+            let Some(added_to) = finalized.record_outcome(outcome, hour, class) else { return };
+            id = added_to;
             finalized.aggregated.push((id, row));
         }
-        if let Err(at) = finalized.flagged.binary_search(&row) {
-            finalized.flagged.insert(at, row);
+
+        if let Err(index) = finalized.flagged.binary_search(&row) {
+            finalized.flagged.insert(index, row);
             finalized.count(hour, CounterKind::Attacks(class));
             self.tally.add_flagged(event, verdict);
         }

@@ -4,7 +4,7 @@
 //! accounts, including those without a finding.
 
 use crate::features::account::{HOUR_BITS, MAX_TRAVEL_SPEED, RiskLevel};
-use crate::window_fields::{WindowField as W, WindowValues};
+use crate::window_fields::{WindowField, WindowValues};
 use domain::{Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -44,13 +44,14 @@ pub struct RiskyAccounts {
 impl RiskyAccounts {
     /// Records a logon from its window values. Logons that add no risk are ignored.
     pub fn observe(&mut self, account: &Text, time: Timestamp, window: &WindowValues) {
-        let risk = window.get(W::AuthAccountRisk);
+        let risk = window.get(WindowField::AuthAccountRisk);
         if risk <= 0.0 {
             return;
         }
         if !self.accounts.contains_key(account) && !self.make_room(risk) {
             return;
         }
+
         let entry = self.accounts.entry(account.clone()).or_insert_with(|| AccountRisk {
             account: account.clone(),
             risk: 0.0,
@@ -64,14 +65,17 @@ impl RiskyAccounts {
             journeys: 0,
         });
         if risk > entry.risk {
-            (entry.risk, entry.level, entry.at) = (risk, RiskLevel::from_risk(risk), time);
+            entry.risk = risk;
+            entry.level = RiskLevel::from_risk(risk);
+            entry.at = time;
         }
+
         let add = |count: &mut u32, holds: bool| *count = count.saturating_add(u32::from(holds));
         add(&mut entry.logons, true);
-        add(&mut entry.new_hosts, window.get(W::AuthNewHostForUser) > 0.0);
-        add(&mut entry.new_sources, window.get(W::AuthNewSourceForUser) > 0.0);
-        add(&mut entry.odd_hours, window.get(W::AuthHourRarity) > HOUR_BITS);
-        add(&mut entry.journeys, window.get(W::AuthTravelSpeed) > MAX_TRAVEL_SPEED);
+        add(&mut entry.new_hosts, window.get(WindowField::AuthNewHostForUser) > 0.0);
+        add(&mut entry.new_sources, window.get(WindowField::AuthNewSourceForUser) > 0.0);
+        add(&mut entry.odd_hours, window.get(WindowField::AuthHourRarity) > HOUR_BITS);
+        add(&mut entry.journeys, window.get(WindowField::AuthTravelSpeed) > MAX_TRAVEL_SPEED);
     }
 
     /// Makes room for an account with this risk, if a lower-risk account can be evicted.
@@ -79,20 +83,20 @@ impl RiskyAccounts {
         if self.accounts.len() < MAX_ACCOUNTS {
             return true;
         }
+
         let lowest = self.accounts.values().min_by(|a, b| a.risk.total_cmp(&b.risk));
-        let Some(lowest) = lowest.filter(|l| l.risk < risk).map(|l| l.account.clone()) else {
-            return false;
-        };
-        self.accounts.remove(&lowest);
+        let Some(lowest) = lowest.filter(|lowest| lowest.risk < risk) else { return false };
+        let evicted = lowest.account.clone();
+        self.accounts.remove(&evicted);
         true
     }
 
     /// Returns up to `n` accounts at [`RiskLevel::Medium`] or above, highest risk first.
     pub fn top(&self, n: usize) -> Vec<AccountRisk> {
-        let mut all: Vec<&AccountRisk> =
-            self.accounts.values().filter(|a| a.level > RiskLevel::Low).collect();
-        all.sort_by(|a, b| b.risk.total_cmp(&a.risk).then(a.account.cmp(&b.account)));
-        all.into_iter().take(n).cloned().collect()
+        let mut risky: Vec<&AccountRisk> =
+            self.accounts.values().filter(|account| account.level > RiskLevel::Low).collect();
+        risky.sort_by(|a, b| b.risk.total_cmp(&a.risk).then(a.account.cmp(&b.account)));
+        risky.into_iter().take(n).cloned().collect()
     }
 }
 
@@ -102,8 +106,8 @@ mod tests {
 
     fn window(risk: f32, new_host: f32) -> WindowValues {
         let mut window = WindowValues::default();
-        window.set(W::AuthAccountRisk, risk);
-        window.set(W::AuthNewHostForUser, new_host);
+        window.set(WindowField::AuthAccountRisk, risk);
+        window.set(WindowField::AuthNewHostForUser, new_host);
         window
     }
 

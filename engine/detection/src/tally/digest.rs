@@ -46,16 +46,22 @@ pub struct NewDevice {
 impl NewDevice {
     /// Orders devices for reporting: by top score, then by event count.
     pub fn most_unusual_first(&self, other: &Self) -> Ordering {
-        let top = |it: &Self| it.unusual.first().map_or(0.0, |event| event.score);
+        let top = |device: &Self| device.unusual.first().map_or(0.0, |event| event.score);
         top(other).total_cmp(&top(self)).then(other.events.cmp(&self.events))
     }
+}
+
+#[derive(Clone, Debug)]
+struct TrackedDevice {
+    device: NewDevice,
+    /// The false positives that its events were allowed, less those that they caused.
+    remaining_budget: f64,
 }
 
 /// The unusual events of new devices, collected during a run.
 #[derive(Clone, Debug, Default)]
 pub struct NewDeviceDigest {
-    /// Each device with its remaining false positive budget.
-    devices: BTreeMap<EntityId, (NewDevice, f64)>,
+    devices: BTreeMap<EntityId, TrackedDevice>,
     /// Highest score first. Ties go to the earlier event.
     events: Vec<(EntityId, UnusualEvent)>,
     /// The admission threshold of the target of the last [`Self::drain_into`].
@@ -82,33 +88,37 @@ impl NewDeviceDigest {
             self.dropped += 1;
             return false;
         }
-        let new = || (NewDevice { device: entity.to_string(), ..NewDevice::default() }, 0.0);
-        let (device, remaining) = self.devices.entry(entity.id()).or_insert_with(new);
-        device.events += 1;
-        *remaining += budget - f64::from(u8::from(spent));
+
+        let tracked = self.devices.entry(entity.id()).or_insert_with(|| TrackedDevice {
+            device: NewDevice { device: entity.to_string(), ..NewDevice::default() },
+            remaining_budget: 0.0,
+        });
+        tracked.device.events += 1;
+        tracked.remaining_budget += budget - f64::from(u8::from(spent));
         score > self.min_score().max(self.floor)
     }
 
     fn min_score(&self) -> f32 {
-        self.events.get(MAX_EVENTS - 1).map_or(MIN_UNUSUAL_TAIL, |lowest| lowest.1.score)
+        self.events.get(MAX_EVENTS - 1).map_or(MIN_UNUSUAL_TAIL, |(_, lowest)| lowest.score)
     }
 
     /// Moves all contents into a digest that covers a longer period.
     pub fn drain_into(&mut self, to: &mut Self) {
         let Self { devices, events, dropped, .. } = std::mem::take(self);
         to.dropped += dropped;
-        for (id, (device, remaining)) in devices {
+        for (id, tracked) in devices {
             if let Some(existing) = to.devices.get_mut(&id) {
-                (existing.0.events, existing.1) =
-                    (existing.0.events + device.events, existing.1 + remaining);
+                existing.device.events += tracked.device.events;
+                existing.remaining_budget += tracked.remaining_budget;
             } else if to.devices.len() < MAX_DEVICES {
-                to.devices.insert(id, (device, remaining));
+                to.devices.insert(id, tracked);
             } else {
-                to.dropped += device.events;
+                to.dropped += tracked.device.events;
             }
         }
+
         to.events.extend(events.into_iter().filter(|(id, _)| to.devices.contains_key(id)));
-        to.events.sort_by(|a, b| b.1.score.total_cmp(&a.1.score));
+        to.events.sort_by(|(_, a), (_, b)| b.score.total_cmp(&a.score));
         to.events.truncate(MAX_EVENTS);
         self.floor = to.min_score();
     }
@@ -116,8 +126,8 @@ impl NewDeviceDigest {
     /// Stores a counted event, evicting the least unusual one if the digest is full.
     pub fn insert(&mut self, event: &Event, score: f32, summary: String) {
         let unusual = UnusualEvent { time: event.time, score, summary, label: event.label.clone() };
-        let at = self.events.partition_point(|stored| stored.1.score >= score);
-        self.events.insert(at, (event.entity_id(), unusual));
+        let rank = self.events.partition_point(|(_, stored)| stored.score >= score);
+        self.events.insert(rank, (event.entity_id(), unusual));
         self.events.truncate(MAX_EVENTS);
     }
 
@@ -126,15 +136,20 @@ impl NewDeviceDigest {
     pub fn report(&self, new: impl Fn(EntityId) -> bool) -> Vec<NewDevice> {
         let mut devices = self.devices.clone();
         devices.retain(|id, _| new(*id));
-        let remaining: f64 = devices.values().map(|d| d.1).sum();
+
+        let remaining: f64 = devices.values().map(|tracked| tracked.remaining_budget).sum();
         // Narrow to `f32` first, so that summation error does not round a whole number up.
         let quota = (remaining as f32).ceil() as usize;
-        for (id, unusual) in self.events.iter().filter(|e| new(e.0)).take(quota) {
-            devices.entry(*id).and_modify(|d| d.0.unusual.push(unusual.clone()));
+        for (id, unusual) in self.events.iter().filter(|(id, _)| new(*id)).take(quota) {
+            if let Some(tracked) = devices.get_mut(id) {
+                tracked.device.unusual.push(unusual.clone());
+            }
         }
-        let mut all: Vec<NewDevice> = devices.into_values().map(|d| d.0).collect();
-        all.sort_by(NewDevice::most_unusual_first);
-        all
+
+        let mut report: Vec<NewDevice> =
+            devices.into_values().map(|tracked| tracked.device).collect();
+        report.sort_by(NewDevice::most_unusual_first);
+        report
     }
 }
 
