@@ -1,6 +1,7 @@
 //! Turns events into the features of one host or account.
 
 use crate::counter::Counter;
+use crate::features::host::{RARE_MB, RARE_MINUTES, RARE_NAME_DATA, RARE_NAMES};
 use crate::features::{Kind, account, host};
 use crate::popularity::Popularity;
 use crate::seen::{Age, SeenKeys};
@@ -22,6 +23,9 @@ const MAX_DOMAINS: usize = 2;
 
 /// The most that one event adds to a counter, so that sums stay finite.
 const MAX_AMOUNT: f32 = 1e9;
+
+/// The lead from which an external source is blamed for a host's inbound activity.
+const MIN_ATTACKER_LEAD: u16 = 5;
 
 /// The kinds of keys in [`SeenKeys`].
 #[derive(Clone, Copy)]
@@ -59,6 +63,7 @@ fn is_reverse_lookup(name: &str) -> bool {
     if let Some(octets) = name.strip_suffix(".in-addr.arpa") {
         return octets.parse::<Ipv4Addr>().is_ok();
     }
+
     let Some(nibbles) = name.strip_suffix(".ip6.arpa") else { return false };
     let is_nibble = |label: &str| matches!(label.as_bytes(), [digit] if digit.is_ascii_hexdigit());
     nibbles.split('.').count() == 32 && nibbles.split('.').all(is_nibble)
@@ -80,12 +85,35 @@ struct AddressContact {
     calls: [Counter<u8>; 3],
 }
 
+impl AddressContact {
+    /// Ranks contacts for eviction, by their steps with a call and their megabytes in six hours.
+    fn weight(&self) -> f32 {
+        let [_, steps, _] = &self.calls;
+        steps.long_total() + self.sent.long_total().floor()
+    }
+}
+
 /// A host's queries under one rare domain.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct DomainContact {
     key: u32,
     /// New names, and the data in them.
     names: [Counter; 2],
+}
+
+impl DomainContact {
+    /// Ranks contacts for eviction, by their new names in six hours.
+    fn weight(&self) -> f32 {
+        let [names, _] = &self.names;
+        names.long_total()
+    }
+}
+
+/// The candidate of a Boyer–Moore majority vote.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+struct MajorityCandidate {
+    key: u32,
+    lead: u16,
 }
 
 /// The windows of one entity.
@@ -98,19 +126,19 @@ pub(crate) struct Activity {
     seen: SeenKeys,
     addresses: Vec<AddressContact>,
     domains: Vec<DomainContact>,
-    /// The external source that may be behind most inbound activity, and its lead (Boyer–Moore).
-    attacker: (u32, u16),
+    /// The external source that may be behind most inbound activity.
+    attacker: MajorityCandidate,
 }
 
-const fn counters(kind: Kind) -> usize {
+const fn counter_count(kind: Kind) -> usize {
     match kind {
-        Kind::Host => host::RARE_MB,
+        Kind::Host => RARE_MB,
         Kind::Account => kind.features().len(),
     }
 }
 
 /// Returns the slot with `key`. A missing one is added, or replaces the least active.
-fn contact<T: Default>(
+fn find_or_add_slot<T: Default>(
     slots: &mut Vec<T>,
     limit: usize,
     has_key: impl Fn(&T) -> bool,
@@ -119,6 +147,7 @@ fn contact<T: Default>(
     if let Some(index) = slots.iter().position(has_key) {
         return index;
     }
+
     if slots.len() >= limit {
         let least = (0..slots.len()).min_by_key(|index| activity(&slots[*index]).to_bits());
         slots.remove(least.unwrap_or(0));
@@ -128,23 +157,41 @@ fn contact<T: Default>(
     slots.len() - 1
 }
 
+/// Returns the greatest total in each window.
+fn greatest(totals: impl Iterator<Item = [f32; 2]>) -> [f32; 2] {
+    totals.fold([0.0; 2], |[max_short, max_long], [short, long]| {
+        [max_short.max(short), max_long.max(long)]
+    })
+}
+
 impl Activity {
     pub(crate) fn new(kind: Kind, now: Step) -> Self {
-        let (counters, seen) = (vec![Counter::default(); counters(kind)], SeenKeys::default());
-        Self { now, counters, seen, addresses: Vec::new(), domains: Vec::new(), attacker: (0, 0) }
+        Self {
+            now,
+            counters: vec![Counter::default(); counter_count(kind)],
+            seen: SeenKeys::default(),
+            addresses: Vec::new(),
+            domains: Vec::new(),
+            attacker: MajorityCandidate::default(),
+        }
     }
 
     pub(crate) fn advance(&mut self, to: Step) {
         let from = std::mem::replace(&mut self.now, to);
         let names = self.domains.iter_mut().flat_map(|domain| &mut domain.names);
-        self.counters.iter_mut().chain(names).for_each(|counter| counter.advance(from, to));
+        for counter in self.counters.iter_mut().chain(names) {
+            counter.advance(from, to);
+        }
         for address in &mut self.addresses {
             address.sent.advance(from, to);
-            address.calls.iter_mut().for_each(|counter| counter.advance(from, to));
+            for counter in &mut address.calls {
+                counter.advance(from, to);
+            }
         }
+
         if let hours @ 1.. = to / HOUR - from / HOUR {
             self.seen.age(hours);
-            self.attacker.1 /= 2;
+            self.attacker.lead /= 2;
         }
     }
 
@@ -155,33 +202,37 @@ impl Activity {
 
     /// Returns a feature's value in both windows. For rare destinations, it is the greatest.
     pub(crate) fn values(&self, feature: usize) -> [f32; 2] {
-        let greatest = |a: [f32; 2], b: [f32; 2]| [a[0].max(b[0]), a[1].max(b[1])];
-        let (addresses, domains) = (self.addresses.iter(), self.domains.iter());
+        let addresses = self.addresses.iter();
+        let domains = self.domains.iter();
         match feature {
-            ..host::RARE_MB => self.counters[feature].totals(),
-            host::RARE_MB => addresses.map(|it| it.sent.totals()).fold([0.0; 2], greatest),
-            host::RARE_MINUTES..host::RARE_NAMES => addresses
-                .map(|it| it.calls[feature - host::RARE_MINUTES].totals())
-                .fold([0.0; 2], greatest),
-            _ => domains
-                .map(|it| it.names[feature - host::RARE_NAMES].totals())
-                .fold([0.0; 2], greatest),
+            ..RARE_MB => self.counters[feature].totals(),
+            RARE_MB => greatest(addresses.map(|address| address.sent.totals())),
+            RARE_MINUTES..RARE_NAMES => {
+                greatest(addresses.map(|address| address.calls[feature - RARE_MINUTES].totals()))
+            }
+            _ => greatest(domains.map(|domain| domain.names[feature - RARE_NAMES].totals())),
         }
     }
 
     /// Returns whether `source` is behind most of the recent inbound activity.
     pub(crate) fn is_main_attacker(&self, source: &Endpoint) -> bool {
-        self.attacker.0 == source.host.hash64() as u32 && self.attacker.1 >= 5
+        self.attacker.key == source.host.hash64() as u32 && self.attacker.lead >= MIN_ATTACKER_LEAD
     }
 
     /// Validates state that comes from another node or from a bundle.
     pub(crate) fn is_valid(&self, kind: Kind) -> bool {
-        let sent = self.addresses.iter().map(|it| &it.sent);
-        let names = self.domains.iter().flat_map(|it| &it.names);
-        self.counters.len() == counters(kind)
+        let sent = self.addresses.iter().map(|address| &address.sent);
+        let names = self.domains.iter().flat_map(|domain| &domain.names);
+
+        self.counters.len() == counter_count(kind)
             && self.addresses.len() <= MAX_ADDRESSES
             && self.domains.len() <= MAX_DOMAINS
-            && self.counters.iter().chain(sent).chain(names).all(|it| it.is_within(f32::MAX))
+            && self
+                .counters
+                .iter()
+                .chain(sent)
+                .chain(names)
+                .all(|counter| counter.is_within(f32::MAX))
     }
 }
 
@@ -224,6 +275,7 @@ impl Update<'_> {
         if self.popularity.hosts(hash) > self.few_hosts {
             return None;
         }
+
         let age = self.activity.seen.touch(hash);
         if age == Age::New {
             self.popularity.add_host(hash);
@@ -238,7 +290,9 @@ impl Update<'_> {
             self.add(host::FAILED, 1.0);
             self.count_new(host::NEW_FAILED, Key::FailedTarget, service(target));
         }
-        let (sent, received) = (megabytes(flow.sent()), megabytes(flow.received()));
+
+        let sent = megabytes(flow.sent());
+        let received = megabytes(flow.received());
         if !is_internal {
             self.add(host::SENT_MB, sent);
             self.call(Key::Address.hash(target.host.hash64()), sent);
@@ -257,34 +311,49 @@ impl Update<'_> {
     fn call(&mut self, hash: u64, sent: f32) {
         let key = hash as u32;
         match self.touch_rare(hash) {
-            None => return self.activity.addresses.retain(|it| it.key != key),
+            None => return self.activity.addresses.retain(|address| address.key != key),
             Some(Age::Old) => return,
             Some(Age::New) => self.add(host::NEW_ADDRESSES, 1.0),
             Some(Age::Young) => {}
         }
-        let (now, slots) = (self.activity.now, &mut self.activity.addresses);
-        let weight = |it: &AddressContact| it.calls[1].totals()[1] + it.sent.totals()[1].floor();
-        let index = contact(slots, MAX_ADDRESSES, |it| it.key == key, weight);
+
+        let now = self.activity.now;
+        let slots = &mut self.activity.addresses;
+        let index = find_or_add_slot(
+            slots,
+            MAX_ADDRESSES,
+            |address| address.key == key,
+            AddressContact::weight,
+        );
         let address = &mut slots[index];
         let is_first = std::mem::replace(&mut address.key, key) != key;
         address.sent.add(now, self.at, sent);
-        self.touched |= 1 << host::RARE_MB;
+        self.touched |= 1 << RARE_MB;
+
         let minute = (self.event.time.secs() / 60).clamp(0, i32::MAX.into()) as i32;
         if minute <= address.minute {
             return;
         }
         let gap = u16::try_from(minute.abs_diff(address.minute)).ok().filter(|_| !is_first);
+        // A gap is steady if it is within a factor of two of the previous one.
         let is_steady =
             gap.is_some_and(|gap| gap.max(address.gap).div_ceil(2) <= gap.min(address.gap));
-        let counts = [true, minute / 10 != address.minute / 10, is_steady];
-        for (index, counter) in address.calls.iter_mut().enumerate().filter(|it| counts[it.0]) {
+        let is_new_step = minute / 10 != address.minute / 10;
+
+        let counts = [true, is_new_step, is_steady];
+        for (index, counter) in address.calls.iter_mut().enumerate() {
+            if !counts[index] {
+                continue;
+            }
             // A window of six hours has 360 minutes, so only invalid state can overflow a bucket.
             if counter.is_within(254.0) {
                 counter.add(now, self.at, 1);
             }
-            self.touched |= 1 << (host::RARE_MINUTES + index);
+            self.touched |= 1 << (RARE_MINUTES + index);
         }
-        (address.minute, address.gap) = (minute, gap.unwrap_or(0));
+
+        address.minute = minute;
+        address.gap = gap.unwrap_or(0);
     }
 
     /// Counts a DNS query of the host.
@@ -292,14 +361,16 @@ impl Update<'_> {
         if is_reverse_lookup(name) {
             return;
         }
+
         let domain = hash_bytes(zone(name).as_bytes());
         if dns.rcode.as_deref() == Some("NXDOMAIN") {
             self.count_new(host::NEW_MISSING_DOMAINS, Key::MissingDomain, domain);
         }
+
         let hash = Key::Domain.hash(domain);
         let key = hash as u32;
         match self.touch_rare(hash) {
-            None => return self.activity.domains.retain(|it| it.key != key),
+            None => return self.activity.domains.retain(|domain| domain.key != key),
             // The first name says nothing, and most rare domains never get a second.
             Some(Age::Old | Age::New) => return,
             Some(Age::Young) => {}
@@ -307,13 +378,16 @@ impl Update<'_> {
         if self.touch(Key::Name, hash_bytes(name.as_bytes())) != Age::New {
             return;
         }
-        let (now, slots) = (self.activity.now, &mut self.activity.domains);
-        let index = contact(slots, MAX_DOMAINS, |it| it.key == key, |it| it.names[0].totals()[1]);
+
+        let now = self.activity.now;
+        let slots = &mut self.activity.domains;
+        let index =
+            find_or_add_slot(slots, MAX_DOMAINS, |domain| domain.key == key, DomainContact::weight);
         let DomainContact { key: stored, names: [names, data] } = &mut slots[index];
         *stored = key;
         names.add(now, self.at, 1.0);
         data.add(now, self.at, entropy(name) * name.len() as f32 / 100.0);
-        self.touched |= 1 << host::RARE_NAMES | 1 << host::RARE_NAME_DATA;
+        self.touched |= 1 << RARE_NAMES | 1 << RARE_NAME_DATA;
     }
 
     /// Counts a connection from an external source to the host.
@@ -324,20 +398,28 @@ impl Update<'_> {
         }
     }
 
+    /// Casts a vote for `source` as the host's main attacker.
     fn blame(&mut self, source: &Endpoint) {
-        let (key, (leader, lead)) = (source.host.hash64() as u32, self.activity.attacker);
-        self.activity.attacker = match lead {
-            _ if key == leader => (key, lead.saturating_add(1)),
-            0 => (key, 1),
-            _ => (leader, lead - 1),
-        };
+        let key = source.host.hash64() as u32;
+        let attacker = &mut self.activity.attacker;
+        if key == attacker.key {
+            attacker.lead = attacker.lead.saturating_add(1);
+        } else if attacker.lead == 0 {
+            *attacker = MajorityCandidate { key, lead: 1 };
+        } else {
+            attacker.lead -= 1;
+        }
     }
 
     /// Counts a failed logon from the host or, if there is an `external` source, to it.
     pub(crate) fn failed_logon(&mut self, auth: &Authentication, external: Option<&Endpoint>) {
-        let feature = external.map_or(host::FAILED_LOGONS, |_| host::INBOUND_FAILED_LOGONS);
-        self.add(feature, auth.attempts.max(1) as f32);
-        external.into_iter().for_each(|source| self.blame(source));
+        let attempts = auth.attempts.max(1) as f32;
+        if let Some(source) = external {
+            self.add(host::INBOUND_FAILED_LOGONS, attempts);
+            self.blame(source);
+        } else {
+            self.add(host::FAILED_LOGONS, attempts);
+        }
     }
 
     /// Counts a successful logon from the host.
@@ -351,10 +433,12 @@ impl Update<'_> {
         if auth.activity == AuthActivity::Switch {
             return self.add(account::SWITCHES, 1.0);
         }
+
         self.add(account::LOGONS, 1.0);
         if !is_usual_hour {
             self.add(account::UNUSUAL_HOURS, 1.0);
         }
+
         let event = self.event;
         if let Some(server) = &event.dst {
             self.count_new(account::NEW_HOSTS, Key::Address, server.host.hash64());
@@ -362,6 +446,7 @@ impl Update<'_> {
         if let Some(source) = &event.src {
             self.count_new(account::NEW_SOURCES, Key::Source, source.host.hash64());
         }
+
         let method = mix64(text_hash(auth.service.as_deref())) ^ text_hash(auth.method.as_deref());
         self.count_new(account::NEW_SERVICES, Key::Method, method);
     }

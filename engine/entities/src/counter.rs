@@ -42,6 +42,12 @@ impl<T: Copy + Default + Add<Output = T> + Into<f32>> Counter<T> {
         self.0.map(|ring| ring.into_iter().map(Into::into).sum())
     }
 
+    /// Returns the sum over the last six hours.
+    pub(crate) fn long_total(&self) -> f32 {
+        let [_, long] = self.totals();
+        long
+    }
+
     /// Returns whether every bucket is between 0 and `max`.
     pub(crate) fn is_within(&self, max: f32) -> bool {
         self.0.as_flattened().iter().all(|bucket| (0.0..=max).contains(&(*bucket).into()))

@@ -22,7 +22,8 @@ impl Column {
 
     /// Compares the value with both baselines: `previously at most 3; peers at most 5`.
     fn comparison(&self) -> String {
-        let [own, peers] = [self.own, self.peers].map(|level| number(bound(level) as u64));
+        let own = number(bound(self.own) as u64);
+        let peers = number(bound(self.peers) as u64);
         format!("previously at most {own}; peers at most {peers}")
     }
 
@@ -50,6 +51,7 @@ fn contributions(row: &Row) -> Vec<Contribution> {
         baseline: None,
         frequency: None,
     };
+
     let columns = strongest(row).into_iter().take(MAX_CONTRIBUTIONS);
     columns.map(|index| contribution(&row.columns[index])).collect()
 }
@@ -59,10 +61,14 @@ pub(crate) fn example(
     row: &Row,
     column: usize,
     decision: &Decision,
-    (batch, index, bundle): (&EventBatch, u32, u64),
+    batch: &EventBatch,
+    index: u32,
+    bundle: u64,
 ) -> Example {
-    let (event, column) = (&batch.events[index as usize], &row.columns[column]);
+    let column = &row.columns[column];
+    let event = &batch.events[index as usize];
     let raw = batch.raw(event);
+
     Example {
         time: event.time,
         source: Default::default(),
@@ -92,8 +98,9 @@ pub(crate) fn example(
 pub fn verify(models: &Models, row: &Row, verdict: &Verdict) -> Verification {
     let scores = verdict.votes.iter().filter_map(|vote| {
         let Ballot::Voted { score, .. } = vote.ballot else { return None };
-        let again = models.score(vote.detector, row).value();
-        Some((vote.detector, score, again, again.map(f32::to_bits) == Some(score.to_bits())))
+        let recomputed = models.score(vote.detector, row).value();
+        let is_equal = recomputed.map(f32::to_bits) == Some(score.to_bits());
+        Some((vote.detector, score, recomputed, is_equal))
     });
     Verification { scores: scores.collect(), inputs: row.inputs_hash() == verdict.inputs }
 }
@@ -101,12 +108,16 @@ pub fn verify(models: &Models, row: &Row, verdict: &Verdict) -> Verification {
 /// Returns the changes that would make a row benign under any budget: the columns that are a
 /// multiple of their baselines return to them.
 pub fn dossier(row: &Row) -> Dossier {
-    let change = |index: usize| {
-        let column = &row.columns[index];
-        let [from, to] = [column.value, column.baseline().floor()].map(FeatureValue::Number);
-        (column.excess() >= MIN_EXCESS).then_some(FeatureChange { column: index, from, to })
-    };
-    let changes = strongest(row).into_iter().map_while(change).collect();
+    let changes = strongest(row)
+        .into_iter()
+        .take_while(|&index| row.columns[index].excess() >= MIN_EXCESS)
+        .map(|index| FeatureChange {
+            column: index,
+            from: FeatureValue::Number(row.columns[index].value),
+            to: FeatureValue::Number(row.columns[index].baseline().floor()),
+        })
+        .collect();
+
     let columns = row.columns.iter().map(Column::name).collect();
     Dossier { paths: Vec::new(), nearest: Vec::new(), counterfactual: Some(changes), columns }
 }

@@ -11,10 +11,14 @@ pub(crate) const SCALE: f32 = 16.0;
 /// The greatest value of each level.
 const BOUNDS: [f32; 256] = {
     const RATIO: f64 = 1.064_494_458_917_859_3;
-    let (mut bounds, mut power, mut level) = ([0.0; 256], 1.0, 0);
+
+    let mut bounds = [0.0; 256];
+    let mut power = 1.0;
+    let mut level = 0;
     while level < bounds.len() {
         bounds[level] = (power - 1.0) as f32;
-        (power, level) = (power * RATIO, level + 1);
+        power *= RATIO;
+        level += 1;
     }
     bounds
 };

@@ -29,6 +29,10 @@ const MIN_DECADE: f32 = 0.8;
 /// The tail of the row's length at which a block is taken for an attack that nobody reported.
 const EXTREME_TAIL: f32 = 2.5;
 
+/// The upper quantiles through which the tails of the rows' lengths and scores are fitted.
+const LENGTH_QUANTILE: f32 = 0.75;
+const SCORE_QUANTILE: f32 = 0.9;
+
 /// A voter's score of one row, or the reason why it has none.
 pub type Score = Result<RowScore, Absence>;
 
@@ -63,13 +67,17 @@ impl Voters {
     fn fit(kind: Kind, mut rows: Vec<Vec<f32>>, seed: u64) -> Self {
         let blocks = rows.len();
         rows.retain(|row| length(row) > 0.0);
+
         let lengths = rows.iter().map(|row| length(row)).collect();
-        let coarse = Calibration::fit(lengths, blocks, 0.75, MIN_DECADE);
+        let coarse = Calibration::fit(lengths, blocks, LENGTH_QUANTILE, MIN_DECADE);
         rows.retain(|row| coarse.tail(length(row)) < EXTREME_TAIL);
+
         // Most blocks have no excess at all, so zeros complete a small sample.
         let shape = (rows.len().max(MIN_FOREST_ROWS), kind.width());
-        let value = |(row, column): (usize, usize)| rows.get(row).map_or(0.0, |it| it[column]);
+        let value =
+            |(row, column): (usize, usize)| rows.get(row).map_or(0.0, |excesses| excesses[column]);
         let matrix = Array2::from_shape_fn(shape, value);
+
         let forest = Forest::fit(matrix.view(), seed).ok().filter(|_| rows.len() >= MIN_PEAKS);
         let mut voters = Self {
             forest: forest.map(|forest| SharedForest(Arc::new(forest))),
@@ -77,6 +85,7 @@ impl Voters {
             mixture: Mixture::fit(matrix.view(), seed),
             calibrations: BTreeMap::new(),
         };
+
         for detector in DetectorKind::PER_WINDOW {
             let scores = rows.iter().filter_map(|row| voters.score(detector, row).value());
             let min_decade = match detector {
@@ -84,21 +93,25 @@ impl Voters {
                 DetectorKind::Mixture => MIN_DECADE / (2.0 * mixture::MIN_VARIANCE).sqrt(),
                 _ => MIN_DECADE / 10.0,
             };
-            let calibration = Calibration::fit(scores.collect(), blocks, 0.9, min_decade);
+            let calibration =
+                Calibration::fit(scores.collect(), blocks, SCORE_QUANTILE, min_decade);
             voters.calibrations.insert(detector, calibration);
         }
         voters
     }
 
+    fn forest_score(&self, excesses: &[f32]) -> Option<RowScore> {
+        let SharedForest(forest) = self.forest.as_ref()?;
+        let row = ArrayView2::from_shape((1, excesses.len()), excesses).ok()?;
+
+        let mut scores = Vec::new();
+        forest.score_matrix(row, &mut scores).ok()?;
+        scores.pop()
+    }
+
     fn score(&self, detector: DetectorKind, excesses: &[f32]) -> RowScore {
-        let by_forest = || {
-            let row = ArrayView2::from_shape((1, excesses.len()), excesses).ok()?;
-            let mut scores = Vec::new();
-            self.forest.as_ref()?.0.score_matrix(row, &mut scores).ok()?;
-            scores.pop()
-        };
         match detector {
-            DetectorKind::WindowForest => by_forest().unwrap_or(RowScore::Abstain),
+            DetectorKind::WindowForest => self.forest_score(excesses).unwrap_or(RowScore::Abstain),
             DetectorKind::Pca => RowScore::Score(self.subspace.distance(excesses)),
             DetectorKind::Mixture => RowScore::Score(self.mixture.score(excesses)),
             _ => RowScore::Abstain,
@@ -131,7 +144,9 @@ impl Models {
 
     /// Returns one voter's score, which depends only on the models and the row.
     pub fn score(&self, detector: DetectorKind, row: &Row) -> RowScore {
-        self.0.get(&row.kind).map_or(RowScore::Abstain, |it| it.score(detector, &row.excesses()))
+        self.0
+            .get(&row.kind)
+            .map_or(RowScore::Abstain, |voters| voters.score(detector, &row.excesses()))
     }
 
     /// Returns the scores of all voters, in the order of [`DetectorKind::PER_WINDOW`].
@@ -141,10 +156,12 @@ impl Models {
 
     /// Flags a row if two voters find it rarer than the budget allows.
     pub fn decide(&self, kind: Kind, scores: [Score; 3], budget: IncidentBudget) -> Decision {
-        let (threshold, mut tails) = (budget.threshold(kind), Vec::new());
+        let threshold = budget.threshold(kind);
+        let mut tails = Vec::new();
         let votes = std::array::from_fn(|index| {
             let detector = DetectorKind::PER_WINDOW[index];
-            let calibration = self.0.get(&kind).and_then(|it| it.calibrations.get(&detector));
+            let calibration =
+                self.0.get(&kind).and_then(|voters| voters.calibrations.get(&detector));
             let ballot = match (scores[index], calibration) {
                 (Err(absence), _) => Ballot::Missing(absence),
                 (Ok(RowScore::Score(score)), _) if !score.is_finite() => {
@@ -159,6 +176,7 @@ impl Models {
             };
             Vote { detector, ballot }
         });
+
         tails.sort_by(|a, b| b.total_cmp(a));
         let tail = tails.get(1).copied();
         Decision { votes, tail, is_flagged: tail.is_some_and(|tail| tail >= threshold) }

@@ -54,13 +54,17 @@ pub struct ReleasedWindows(BTreeMap<EntityId, Vec<i32>>);
 impl ReleasedWindows {
     pub fn from_labels<'a>(labels: impl IntoIterator<Item = &'a Label>) -> Self {
         let mut blocks: BTreeMap<EntityId, Vec<i32>> = BTreeMap::new();
-        let benign =
-            labels.into_iter().filter(|it| it.classification == Classification::FalsePositive);
-        for example in
-            benign.flat_map(|it| &it.examples).filter(|it| it.class == EventClass::Window)
-        {
-            if let [entity, block] = example.replay.categories[..] {
-                blocks.entry(EntityId(entity)).or_default().push(block as i32);
+        for label in labels {
+            if label.classification != Classification::FalsePositive {
+                continue;
+            }
+            for example in &label.examples {
+                // `Monitor::decide` stores the block after the entity.
+                if example.class == EventClass::Window
+                    && let [entity, block] = example.replay.categories[..]
+                {
+                    blocks.entry(EntityId(entity)).or_default().push(block as i32);
+                }
             }
         }
         Self(blocks)
@@ -113,9 +117,12 @@ impl Monitor {
         if Arc::ptr_eq(&self.released, &released) {
             return;
         }
+
         for site in self.sites.values_mut() {
             for (id, blocks) in &released.0 {
-                site.profiles.get_mut(*id).into_iter().for_each(|profile| profile.refresh(blocks));
+                if let Some(profile) = site.profiles.get_mut(*id) {
+                    profile.refresh(blocks);
+                }
             }
         }
         self.released = released;
@@ -128,24 +135,35 @@ impl Monitor {
         rows: Range<u32>,
         wall: Timestamp,
     ) -> Vec<Candidate> {
-        let (site, mut candidates) = (self.sites.entry(batch.site).or_default(), Vec::new());
+        let site = self.sites.entry(batch.site).or_default();
         site.profiles.memory = self.memory;
+
+        let mut candidates = Vec::new();
         for index in rows {
             let event = &batch.events[index as usize];
             if !matches!(event.body, Body::Flow(_) | Body::Dns(_) | Body::Authentication(_)) {
                 continue;
             }
+
             if let Some((snapshot, offered)) = &mut self.snapshot
                 && !offered.contains(&batch.site)
             {
                 offered.push(batch.site);
                 site.inherit(snapshot, step(event.time), self.seed);
             }
-            let (released, wall) = (&self.released.0, step(wall));
-            let mut pass = Pass { event, wall, released, windows: Vec::new(), is_skipped: false };
+
+            let mut pass = Pass {
+                event,
+                wall: step(wall),
+                released: &self.released.0,
+                windows: Vec::new(),
+                is_skipped: false,
+            };
             site.observe(&mut pass, self.seed);
             site.skipped += u64::from(pass.is_skipped);
-            for (window, models) in pass.windows.into_iter().zip(site.models.iter().cycle()) {
+
+            let Some(models) = &site.models else { continue };
+            for window in pass.windows {
                 candidates.push(Candidate { event: index, models: Arc::clone(models), window });
             }
         }
@@ -161,20 +179,23 @@ impl Monitor {
     ) -> Option<WindowAlert> {
         let Window { row, column, block, suspect } = &candidate.window;
         let decision = candidate.models.models.decide(row.kind, scores, self.budget);
+
         self.counts.scored += 1;
         let is_lost = decision.tail.is_none() && !scores.contains(&Err(Absence::Disabled));
         self.counts.undecided += u64::from(is_lost);
         if !decision.is_flagged {
             return None;
         }
+
         self.counts.alerts += 1;
         let site = self.sites.get_mut(&batch.site);
         if let Some(profile) = site.and_then(|site| site.profiles.get_mut(row.entity)) {
             profile.taint();
             profile.min_length = profile.min_length.max(length(&row.excesses()) + REALERT_LENGTH);
         }
-        let evidence = (batch, candidate.event, candidate.models.bundle.id());
-        let mut example = explain::example(row, *column, &decision, evidence);
+
+        let bundle = candidate.models.bundle.id();
+        let mut example = explain::example(row, *column, &decision, batch, candidate.event, bundle);
         example.replay.categories.push(*block as u64);
         let class = row.columns[*column].feature.class;
         Some(WindowAlert { entity: suspect.clone(), class, example })
@@ -190,6 +211,7 @@ impl Monitor {
         let Window { row, column, suspect, .. } = &candidate.window;
         let tail = candidate.models.models.decide(row.kind, scores, self.budget).tail?;
         let closeness = 1.0 - (self.budget.threshold(row.kind) - tail) / SIGNAL_MARGIN;
+
         (closeness > 0.0 && closeness < 1.0).then(|| WeakSignal {
             strength: (closeness * 10.0).ceil() as u8,
             time: batch.events[candidate.event as usize].time,
@@ -201,8 +223,13 @@ impl Monitor {
     /// Like [`Self::observe`], but also scores the candidates, without actors.
     pub fn process(&mut self, batch: &EventBatch, wall: Timestamp) -> Vec<WindowAlert> {
         let candidates = self.observe(batch, 0..batch.events.len() as u32, wall);
-        let decide = |it: &Candidate| self.decide(batch, it, it.models.models.scores(it.row()));
-        candidates.iter().filter_map(decide).collect()
+        candidates
+            .iter()
+            .filter_map(|candidate| {
+                let scores = candidate.models.models.scores(candidate.row());
+                self.decide(batch, candidate, scores)
+            })
+            .collect()
     }
 
     /// Returns a site's models and baselines, or `None` if it has not seen a working day.
@@ -220,6 +247,7 @@ impl Monitor {
                 let bytes = bytes.unwrap_or_default();
                 entries.push(StateEntry { site, kind: kind as u8, key, owner: key, bytes });
             };
+
             for (id, profile) in state.profiles.take_changed() {
                 add(StateKind::WindowProfile, id.0, codec::encode(STATE_FORMAT, profile));
             }
@@ -234,24 +262,29 @@ impl Monitor {
     pub fn restore(&mut self, entry: &StateEntry) -> Result<(), Error> {
         let site = self.sites.entry(entry.site).or_default();
         site.profiles.memory = self.memory;
-        let is_valid = if entry.kind == StateKind::Popularity as u8 {
-            site.popularity.restore(entry.key, codec::decode(STATE_FORMAT, &entry.bytes)?)
-        } else {
-            let profile: Profile = codec::decode(STATE_FORMAT, &entry.bytes)?;
-            let (is_valid, now) = (profile.is_valid(), profile.now());
-            is_valid
-                .then(|| {
-                    site.profiles
-                        .insert(EntityId(entry.key), now, profile.is_established, || profile)
-                })
-                .is_some()
-        };
-        is_valid.then_some(()).ok_or(Error::Invalid("state"))
+
+        if entry.kind == StateKind::Popularity as u8 {
+            let page = codec::decode(STATE_FORMAT, &entry.bytes)?;
+            if !site.popularity.restore(entry.key, page) {
+                return Err(Error::Invalid("state"));
+            }
+            return Ok(());
+        }
+
+        let profile: Profile = codec::decode(STATE_FORMAT, &entry.bytes)?;
+        if !profile.is_valid() {
+            return Err(Error::Invalid("state"));
+        }
+        site.profiles
+            .insert(EntityId(entry.key), profile.now(), profile.is_established, || profile);
+        Ok(())
     }
 
     /// Resets the state under the selected keys.
     pub fn forget(&mut self, is_selected: &dyn Fn(u64) -> bool) {
-        self.sites.values_mut().for_each(|site| site.profiles.reset(is_selected));
+        for site in self.sites.values_mut() {
+            site.profiles.reset(is_selected);
+        }
     }
 
     pub fn status(&self) -> MonitorStatus {

@@ -34,6 +34,7 @@ pub(crate) fn is_service_account(name: &str) -> bool {
         "postgres",
     ];
     const PREFIXES: [&str; 6] = ["svc", "sa-", "sa_", "systemd-", "dwm-", "umfd-"];
+
     let name = name.rsplit('\\').next().unwrap_or(name).to_ascii_lowercase();
     name.ends_with('$')
         || SYSTEM.contains(&name.as_str())
@@ -47,29 +48,55 @@ fn point(profile: &Profile) -> Vec<f32> {
     hours.chain(peaks.iter().map(|level| f32::from(*level) / SCALE)).collect()
 }
 
+/// Returns the k-means cluster of each point. The clusters are fitted on the first points only.
+fn cluster_points(points: &[Vec<f32>], seed: u64) -> Vec<usize> {
+    let shape = (points.len().min(MAX_CLUSTERED), points.first().map_or(0, Vec::len));
+    let rows = Array2::from_shape_fn(shape, |(row, column)| points[row][column]);
+    let count = (points.len() / (2 * MIN_CLUSTER)).clamp(1, MAX_CLUSTERS);
+
+    let centroids = Centroids::fit(rows.view(), count, seed);
+    points.iter().map(|point| centroids.nearest(point)).map(|(cluster, _)| cluster).collect()
+}
+
 /// Returns the peer group of each account that is not already a service account.
 pub(crate) fn cluster_accounts<'a>(
     profiles: impl Iterator<Item = (EntityId, &'a Profile)>,
     seed: u64,
 ) -> Vec<(EntityId, u8)> {
-    let accounts = profiles.filter(|(_, it)| it.kind == Kind::Account && it.group != SERVICE_GROUP);
+    let accounts = profiles
+        .filter(|(_, profile)| profile.kind == Kind::Account && profile.group != SERVICE_GROUP);
     let (services, mut people): (Vec<_>, Vec<_>) =
-        accounts.partition(|(_, it)| it.usual_hours.count_ones() >= SERVICE_HOURS);
+        accounts.partition(|(_, profile)| profile.usual_hours.count_ones() >= SERVICE_HOURS);
     people.sort_by_key(|(id, _)| *id);
+
     let points: Vec<Vec<f32>> = people.iter().map(|(_, profile)| point(profile)).collect();
-    let shape = (points.len().min(MAX_CLUSTERED), points.first().map_or(0, Vec::len));
-    let rows = Array2::from_shape_fn(shape, |(row, column)| points[row][column]);
-    let count = (points.len() / (2 * MIN_CLUSTER)).clamp(1, MAX_CLUSTERS);
-    let centroids = Centroids::fit(rows.view(), count, seed);
-    let clusters: Vec<usize> = points.iter().map(|point| centroids.nearest(point).0).collect();
+    let clusters = cluster_points(&points, seed);
     let mut sizes = [0; MAX_CLUSTERS];
-    clusters.iter().for_each(|cluster| sizes[*cluster] += 1);
+    for &cluster in &clusters {
+        sizes[cluster] += 1;
+    }
+
     let group = |cluster: usize| match sizes[cluster] {
         MIN_CLUSTER.. => SERVICE_GROUP + 1 + cluster as u8,
         _ => DEFAULT_GROUP,
     };
     let people = people.iter().map(|(id, _)| *id).zip(clusters.into_iter().map(group));
     people.chain(services.iter().map(|(id, _)| (*id, SERVICE_GROUP))).collect()
+}
+
+/// Returns the 90th percentile of each column among `members`, rounded down to a member.
+fn ninetieth_percentile(kind: Kind, members: &[Levels]) -> Levels {
+    let rank = (members.len() - 1) * 9 / 10;
+    let mut levels = Levels::default();
+    let mut column = Vec::<Level>::new();
+
+    for (index, level) in levels.as_flattened_mut()[..kind.width()].iter_mut().enumerate() {
+        column.clear();
+        column.extend(members.iter().map(|member| member.as_flattened()[index]));
+        let (_, selected, _) = column.select_nth_unstable(rank);
+        *level = *selected;
+    }
+    levels
 }
 
 /// For each peer group, the levels that nine in ten of its members have not exceeded.
@@ -86,18 +113,13 @@ impl PeerBaselines {
                 groups.entry((profile.kind, DEFAULT_GROUP)).or_default().push(greatest);
             }
         }
+
         // The greatest member never counts, or an attacker in a small group would excuse itself.
         groups.retain(|_, members| members.len() > 1);
-        let baseline = |((kind, group), members): ((Kind, u8), Vec<Levels>)| {
-            let (mut levels, mut column) = (Levels::default(), Vec::<Level>::new());
-            for (index, level) in levels.as_flattened_mut()[..kind.width()].iter_mut().enumerate() {
-                column.clear();
-                column.extend(members.iter().map(|member| member.as_flattened()[index]));
-                *level = *column.select_nth_unstable((members.len() - 1) * 9 / 10).1;
-            }
-            ((kind, group), levels)
-        };
-        Self(groups.into_iter().map(baseline).collect())
+        let baselines = groups
+            .into_iter()
+            .map(|((kind, group), members)| ((kind, group), ninetieth_percentile(kind, &members)));
+        Self(baselines.collect())
     }
 
     /// Adds the groups of `other` that are missing, and raises the others to its levels.

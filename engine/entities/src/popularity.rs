@@ -32,6 +32,7 @@ impl Popularity {
         let number = (hash >> 48) as usize % PAGES;
         let page = self.pages[number].get_or_insert_default();
         let bucket = &mut page[(hash >> 32) as usize % BUCKETS_PER_PAGE];
+
         let fingerprint = hash as u32 & !COUNT;
         let way = bucket.iter().position(|slot| slot & !COUNT == fingerprint);
         bucket[..=way.unwrap_or(WAYS - 1)].rotate_right(1);
@@ -41,8 +42,10 @@ impl Popularity {
         (number as u16, &mut bucket[0])
     }
 
+    /// Returns the number of hosts that have used a key.
     pub(crate) fn hosts(&mut self, hash: u64) -> u8 {
-        *self.slot(hash).1 as u8
+        let (_, slot) = self.slot(hash);
+        (*slot & COUNT) as u8
     }
 
     pub(crate) fn add_host(&mut self, hash: u64) {
@@ -64,15 +67,18 @@ impl Popularity {
     /// Replaces a page. Returns `false` if there is none with this number.
     pub(crate) fn restore(&mut self, number: u64, page: Page) -> bool {
         let slot = usize::try_from(number).ok().and_then(|number| self.pages.get_mut(number));
-        slot.map(|slot| *slot = Some(Box::new(page))).is_some()
+        let Some(slot) = slot else { return false };
+        *slot = Some(Box::new(page));
+        true
     }
 
     /// Adds the counts of a page from a model bundle, without lowering any.
     pub(crate) fn merge(&mut self, number: u16, page: &Page) {
         for (bucket, slots) in (0u64..).zip(page) {
             for known in slots.iter().rev().filter(|slot| *slot & COUNT > 0) {
-                let (page, slot) =
-                    self.slot(u64::from(number) << 48 | bucket << 32 | u64::from(*known));
+                // The position and the fingerprint are all that `slot` reads of a hash.
+                let hash = u64::from(number) << 48 | bucket << 32 | u64::from(*known);
+                let (page, slot) = self.slot(hash);
                 *slot = (*slot).max(*known);
                 self.changed.insert(page);
             }

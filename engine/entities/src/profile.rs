@@ -18,6 +18,9 @@ const SETTLING: Step = 2 * HOUR;
 /// The growth since the start of the hour at which a column is checked again: 13%.
 const TRIGGER_LEVELS: Level = 2;
 
+/// A bit for each of the 24 hours of the day.
+const ALL_HOURS: u32 = 0xff_ffff;
+
 /// The peer group of entities that are compared with all others of their kind.
 pub(crate) const DEFAULT_GROUP: u8 = 0;
 
@@ -99,15 +102,18 @@ impl Profile {
 
     /// Moves the windows forward. `released` lists the blocks that analysts labelled as benign.
     pub(crate) fn advance(&mut self, to: Step, released: &[i32]) {
-        let (from, was_settled) = (self.now(), self.is_settled());
+        let from = self.now();
+        let was_settled = self.is_settled();
         self.activity.advance(to);
         if !was_settled {
             self.activity.settle();
         }
+
         if to / BLOCK != from / BLOCK {
             self.start_block();
             self.refresh(released);
         }
+
         if to / HOUR != from / HOUR {
             for feature in 0..self.kind.features().len() {
                 let trigger = |value| level(value).saturating_add(TRIGGER_LEVELS - 1);
@@ -130,6 +136,7 @@ impl Profile {
         if self.blocks.len() >= MAX_BLOCKS {
             self.blocks.remove(0);
         }
+
         let number = self.now() / BLOCK;
         let is_tainted = number <= self.tainted_until;
         self.blocks.reserve_exact(1);
@@ -138,31 +145,54 @@ impl Profile {
 
     /// Recomputes the baseline, after releasing every run of tainted blocks that has a label.
     pub(crate) fn refresh(&mut self, released: &[i32]) {
-        let is_run =
-            |a: &Block, b: &Block| a.is_tainted && b.is_tainted && a.number + 1 == b.number;
+        self.release(released);
+
+        let current = self.now() / BLOCK;
+        self.own = self.baseline_apart_from(current);
+        self.usual_hours = self.usual_hours_before(current);
+    }
+
+    fn release(&mut self, released: &[i32]) {
+        let is_run = |earlier: &Block, later: &Block| {
+            earlier.is_tainted && later.is_tainted && earlier.number + 1 == later.number
+        };
         for run in self.blocks.chunk_by_mut(is_run) {
             if run.iter().any(|block| released.contains(&block.number)) {
-                run.iter_mut().for_each(|block| block.is_tainted = false);
+                for block in run.iter_mut() {
+                    block.is_tainted = false;
+                }
                 if run.iter().any(|block| block.number + 1 >= self.tainted_until) {
                     self.tainted_until = -1;
                 }
             }
         }
-        let current = self.now() / BLOCK;
-        self.own = self.baseline_apart_from(current);
-        let past = self.blocks.iter().filter(|block| !block.is_tainted && block.number < current);
-        let shifted = |block: &Block| u32::from(block.hours) << (block.number % BLOCKS_PER_DAY * 6);
-        let hours = past.map(shifted).fold(0, |all, hours| all | hours);
+    }
+
+    /// Returns a bit for each hour of the day that was active in a clean block before `current`,
+    /// and for its neighbours.
+    fn usual_hours_before(&self, current: i32) -> u32 {
+        let mut hours = 0;
+        for block in &self.blocks {
+            if !block.is_tainted && block.number < current {
+                let first_hour = block.number % BLOCKS_PER_DAY * 6;
+                hours |= u32::from(block.hours) << first_hour;
+            }
+        }
+
         // People do not start and stop at the same hour every day.
-        self.usual_hours =
-            (hours | hours << 1 | hours >> 1 | hours << 23 | hours >> 23) & 0xff_ffff;
+        let neighbours = hours << 1 | hours >> 1;
+        let across_midnight = hours << 23 | hours >> 23;
+        (hours | neighbours | across_midnight) & ALL_HOURS
     }
 
     /// Returns the peaks of the clean blocks whose windows do not overlap those of block `number`.
     pub(crate) fn baseline_apart_from(&self, number: i32) -> Levels {
         let mut levels = Levels::default();
-        let apart = self.blocks.iter().filter(|block| block.number.abs_diff(number) > 1);
-        apart.filter(|block| !block.is_tainted).for_each(|block| raise(&mut levels, &block.peaks));
+        for block in &self.blocks {
+            if block.number.abs_diff(number) > 1 && !block.is_tainted {
+                raise(&mut levels, &block.peaks);
+            }
+        }
         levels
     }
 
@@ -170,7 +200,9 @@ impl Profile {
     /// the peers begin to do is no longer unusual.
     pub(crate) fn greatest(&self) -> Levels {
         let mut levels = self.own;
-        self.blocks.iter().rev().take(2).for_each(|block| raise(&mut levels, &block.peaks));
+        for block in self.blocks.iter().rev().take(2) {
+            raise(&mut levels, &block.peaks);
+        }
         levels
     }
 
@@ -184,16 +216,18 @@ impl Profile {
         let hour = self.now() / HOUR % 6;
         let Some(block) = self.blocks.last_mut() else { return 0 };
         block.hours |= 1 << hour;
+
         let mut grown = 0;
         while touched != 0 {
             let feature = touched.trailing_zeros() as usize;
             touched &= touched - 1;
             for (span, value) in self.activity.values(feature).into_iter().enumerate() {
-                let (peak, trigger) =
-                    (&mut block.peaks[feature][span], &mut self.triggers[feature][span]);
+                let peak = &mut block.peaks[feature][span];
                 if value > bound(*peak) {
                     *peak = level(value);
                 }
+
+                let trigger = &mut self.triggers[feature][span];
                 if value > bound(*trigger) {
                     *trigger = level(value).saturating_add(TRIGGER_LEVELS - 1);
                     grown |= 1 << (2 * feature + span);
@@ -206,18 +240,21 @@ impl Profile {
     /// Keeps the windows that overlap the current ones out of the baseline.
     pub(crate) fn taint(&mut self) {
         self.tainted_until = self.now() / BLOCK + 1;
-        self.blocks.iter_mut().rev().take(1).for_each(|block| block.is_tainted = true);
+        if let Some(current) = self.blocks.last_mut() {
+            current.is_tainted = true;
+        }
     }
 
     /// Moves the profile back by whole weeks, so that it ends before `now`.
     pub(crate) fn rebase(&mut self, now: Step) {
         const WEEK: Step = 7 * BLOCKS_PER_DAY * BLOCK;
         let shift = ((self.now() - now).max(0) + WEEK - 1) / WEEK * WEEK;
-        (self.activity.now, self.first) =
-            ((self.now() - shift).max(0), (self.first - shift).max(0));
-        self.blocks
-            .iter_mut()
-            .for_each(|block| block.number = (block.number - shift / BLOCK).max(0));
+
+        self.activity.now = (self.now() - shift).max(0);
+        self.first = (self.first - shift).max(0);
+        for block in &mut self.blocks {
+            block.number = (block.number - shift / BLOCK).max(0);
+        }
         self.tainted_until = -1;
     }
 

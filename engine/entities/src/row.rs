@@ -21,8 +21,13 @@ pub struct Column {
 
 impl Column {
     pub(crate) fn new(kind: Kind, index: usize, value: f32, own: Level, peers: Level) -> Self {
-        let (feature, hours) = (&kind.features()[index / 2], SPAN_HOURS[index % 2]);
-        Self { feature, hours, value, own, peers }
+        Self {
+            feature: &kind.features()[index / 2],
+            hours: SPAN_HOURS[index % 2],
+            value,
+            own,
+            peers,
+        }
     }
 
     /// Returns the greatest value that has no excess.
@@ -63,7 +68,11 @@ impl Row {
             numeric: self.columns.iter().map(|column| column.value).collect(),
             categories: vec![self.entity.0],
             token: self.kind as u16,
-            history: self.columns.iter().map(|it| u16::from_be_bytes([it.own, it.peers])).collect(),
+            history: self
+                .columns
+                .iter()
+                .map(|column| u16::from_be_bytes([column.own, column.peers]))
+                .collect(),
         }
     }
 
@@ -71,19 +80,23 @@ impl Row {
     pub fn from_replay(replay: &Replay) -> Option<Self> {
         let kind = *Kind::ALL.get(usize::from(replay.token))?;
         let entity = EntityId(*replay.categories.first()?);
-        let column = |(index, (value, baselines)): (usize, (&f32, &u16))| {
-            let [own, peers] = baselines.to_be_bytes();
-            Column::new(kind, index, *value, own, peers)
-        };
-        let fits = replay.numeric.len() == kind.width() && replay.history.len() == kind.width();
-        let columns = replay.numeric.iter().zip(&replay.history).enumerate();
-        fits.then(|| Self { kind, entity, columns: columns.map(column).collect() })
+        if replay.numeric.len() != kind.width() || replay.history.len() != kind.width() {
+            return None;
+        }
+
+        let columns = (0..kind.width()).map(|index| {
+            let [own, peers] = replay.history[index].to_be_bytes();
+            Column::new(kind, index, replay.numeric[index], own, peers)
+        });
+        Some(Self { kind, entity, columns: columns.collect() })
     }
 
     /// Returns a hash of everything that the scores depend on.
     pub fn inputs_hash(&self) -> u64 {
-        let bits = |it: &Column| {
-            u64::from(it.value.to_bits()) << 16 | u64::from(it.own) << 8 | u64::from(it.peers)
+        let bits = |column: &Column| {
+            u64::from(column.value.to_bits()) << 16
+                | u64::from(column.own) << 8
+                | u64::from(column.peers)
         };
         self.columns.iter().fold(self.kind as u64, |hash, column| mix64(hash ^ bits(column)))
     }

@@ -36,11 +36,13 @@ impl SeenKeys {
         self.buckets.resize(BUCKETS, [0; WAYS]);
         let bucket = &mut self.buckets[(hash >> 32) as usize % BUCKETS];
         let fingerprint = (hash as u16 & !YOUTH).max(YOUTH + 1);
+
         let Some(way) = bucket.iter().position(|slot| slot & !YOUTH == fingerprint) else {
             let free = bucket.iter().position(|slot| *slot == 0);
             bucket[free.unwrap_or(WAYS - 1)] = fingerprint | YOUNG_HOURS;
             return Age::New;
         };
+
         let age = if bucket[way] & YOUTH == 0 { Age::Old } else { Age::Young };
         bucket[..=way].rotate_right(1);
         age

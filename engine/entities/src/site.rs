@@ -72,13 +72,16 @@ pub(crate) struct Site {
 
 impl Site {
     pub(crate) fn observe(&mut self, pass: &mut Pass<'_>, seed: u64) {
-        let (before, at) = (self.clock.now, step(pass.event.time));
+        let before = self.clock.now;
+        let at = step(pass.event.time);
         if !self.clock.admit(at, pass.wall) {
             pass.is_skipped = true;
             return;
         }
+
         if self.clock.now != before {
-            self.trained_at = self.trained_at.filter(|it| *it <= at.max(pass.wall) + DAY);
+            // A training time in the future came from a wrong date, and would delay the next one.
+            self.trained_at = self.trained_at.filter(|trained| *trained <= at.max(pass.wall) + DAY);
             self.maintain(at, seed);
         }
         self.route(pass);
@@ -108,7 +111,9 @@ impl Site {
         count: impl FnOnce(&mut Update<'_>, Traits),
     ) {
         let Some(position) = self.find(pass, subject) else { return };
-        let (profile, event) = (self.profiles.update(position), pass.event);
+        let profile = self.profiles.update(position);
+        let event = pass.event;
+
         let mut at = step(event.time);
         if profile.now() > at.max(pass.wall) + DAY {
             // A wrong date has moved the windows into the future, where no other event counts.
@@ -124,20 +129,28 @@ impl Site {
             pass.is_skipped = true;
             return;
         }
+
         let traits =
             Traits { is_resolver: profile.is_resolver, is_usual_hour: profile.is_usual_hour() };
-        let (is_settled, popularity) = (profile.is_settled(), &mut self.popularity);
-        let (activity, few_hosts) = (&mut profile.activity, self.few_hosts);
-        let mut update =
-            Update { activity, event, at, is_settled, popularity, few_hosts, touched: 0 };
+        let mut update = Update {
+            is_settled: profile.is_settled(),
+            activity: &mut profile.activity,
+            event,
+            at,
+            popularity: &mut self.popularity,
+            few_hosts: self.few_hosts,
+            touched: 0,
+        };
         count(&mut update, traits);
+
         let touched = update.touched;
         let grown = profile.record(touched);
         if grown != 0
             && profile.is_established
-            && self.models.as_ref().is_some_and(|it| it.models.covers(subject.kind))
+            && self.models.as_ref().is_some_and(|bundled| bundled.models.covers(subject.kind))
+            && let Some(window) = check(subject.id, profile, &self.peers, grown, event)
         {
-            pass.windows.extend(check(subject.id, profile, &self.peers, grown, event));
+            pass.windows.push(window);
         }
     }
 }
@@ -150,32 +163,41 @@ fn check(
     grown: u64,
     event: &Event,
 ) -> Option<Window> {
-    let (kind, own, peers) = (profile.kind, profile.own.as_flattened(), peers.of(profile));
+    let kind = profile.kind;
+    let own = profile.own.as_flattened();
+    let peers = peers.of(profile).as_flattened();
     let column = |index: usize| {
         let value = profile.activity.values(index / 2)[index % 2];
-        Column::new(kind, index, value, own[index], peers.as_flattened()[index])
+        Column::new(kind, index, value, own[index], peers[index])
     };
+
     let grown = (0..kind.width()).filter(|index| grown >> index & 1 == 1);
-    let raised = grown.map(|index| (index, column(index))).filter(|it| it.1.excess() >= MIN_EXCESS);
+    let raised = grown
+        .map(|index| (index, column(index)))
+        .filter(|(_, column)| column.excess() >= MIN_EXCESS);
     // Volume alone names a finding only if nothing more specific stands out.
     let is_specific = |column: &Column| column.feature.class != FindingClass::Anomaly;
-    let (index, strongest) = raised.max_by_key(|(index, it)| {
-        (is_specific(it), it.excess().to_bits(), std::cmp::Reverse(*index))
+    let (index, strongest) = raised.max_by_key(|(index, column)| {
+        (is_specific(column), column.excess().to_bits(), std::cmp::Reverse(*index))
     })?;
+
     let row = Row { kind, entity, columns: (0..kind.width()).map(column).collect() };
-    let has_specific = row.columns.iter().any(|it| is_specific(it) && it.excess() >= MIN_EXCESS);
+    let has_specific =
+        row.columns.iter().any(|column| is_specific(column) && column.excess() >= MIN_EXCESS);
     let length = length(&row.excesses());
     if length < profile.min_length || has_specific && !is_specific(&strongest) {
         return None;
     }
+
     profile.min_length = length + RESCORE_LENGTH;
-    let (block, suspect) = (profile.now() / BLOCK, suspect(profile, index / 2, event)?);
-    Some(Window { row, column: index, block, suspect })
+    let suspect = suspect(profile, index / 2, event)?;
+    Some(Window { row, column: index, block: profile.now() / BLOCK, suspect })
 }
 
 /// Returns the entity that is responsible for the excess of a feature.
 fn suspect(profile: &Profile, feature: usize, event: &Event) -> Option<Entity> {
-    let (src, dst) = (event.src.as_ref(), event.dst.as_ref());
+    let src = event.src.as_ref();
+    let dst = event.dst.as_ref();
     Some(match profile.kind {
         Kind::Account => Entity::User(event.user.clone()?),
         Kind::Host if !host::INBOUND.contains(&feature) => event.actor(),

@@ -30,9 +30,11 @@ impl Snapshot {
     pub fn from_bundle(bundle: &Bundle) -> Result<Option<Self>, Error> {
         let Some(bytes) = &bundle.windows else { return Ok(None) };
         let snapshot: Self = codec::decode(FORMAT, bytes)?;
-        let is_valid =
-            snapshot.models.is_valid() && snapshot.profiles.values().all(Profile::is_valid);
-        is_valid.then_some(Some(snapshot)).ok_or(Error::Invalid("models or baselines"))
+
+        if !snapshot.models.is_valid() || !snapshot.profiles.values().all(Profile::is_valid) {
+            return Err(Error::Invalid("models or baselines"));
+        }
+        Ok(Some(snapshot))
     }
 
     pub fn add_to(&self, bundle: Bundle) -> Result<Bundle, detection::bundle::Error> {

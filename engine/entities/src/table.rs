@@ -30,6 +30,17 @@ struct Slot {
     profile: Box<Profile>,
 }
 
+impl Slot {
+    /// Returns whether the entity has been inactive for long enough to be evicted.
+    fn is_idle(&mut self, now: Step) -> bool {
+        if self.used_until < now {
+            let idle = if self.profile.is_established { IDLE } else { IDLE_WHILE_NEW };
+            self.used_until = self.profile.now() + idle;
+        }
+        self.used_until < now
+    }
+}
+
 /// A full table evicts only idle and unconfirmed entities, so a flood of forged addresses can
 /// neither erase the baselines of real hosts nor keep them out.
 #[derive(Debug, Default)]
@@ -72,9 +83,11 @@ impl ProfileTable {
         make: impl FnOnce() -> Profile,
     ) -> Option<usize> {
         let position = match self.position(id) {
+            Some(position) => position,
             None if self.slots.len() < self.memory.scale_up(MAX_ENTITIES) => self.slots.len(),
-            known => known.or_else(|| self.evict(now, is_confirmed))?,
+            None => self.evict(now, is_confirmed)?,
         };
+
         let profile = Box::new(make());
         let slot = Slot { id, is_changed: false, is_confirmed, used_until: 0, profile };
         self.hosts += usize::from(slot.profile.kind == Kind::Host);
@@ -85,6 +98,7 @@ impl ProfileTable {
                 *old = slot;
             }
         }
+
         self.index.insert(id.0, position as u32);
         Some(position)
     }
@@ -93,23 +107,21 @@ impl ProfileTable {
         self.slots[position].is_confirmed = true;
     }
 
+    /// Frees one of the next few slots, if any is idle or must yield to a confirmed entity.
     fn evict(&mut self, now: Step, is_for_confirmed: bool) -> Option<usize> {
         self.dropped += 1;
+
         let count = self.slots.len();
         let mut probes = (self.hand..self.hand + PROBES).map(|position| position % count);
         let victim = probes.find(|position| {
-            let Slot { used_until, profile, is_confirmed, .. } = &mut self.slots[*position];
-            if is_for_confirmed && !*is_confirmed {
-                return true;
-            }
-            if *used_until < now {
-                let idle = if profile.is_established { IDLE } else { IDLE_WHILE_NEW };
-                *used_until = profile.now() + idle;
-            }
-            *used_until < now
+            let slot = &mut self.slots[*position];
+            (is_for_confirmed && !slot.is_confirmed) || slot.is_idle(now)
         });
         self.hand = victim.unwrap_or(self.hand + PROBES) + 1;
-        victim.inspect(|position| _ = self.index.remove(&self.slots[*position].id.0))
+
+        let position = victim?;
+        self.index.remove(&self.slots[position].id.0);
+        Some(position)
     }
 
     pub(crate) fn reset(&mut self, is_selected: &dyn Fn(u64) -> bool) {

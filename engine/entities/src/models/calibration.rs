@@ -36,7 +36,7 @@ impl TryFrom<f64> for IncidentBudget {
     type Error = &'static str;
 
     fn try_from(incidents: f64) -> Result<Self, Self::Error> {
-        (0.001..=100.0).contains(&incidents).then_some(Self(incidents)).ok_or(EXPECTED)
+        if (0.001..=100.0).contains(&incidents) { Ok(Self(incidents)) } else { Err(EXPECTED) }
     }
 }
 
@@ -86,12 +86,12 @@ impl Calibration {
             scores.get((scores.len() as f32 * share) as usize).copied().unwrap_or_default()
         };
         let decade = (quantile(upper) - quantile(0.5)) / (0.5 / (1.0 - upper)).ln() * LN_10;
+
         // Few scores say little about the tail, or about how often it is reached.
-        let (count, min_decade) = match scores.len() {
-            count @ MIN_PEAKS.. => (count, min_decade),
-            _ => (MIN_PEAKS, 2.0 * min_decade),
-        };
+        let count = scores.len().max(MIN_PEAKS);
+        let min_decade = if scores.len() < MIN_PEAKS { 2.0 * min_decade } else { min_decade };
         let per_day = 0.5 * count as f32 / blocks.max(count) as f32 * BLOCKS_PER_DAY as f32;
+
         Self {
             median: quantile(0.5),
             decade: decade.max(min_decade),

@@ -22,9 +22,25 @@ struct Component {
 }
 
 impl Component {
+    /// Fits the rows that have `label`. Returns `None` if there are none.
+    fn fit(rows: ArrayView2<'_, f32>, labels: &[usize], label: usize) -> Option<Self> {
+        let indices: Vec<usize> = (0..labels.len()).filter(|&row| labels[row] == label).collect();
+        let members = rows.select(Axis(0), &indices);
+
+        let means = members.mean_axis(Axis(0))?;
+        let variances = members.var_axis(Axis(0), 0.0) + MIN_VARIANCE;
+        let cost = variances.mapv(f32::ln).sum() / 2.0 - (members.nrows() as f32).ln();
+        Some(Self { cost, columns: means.into_iter().zip(variances).collect() })
+    }
+
     fn cost_of(&self, row: &[f32]) -> f32 {
-        let term = |((mean, variance), x): (&(f32, f32), &f32)| (x - mean) * (x - mean) / variance;
-        self.cost + self.columns.iter().zip(row).map(term).sum::<f32>() / 2.0
+        let squared_distance: f32 = self
+            .columns
+            .iter()
+            .zip(row)
+            .map(|((mean, variance), value)| (value - mean) * (value - mean) / variance)
+            .sum();
+        self.cost + squared_distance / 2.0
     }
 }
 
@@ -35,44 +51,46 @@ impl Mixture {
     pub(super) fn fit(rows: ArrayView2<'_, f32>, seed: u64) -> Self {
         let points: Vec<Vec<f32>> = rows.outer_iter().map(|row| row.to_vec()).collect();
         let centroids = Centroids::fit(rows, COMPONENTS, seed);
-        let mut labels: Vec<usize> = points.iter().map(|row| centroids.nearest(row).0).collect();
+        let mut labels: Vec<usize> =
+            points.iter().map(|row| centroids.nearest(row)).map(|(label, _)| label).collect();
+
         let mut mixture = Self::default();
         for _ in 0..ROUNDS {
             mixture = Self::from_labels(rows, &labels);
-            labels = points.iter().map(|row| mixture.nearest(row).0).collect();
+            labels =
+                points.iter().map(|row| mixture.nearest(row)).map(|(label, _)| label).collect();
         }
         mixture
     }
 
     fn from_labels(rows: ArrayView2<'_, f32>, labels: &[usize]) -> Self {
-        let component = |label: usize| {
-            let members: Vec<usize> = (0..labels.len()).filter(|it| labels[*it] == label).collect();
-            let members = rows.select(Axis(0), &members);
-            let means = members.mean_axis(Axis(0))?;
-            let variances = members.var_axis(Axis(0), 0.0) + MIN_VARIANCE;
-            let cost = variances.mapv(f32::ln).sum() / 2.0 - (members.nrows() as f32).ln();
-            Some(Component { cost, columns: means.into_iter().zip(variances).collect() })
-        };
-        let mut components: Vec<Component> = (0..COMPONENTS).filter_map(component).collect();
-        let least = components.iter().map(|it| it.cost).fold(f32::INFINITY, f32::min);
-        components.iter_mut().for_each(|component| component.cost -= least);
+        let mut components: Vec<Component> =
+            (0..COMPONENTS).filter_map(|label| Component::fit(rows, labels, label)).collect();
+
+        let least = components.iter().map(|component| component.cost).fold(f32::INFINITY, f32::min);
+        for component in &mut components {
+            component.cost -= least;
+        }
         Self(components)
     }
 
+    /// Returns the index of the row's most likely component, and the row's cost under it.
     fn nearest(&self, row: &[f32]) -> (usize, f32) {
         let costs = self.0.iter().map(|component| component.cost_of(row)).enumerate();
-        costs.min_by(|a, b| a.1.total_cmp(&b.1)).unwrap_or_default()
+        costs.min_by(|(_, a), (_, b)| a.total_cmp(b)).unwrap_or_default()
     }
 
     /// Returns the square root of the row's negative log density, relative to the peak density.
     pub(super) fn score(&self, row: &[f32]) -> f32 {
-        self.nearest(row).1.sqrt()
+        let (_, cost) = self.nearest(row);
+        cost.sqrt()
     }
 
     pub(super) fn is_valid(&self, width: usize) -> bool {
-        let is_valid = |it: &Component| {
-            it.cost >= 0.0 && it.columns.len() == width && it.columns.iter().all(|c| c.1 > 0.0)
-        };
-        self.0.iter().all(is_valid)
+        self.0.iter().all(|Component { cost, columns }| {
+            *cost >= 0.0
+                && columns.len() == width
+                && columns.iter().all(|&(_, variance)| variance > 0.0)
+        })
     }
 }

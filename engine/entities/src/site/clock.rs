@@ -23,17 +23,23 @@ impl SiteClock {
         let now = *self.now.get_or_insert(step);
         self.behind = if step < now - DAY { self.behind + 1 } else { 0 };
         if self.behind == CORRECTIONS {
-            (self.now, self.behind) = (Some(step), 0);
+            self.now = Some(step);
+            self.behind = 0;
         }
+
         if step <= now {
             self.ahead = 0;
             return true;
         }
+
         let is_live = (wall - DAY..=wall + HOUR).contains(&now);
         self.ahead = if step > now + DAY { self.ahead.saturating_add(1) } else { 0 };
-        if is_live && step > wall + HOUR || (1..CONFIRMATIONS).contains(&self.ahead) {
+        let is_in_future = is_live && step > wall + HOUR;
+        let is_unconfirmed_jump = (1..CONFIRMATIONS).contains(&self.ahead);
+        if is_in_future || is_unconfirmed_jump {
             return false;
         }
+
         self.now = Some(step);
         true
     }

@@ -9,6 +9,8 @@ use domain::event::{AuthActivity, AuthOutcome, Authentication, Dns, Flow};
 use domain::{Body, Endpoint, EntityId, Event, Host};
 use std::net::IpAddr;
 
+const DNS_PORT: u16 = 53;
+
 /// The entity whose windows an event updates.
 #[derive(Clone, Copy)]
 pub(super) struct Subject {
@@ -45,7 +47,10 @@ impl Site {
         let event = pass.event;
         match (&event.body, &event.src, &event.dst) {
             (Body::Authentication(auth), ..) if auth.is_scheduled() => {}
-            (Body::Authentication(auth), ..) => self.route_logon(pass, auth),
+            (Body::Authentication(auth), ..) => {
+                self.route_logon_to_account(pass, auth);
+                self.route_logon_to_host(pass, auth);
+            }
             (_, Some(src), Some(dst)) if !is_unicast(src) || !is_unicast(dst) => {}
             (Body::Flow(flow), Some(src), Some(dst)) => self.route_flow(pass, flow, src, dst),
             (Body::Dns(dns), Some(src), dst) => self.route_query(pass, dns, src, dst.as_ref()),
@@ -62,7 +67,7 @@ impl Site {
         let to_internal = pass.event.is_dst_internal();
         if pass.event.is_src_internal() {
             self.update(pass, host(src, true), |update, traits| {
-                if !(traits.is_resolver && dst.port == Some(53)) {
+                if !(traits.is_resolver && dst.port == Some(DNS_PORT)) {
                     update.outbound(flow, dst, to_internal);
                 }
             });
@@ -79,17 +84,23 @@ impl Site {
         src: &Endpoint,
         dst: Option<&Endpoint>,
     ) {
-        let is_internal = pass.event.is_src_internal() || self.is_internal(src);
-        let Some(name) = dns.query.as_ref().filter(|_| is_internal) else { return };
+        let Some(name) = &dns.query else { return };
+        if !pass.event.is_src_internal() && !self.is_internal(src) {
+            return;
+        }
+
         self.update(pass, host(src, true), |update, traits| {
             if !traits.is_resolver {
                 update.query(dns, name);
             }
         });
-        let server = dst.filter(|dst| dns.rcode.is_some() && dst.host != src.host);
+
+        let Some(server) = dst else { return };
+        let has_answered = dns.rcode.is_some() && server.host != src.host;
         // Workstations answer NetBIOS and LLMNR queries on other ports.
-        let server = server.filter(|dst| dst.port.is_none_or(|port| port == 53));
-        if let Some(server) = server.filter(|server| self.is_internal(server))
+        if has_answered
+            && server.port.is_none_or(|port| port == DNS_PORT)
+            && self.is_internal(server)
             && let Some(position) = self.find(pass, host(server, true))
         {
             // An established host cannot hide its queries by answering one.
@@ -98,7 +109,7 @@ impl Site {
         }
     }
 
-    fn route_logon(&mut self, pass: &mut Pass<'_>, auth: &Authentication) {
+    fn route_logon_to_account(&mut self, pass: &mut Pass<'_>, auth: &Authentication) {
         let event = pass.event;
         let counts = match auth.activity {
             AuthActivity::Logoff => false,
@@ -106,29 +117,38 @@ impl Site {
             AuthActivity::Switch => auth.outcome != AuthOutcome::Failure,
             _ => auth.outcome == AuthOutcome::Success,
         };
-        if let Some(name) = event.user.as_ref().filter(|_| counts) {
+
+        if counts && let Some(name) = &event.user {
             let group = if is_service_account(name) { SERVICE_GROUP } else { DEFAULT_GROUP };
             let id = Entity::User(name.clone()).id();
             let account = Subject { id, kind: Kind::Account, new_group: Some(group) };
-            self.update(pass, account, |it, traits| {
-                it.logon_by_account(auth, traits.is_usual_hour)
+            self.update(pass, account, |update, traits| {
+                update.logon_by_account(auth, traits.is_usual_hour)
             });
         }
+    }
+
+    /// Counts a logon for its source if that is internal, and otherwise for its destination.
+    fn route_logon_to_host(&mut self, pass: &mut Pass<'_>, auth: &Authentication) {
+        let event = pass.event;
         let (Some(src), Some(dst), AuthActivity::Logon) = (&event.src, &event.dst, auth.activity)
         else {
             return;
         };
+
         // Every machine has a loopback address, so it identifies none.
         let source = if src.host.is_loopback() { dst } else { src };
         match (auth.outcome, event.is_src_internal() || self.is_internal(src)) {
             (AuthOutcome::Success, true) => {
-                self.update(pass, host(source, true), |it, _| it.logon_from_host(dst));
+                self.update(pass, host(source, true), |update, _| update.logon_from_host(dst));
             }
             (AuthOutcome::Failure, true) => {
-                self.update(pass, host(source, true), |it, _| it.failed_logon(auth, None));
+                self.update(pass, host(source, true), |update, _| update.failed_logon(auth, None));
             }
             (AuthOutcome::Failure, false) => {
-                self.update(pass, host(dst, true), |it, _| it.failed_logon(auth, Some(src)));
+                self.update(pass, host(dst, true), |update, _| {
+                    update.failed_logon(auth, Some(src))
+                });
             }
             (_, true) => {}
             // The host's baseline begins before the first attack on it.

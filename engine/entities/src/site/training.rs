@@ -5,7 +5,7 @@ use crate::features::Kind;
 use crate::level::bound;
 use crate::models::Models;
 use crate::peers::{PeerBaselines, cluster_accounts};
-use crate::profile::Profile;
+use crate::profile::{Block, Profile};
 use crate::row::Column;
 use crate::snapshot::{BundledModels, MAX_BUNDLED_ENTITIES, Snapshot};
 use crate::time::{BLOCK, DAY, HOUR, Step, is_working_day};
@@ -42,12 +42,18 @@ impl Site {
                 active[profile.kind as usize].push((id, position));
             }
         }
+
         let hosts = active[Kind::Host as usize].len();
-        let share = |all: Vec<(EntityId, usize)>| {
-            let one_in = all.len().div_ceil(MAX_SAMPLE) as u64;
-            all.into_iter().filter(move |(id, _)| id.0 % one_in == 0).map(|it| it.1)
-        };
-        Sample { positions: active.into_iter().flat_map(share).collect(), hosts }
+        let mut positions = Vec::new();
+        for entities in active {
+            let one_in = entities.len().div_ceil(MAX_SAMPLE) as u64;
+            for (id, position) in entities {
+                if id.0 % one_in == 0 {
+                    positions.push(position);
+                }
+            }
+        }
+        Sample { positions, hosts }
     }
 
     fn members(&self, sample: &Sample) -> impl Iterator<Item = (EntityId, &Profile)> {
@@ -59,6 +65,7 @@ impl Site {
         let sample = self.sample(now);
         let hosts = if self.models.is_some() { sample.hosts } else { self.profiles.hosts };
         self.few_hosts = ((hosts as f32 * RARE_SHARE).round() as u8).clamp(MIN_FEW_HOSTS, 254);
+
         if self.is_training_due(&sample, now) {
             self.inherited = None;
             self.train(&sample, now, seed);
@@ -69,8 +76,9 @@ impl Site {
 
     /// Models are trained daily, and hourly while established entities of some kind have none.
     fn is_training_due(&self, sample: &Sample, now: Step) -> bool {
-        let age = self.trained_at.map_or(DAY, |at| now - at);
-        let is_untrained = |kind| self.models.as_ref().is_none_or(|it| !it.models.covers(kind));
+        let age = self.trained_at.map_or(DAY, |trained| now - trained);
+        let is_untrained =
+            |kind| self.models.as_ref().is_none_or(|bundled| !bundled.models.covers(kind));
         let mut established = self.members(sample).filter(|(_, profile)| profile.is_established);
         age >= HOUR && established.any(|(_, profile)| age >= DAY || is_untrained(profile.kind))
     }
@@ -84,9 +92,12 @@ impl Site {
 
     fn train(&mut self, sample: &Sample, now: Step, seed: u64) {
         for (id, group) in cluster_accounts(self.profiles.iter(), seed) {
-            self.profiles.get_mut(id).into_iter().for_each(|profile| profile.group = group);
+            if let Some(profile) = self.profiles.get_mut(id) {
+                profile.group = group;
+            }
         }
         self.measure_peers(sample);
+
         let rows = Kind::ALL.into_iter().map(|kind| (kind, self.rows(sample, kind, now)));
         self.models = BundledModels::new(Arc::new(Models::fit(rows, seed)), seed);
         self.trained_at = Some(now);
@@ -96,32 +107,49 @@ impl Site {
     /// that they score as new blocks would. Quiet weekends would make working days look rare.
     fn rows(&self, sample: &Sample, kind: Kind, now: Step) -> Vec<Vec<f32>> {
         let mut blocks = Vec::new();
-        for (id, profile) in self.members(sample).filter(|(_, profile)| profile.kind == kind) {
-            let clean =
-                profile.blocks().iter().filter(|it| profile.is_established && !it.is_tainted);
-            let past = clean.filter(|it| it.number < now / BLOCK && is_working_day(it.number));
-            blocks.extend(past.map(|block| (-block.number, id, profile, block)));
+        for (id, profile) in self.members(sample) {
+            if profile.kind != kind || !profile.is_established {
+                continue;
+            }
+            for block in profile.blocks() {
+                if !block.is_tainted && block.number < now / BLOCK && is_working_day(block.number) {
+                    blocks.push((id, profile, block));
+                }
+            }
         }
-        blocks.sort_by_key(|(age, id, ..)| (*age, *id));
+
+        blocks.sort_by_key(|&(id, _, block)| (std::cmp::Reverse(block.number), id));
         blocks.truncate(MAX_ROWS);
-        let rows = blocks.into_iter().map(|(_, _, profile, block)| {
-            let own = profile.baseline_apart_from(block.number);
-            let [peaks, own, peers] =
-                [&block.peaks, &own, self.peers.of(profile)].map(|levels| levels.as_flattened());
-            let excess = |i| Column::new(kind, i, bound(peaks[i]), own[i], peers[i]).excess();
-            (0..kind.width()).map(excess).collect()
-        });
-        rows.collect()
+        blocks.into_iter().map(|(_, profile, block)| self.excesses(profile, block)).collect()
+    }
+
+    /// Returns how far a block's peaks exceed the entity's other blocks and its peers.
+    fn excesses(&self, profile: &Profile, block: &Block) -> Vec<f32> {
+        let baseline = profile.baseline_apart_from(block.number);
+        let own = baseline.as_flattened();
+        let peers = self.peers.of(profile).as_flattened();
+        let peaks = block.peaks.as_flattened();
+
+        let kind = profile.kind;
+        (0..kind.width())
+            .map(|index| Column::new(kind, index, bound(peaks[index]), own[index], peers[index]))
+            .map(|column| column.excess())
+            .collect()
     }
 
     /// Trains once more, and returns the models with the baselines of the most active entities.
     pub(crate) fn snapshot(&mut self, seed: u64) -> Option<Snapshot> {
         let now = self.clock.now?;
         self.train(&self.sample(now), now, seed);
-        let mut profiles: Vec<_> = self.profiles.iter().filter(|it| it.1.is_established).collect();
+
+        let mut profiles: Vec<_> =
+            self.profiles.iter().filter(|(_, profile)| profile.is_established).collect();
         profiles.sort_by_key(|(id, profile)| (std::cmp::Reverse(profile.blocks().len()), *id));
         profiles.truncate(MAX_BUNDLED_ENTITIES);
-        profiles.first()?;
+        if profiles.is_empty() {
+            return None;
+        }
+
         Some(Snapshot {
             models: Arc::clone(&self.models.as_ref()?.models),
             peers: self.peers.clone(),
@@ -133,22 +161,33 @@ impl Site {
     /// Starts from a bundle's models and baselines, unless the site has its own. After a restart,
     /// it has only the baselines, and is about to train on them.
     pub(crate) fn inherit(&mut self, snapshot: &Arc<Snapshot>, now: Step, seed: u64) {
-        if self.inherited.is_none() && self.profiles.iter().any(|(_, it)| it.is_established) {
+        if self.inherited.is_none()
+            && self.profiles.iter().any(|(_, profile)| profile.is_established)
+        {
             return;
         }
+
         for (id, profile) in &snapshot.profiles {
-            if self.profiles.get_mut(*id).is_none_or(|known| !known.is_established) {
-                let mut profile = profile.clone();
-                profile.rebase(now);
-                let position = Some(profile)
-                    .filter(Profile::is_valid)
-                    .and_then(|it| self.profiles.insert(*id, now, true, || it));
-                position.into_iter().for_each(|position| _ = self.profiles.update(position));
+            if self.profiles.get_mut(*id).is_some_and(|known| known.is_established) {
+                continue;
+            }
+
+            let mut profile = profile.clone();
+            profile.rebase(now);
+            if profile.is_valid()
+                && let Some(position) = self.profiles.insert(*id, now, true, || profile)
+            {
+                // This marks the profile for the next checkpoint.
+                self.profiles.update(position);
             }
         }
-        snapshot.popularity.iter().for_each(|(number, page)| self.popularity.merge(*number, page));
+        for (number, page) in &snapshot.popularity {
+            self.popularity.merge(*number, page);
+        }
+
         self.models = BundledModels::new(Arc::clone(&snapshot.models), seed);
-        (self.inherited, self.trained_at) = (Some(Arc::clone(snapshot)), Some(now));
+        self.inherited = Some(Arc::clone(snapshot));
+        self.trained_at = Some(now);
         self.measure_peers(&self.sample(now));
     }
 }
