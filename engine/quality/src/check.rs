@@ -14,6 +14,17 @@ pub(super) struct Observation {
     pub time: Timestamp,
 }
 
+/// A closed range of values.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ValueRange {
+    pub low: f64,
+    pub high: f64,
+}
+
+impl ValueRange {
+    pub const EMPTY: Self = Self { low: f64::INFINITY, high: f64::NEG_INFINITY };
+}
+
 /// The condition that a check counts as a violation.
 #[derive(Clone, Debug)]
 pub(super) enum Condition {
@@ -22,7 +33,7 @@ pub(super) enum Condition {
     /// The field is missing from a record kind that often has it.
     Vanished { before: f64 },
     /// The value is outside `limits`. `seen` is the baseline's range and `now` the violations'.
-    Outside { limits: (f64, f64), seen: (f64, f64), now: (f64, f64) },
+    Outside { limits: ValueRange, seen: ValueRange, now: ValueRange },
     /// The value is outside the central 98% of the baseline.
     Shifted { low: f64, high: f64 },
     /// The value equals the previous one.
@@ -52,36 +63,38 @@ pub(super) struct Check {
 
 /// New values are reported once they reach this multiple of the baseline cardinality and this
 /// minimum count. Daytime traffic has more query types than night traffic, and upgrades add a few.
-const VARIED_THRESHOLDS: (u64, u64) = (4, 20);
+const VARIED_FACTOR: u64 = 4;
+const MIN_VARIED_VALUES: u64 = 20;
 
 impl Check {
     /// Returns whether `reading` is a violation, or `None` if the check does not apply to it.
     pub fn is_violation(&mut self, reading: Reading) -> Option<bool> {
-        let case = match (&mut self.condition, reading) {
-            (Condition::Outside { limits, .. }, Reading::Amount(v)) => {
-                v.is_nan() | (v < limits.0) | (v > limits.1)
+        let is_violation = match (&mut self.condition, reading) {
+            (Condition::Outside { limits, .. }, Reading::Amount(value)) => {
+                value.is_nan() | (value < limits.low) | (value > limits.high)
             }
-            (Condition::Shifted { low, high }, Reading::Amount(v)) => {
-                v.is_nan() | (v < *low) | (v > *high)
+            (Condition::Shifted { low, high }, Reading::Amount(value)) => {
+                value.is_nan() | (value < *low) | (value > *high)
             }
-            (Condition::Constant { last, .. }, Reading::Category(v) | Reading::Name(v)) => {
-                repeats_last(last, v)
+            (Condition::Constant { last, .. }, Reading::Category(value) | Reading::Name(value)) => {
+                repeats_last(last, value)
             }
-            (Condition::Constant { last, .. }, Reading::Amount(v)) => {
-                repeats_last(last, v.to_bits())
+            (Condition::Constant { last, .. }, Reading::Amount(value)) => {
+                repeats_last(last, value.to_bits())
             }
-            (Condition::Stuck { last }, Reading::Category(v)) => repeats_last(last, v),
+            (Condition::Stuck { last }, Reading::Category(value)) => repeats_last(last, value),
             (
                 Condition::Varied { known, .. } | Condition::Replaced { known },
-                Reading::Category(v),
-            ) => known.binary_search(&v).is_err(),
-            (Condition::Backwards { limit, .. }, Reading::Amount(v)) => v > *limit,
+                Reading::Category(value),
+            ) => known.binary_search(&value).is_err(),
+            (Condition::Backwards { limit, .. }, Reading::Amount(value)) => value > *limit,
             _ => return None,
         };
-        if case {
+
+        if is_violation {
             self.record_violation(reading);
         }
-        Some(case)
+        Some(is_violation)
     }
 
     /// Records how far a violation lies from the baseline.
@@ -89,21 +102,23 @@ impl Check {
         if self.rate.is_idle() {
             self.reset_violations();
         }
+
         match (&mut self.condition, reading) {
-            (Condition::Outside { now, .. }, Reading::Amount(v)) if v.is_finite() => {
-                *now = (now.0.min(v), now.1.max(v));
+            (Condition::Outside { now, .. }, Reading::Amount(value)) if value.is_finite() => {
+                now.low = now.low.min(value);
+                now.high = now.high.max(value);
             }
-            (Condition::Varied { new, .. }, Reading::Category(v)) => {
-                new.add(v);
+            (Condition::Varied { new, .. }, Reading::Category(value)) => {
+                new.add(value);
             }
-            (Condition::Backwards { max, .. }, Reading::Amount(v)) => *max = max.max(v),
+            (Condition::Backwards { max, .. }, Reading::Amount(value)) => *max = max.max(value),
             _ => {}
         }
     }
 
     fn reset_violations(&mut self) {
         match &mut self.condition {
-            Condition::Outside { now, .. } => *now = (f64::INFINITY, f64::NEG_INFINITY),
+            Condition::Outside { now, .. } => *now = ValueRange::EMPTY,
             Condition::Varied { new, .. } => *new = DistinctSketch::default(),
             Condition::Backwards { max, .. } => *max = 0.0,
             _ => {}
@@ -112,44 +127,45 @@ impl Check {
 
     /// Returns `true` if the change is large enough to report. A vocabulary must grow severalfold.
     fn is_reportable(&self) -> bool {
-        match &self.condition {
-            Condition::Varied { known, new } => {
-                !self.rate.is_idle()
-                    && new.estimate().round() as u64
-                        >= (known.len() as u64 * VARIED_THRESHOLDS.0).max(VARIED_THRESHOLDS.1)
-            }
-            _ => true,
-        }
+        let Condition::Varied { known, new } = &self.condition else { return true };
+        let min_new_values = (known.len() as u64 * VARIED_FACTOR).max(MIN_VARIED_VALUES);
+        !self.rate.is_idle() && new.estimate().round() as u64 >= min_new_values
     }
 
     /// Observes one record and updates the check's issue, if it has one.
     #[inline]
-    pub fn observe(&mut self, case: bool, observation: &Observation, issues: &mut IssueLog) {
-        if case || !self.rate.is_idle() {
-            self.count(case, observation, issues);
+    pub fn observe(
+        &mut self,
+        is_violation: bool,
+        observation: &Observation,
+        issues: &mut IssueLog,
+    ) {
+        if is_violation || !self.rate.is_idle() {
+            self.count(is_violation, observation, issues);
         }
     }
 
-    fn count(&mut self, case: bool, observation: &Observation, issues: &mut IssueLog) {
+    fn count(&mut self, is_violation: bool, observation: &Observation, issues: &mut IssueLog) {
         let Observation { class, entity, time } = *observation;
         let reportable = self.is_reportable();
-        let outcome = self.rate.observe(case, entity, time, reportable);
+        let outcome = self.rate.observe(is_violation, entity, time, reportable);
         if outcome != RateOutcome::Quiet {
-            let (about, change) = ((Some(class), self.field.as_ref()), self.change());
-            issues.apply_outcome(&mut self.issue, about, change, outcome, (case, time));
+            let subject = IssueSubject { class: Some(class), field: self.field.as_ref() };
+            let change = self.change();
+            issues.apply_outcome(&mut self.issue, subject, change, outcome, is_violation, time);
         }
     }
 
     fn change(&self) -> QualityChange {
-        let finite = |v: f64| v.is_finite().then_some(v);
+        let finite = |value: f64| value.is_finite().then_some(value);
         match &self.condition {
             Condition::Missing { before } => QualityChange::Missing { before: *before },
             Condition::Vanished { before } => QualityChange::Vanished { before: *before },
             Condition::Outside { seen, now, .. } => QualityChange::Outside {
-                low: seen.0,
-                high: seen.1,
-                now_low: finite(now.0),
-                now_high: finite(now.1),
+                low: seen.low,
+                high: seen.high,
+                now_low: finite(now.low),
+                now_high: finite(now.high),
             },
             Condition::Shifted { low, high } => QualityChange::Shifted { low: *low, high: *high },
             Condition::Constant { before, .. } => QualityChange::Constant { before: *before },
@@ -168,6 +184,13 @@ impl Check {
 
 fn repeats_last(last: &mut u64, value: u64) -> bool {
     std::mem::replace(last, value) == value
+}
+
+/// The records and the field that an issue is about. The default is the whole source.
+#[derive(Clone, Copy, Default)]
+pub(super) struct IssueSubject<'a> {
+    pub class: Option<EventClass>,
+    pub field: Option<&'a Text>,
 }
 
 /// The issues of one source, at most [`MAX_ISSUES`].
@@ -195,31 +218,34 @@ impl IssueLog {
     pub fn apply_outcome(
         &mut self,
         index: &mut Option<usize>,
-        (class, field): (Option<EventClass>, Option<&Text>),
+        subject: IssueSubject<'_>,
         change: QualityChange,
         outcome: RateOutcome,
-        (case, time): (bool, Timestamp),
+        is_violation: bool,
+        time: Timestamp,
     ) {
-        if let RateOutcome::Alarm(stretch) = outcome {
+        if let RateOutcome::Alarm(run) = outcome {
             *index = self.add(QualityIssue {
-                class,
-                field: field.cloned(),
+                class: subject.class,
+                field: subject.field.cloned(),
                 change,
-                since: stretch.since,
+                since: run.since,
                 last: time,
                 until: None,
-                looked_at: stretch.seen,
-                cases: stretch.cases,
+                looked_at: run.seen,
+                cases: run.cases,
             });
             return;
         }
-        let is_open = outcome != RateOutcome::Quiet;
-        let Some(issue) = index.filter(|_| is_open).and_then(|n| self.reported.get_mut(n)) else {
+
+        if outcome == RateOutcome::Quiet {
             return;
-        };
+        }
+        let Some(issue) = index.and_then(|index| self.reported.get_mut(index)) else { return };
+
         issue.looked_at += 1;
         issue.change = change;
-        if case {
+        if is_violation {
             issue.cases += 1;
             issue.last = issue.last.max(time);
         }

@@ -44,7 +44,7 @@ struct ActiveChecks {
 }
 
 /// Field presence checks. Only checks with a current or recent violation cost any time.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct PresenceChecks {
     /// Keyed by field bit.
     checks: BTreeMap<usize, Check>,
@@ -53,6 +53,7 @@ struct PresenceChecks {
 }
 
 impl PresenceChecks {
+    /// Runs the checks of the `checked` fields that are absent, or that were absent recently.
     fn observe(
         &mut self,
         checked: u64,
@@ -66,6 +67,7 @@ impl PresenceChecks {
             bits &= bits - 1;
             let Some(check) = self.checks.get_mut(&bit) else { continue };
             check.observe(present >> bit & 1 == 0, observation, issues);
+
             let busy = u64::from(!check.rate.is_idle());
             self.busy = self.busy & !(1 << bit) | busy << bit;
         }
@@ -75,15 +77,22 @@ impl PresenceChecks {
 impl ActiveChecks {
     fn new(baseline: Baseline) -> Self {
         let Baseline { shapes, other, checks, names } = baseline;
-        let part = |checks: Vec<Check>| PresenceChecks {
-            checks: checks.into_iter().map(|c| (c.bit, c)).collect(),
-            busy: 0,
-        };
-        let (missing, rest): (Vec<Check>, Vec<Check>) =
-            checks.into_iter().partition(|c| matches!(c.condition, Condition::Missing { .. }));
-        let (vanished, values): (Vec<Check>, Vec<Check>) =
-            rest.into_iter().partition(|c| matches!(c.condition, Condition::Vanished { .. }));
-        Self { shapes, other, names, missing: part(missing), vanished: part(vanished), values }
+        let mut missing = PresenceChecks::default();
+        let mut vanished = PresenceChecks::default();
+        let mut values = Vec::new();
+
+        for check in checks {
+            match check.condition {
+                Condition::Missing { .. } => {
+                    missing.checks.insert(check.bit, check);
+                }
+                Condition::Vanished { .. } => {
+                    vanished.checks.insert(check.bit, check);
+                }
+                _ => values.push(check),
+            }
+        }
+        Self { shapes, other, names, missing, vanished, values }
     }
 
     fn observe(
@@ -95,17 +104,18 @@ impl ActiveChecks {
     ) {
         let readings = Readings::from_event(event, &self.names);
         let index = self.shapes.binary_search_by_key(&readings.kind, |(kind, _)| *kind);
-        let shape = index.map_or(self.other, |i| self.shapes[i].1);
+        let shape = index.map(|index| self.shapes[index]).map_or(self.other, |(_, shape)| shape);
         self.missing.observe(shape.required, readings.present, observation, issues);
         self.vanished.observe(shape.frequent, readings.present, observation, issues);
+
         for check in &mut self.values {
-            let case = check.is_violation(match check.bit {
+            let reading = match check.bit {
                 BEHIND_BIT => Reading::Amount(behind),
                 TIME_BIT => Reading::Category(observation.time.micros() as u64),
                 bit => readings.values[bit],
-            });
-            if let Some(case) = case {
-                check.observe(case, observation, issues);
+            };
+            if let Some(is_violation) = check.is_violation(reading) {
+                check.observe(is_violation, observation, issues);
             }
         }
     }
@@ -121,9 +131,10 @@ pub(super) struct ClassMonitor {
     skipped: u32,
     clock: EventClock,
     /// The source's record count at the last record of this class that was not a stray.
-    at: u64,
+    last_record: u64,
     /// Number of records of other classes during a possible gap that is not yet confirmed.
     records_during_gap: Option<u64>,
+    /// The index of the class's gap issue, if it has one.
     gap: Option<usize>,
     /// Number of observations compared with the baseline.
     pub compared: u64,
@@ -138,7 +149,7 @@ impl ClassMonitor {
             next: 0,
             skipped: 0,
             clock: EventClock::default(),
-            at: 0,
+            last_record: 0,
             records_during_gap: None,
             gap: None,
             compared: 0,
@@ -153,15 +164,17 @@ impl ClassMonitor {
         {
             return;
         }
+
         let entity = event.entity_id().0;
         if self.should_skip(entity) {
             return;
         }
+
         match &mut self.phase {
-            Phase::Learning(reference) => {
-                reference.add(event, entity, behind);
-                if reference.is_complete() {
-                    self.phase = Phase::Monitoring(Box::new(ActiveChecks::new(reference.build())));
+            Phase::Learning(builder) => {
+                builder.add(event, entity, behind);
+                if builder.is_complete() {
+                    self.phase = Phase::Monitoring(Box::new(ActiveChecks::new(builder.build())));
                 }
             }
             Phase::Monitoring(active) => {
@@ -176,19 +189,20 @@ impl ClassMonitor {
     fn advance_time(&mut self, time: Timestamp, number: u64, issues: &mut IssueLog) -> f64 {
         let step = self.clock.step(time);
         if step == TimeStep::Waiting {
-            let others = number.saturating_sub(self.at + 1);
+            let others = number.saturating_sub(self.last_record + 1);
             self.records_during_gap.get_or_insert(others);
             return 0.0;
         }
+
         let records_during_gap = self.records_during_gap.take();
-        self.at = number;
+        self.last_record = number;
         match step {
             TimeStep::Behind(seconds) => seconds,
             TimeStep::Gap(from, to) => {
                 // If all classes were silent, the gap is reported for the source instead.
-                if records_during_gap.is_some_and(|n| n >= MIN_RECORDS_DURING_SILENCE) {
+                if records_during_gap.is_some_and(|records| records >= MIN_RECORDS_DURING_SILENCE) {
                     let usual = self.clock.longest;
-                    report_gap(Some(self.class), (from, to), usual, &mut self.gap, issues);
+                    report_gap(Some(self.class), from, to, usual, &mut self.gap, issues);
                 }
                 0.0
             }
@@ -202,6 +216,7 @@ impl ClassMonitor {
             self.skipped += 1;
             return true;
         }
+
         self.skipped = 0;
         self.recent[self.next] = entity;
         self.next = (self.next + 1) % RECENT_ENTITIES;
@@ -212,8 +227,8 @@ impl ClassMonitor {
     pub fn silence_issue(&self, records: u64, latest: Timestamp) -> Option<QualityIssue> {
         let last = self.clock.latest?;
         let seconds = latest.since(last);
-        let silent =
-            seconds > self.clock.limit() && records - self.at >= MIN_RECORDS_DURING_SILENCE;
+        let silent = seconds > self.clock.limit()
+            && records - self.last_record >= MIN_RECORDS_DURING_SILENCE;
         silent.then(|| QualityIssue {
             class: Some(self.class),
             field: None,
@@ -230,20 +245,23 @@ impl ClassMonitor {
 /// Reports a gap, or adds it to the existing gap issue.
 pub(super) fn report_gap(
     class: Option<EventClass>,
-    (from, to): (Timestamp, Timestamp),
+    from: Timestamp,
+    to: Timestamp,
     usual: f64,
     index: &mut Option<usize>,
     issues: &mut IssueLog,
 ) {
     let seconds = to.since(from);
-    if let Some(issue) = index.and_then(|n| issues.reported.get_mut(n)) {
+    if let Some(issue) = index.and_then(|index| issues.reported.get_mut(index)) {
         issue.cases += 1;
-        (issue.last, issue.until) = (to, Some(to));
+        issue.last = to;
+        issue.until = Some(to);
         if let QualityChange::Gap { seconds: longest, .. } = &mut issue.change {
             *longest = longest.max(seconds);
         }
         return;
     }
+
     *index = issues.add(QualityIssue {
         class,
         field: None,

@@ -2,7 +2,7 @@
 
 use domain::entity::hash_bytes;
 use domain::entropy::mix64;
-use domain::event::{AuthOutcome, Body, Flow, Http, Protocol, Tls, Value};
+use domain::event::{AuthOutcome, Authentication, Body, Dns, Flow, Http, Protocol, Tls, Value};
 use domain::{Event, EventClass, Text};
 
 /// Maximum number of typed fields per class: six common ones and up to fourteen of its own.
@@ -164,27 +164,29 @@ fn hash_non_empty(text: Option<&Text>) -> Option<u64> {
     text.filter(|text| !text.is_empty()).map(|text| hash_bytes(text.as_bytes()))
 }
 
+fn hash_or_zero(text: Option<&Text>) -> u64 {
+    text.map_or(0, |text| hash_bytes(text.as_bytes()))
+}
+
 impl Readings {
     /// Reads the monitored values of `event`. `names` lists the monitored untyped fields.
     pub fn from_event(event: &Event, names: &[Text]) -> Self {
-        let mut all = Self::default();
-        let sides = [&event.src, &event.dst];
-        for (side, endpoint) in sides.into_iter().enumerate() {
-            all.presence(endpoint.is_some());
-            let port = endpoint.as_ref().and_then(|e| e.port);
-            // Destination ports reflect behaviour, but a constant client port indicates bad data.
-            all.push(match port {
-                Some(port) if side == 0 => Reading::Name(u64::from(port)),
-                Some(_) => Reading::Present,
-                None => Reading::Absent,
-            });
-        }
-        all.name(event.user.as_ref());
-        all.name(event.uid.as_ref());
-        let kind = all.body(&event.body);
-        all.kind = mix64(kind ^ hash_bytes(event.origin.service.as_bytes()));
-        all.extra(&event.extra, names);
-        all
+        let mut readings = Self::default();
+        let src_port = event.src.as_ref().and_then(|src| src.port);
+        let dst_port = event.dst.as_ref().and_then(|dst| dst.port);
+
+        // Destination ports reflect behaviour, but a constant client port indicates bad data.
+        readings.presence(event.src.is_some());
+        readings.push(src_port.map_or(Reading::Absent, |port| Reading::Name(port.into())));
+        readings.presence(event.dst.is_some());
+        readings.presence(dst_port.is_some());
+        readings.name(event.user.as_ref());
+        readings.name(event.uid.as_ref());
+
+        let kind = readings.body(&event.body);
+        readings.kind = mix64(kind ^ hash_bytes(event.origin.service.as_bytes()));
+        readings.extra(&event.extra, names);
+        readings
     }
 
     fn push(&mut self, reading: Reading) {
@@ -208,7 +210,7 @@ impl Readings {
     }
 
     fn count(&mut self, count: Option<u64>) {
-        self.push(count.map_or(Reading::Absent, |n| Reading::Amount(n as f64)));
+        self.push(count.map_or(Reading::Absent, |count| Reading::Amount(count as f64)));
     }
 
     fn amount(&mut self, amount: Option<f64>) {
@@ -220,49 +222,27 @@ impl Readings {
         match body {
             Body::Flow(flow) => self.flow(flow),
             Body::Http(http) => self.http(http),
-            Body::Dns(dns) => {
-                let hash = |t: &Option<Text>| t.as_ref().map_or(0, |t| hash_bytes(t.as_bytes()));
-                let kind = hash(&dns.rcode) ^ mix64(hash(&dns.qtype));
-                self.name(dns.query.as_ref());
-                self.category(dns.qtype.as_ref());
-                self.category(dns.rcode.as_ref());
-                self.presence(!dns.answers.is_empty());
-                self.amount(dns.rtt);
-                self.presence(dns.rejected.is_some());
-                kind
-            }
+            Body::Dns(dns) => self.dns(dns),
             Body::Tls(tls) => self.tls(tls),
-            Body::Authentication(a) => {
-                self.push(Reading::Category(a.activity as u64));
-                let is_known = a.outcome != AuthOutcome::Unknown;
-                let outcome = Reading::Category(a.outcome as u64);
-                self.push(if is_known { outcome } else { Reading::Absent });
-                self.category(a.service.as_ref());
-                self.category(a.method.as_ref());
-                self.amount(Some(f64::from(a.attempts)));
-                self.name(a.client.as_ref());
-                self.name(a.server.as_ref());
-                let service = a.service.as_ref().map_or(0, |s| hash_bytes(s.as_bytes()));
-                service ^ mix64(a.activity as u64 * 4 + a.outcome as u64)
-            }
-            Body::Finding(f) => {
-                self.name(Some(&f.name));
-                self.category(f.category.as_ref());
-                self.presence(f.rule_id.is_some());
-                self.push(Reading::Category(f.severity as u64));
-                self.presence(f.message.is_some());
-                self.category(f.action.as_ref());
+            Body::Authentication(auth) => self.authentication(auth),
+            Body::Finding(alert) => {
+                self.name(Some(&alert.name));
+                self.category(alert.category.as_ref());
+                self.presence(alert.rule_id.is_some());
+                self.push(Reading::Category(alert.severity as u64));
+                self.presence(alert.message.is_some());
+                self.category(alert.action.as_ref());
                 0
             }
-            Body::File(f) => {
-                self.name(f.mime.as_ref());
-                self.presence(f.name.is_some());
-                self.count(f.bytes);
-                self.category(f.source.as_ref());
-                self.presence(f.md5.is_some());
-                self.presence(f.sha1.is_some());
-                self.presence(f.sha256.is_some());
-                f.source.as_ref().map_or(0, |s| hash_bytes(s.as_bytes()))
+            Body::File(file) => {
+                self.name(file.mime.as_ref());
+                self.presence(file.name.is_some());
+                self.count(file.bytes);
+                self.category(file.source.as_ref());
+                self.presence(file.md5.is_some());
+                self.presence(file.sha1.is_some());
+                self.presence(file.sha256.is_some());
+                hash_or_zero(file.source.as_ref())
             }
             Body::Anomaly(anomaly) => {
                 self.name(Some(&anomaly.name));
@@ -273,53 +253,82 @@ impl Readings {
         }
     }
 
-    fn flow(&mut self, f: &Flow) -> u64 {
-        let is_known = f.protocol != Protocol::Other;
-        let proto = f.protocol as u64;
+    fn dns(&mut self, dns: &Dns) -> u64 {
+        self.name(dns.query.as_ref());
+        self.category(dns.qtype.as_ref());
+        self.category(dns.rcode.as_ref());
+        self.presence(!dns.answers.is_empty());
+        self.amount(dns.rtt);
+        self.presence(dns.rejected.is_some());
+
+        hash_or_zero(dns.rcode.as_ref()) ^ mix64(hash_or_zero(dns.qtype.as_ref()))
+    }
+
+    fn authentication(&mut self, auth: &Authentication) -> u64 {
+        self.push(Reading::Category(auth.activity as u64));
+        self.push(match auth.outcome {
+            AuthOutcome::Unknown => Reading::Absent,
+            outcome => Reading::Category(outcome as u64),
+        });
+        self.category(auth.service.as_ref());
+        self.category(auth.method.as_ref());
+        self.amount(Some(f64::from(auth.attempts)));
+        self.name(auth.client.as_ref());
+        self.name(auth.server.as_ref());
+
+        hash_or_zero(auth.service.as_ref()) ^ mix64(auth.activity as u64 * 4 + auth.outcome as u64)
+    }
+
+    fn flow(&mut self, flow: &Flow) -> u64 {
+        let is_known = flow.protocol != Protocol::Other;
+        let proto = flow.protocol as u64;
         self.push(if is_known { Reading::Category(proto) } else { Reading::Absent });
-        self.push(Reading::Category(f.state as u64));
-        self.category(f.service.as_ref());
-        self.amount(f.duration);
-        self.count(f.orig_bytes);
-        self.count(f.resp_bytes);
-        self.count(f.orig_packets);
-        self.count(f.resp_packets);
-        self.count(f.orig_ip_bytes);
-        self.count(f.resp_ip_bytes);
-        self.count(f.missed_bytes);
-        self.category(f.history.as_ref());
-        self.presence(f.local_orig.is_some());
-        self.presence(f.local_resp.is_some());
-        proto * 16 + f.state as u64
+        self.push(Reading::Category(flow.state as u64));
+        self.category(flow.service.as_ref());
+        self.amount(flow.duration);
+        self.count(flow.orig_bytes);
+        self.count(flow.resp_bytes);
+        self.count(flow.orig_packets);
+        self.count(flow.resp_packets);
+        self.count(flow.orig_ip_bytes);
+        self.count(flow.resp_ip_bytes);
+        self.count(flow.missed_bytes);
+        self.category(flow.history.as_ref());
+        self.presence(flow.local_orig.is_some());
+        self.presence(flow.local_resp.is_some());
+
+        proto * 16 + flow.state as u64
     }
 
-    fn http(&mut self, h: &Http) -> u64 {
-        self.category(h.method.as_ref());
-        self.name(h.host.as_ref());
-        self.name(h.uri.as_ref());
-        self.presence(h.referrer.is_some());
-        self.name(h.user_agent.as_ref());
-        self.count(h.status.map(u64::from));
-        self.count(h.request_bytes);
-        self.count(h.response_bytes);
-        self.name(h.mime.as_ref());
-        let method = h.method.as_ref().map_or(0, |m| hash_bytes(m.as_bytes()));
-        method ^ mix64(u64::from(h.status.unwrap_or(0) / 100))
+    fn http(&mut self, http: &Http) -> u64 {
+        self.category(http.method.as_ref());
+        self.name(http.host.as_ref());
+        self.name(http.uri.as_ref());
+        self.presence(http.referrer.is_some());
+        self.name(http.user_agent.as_ref());
+        self.count(http.status.map(u64::from));
+        self.count(http.request_bytes);
+        self.count(http.response_bytes);
+        self.name(http.mime.as_ref());
+
+        let method = hash_or_zero(http.method.as_ref());
+        method ^ mix64(u64::from(http.status.unwrap_or(0) / 100))
     }
 
-    fn tls(&mut self, t: &Tls) -> u64 {
-        self.category(t.version.as_ref());
-        self.category(t.cipher.as_ref());
-        self.name(t.server_name.as_ref());
-        self.presence(t.established.is_some());
-        self.presence(t.resumed.is_some());
-        self.name(t.ja3.as_ref());
-        self.name(t.subject.as_ref());
-        self.presence(t.issuer.is_some());
-        self.category(t.validation.as_ref());
-        let flag = |f: Option<bool>| f.map_or(0, |f| 1 + u64::from(f));
-        let version = t.version.as_ref().map_or(0, |v| hash_bytes(v.as_bytes()));
-        version ^ mix64(3 * flag(t.established) + flag(t.resumed))
+    fn tls(&mut self, tls: &Tls) -> u64 {
+        self.category(tls.version.as_ref());
+        self.category(tls.cipher.as_ref());
+        self.name(tls.server_name.as_ref());
+        self.presence(tls.established.is_some());
+        self.presence(tls.resumed.is_some());
+        self.name(tls.ja3.as_ref());
+        self.name(tls.subject.as_ref());
+        self.presence(tls.issuer.is_some());
+        self.category(tls.validation.as_ref());
+
+        let flag = |flag: Option<bool>| flag.map_or(0, |flag| 1 + u64::from(flag));
+        let version = hash_or_zero(tls.version.as_ref());
+        version ^ mix64(3 * flag(tls.established) + flag(tls.resumed))
     }
 
     /// Records which of `names` are present. A log lists its fields in a fixed order, so the search
@@ -327,11 +336,15 @@ impl Readings {
     fn extra(&mut self, extra: &[(Text, Value)], names: &[Text]) {
         let mut next = 0;
         for (name, value) in extra {
-            let after = names.iter().skip(next).position(|n| n == name).map(|i| next + i);
-            let Some(at) = after.or_else(|| names.iter().position(|n| n == name)) else { continue };
-            next = at + 1;
+            let after =
+                names.iter().skip(next).position(|known| known == name).map(|offset| next + offset);
+            let Some(index) = after.or_else(|| names.iter().position(|known| known == name)) else {
+                continue;
+            };
+
+            next = index + 1;
             if *value != Value::Null {
-                self.present |= 1 << (FIRST_EXTRA + at);
+                self.present |= 1 << (FIRST_EXTRA + index);
             }
         }
     }

@@ -33,6 +33,7 @@ pub(super) enum TimeStep {
     Strays(u32, f64),
 }
 
+/// A forward jump that is not yet confirmed, with the records that support and contradict it.
 #[derive(Clone, Copy, Debug)]
 struct PendingJump {
     first: Timestamp,
@@ -68,10 +69,12 @@ impl EventClock {
             self.latest = Some(time);
             return TimeStep::Behind(0.0);
         };
+
         let ahead = time.since(latest);
         if self.pending.is_some() || ahead > self.limit() {
             return self.step_pending(time, latest);
         }
+
         if ahead > 0.0 {
             self.longest = self.longest.max(ahead);
             self.latest = Some(time);
@@ -81,25 +84,28 @@ impl EventClock {
 
     fn step_pending(&mut self, time: Timestamp, latest: Timestamp) -> TimeStep {
         let new = PendingJump { first: time, latest: time, ahead: 0, behind: 0 };
-        let wait = self.pending.get_or_insert(new);
-        if time.since(wait.first) < -SLACK {
-            wait.behind += 1;
-            let (strays, by) = (wait.ahead, wait.latest.since(latest));
-            if wait.behind < CONFIRMATIONS {
+        let jump = self.pending.get_or_insert(new);
+
+        if time.since(jump.first) < -SLACK {
+            jump.behind += 1;
+            if jump.behind < CONFIRMATIONS {
                 return TimeStep::Waiting;
             }
+            let strays = TimeStep::Strays(jump.ahead, jump.latest.since(latest));
             self.pending = None;
-            return TimeStep::Strays(strays, by);
+            return strays;
         }
-        wait.ahead += 1;
-        wait.latest = wait.latest.max(time);
-        if wait.ahead < CONFIRMATIONS {
+
+        jump.ahead += 1;
+        jump.latest = jump.latest.max(time);
+        if jump.ahead < CONFIRMATIONS {
             return TimeStep::Waiting;
         }
-        let (first, now) = (wait.first, wait.latest);
+
+        let gap = TimeStep::Gap(latest, jump.first);
+        self.latest = Some(jump.latest);
         self.pending = None;
-        self.latest = Some(now);
-        TimeStep::Gap(latest, first)
+        gap
     }
 }
 

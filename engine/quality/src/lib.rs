@@ -30,7 +30,7 @@ mod tests;
 
 pub use issue::{QualityChange, QualityIssue};
 
-use check::IssueLog;
+use check::{IssueLog, IssueSubject};
 use class::{ClassMonitor, report_gap};
 use domain::{EventBatch, EventClass, IntakeCounts, Timestamp};
 use freshness::{EventClock, TimeStep};
@@ -57,11 +57,13 @@ pub struct QualityMonitor {
     clock: EventClock,
     gap: Option<usize>,
     strays: RateCheck,
+    /// The greatest lead of a stray record, in seconds.
     furthest: f64,
     malformed: RateCheck,
     counts: Option<IntakeCounts>,
     /// Number of baseline records, and how many of them were malformed.
-    baseline: (usize, usize),
+    baseline_records: usize,
+    baseline_malformed: usize,
     issues: IssueLog,
 }
 
@@ -80,7 +82,8 @@ impl RateCheck {
     /// Observes `seen` records at one time, of which `cases` are violations.
     fn observe(
         &mut self,
-        (seen, cases): (u64, u64),
+        seen: u64,
+        cases: u64,
         time: Timestamp,
         change: QualityChange,
         issues: &mut IssueLog,
@@ -88,18 +91,20 @@ impl RateCheck {
         if cases == 0 && self.rate.is_idle() {
             return;
         }
-        for i in 0..seen {
-            let case = i < cases;
-            let outcome = self.rate.observe(case, 0, time, true);
-            issues.apply_outcome(&mut self.issue, (None, None), change, outcome, (case, time));
+
+        for record in 0..seen {
+            let is_violation = record < cases;
+            let outcome = self.rate.observe(is_violation, 0, time, true);
+            let subject = IssueSubject::default();
+            issues.apply_outcome(&mut self.issue, subject, change, outcome, is_violation, time);
         }
     }
 }
 
-/// Returns `true` if change `a` makes change `b` redundant.
-const fn subsumes(a: &QualityChange, b: &QualityChange) -> bool {
+/// Returns `true` if the `specific` change makes the `general` one redundant.
+const fn subsumes(specific: &QualityChange, general: &QualityChange) -> bool {
     matches!(
-        (a, b),
+        (specific, general),
         (QualityChange::Missing { .. }, QualityChange::Vanished { .. })
             | (QualityChange::Outside { .. }, QualityChange::Shifted { .. })
             | (QualityChange::Varied { .. }, QualityChange::Replaced { .. })
@@ -116,7 +121,8 @@ impl Default for QualityMonitor {
             furthest: 0.0,
             malformed: RateCheck::new(MIN_TOLERATED_RATE),
             counts: None,
-            baseline: (0, 0),
+            baseline_records: 0,
+            baseline_malformed: 0,
             issues: IssueLog::default(),
         }
     }
@@ -150,63 +156,73 @@ impl QualityMonitor {
         let stray_count = match self.clock.step(time) {
             TimeStep::Gap(from, to) => {
                 let usual = self.clock.longest;
-                report_gap(None, (from, to), usual, &mut self.gap, &mut self.issues);
+                report_gap(None, from, to, usual, &mut self.gap, &mut self.issues);
                 0
             }
-            TimeStep::Strays(strays, by) => {
-                self.furthest = self.furthest.max(by);
+            TimeStep::Strays(strays, lead) => {
+                self.furthest = self.furthest.max(lead);
                 u64::from(strays)
             }
             TimeStep::Behind(_) | TimeStep::Waiting => 0,
         };
+
         let now = self.clock.latest.unwrap_or(time);
         let change = QualityChange::Ahead { seconds: self.furthest };
-        self.strays.observe((stray_count.max(1), stray_count), now, change, &mut self.issues);
+        self.strays.observe(stray_count.max(1), stray_count, now, change, &mut self.issues);
     }
 
     /// Tracks the malformed rate. Counts are cumulative, and restart when a followed log rotates.
     fn observe_malformed(&mut self, counts: IntakeCounts) {
         let last = self.counts.replace(counts);
-        let last = last.filter(|l| l.read <= counts.read).unwrap_or_default();
+        let last = last.filter(|last| last.read <= counts.read).unwrap_or_default();
         let cases = counts.quarantined.saturating_sub(last.quarantined);
         let seen = counts.events.saturating_sub(last.events) + cases;
-        let (records, malformed) = self.baseline;
-        if records < REFERENCE_SIZE {
-            self.baseline = (records + seen as usize, malformed + cases as usize);
-            if self.baseline.0 >= REFERENCE_SIZE {
-                let tolerated =
-                    TOLERANCE_FACTOR * rate_upper_bound(self.baseline.1, self.baseline.0);
+
+        if self.baseline_records < REFERENCE_SIZE {
+            self.baseline_records += seen as usize;
+            self.baseline_malformed += cases as usize;
+            if self.baseline_records >= REFERENCE_SIZE {
+                let usual_rate = rate_upper_bound(self.baseline_malformed, self.baseline_records);
+                let tolerated = TOLERANCE_FACTOR * usual_rate;
                 self.malformed = RateCheck::new(tolerated.max(MIN_TOLERATED_RATE));
             }
             return;
         }
+
         let Some(time) = self.clock.latest else { return };
-        let change = QualityChange::Malformed { before: malformed as f64 / records as f64 };
-        self.malformed.observe((seen, cases), time, change, &mut self.issues);
+        let before = self.baseline_malformed as f64 / self.baseline_records as f64;
+        let change = QualityChange::Malformed { before };
+        self.malformed.observe(seen, cases, time, change, &mut self.issues);
     }
 
     /// Returns the source's issues so far, in time order.
     pub fn issues(&self) -> Vec<QualityIssue> {
-        let mut all = self.issues.reported.clone();
+        let mut issues = self.issues.reported.clone();
         // For each field, drop issues that a more specific one subsumes.
-        all.retain(|issue| {
-            let about =
-                |other: &&QualityIssue| (other.class, &other.field) == (issue.class, &issue.field);
-            !self.issues.reported.iter().filter(about).any(|o| subsumes(&o.change, &issue.change))
+        issues.retain(|issue| {
+            !self.issues.reported.iter().any(|other| {
+                other.class == issue.class
+                    && other.field == issue.field
+                    && subsumes(&other.change, &issue.change)
+            })
         });
+
         if let Some(latest) = self.clock.latest {
             let classes = self.classes.iter().flatten();
-            all.extend(classes.filter_map(|c| c.silence_issue(self.clock.records, latest)));
+            issues.extend(
+                classes.filter_map(|class| class.silence_issue(self.clock.records, latest)),
+            );
         }
-        all.sort_by_key(|n| (n.since, n.class.map(EventClass::class_uid)));
-        all
+
+        issues.sort_by_key(|issue| (issue.since, issue.class.map(EventClass::class_uid)));
+        issues
     }
 
     /// Returns the number of observations per class that were compared with the baseline. It is 0
     /// while the baseline is being learned.
     pub fn compared(&self) -> BTreeMap<EventClass, u64> {
-        let all = EventClass::ALL.into_iter().zip(&self.classes);
-        all.filter_map(|(class, monitor)| Some((class, monitor.as_ref()?.compared))).collect()
+        let monitors = EventClass::ALL.into_iter().zip(&self.classes);
+        monitors.filter_map(|(class, monitor)| Some((class, monitor.as_ref()?.compared))).collect()
     }
 
     /// Returns the number of issues dropped because the list was full.

@@ -13,7 +13,8 @@ use domain::Timestamp;
 const ALTERNATIVES: [f64; 4] = [0.03, 0.12, 0.4, 0.95];
 
 /// Bounds on the tolerated rate. They keep it above 0 and far enough below 1 to be exceeded.
-const TOLERANCE_BOUNDS: (f64, f64) = (1e-4, 0.98);
+const MIN_TOLERANCE: f64 = 1e-4;
+const MAX_TOLERANCE: f64 = 0.98;
 
 /// Minimum number of violations for an alarm. A handful is not worth investigating.
 pub(super) const MIN_VIOLATIONS: u32 = 20;
@@ -29,10 +30,24 @@ const RECOVERY_WINDOW: u32 = 400;
 #[derive(Clone, Debug)]
 struct Bet {
     /// Payoff factors for a violation and for any other observation.
-    case: f64,
-    other: f64,
+    violation_payoff: f64,
+    other_payoff: f64,
     wealth: f64,
     run: ViolationRun,
+}
+
+impl Bet {
+    fn restart(&mut self) {
+        self.wealth = 1.0;
+        self.run = ViolationRun::default();
+    }
+}
+
+/// The observations since the alarm or the last recovery check.
+#[derive(Clone, Copy, Debug, Default)]
+struct RecoveryWindow {
+    seen: u32,
+    violations: u32,
 }
 
 /// The observations since a bet last restarted.
@@ -61,46 +76,49 @@ pub(super) struct RateDetector {
     bets: Vec<Bet>,
     tolerated: f64,
     threshold: f64,
+    /// The number of entities that must show a change.
     breadth: usize,
     /// Whether any bet is above its initial wealth.
     active: bool,
     /// The distinct entities with violations in the current run, up to `breadth`.
     entities: Vec<u64>,
     alarmed: bool,
-    recovery: (u32, u32),
+    recovery: RecoveryWindow,
 }
 
 impl RateDetector {
     /// Creates a detector for rates above `tolerated`, with one false alarm per `threshold`
     /// observations on average.
     pub fn new(tolerated: f64, threshold: f64, breadth: usize) -> Self {
-        let p = tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1);
-        let rates = ALTERNATIVES.map(|step| p + (1.0 - p) * step);
-        Self::with_rates(p, &rates, threshold, breadth)
+        let tolerated = tolerated.clamp(MIN_TOLERANCE, MAX_TOLERANCE);
+        let rates = ALTERNATIVES.map(|step| tolerated + (1.0 - tolerated) * step);
+        Self::with_rates(tolerated, &rates, threshold, breadth)
     }
 
     /// Like `new`, but detects only a rate of 1.
     pub fn for_constant(tolerated: f64, threshold: f64, breadth: usize) -> Self {
-        let p = tolerated.clamp(TOLERANCE_BOUNDS.0, TOLERANCE_BOUNDS.1);
-        Self::with_rates(p, &[1.0], threshold, breadth)
+        let tolerated = tolerated.clamp(MIN_TOLERANCE, MAX_TOLERANCE);
+        Self::with_rates(tolerated, &[1.0], threshold, breadth)
     }
 
-    fn with_rates(p: f64, rates: &[f64], threshold: f64, breadth: usize) -> Self {
-        let bet = |&q: &f64| Bet {
-            case: q / p,
-            other: (1.0 - q) / (1.0 - p),
+    fn with_rates(tolerated: f64, rates: &[f64], threshold: f64, breadth: usize) -> Self {
+        // The payoffs are the likelihood ratios of a higher rate to the tolerated one.
+        let bet = |&rate: &f64| Bet {
+            violation_payoff: rate / tolerated,
+            other_payoff: (1.0 - rate) / (1.0 - tolerated),
             wealth: 1.0,
             run: ViolationRun::default(),
         };
+
         Self {
             bets: rates.iter().map(bet).collect(),
-            tolerated: p,
+            tolerated,
             threshold,
             breadth: breadth.clamp(1, MIN_ENTITIES),
             active: false,
             entities: Vec::new(),
             alarmed: false,
-            recovery: (0, 0),
+            recovery: RecoveryWindow::default(),
         }
     }
 
@@ -112,74 +130,81 @@ impl RateDetector {
     /// Observes one record. An alarm is raised only if `reportable` is set.
     pub fn observe(
         &mut self,
-        case: bool,
+        is_violation: bool,
         entity: u64,
         time: Timestamp,
         reportable: bool,
     ) -> RateOutcome {
         if self.alarmed {
-            return self.check_recovery(case);
+            return self.check_recovery(is_violation);
         }
-        if !case && !self.active {
+        if !is_violation && !self.active {
             return RateOutcome::Quiet;
         }
-        if case && self.entities.len() < self.breadth && !self.entities.contains(&entity) {
+
+        if is_violation && self.entities.len() < self.breadth && !self.entities.contains(&entity) {
             self.entities.push(entity);
         }
-        self.bet(case, time);
+        self.bet(is_violation, time);
         if !self.active {
             self.entities.clear();
         }
-        let mean = self.bets.iter().map(|b| b.wealth).sum::<f64>() / self.bets.len() as f64;
+
+        let mean = self.bets.iter().map(|bet| bet.wealth).sum::<f64>() / self.bets.len() as f64;
         if mean < self.threshold || self.entities.len() < self.breadth || !reportable {
             return RateOutcome::Quiet;
         }
         let best = self.bets.iter().max_by(|a, b| a.wealth.total_cmp(&b.wealth));
-        let Some(run) = best.map(|b| b.run) else { return RateOutcome::Quiet };
+        let Some(run) = best.map(|bet| bet.run) else { return RateOutcome::Quiet };
         if run.cases < u64::from(MIN_VIOLATIONS) {
             return RateOutcome::Quiet;
         }
+
         self.alarmed = true;
-        self.recovery = (0, 0);
+        self.recovery = RecoveryWindow::default();
         RateOutcome::Alarm(run)
     }
 
-    fn bet(&mut self, case: bool, time: Timestamp) {
+    fn bet(&mut self, is_violation: bool, time: Timestamp) {
         // Cap the wealth, because any excess would only delay recovery.
         let max_wealth = self.threshold * self.bets.len() as f64;
         self.active = false;
+
         for bet in &mut self.bets {
-            if case && bet.run.seen == 0 {
+            if is_violation && bet.run.seen == 0 {
                 bet.run.since = time;
             }
             bet.run.seen += 1;
-            bet.run.cases += u64::from(case);
-            bet.wealth =
-                (bet.wealth.max(1.0) * if case { bet.case } else { bet.other }).min(max_wealth);
+            bet.run.cases += u64::from(is_violation);
+
+            let payoff = if is_violation { bet.violation_payoff } else { bet.other_payoff };
+            bet.wealth = (bet.wealth.max(1.0) * payoff).min(max_wealth);
             if bet.wealth <= 1.0 {
-                *bet = Bet { wealth: 1.0, run: ViolationRun::default(), ..*bet };
+                bet.restart();
             } else {
                 self.active = true;
             }
         }
     }
 
-    fn check_recovery(&mut self, case: bool) -> RateOutcome {
-        self.recovery.0 += 1;
-        self.recovery.1 += u32::from(case);
-        if self.recovery.0 < RECOVERY_WINDOW {
+    fn check_recovery(&mut self, is_violation: bool) -> RateOutcome {
+        self.recovery.seen += 1;
+        self.recovery.violations += u32::from(is_violation);
+        if self.recovery.seen < RECOVERY_WINDOW {
             return RateOutcome::Ongoing;
         }
-        let recovered = f64::from(self.recovery.1) <= self.tolerated * f64::from(RECOVERY_WINDOW);
-        self.recovery = (0, 0);
+
+        let violations = std::mem::take(&mut self.recovery).violations;
+        let recovered = f64::from(violations) <= self.tolerated * f64::from(RECOVERY_WINDOW);
         if !recovered {
             return RateOutcome::Ongoing;
         }
+
         self.alarmed = false;
         self.active = false;
         self.entities.clear();
         for bet in &mut self.bets {
-            *bet = Bet { wealth: 1.0, run: ViolationRun::default(), ..*bet };
+            bet.restart();
         }
         RateOutcome::Recovered
     }

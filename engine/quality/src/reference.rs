@@ -1,6 +1,6 @@
 //! Collects a source's baseline and derives the checks from it.
 
-use super::check::{Check, Condition};
+use super::check::{Check, Condition, ValueRange};
 use super::fields::{
     FIRST_EXTRA, MAX_EXTRA_FIELDS, MAX_TYPED_FIELDS, Reading, Readings, typed_field,
 };
@@ -18,7 +18,8 @@ const REQUIRED_SHARE: f64 = 0.98;
 /// Fraction of a kind's records that must have a field for it to be frequent.
 const FREQUENT_SHARE: f64 = 0.1;
 /// Records of a kind needed to check its required fields, and to check its frequent fields.
-const MIN_KIND_RECORDS: (u32, u32) = (20, 100);
+const MIN_RECORDS_FOR_REQUIRED: u32 = 20;
+const MIN_RECORDS_FOR_FREQUENT: u32 = 100;
 
 /// Violation rates that are always tolerated, because lower rates are not worth investigating.
 const MISSING: f64 = 0.01;
@@ -43,7 +44,8 @@ const MIN_VALUES: usize = 100;
 
 /// Multiple of the baseline extremes beyond which a value is out of range, for normal sources and
 /// for sources with few machines. The latter vary more, and are not checked for shifts at all.
-const RANGE_FACTORS: (f64, f64) = (10.0, 1_000.0);
+const RANGE_FACTOR: f64 = 10.0;
+const FEW_ENTITIES_RANGE_FACTOR: f64 = 1_000.0;
 
 /// Lag in seconds that is never reported. It matches the lateness limit.
 const MIN_LAG_SECONDS: f64 = domain::limits::LATE_SECONDS;
@@ -61,6 +63,22 @@ pub(super) struct Shape {
 struct KindStats {
     records: u32,
     present: [u32; FIRST_EXTRA + MAX_EXTRA_FIELDS],
+}
+
+/// How often one field is missing from the record kinds in which it is checked.
+struct PresenceStats {
+    records: usize,
+    missing: usize,
+    /// The field's lowest presence rate in any of these kinds.
+    min_share: f64,
+}
+
+/// A check that still lacks its threshold, which depends on the number of checks.
+struct PlannedCheck {
+    bit: usize,
+    condition: Condition,
+    /// The rate of violations that raises no alarm.
+    tolerated: f64,
 }
 
 /// The baseline observations of one class.
@@ -93,10 +111,10 @@ impl KindStats {
 
     fn add(&mut self, present: u64) {
         self.records += 1;
-        let mut left = present;
-        while left != 0 {
-            self.present[left.trailing_zeros() as usize] += 1;
-            left &= left - 1;
+        let mut remaining = present;
+        while remaining != 0 {
+            self.present[remaining.trailing_zeros() as usize] += 1;
+            remaining &= remaining - 1;
         }
     }
 
@@ -109,10 +127,10 @@ impl KindStats {
         let mut shape = Shape::default();
         for bit in 0..FIRST_EXTRA + MAX_EXTRA_FIELDS {
             let share = self.share(bit);
-            if share >= REQUIRED_SHARE && self.records >= MIN_KIND_RECORDS.0 {
+            if share >= REQUIRED_SHARE && self.records >= MIN_RECORDS_FOR_REQUIRED {
                 shape.required |= 1 << bit;
             } else if (FREQUENT_SHARE..REQUIRED_SHARE).contains(&share)
-                && self.records >= MIN_KIND_RECORDS.1
+                && self.records >= MIN_RECORDS_FOR_FREQUENT
             {
                 shape.frequent |= 1 << bit;
             }
@@ -143,17 +161,20 @@ impl BaselineBuilder {
                 self.names.push(name.clone());
             }
         }
+
         let readings = Readings::from_event(event, &self.names);
         self.records += 1;
         self.all.add(readings.present);
         if self.kinds.len() < MAX_KINDS || self.kinds.contains_key(&readings.kind) {
             self.kinds.entry(readings.kind).or_insert_with(KindStats::new).add(readings.present);
         }
+
         for (values, reading) in self.values.iter_mut().zip(readings.values) {
             if !matches!(reading, Reading::Absent | Reading::Present) {
                 values.push(reading);
             }
         }
+
         self.behind = self.behind.max(behind);
         self.times.push(event.time.micros() as u64);
         self.entities.insert(entity);
@@ -176,19 +197,21 @@ impl BaselineBuilder {
     /// Derives the checks. Their thresholds share the false alarm rate (Bonferroni correction).
     pub fn build(&self) -> Baseline {
         let shapes: Vec<(u64, Shape)> =
-            self.kinds.iter().map(|(&k, s)| (k, self.shape(s))).collect();
-        let mut conditions: Vec<(usize, Condition, f64)> = Vec::new();
+            self.kinds.iter().map(|(&kind, stats)| (kind, self.shape(stats))).collect();
+
+        let mut planned = Vec::new();
         for bit in 0..FIRST_EXTRA + MAX_EXTRA_FIELDS {
-            self.add_presence_checks(bit, &shapes, &mut conditions);
+            self.add_presence_checks(bit, &shapes, &mut planned);
         }
         for bit in 0..MAX_TYPED_FIELDS {
-            self.add_range_checks(bit, &mut conditions);
-            self.add_cardinality_checks(bit, &mut conditions);
+            self.add_range_checks(bit, &mut planned);
+            self.add_cardinality_checks(bit, &mut planned);
         }
-        self.add_time_checks(&mut conditions);
-        let threshold = FALSE_ALARM_RUN_LENGTH * conditions.len().max(1) as f64;
+        self.add_time_checks(&mut planned);
+
+        let threshold = FALSE_ALARM_RUN_LENGTH * planned.len().max(1) as f64;
         let breadth = self.breadth();
-        let checks = conditions.into_iter().map(|(bit, condition, tolerated)| {
+        let checks = planned.into_iter().map(|PlannedCheck { bit, condition, tolerated }| {
             let rate = match condition {
                 Condition::Constant { .. } | Condition::Stuck { .. } => {
                     RateDetector::for_constant(tolerated, threshold, breadth)
@@ -197,6 +220,7 @@ impl BaselineBuilder {
             };
             Check { bit, field: self.name(bit), condition, rate, issue: None }
         });
+
         let other = self.shape(&KindStats::new());
         Baseline { checks: checks.collect(), shapes, other, names: self.names.clone() }
     }
@@ -204,123 +228,152 @@ impl BaselineBuilder {
     fn name(&self, bit: usize) -> Option<Text> {
         match bit.checked_sub(FIRST_EXTRA) {
             Some(extra) => self.names.get(extra).cloned(),
-            None => typed_field(self.class, bit).map(|f| Text::from(f.name)),
+            None => typed_field(self.class, bit).map(|field| Text::from(field.name)),
         }
     }
 
     /// Returns a kind's shape, taking the kind-determining fields from all records. A record that
     /// lacks its protocol belongs to a different kind.
     fn shape(&self, kind: &KindStats) -> Shape {
-        let (mut shape, all) = (kind.shape(), self.all.shape());
+        let mut shape = kind.shape();
+        let overall = self.all.shape();
         for bit in 0..MAX_TYPED_FIELDS {
-            if typed_field(self.class, bit).is_some_and(|f| f.kind) {
+            if typed_field(self.class, bit).is_some_and(|field| field.kind) {
                 let mask = 1u64 << bit;
-                shape.required = shape.required & !mask | all.required & mask;
-                shape.frequent = shape.frequent & !mask | all.frequent & mask;
+                shape.required = shape.required & !mask | overall.required & mask;
+                shape.frequent = shape.frequent & !mask | overall.frequent & mask;
             }
         }
         shape
+    }
+
+    /// Sums a field's presence over the kinds whose mask, selected by `mask_of`, includes it.
+    fn presence(
+        &self,
+        bit: usize,
+        shapes: &[(u64, Shape)],
+        mask_of: fn(&Shape) -> u64,
+    ) -> PresenceStats {
+        let mut stats = PresenceStats { records: 0, missing: 0, min_share: 1.0 };
+        for (key, shape) in shapes {
+            if mask_of(shape) >> bit & 1 == 1 {
+                let kind = &self.kinds[key];
+                stats.records += kind.records as usize;
+                stats.missing += (kind.records - kind.present[bit]) as usize;
+                stats.min_share = stats.min_share.min(kind.share(bit));
+            }
+        }
+        stats
     }
 
     fn add_presence_checks(
         &self,
         bit: usize,
         shapes: &[(u64, Shape)],
-        conditions: &mut Vec<(usize, Condition, f64)>,
+        planned: &mut Vec<PlannedCheck>,
     ) {
-        // Over the kinds in which the field is checked, compute the record count, the count without
-        // the field, and the lowest presence rate.
-        let over = |mask_of: fn(&Shape) -> u64| {
-            let mut sum = (0, 0, 1.0f64);
-            for (key, shape) in shapes {
-                if mask_of(shape) >> bit & 1 == 1 {
-                    let kind = &self.kinds[key];
-                    sum.0 += kind.records as usize;
-                    sum.1 += (kind.records - kind.present[bit]) as usize;
-                    sum.2 = sum.2.min(kind.share(bit));
-                }
-            }
-            sum
-        };
-        let (records, missing, _) = over(|s| s.required);
+        let PresenceStats { records, missing, .. } =
+            self.presence(bit, shapes, |shape| shape.required);
         if records > 0 {
             let tolerated = (TOLERANCE_FACTOR * rate_upper_bound(missing, records)).max(MISSING);
             let before = missing as f64 / records as f64;
-            conditions.push((bit, Condition::Missing { before }, tolerated));
+            planned.push(PlannedCheck { bit, condition: Condition::Missing { before }, tolerated });
         }
-        let (records, missing, min_share) = over(|s| s.frequent);
+
+        let PresenceStats { records, missing, min_share } =
+            self.presence(bit, shapes, |shape| shape.frequent);
         if records > 0 {
-            let before = missing as f64 / records as f64;
-            conditions.push((bit, Condition::Vanished { before }, 1.0 - VANISHED * min_share));
+            let tolerated = 1.0 - VANISHED * min_share;
+            let condition = Condition::Vanished { before: missing as f64 / records as f64 };
+            planned.push(PlannedCheck { bit, condition, tolerated });
         }
     }
 
-    fn add_range_checks(&self, bit: usize, conditions: &mut Vec<(usize, Condition, f64)>) {
-        let amount = |r: &Reading| match r {
-            Reading::Amount(v) if v.is_finite() => Some(*v),
+    fn add_range_checks(&self, bit: usize, planned: &mut Vec<PlannedCheck>) {
+        let amount = |reading: &Reading| match reading {
+            Reading::Amount(value) if value.is_finite() => Some(*value),
             _ => None,
         };
-        let mut all: Vec<f64> = self.values[bit].iter().filter_map(amount).collect();
-        if all.len() < MIN_VALUES {
+        let mut amounts: Vec<f64> = self.values[bit].iter().filter_map(amount).collect();
+        if amounts.len() < MIN_VALUES {
             return;
         }
-        all.sort_by(f64::total_cmp);
-        let (low, high) = (all[0], all[all.len() - 1]);
-        let times = if self.has_few_entities() { RANGE_FACTORS.1 } else { RANGE_FACTORS.0 };
+        amounts.sort_by(f64::total_cmp);
+
+        let seen = ValueRange { low: amounts[0], high: amounts[amounts.len() - 1] };
+        let factor = if self.has_few_entities() { FEW_ENTITIES_RANGE_FACTOR } else { RANGE_FACTOR };
         let condition = Condition::Outside {
             // If the baseline has no negative values, only negative values are too low.
-            limits: (low.min(0.0) * times, high.max(1.0) * times),
-            seen: (low, high),
-            now: (f64::INFINITY, f64::NEG_INFINITY),
+            limits: ValueRange {
+                low: seen.low.min(0.0) * factor,
+                high: seen.high.max(1.0) * factor,
+            },
+            seen,
+            now: ValueRange::EMPTY,
         };
         // A new exchangeable value is the maximum with probability 1/(n + 1), as for the minimum.
-        let tolerated = (TOLERANCE_FACTOR * 2.0 / (all.len() + 1) as f64).max(OUTSIDE);
-        conditions.push((bit, condition, tolerated));
+        let tolerated = (TOLERANCE_FACTOR * 2.0 / (amounts.len() + 1) as f64).max(OUTSIDE);
+        planned.push(PlannedCheck { bit, condition, tolerated });
+
         if !self.has_few_entities() {
-            let edge = all.len() / 100;
-            let (low, high) = (all[edge], all[all.len() - 1 - edge]);
-            conditions.push((bit, Condition::Shifted { low, high }, SHIFTED));
+            let edge = amounts.len() / 100;
+            let condition =
+                Condition::Shifted { low: amounts[edge], high: amounts[amounts.len() - 1 - edge] };
+            planned.push(PlannedCheck { bit, condition, tolerated: SHIFTED });
         }
     }
 
-    fn add_cardinality_checks(&self, bit: usize, conditions: &mut Vec<(usize, Condition, f64)>) {
+    fn add_cardinality_checks(&self, bit: usize, planned: &mut Vec<PlannedCheck>) {
         let values = &self.values[bit];
+        if values.len() < MIN_VALUES {
+            return;
+        }
+
         let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
         for reading in values {
             let value = match reading {
-                Reading::Category(v) | Reading::Name(v) => *v,
-                Reading::Amount(v) => v.to_bits(),
+                Reading::Category(value) | Reading::Name(value) => *value,
+                Reading::Amount(value) => value.to_bits(),
                 _ => continue,
             };
             *counts.entry(value).or_default() += 1;
         }
+
         let top_count = counts.values().copied().max().unwrap_or_default();
-        let one = top_count as f64 / values.len().max(1) as f64;
-        if values.len() >= MIN_VALUES && one <= MAX_TOP_VALUE_SHARE && !self.has_few_entities() {
-            let before = counts.len() as u64;
-            conditions.push((bit, Condition::Constant { last: 0, before }, CONSTANT));
+        let top_share = top_count as f64 / values.len() as f64;
+        if top_share <= MAX_TOP_VALUE_SHARE && !self.has_few_entities() {
+            let condition = Condition::Constant { last: 0, before: counts.len() as u64 };
+            planned.push(PlannedCheck { bit, condition, tolerated: CONSTANT });
         }
-        let named = matches!(values.first(), Some(Reading::Category(_)));
-        if named && values.len() >= MIN_VALUES && counts.len() <= MAX_TRACKED_VALUES {
+
+        let is_category = matches!(values.first(), Some(Reading::Category(_)));
+        if is_category && counts.len() <= MAX_TRACKED_VALUES {
             // Good-Turing: the frequency of singletons estimates the frequency of unseen values.
-            let once = counts.values().filter(|&&n| n == 1).count();
-            let tolerated = (TOLERANCE_FACTOR * rate_upper_bound(once, values.len())).max(VARIED);
+            let singletons = counts.values().filter(|&&count| count == 1).count();
+            let tolerated =
+                (TOLERANCE_FACTOR * rate_upper_bound(singletons, values.len())).max(VARIED);
+
             let known: Vec<u64> = counts.into_keys().collect();
-            let replaced = tolerated.max(REPLACED);
-            conditions.push((bit, Condition::Replaced { known: known.clone() }, replaced));
-            conditions.push((bit, Condition::Varied { known, new: Default::default() }, tolerated));
+            let condition = Condition::Replaced { known: known.clone() };
+            planned.push(PlannedCheck { bit, condition, tolerated: tolerated.max(REPLACED) });
+            let condition = Condition::Varied { known, new: Default::default() };
+            planned.push(PlannedCheck { bit, condition, tolerated });
         }
     }
 
-    fn add_time_checks(&self, conditions: &mut Vec<(usize, Condition, f64)>) {
-        let limit = (self.behind * RANGE_FACTORS.0).max(MIN_LAG_SECONDS);
+    fn add_time_checks(&self, planned: &mut Vec<PlannedCheck>) {
+        let limit = (self.behind * RANGE_FACTOR).max(MIN_LAG_SECONDS);
         let condition = Condition::Backwards { limit, usual: self.behind, max: 0.0 };
-        conditions.push((BEHIND_BIT, condition, BACKWARDS));
+        planned.push(PlannedCheck { bit: BEHIND_BIT, condition, tolerated: BACKWARDS });
+
         let mut counts: BTreeMap<u64, usize> = BTreeMap::new();
-        self.times.iter().for_each(|&t| *counts.entry(t).or_default() += 1);
+        for &time in &self.times {
+            *counts.entry(time).or_default() += 1;
+        }
         let top_count = counts.values().copied().max().unwrap_or_default();
         if top_count as f64 <= MAX_TOP_VALUE_SHARE * self.times.len() as f64 {
-            conditions.push((TIME_BIT, Condition::Stuck { last: 0 }, CONSTANT));
+            let condition = Condition::Stuck { last: 0 };
+            planned.push(PlannedCheck { bit: TIME_BIT, condition, tolerated: CONSTANT });
         }
     }
 }
