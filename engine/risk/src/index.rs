@@ -1,10 +1,10 @@
 //! The contributions to the risk of each host and account, from which it follows at any time.
 
-use crate::score::{self, HALF_LIFE_SECS, MAX_SCORE};
+use crate::score::{self, Evidence, HALF_LIFE_SECS, MAX_SCORE};
 use detection::incidents::Escalations;
 use detection::incidents::subjects::{Subjects, normalize};
 use domain::entity::Entity;
-use domain::filing::RISK_HORIZON_SECS;
+use domain::filing::{RISK_HORIZON_SECS, WeakSignal};
 use domain::{Filings, Finding, FindingId, Host, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -105,6 +105,18 @@ struct Contribution {
     until: Option<Timestamp>,
 }
 
+impl Contribution {
+    fn is_active(&self, at: Timestamp) -> bool {
+        self.since <= at && self.until.is_none_or(|until| at < until)
+    }
+
+    /// Returns the points that are left at time `at`.
+    fn decayed_points(&self, at: Timestamp) -> f64 {
+        let age = at.since(self.part.time).max(0.0);
+        self.part.points * (-age / HALF_LIFE_SECS).exp2()
+    }
+}
+
 #[derive(Debug, Default)]
 struct Profile {
     is_internal: bool,
@@ -123,6 +135,12 @@ fn round(points: f64) -> f64 {
     (points * 10.0).round() / 10.0
 }
 
+/// Adds up weighed parts to a score from 0 to [`MAX_SCORE`].
+fn total(parts: &[Evidence<&RiskPart>]) -> f64 {
+    let sum = parts.iter().fold(0.0, |sum, part| sum + part.points);
+    round(sum.min(MAX_SCORE))
+}
+
 impl RiskIndex {
     /// Indexes the findings and signals of the two weeks before the newest finding, or before `now`
     /// if that is earlier.
@@ -132,34 +150,52 @@ impl RiskIndex {
         escalations: &Escalations,
         now: Timestamp,
     ) -> Self {
-        let newest = all.iter().map(|it| it.finding.last_seen).max().unwrap_or_default();
+        let newest = all.iter().map(|triaged| triaged.finding.last_seen).max().unwrap_or_default();
         let horizon = newest.min(now).plus_secs(-RISK_HORIZON_SECS);
-        let mut recent: Vec<_> = all.iter().filter(|it| it.finding.last_seen >= horizon).collect();
-        recent.sort_unstable_by_key(|it| it.finding.id);
-        let subjects = Subjects::new(&all.iter().map(|it| it.finding).collect::<Vec<_>>(), filings);
-        let addresses = subjects.addresses().map(|(at, host)| (Entity::Host(at.clone()), host));
-        let mut this = Self { addresses: addresses.collect(), ..Self::default() };
-        recent.iter().for_each(|it| this.add_finding(it, &subjects, filings, escalations));
-        for (&id, filing) in filings {
-            let is_finding = || recent.binary_search_by_key(&id, |it| it.finding.id).is_ok();
-            let signal = filing.signal.as_ref().filter(|it| it.time >= horizon && !is_finding());
-            let Some(signal) = signal else { continue };
-            let part = RiskPart {
-                finding: None,
-                title: signal.class.hypothesis().into(),
-                time: signal.time,
-                criticality: 1.0,
-                points: SIGNAL_POINTS * f64::from(signal.strength) / 10.0,
-            };
-            // A finding of the models has the same kind, and so replaces the signal.
-            let kind = signal.class as u64;
-            let contribution = Contribution { kind, part, since: signal.time, until: None };
-            let is_internal = subjects.is_internal(id, &signal.entity);
-            this.add(subjects.of_signal(id, signal), is_internal, contribution);
+        let mut recent: Vec<_> =
+            all.iter().filter(|triaged| triaged.finding.last_seen >= horizon).collect();
+        recent.sort_unstable_by_key(|triaged| triaged.finding.id);
+
+        let findings: Vec<&Finding> = all.iter().map(|triaged| triaged.finding).collect();
+        let subjects = Subjects::new(&findings, filings);
+        let addresses =
+            subjects.addresses().map(|(address, host)| (Entity::Host(address.clone()), host));
+        let mut index = Self { addresses: addresses.collect(), ..Self::default() };
+
+        for triaged in &recent {
+            index.add_finding(triaged, &subjects, filings, escalations);
         }
-        this
+
+        let has_finding =
+            |id| recent.binary_search_by_key(&id, |triaged| triaged.finding.id).is_ok();
+        for (&id, filing) in filings {
+            if let Some(signal) = &filing.signal
+                && signal.time >= horizon
+                && !has_finding(id)
+            {
+                index.add_signal(id, signal, &subjects);
+            }
+        }
+        index
     }
 
+    fn add_signal(&mut self, id: FindingId, signal: &WeakSignal, subjects: &Subjects<'_>) {
+        let part = RiskPart {
+            finding: None,
+            title: signal.class.hypothesis().into(),
+            time: signal.time,
+            criticality: 1.0,
+            points: SIGNAL_POINTS * f64::from(signal.strength) / 10.0,
+        };
+        // A finding of the models has the same kind, and so replaces the signal.
+        let kind = signal.class as u64;
+        let contribution = Contribution { kind, part, since: signal.time, until: None };
+
+        let is_internal = subjects.is_internal(id, &signal.entity);
+        self.add(subjects.of_signal(id, signal), is_internal, contribution);
+    }
+
+    /// Adds a finding to its own entity, and to the accounts that it compromised or that acted.
     fn add_finding(
         &mut self,
         &TriagedFinding { finding, filed_at, closed_at, is_benign }: &TriagedFinding<'_>,
@@ -167,9 +203,11 @@ impl RiskIndex {
         filings: &Filings,
         escalations: &Escalations,
     ) {
-        let (id, severity) = (finding.id, score::severity(finding, escalations));
+        let id = finding.id;
+        let severity = score::severity(finding, escalations);
         let criticality = score::criticality(filings.get(&id));
         let rule = finding.rules.counts.keys().next();
+
         let contribution = |share: f64| Contribution {
             kind: score::kind(finding),
             part: RiskPart {
@@ -183,13 +221,17 @@ impl RiskIndex {
             since: Timestamp::from_micros(finding.first_seen.min(filed_at).hour() * 3_600_000_000),
             until: if is_benign { Some(Timestamp::from_micros(i64::MIN)) } else { closed_at },
         };
+
         let is_internal = subjects.is_internal(id, &finding.entity);
         self.add(subjects.of_finding(finding), is_internal, contribution(1.0));
-        Subjects::compromised_accounts(finding)
-            .for_each(|it| self.add(it, true, contribution(1.0)));
+        for account in Subjects::compromised_accounts(finding) {
+            self.add(account, true, contribution(1.0));
+        }
         // An outsider can put any name into a request.
-        for account in subjects.acting_accounts(finding).filter(|_| is_internal) {
-            self.add(account, true, contribution(ACTOR_SHARE));
+        if is_internal {
+            for account in subjects.acting_accounts(finding) {
+                self.add(account, true, contribution(ACTOR_SHARE));
+            }
         }
     }
 
@@ -201,21 +243,33 @@ impl RiskIndex {
         }
     }
 
-    fn weigh(&self, entity: &Entity, at: Timestamp) -> (f64, Vec<(f64, &RiskPart)>) {
-        let all = self.profiles.get(entity).into_iter().flat_map(|it| &it.contributions);
-        let active = all.filter(|it| it.since <= at && it.until.is_none_or(|until| at < until));
-        let parts = score::weigh(active.map(|Contribution { kind, part, .. }| {
-            (*kind, part.points * (-at.since(part.time).max(0.0) / HALF_LIFE_SECS).exp2(), part)
-        }));
-        (round(parts.iter().fold(0.0, |sum, it| sum + it.0).min(MAX_SCORE)), parts)
+    /// Returns the parts of an entity's risk at time `at`, strongest first.
+    fn weigh(&self, entity: &Entity, at: Timestamp) -> Vec<Evidence<&RiskPart>> {
+        let Some(profile) = self.profiles.get(entity) else { return Vec::new() };
+
+        let active = profile.contributions.iter().filter(|contribution| contribution.is_active(at));
+        score::weigh(active.map(|contribution| Evidence {
+            kind: contribution.kind,
+            points: contribution.decayed_points(at),
+            item: &contribution.part,
+        }))
+    }
+
+    fn score(&self, entity: &Entity, at: Timestamp) -> f64 {
+        total(&self.weigh(entity, at))
     }
 
     /// Returns the risk of an entity in canonical form, without its history.
     pub fn risk(&self, entity: &Entity, at: Timestamp) -> EntityRisk {
-        let (score, parts) = self.weigh(entity, at);
-        let parts =
-            parts.into_iter().map(|(it, part)| RiskPart { points: round(it), ..part.clone() });
-        let parts = parts.filter(|part| part.points > 0.0).take(MAX_PARTS).collect();
+        let weighed = self.weigh(entity, at);
+        let score = total(&weighed);
+        let parts = weighed
+            .into_iter()
+            .map(|evidence| RiskPart { points: round(evidence.points), ..evidence.item.clone() })
+            .filter(|part| part.points > 0.0)
+            .take(MAX_PARTS)
+            .collect();
+
         EntityRisk { entity: entity.clone(), at, score, parts, history: Vec::new() }
     }
 
@@ -225,7 +279,8 @@ impl RiskIndex {
         let host = normalize(&Entity::Host(Host::parse(name)));
         let host = self.addresses.get(&host).unwrap_or(&host);
         let account = normalize(&Entity::User(name.into()));
-        let rank = |it: &Entity| (self.weigh(it, at).0, self.profiles.contains_key(it));
+
+        let rank = |entity: &Entity| (self.score(entity, at), self.profiles.contains_key(entity));
         let is_account =
             is_account.unwrap_or_else(|| name.contains(['@', '\\']) || rank(&account) > rank(host));
         self.risk(if is_account { &account } else { host }, at)
@@ -233,14 +288,14 @@ impl RiskIndex {
 
     /// Returns the hourly scores of the week up to `at`, oldest first.
     pub fn history(&self, entity: &Entity, at: Timestamp) -> Vec<f64> {
-        let score = |hours: i32| self.weigh(entity, at.plus_secs(f64::from(hours) * -3_600.0)).0;
+        let score = |hours: i32| self.score(entity, at.plus_secs(f64::from(hours) * -3_600.0));
         (0..=HISTORY_HOURS).rev().map(score).collect()
     }
 
     /// Returns the organization's hosts and accounts with their scores, which may have fallen to 0.
     pub fn scores(&self, at: Timestamp) -> impl Iterator<Item = (&Entity, f64)> {
         let internal = self.profiles.iter().filter(|(_, profile)| profile.is_internal);
-        internal.map(move |(entity, _)| (entity, self.weigh(entity, at).0))
+        internal.map(move |(entity, _)| (entity, self.score(entity, at)))
     }
 
     /// Returns the addresses that now go by a host's name, with that host.
@@ -250,8 +305,12 @@ impl RiskIndex {
 
     /// Returns the organization's riskiest hosts and accounts, riskiest first.
     pub fn top(&self, limit: usize, at: Timestamp) -> Vec<EntityRisk> {
-        let rank = |(entity, score): (_, f64)| (std::cmp::Reverse(score.to_bits()), entity);
-        let all: BTreeSet<_> = self.scores(at).filter(|it| it.1 > 0.0).map(rank).collect();
-        all.into_iter().take(limit).map(|(_, entity)| self.risk(entity, at)).collect()
+        // The bits of positive floats sort as their values do.
+        let ranked: BTreeSet<_> = self
+            .scores(at)
+            .filter(|&(_, score)| score > 0.0)
+            .map(|(entity, score)| (std::cmp::Reverse(score.to_bits()), entity))
+            .collect();
+        ranked.into_iter().take(limit).map(|(_, entity)| self.risk(entity, at)).collect()
     }
 }

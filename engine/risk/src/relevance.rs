@@ -14,6 +14,7 @@ use domain::{Filings, Finding, FindingId, Host, Severity};
 use fitting::Logistic;
 use ndarray::Array2;
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 /// The estimate below which a finding can be folded.
 const NOISE_THRESHOLD: f32 = 0.1;
@@ -30,6 +31,7 @@ const MAX_GROWTH: u64 = 4;
 /// The latest labels that the regression is fitted to. All labels count in its features.
 const MAX_ROWS: usize = 2_000;
 
+/// The number of features of the regression.
 const WIDTH: usize = 6;
 
 /// The terms that distinguish findings of one kind.
@@ -73,6 +75,15 @@ impl Tally {
     }
 }
 
+/// Separates the keys of equal names with different meanings.
+#[derive(Clone, Copy)]
+enum KeySpace {
+    Entity = 0,
+    Network = 1,
+    Target = 2,
+    Detail = 3,
+}
+
 /// The keys under which a finding's label counts. All include its kind and severity.
 struct Keys {
     kind: u64,
@@ -92,30 +103,38 @@ fn kind_key(finding: &Finding) -> u64 {
 
 impl Keys {
     fn new(finding: &Finding, filings: &Filings) -> Self {
-        let (kind, filing) = (kind_key(finding), filings.get(&finding.id));
-        let key = |space: u64, bytes: &[u8]| mix64(mix64(kind) ^ space) ^ hash_bytes(bytes);
-        let terms = |kind: TermKind| filing.into_iter().flat_map(move |it| it.terms.of(kind));
-        let entity = finding.entity.with_text(|name| key(0, name.as_bytes()));
-        let (network, is_external) = match &finding.entity {
-            Entity::Host(host @ Host::Ip(address)) => (
-                match address {
-                    std::net::IpAddr::V4(it) => key(1, &it.octets()[..3]),
-                    std::net::IpAddr::V6(it) => key(1, &it.octets()[..8]),
-                },
-                !host.is_internal() && !filing.is_some_and(|it| it.is_internal),
-            ),
-            _ => (mix64(entity), false),
+        let kind = kind_key(finding);
+        let filing = filings.get(&finding.id);
+        let key =
+            |space: KeySpace, bytes: &[u8]| mix64(mix64(kind) ^ space as u64) ^ hash_bytes(bytes);
+        let terms =
+            |kind: TermKind| filing.into_iter().flat_map(move |filing| filing.terms.of(kind));
+
+        let entity = finding.entity.with_text(|name| key(KeySpace::Entity, name.as_bytes()));
+        // The network of an address is its /24 or /64.
+        let network = match &finding.entity {
+            Entity::Host(Host::Ip(IpAddr::V4(ip))) => key(KeySpace::Network, &ip.octets()[..3]),
+            Entity::Host(Host::Ip(IpAddr::V6(ip))) => key(KeySpace::Network, &ip.octets()[..8]),
+            _ => mix64(entity),
         };
+        let is_public =
+            matches!(&finding.entity, Entity::Host(host @ Host::Ip(_)) if !host.is_internal());
+        let is_external = is_public && !filing.is_some_and(|filing| filing.is_internal);
+
         let details = DETAILS.into_iter().flat_map(terms);
         // A host's own log names the host as the target.
         let targets = finding.targets.counts.keys();
-        let targets = targets.filter(|it| finding.entity.with_text(|own| own != it.as_str()));
+        let targets =
+            targets.filter(|target| finding.entity.with_text(|own| own != target.as_str()));
+
         Self {
             kind,
             entity,
             network,
-            targets: targets.map(|it| key(2, it.as_bytes())).collect(),
-            details: details.map(|it| key(3, it.to_lowercase().as_bytes())).collect(),
+            targets: targets.map(|target| key(KeySpace::Target, target.as_bytes())).collect(),
+            details: details
+                .map(|detail| key(KeySpace::Detail, detail.to_lowercase().as_bytes()))
+                .collect(),
             is_external,
             is_transferable: is_external
                 || terms(TermKind::Process).chain(terms(TermKind::Signature)).next().is_some(),
@@ -138,10 +157,15 @@ impl Tallies {
             kind.entities += u32::from(is_new);
             kind.max_events = kind.max_events.max(finding.count);
         }
+
         let own = [keys.kind, keys.entity, keys.network];
         for key in own.iter().chain(&keys.targets).chain(&keys.details) {
             let tally = self.0.entry(*key).or_default();
-            *(if is_real { &mut tally.real } else { &mut tally.benign }) += 1;
+            if is_real {
+                tally.real += 1;
+            } else {
+                tally.benign += 1;
+            }
         }
     }
 
@@ -155,9 +179,11 @@ impl Tallies {
 
     /// Returns whether analysts have seen the like of a finding, and nearly always found it false.
     fn is_familiar(&self, keys: &Keys, finding: &Finding) -> bool {
-        let (kind, entity) = (self.get(keys.kind), self.get(keys.entity));
+        let kind = self.get(keys.kind);
+        let entity = self.get(keys.entity);
         let is_benign = |key: &&u64| self.get(**key).is_benign();
         let is_common = keys.is_transferable && kind.entities >= MIN_ENTITIES && entity.real == 0;
+
         kind.benign >= MIN_FALSE_POSITIVES
             && (entity.is_benign() || is_common)
             && finding.count <= kind.max_events.saturating_mul(MAX_GROWTH)
@@ -172,6 +198,29 @@ impl Tallies {
 fn prior() -> impl Iterator<Item = ([f32; WIDTH], bool)> {
     let row = |odds: f32| ([odds, odds, odds, odds, odds, 0.0], odds > 0.0);
     [-3.0, -2.0, -1.0, 1.0, 2.0, 3.0].into_iter().map(row)
+}
+
+/// Adds the `labelled` findings to `tallies` in order, and fits the regression to the latest ones.
+fn fit(
+    labelled: &[(&Finding, bool)],
+    filings: &Filings,
+    tallies: &mut Tallies,
+) -> Option<Logistic> {
+    if labelled.is_empty() {
+        return None;
+    }
+
+    let mut examples = Vec::new();
+    for (index, &(finding, is_real)) in labelled.iter().enumerate() {
+        let keys = Keys::new(finding, filings);
+        if index + MAX_ROWS >= labelled.len() {
+            examples.push((tallies.features(&keys, finding), is_real));
+        }
+        tallies.add(&keys, finding, is_real);
+    }
+
+    let (rows, labels): (Vec<_>, Vec<_>) = examples.into_iter().chain(prior()).unzip();
+    Logistic::fit(Array2::from(rows).view(), &labels)
 }
 
 /// The relevance of the unlabelled findings. A kind without labels gets no estimate.
@@ -189,47 +238,42 @@ impl Estimates {
         filings: &Filings,
     ) -> Self {
         labelled.sort_unstable_by_key(|(finding, _)| (finding.first_seen, finding.id));
-        let (mut tallies, mut rows) = (Tallies::default(), Vec::new());
-        for (index, &(finding, is_real)) in labelled.iter().enumerate() {
+        let mut tallies = Tallies::default();
+        let Some(model) = fit(&labelled, filings, &mut tallies) else { return Self::default() };
+
+        let mut by_finding = BTreeMap::new();
+        // The findings that are noise only by the labels of other entities.
+        let mut transferred = Vec::new();
+        for finding in unlabelled.filter(|finding| tallies.0.contains_key(&kind_key(finding))) {
             let keys = Keys::new(finding, filings);
-            if index + MAX_ROWS >= labelled.len() {
-                rows.push((tallies.features(&keys, finding), is_real));
-            }
-            tallies.add(&keys, finding, is_real);
-        }
-        let (rows, labels): (Vec<_>, Vec<_>) = rows.into_iter().chain(prior()).unzip();
-        let fit = || Logistic::fit(Array2::from(rows).view(), &labels);
-        let Some(model) = (!labelled.is_empty()).then(fit).flatten() else {
-            return Self::default();
-        };
-        let (mut by_finding, mut transferred) = (BTreeMap::new(), Vec::new());
-        for finding in unlabelled.filter(|it| tallies.0.contains_key(&kind_key(it))) {
-            let keys = Keys::new(finding, filings);
-            let probability =
-                1.0 / (1.0 + (-model.log_odds(&tallies.features(&keys, finding))).exp());
+            let log_odds = model.log_odds(&tallies.features(&keys, finding));
+            let probability = 1.0 / (1.0 + (-log_odds).exp());
             let is_noise = probability < NOISE_THRESHOLD
                 && finding.severity < Severity::Critical
                 && tallies.is_familiar(&keys, finding);
+
             by_finding.insert(finding.id, Relevance { probability, is_noise });
             if is_noise && !tallies.get(keys.entity).is_benign() {
                 transferred.push((finding, keys));
             }
         }
-        let mut this = Self { tallies, by_finding };
-        this.limit_transfers(&transferred);
-        this
+
+        let mut estimates = Self { tallies, by_finding };
+        estimates.limit_transfers(&transferred);
+        estimates
     }
 
     /// Unfolds findings on entities without labels, if a routine reaches more of them in a day than
     /// it has labelled ones, or one of the organization's takes up several routines in a day.
     fn limit_transfers(&mut self, transferred: &[(&Finding, Keys)]) {
         let day = |finding: &Finding| finding.first_seen.hour().div_euclid(24);
-        let (mut entities, mut kinds) =
-            (BTreeMap::<_, BTreeSet<_>>::new(), BTreeMap::<_, BTreeSet<_>>::new());
+        let mut entities = BTreeMap::<_, BTreeSet<_>>::new();
+        let mut kinds = BTreeMap::<_, BTreeSet<_>>::new();
         for (finding, keys) in transferred {
             entities.entry((keys.kind, day(finding))).or_default().insert(keys.entity);
             kinds.entry((&finding.entity, day(finding))).or_default().insert(keys.kind);
         }
+
         for (finding, keys) in transferred {
             let spread = entities[&(keys.kind, day(finding))].len();
             let is_varied = !keys.is_external && kinds[&(&finding.entity, day(finding))].len() > 1;
@@ -244,7 +288,7 @@ impl Estimates {
     }
 
     pub fn noise(&self) -> impl Iterator<Item = FindingId> {
-        self.by_finding.iter().filter(|(_, it)| it.is_noise).map(|(id, _)| *id)
+        self.by_finding.iter().filter(|(_, relevance)| relevance.is_noise).map(|(id, _)| *id)
     }
 
     /// Returns whether findings of this kind can be noise at all.

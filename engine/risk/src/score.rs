@@ -13,7 +13,7 @@ pub const HALF_LIFE_SECS: f64 = 86_400.0;
 
 /// Returns a finding's severity after escalation.
 pub fn severity(finding: &Finding, escalations: &Escalations) -> Severity {
-    escalations.get(finding.id).map_or(finding.severity, |it| it.severity)
+    escalations.get(finding.id).map_or(finding.severity, |escalation| escalation.severity)
 }
 
 /// Returns the points of a new finding for its own entity.
@@ -38,28 +38,39 @@ pub fn criticality(filing: Option<&Filing>) -> f64 {
         "low" => 0.5,
         _ => 1.0,
     };
-    let levels = filing.into_iter().flat_map(|it| it.terms.of(TermKind::Criticality));
+    let levels = filing.into_iter().flat_map(|filing| filing.terms.of(TermKind::Criticality));
     levels.map(factor).reduce(f64::max).unwrap_or(1.0)
 }
 
 /// Returns a hash of a finding's class and rules. Repetitions of a kind are not new evidence.
 pub fn kind(finding: &Finding) -> u64 {
     let rules = finding.rules.counts.keys().map(|rule| hash_bytes(rule.as_bytes()));
-    rules.fold(finding.class as u64, |all, rule| mix64(all) ^ rule)
+    rules.fold(finding.class as u64, |hash, rule| mix64(hash) ^ rule)
 }
 
-/// Takes (kind, points, item) and returns the strongest item of each kind, strongest first. The
-/// n-th has 1/n of its points, so that many weak kinds cannot outweigh a strong one.
-pub fn weigh<T>(all: impl Iterator<Item = (u64, f64, T)>) -> Vec<(f64, T)> {
-    let mut kinds = BTreeMap::<u64, (f64, T)>::new();
-    for (kind, points, item) in all {
-        if kinds.get(&kind).is_none_or(|known| known.0 < points) {
-            kinds.insert(kind, (points, item));
+/// The points that an `item` of some [`kind`] adds to a score.
+pub struct Evidence<T> {
+    pub kind: u64,
+    pub points: f64,
+    pub item: T,
+}
+
+/// Returns the strongest evidence of each kind, strongest first. The n-th has 1/n of its points, so
+/// that many weak kinds cannot outweigh a strong one.
+pub fn weigh<T>(candidates: impl Iterator<Item = Evidence<T>>) -> Vec<Evidence<T>> {
+    let mut strongest = BTreeMap::<u64, Evidence<T>>::new();
+    for evidence in candidates {
+        if strongest.get(&evidence.kind).is_none_or(|known| known.points < evidence.points) {
+            strongest.insert(evidence.kind, evidence);
         }
     }
-    let mut parts: Vec<_> = kinds.into_values().collect();
-    parts.sort_by(|a, b| b.0.total_cmp(&a.0));
-    (1u32..).zip(parts).map(|(rank, (points, item))| (points / f64::from(rank), item)).collect()
+
+    let mut ranked: Vec<_> = strongest.into_values().collect();
+    ranked.sort_by(|a, b| b.points.total_cmp(&a.points));
+    for (rank, evidence) in (1u32..).zip(&mut ranked) {
+        evidence.points /= f64::from(rank);
+    }
+    ranked
 }
 
 /// Returns the score of some findings without decay or upper limit, by which incidents are ranked.
@@ -68,8 +79,10 @@ pub fn peak_score<'a>(
     filings: &Filings,
     escalations: &Escalations,
 ) -> f64 {
-    let part = |it: &Finding| {
-        (kind(it), points(it, severity(it, escalations)) * criticality(filings.get(&it.id)), ())
-    };
-    weigh(findings.map(part)).iter().map(|(points, ())| points).sum()
+    let evidence = findings.map(|finding| {
+        let base_points = points(finding, severity(finding, escalations));
+        let factor = criticality(filings.get(&finding.id));
+        Evidence { kind: kind(finding), points: base_points * factor, item: () }
+    });
+    weigh(evidence).iter().map(|evidence| evidence.points).sum()
 }
