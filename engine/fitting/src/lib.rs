@@ -31,6 +31,14 @@ fn dot(a: &[f32], b: &[f32]) -> f32 {
     a.iter().zip(b).map(|(a, b)| a * b).sum()
 }
 
+fn is_unit_vector(vector: &[f32]) -> bool {
+    (dot(vector, vector) - 1.0).abs() < 1e-3
+}
+
+fn euclidean_distance(a: &[f32], b: &[f32]) -> f32 {
+    a.iter().zip(b).map(|(a, b)| (a - b) * (a - b)).sum::<f32>().sqrt()
+}
+
 /// Counts the distinct rows, up to `limit`.
 fn distinct_rows(rows: ArrayView2<'_, f32>, limit: usize) -> usize {
     let mut distinct = BTreeSet::new();
@@ -38,6 +46,7 @@ fn distinct_rows(rows: ArrayView2<'_, f32>, limit: usize) -> usize {
         if distinct.len() >= limit {
             break;
         }
+        // Adding 0 turns −0 into 0.
         distinct.insert(row.iter().map(|value| (value + 0.0).to_bits()).collect::<Vec<_>>());
     }
     distinct.len()
@@ -58,21 +67,27 @@ impl Subspace {
         let mean = data.mean_axis(Axis(0)).unwrap_or_else(|| Array1::zeros(rows.ncols()));
         let rank = distinct_rows(rows, components + 1).saturating_sub(1).min(rows.ncols());
         let data = DatasetBase::from(data);
+
         // The iterative solver fails if it is asked for more components than the rows have.
         let fitted = (1..=rank).rev().find_map(|count| {
-            let components = narrow(Pca::params(count).fit(&data).ok()?.components());
-            components.iter().all(|it| (dot(it, it) - 1.0).abs() < 1e-3).then_some(components)
+            let pca = Pca::params(count).fit(&data).ok()?;
+            let components = narrow(pca.components());
+            components.iter().all(|component| is_unit_vector(component)).then_some(components)
         });
+
         let mean = mean.iter().map(|value| *value as f32).collect();
         Self { mean, components: fitted.unwrap_or_default() }
     }
 
     /// Returns the part of `row` that the components do not reconstruct.
     pub fn residual(&self, row: &[f32]) -> Vec<f32> {
-        let mut residual: Vec<f32> = row.iter().zip(&self.mean).map(|(x, m)| x - m).collect();
+        let mut residual: Vec<f32> =
+            row.iter().zip(&self.mean).map(|(value, mean)| value - mean).collect();
         for component in &self.components {
             let length = dot(&residual, component);
-            residual.iter_mut().zip(component).for_each(|(x, c)| *x -= length * c);
+            for (value, direction) in residual.iter_mut().zip(component) {
+                *value -= length * direction;
+            }
         }
         residual
     }
@@ -85,7 +100,8 @@ impl Subspace {
 
     /// Returns whether a decoded subspace is finite and has `width` columns.
     pub fn is_valid(&self, width: usize) -> bool {
-        let is_valid = |row: &Vec<f32>| row.len() == width && row.iter().all(|x| x.is_finite());
+        let is_valid =
+            |row: &Vec<f32>| row.len() == width && row.iter().all(|value| value.is_finite());
         is_valid(&self.mean) && self.components.iter().all(is_valid)
     }
 }
@@ -109,10 +125,8 @@ impl Centroids {
 
     /// Returns the index of the nearest centroid and its distance. Ties go to the first.
     pub fn nearest(&self, row: &[f32]) -> (usize, f32) {
-        let distance =
-            |centroid: &Vec<f32>| centroid.iter().zip(row).map(|(c, x)| (c - x) * (c - x)).sum();
-        let distances = self.0.iter().map(distance).map(f32::sqrt).enumerate();
-        distances.min_by(|a, b| a.1.total_cmp(&b.1)).unwrap_or_default()
+        let distances = self.0.iter().map(|centroid| euclidean_distance(centroid, row));
+        distances.enumerate().min_by(|(_, a), (_, b)| a.total_cmp(b)).unwrap_or_default()
     }
 }
 
@@ -128,6 +142,7 @@ impl Logistic {
     pub fn fit(rows: ArrayView2<'_, f32>, positive: &[bool]) -> Option<Self> {
         let data = Dataset::new(widen(rows), Array1::from(positive.to_vec()));
         let model = LogisticRegression::new().max_iterations(MAX_ITERATIONS).fit(&data).ok()?;
+
         // linfa chooses its positive class by frequency.
         let sign = if model.labels().pos.class { 1.0 } else { -1.0 };
         let weights = model.params().iter().map(|weight| (sign * weight) as f32).collect();
