@@ -7,7 +7,7 @@ use crate::response::Gap;
 use crate::row::{Restorer, StoredRow};
 use crate::time::{TimeRange, format_time};
 use detection::rules::{EventView, RuleSet};
-use domain::{Event, RuleHit, Text};
+use domain::{Event, EventBatch, RuleHit, Text};
 use indicators::RULE_ID_PREFIX;
 use parsers::RecentRecords;
 use serde::{Deserialize, Serialize};
@@ -64,31 +64,40 @@ pub struct BacktestReport {
     pub missing: Vec<Gap>,
 }
 
+/// The number of hits, and the times of the first and the last.
+struct Tally {
+    hits: u64,
+    range: TimeRange,
+}
+
 #[derive(Default)]
-struct Counts(BTreeMap<String, (u64, TimeRange)>);
+struct Counts {
+    by_name: BTreeMap<String, Tally>,
+}
 
 impl Counts {
     fn add(&mut self, name: String, event: &Event) {
         let at = TimeRange::at(event.time);
-        if self.0.len() < MAX_COUNTED || self.0.contains_key(&name) {
-            let (hits, range) = self.0.entry(name).or_insert((0, at));
-            (*hits, *range) = (*hits + 1, range.hull(at));
+        if self.by_name.len() < MAX_COUNTED || self.by_name.contains_key(&name) {
+            let tally = self.by_name.entry(name).or_insert(Tally { hits: 0, range: at });
+            tally.hits += 1;
+            tally.range = tally.range.hull(at);
         }
     }
 
     fn list(self) -> Vec<HitCount> {
-        let count = |(name, (hits, range)): (String, (u64, TimeRange))| HitCount {
+        let counts = self.by_name.into_iter().map(|(name, Tally { hits, range })| HitCount {
             name,
             hits,
             first: text::time(range.from),
             last: text::time(range.to),
-        };
-        self.0.into_iter().map(count).collect()
+        });
+        counts.collect()
     }
 
     fn top(self) -> Vec<HitCount> {
         let mut all = self.list();
-        all.sort_by_key(|it| Reverse(it.hits));
+        all.sort_by_key(|count| Reverse(count.hits));
         all.truncate(MAX_LISTED);
         all
     }
@@ -104,8 +113,9 @@ pub struct Backtest {
     /// The archive keeps the repeated records that each site's detection has skipped.
     recent: BTreeMap<Text, RecentRecords>,
     report: BacktestReport,
-    /// By day, entity and title.
-    counts: [Counts; 3],
+    days: Counts,
+    entities: Counts,
+    titles: Counts,
 }
 
 /// Refuses rules that would take far more memory on each node than real rules of their length.
@@ -124,6 +134,10 @@ fn check_size(files: &[(String, String)]) -> Result<(), QueryError> {
     Ok(())
 }
 
+fn is_counted(hit: &RuleHit, ids: &[String]) -> bool {
+    ids.iter().any(|id| *id == hit.id)
+}
+
 impl Backtest {
     /// `live` is the node's rule set, which has the indicators and the context tables.
     pub fn new(subject: &BacktestSubject, live: &Arc<RuleSet>) -> Result<Self, QueryError> {
@@ -137,7 +151,7 @@ impl Backtest {
             BacktestSubject::Rules { files, ids } => {
                 check_size(files)?;
                 let (mut rules, problems) = RuleSet::load(false, files);
-                if let Some(problem) = problems.into_iter().find(|it| !it.loaded) {
+                if let Some(problem) = problems.into_iter().find(|problem| !problem.loaded) {
                     return Err(QueryError(problem.reason));
                 }
                 rules.context = live.context.clone();
@@ -145,6 +159,7 @@ impl Backtest {
                 (Arc::new(rules.with_all_hits()), ids.clone(), has_windows)
             }
         };
+
         let is_list = matches!(subject, BacktestSubject::Indicators(_));
         Ok(Self {
             rules,
@@ -154,66 +169,92 @@ impl Backtest {
             sites: BTreeMap::new(),
             recent: BTreeMap::new(),
             report: BacktestReport::default(),
-            counts: Default::default(),
+            days: Counts::default(),
+            entities: Counts::default(),
+            titles: Counts::default(),
         })
     }
 
     /// Returns a predicate for the events that [`Self::feed`] needs, or `None` if it needs all.
     pub fn prefilter(&self) -> Option<impl Fn(&EventView<'_>) -> bool + Send + Sync + use<>> {
-        let (rules, ids, is_list) = (Arc::clone(&self.rules), self.ids.clone(), self.is_list);
-        let is_counted = move |hit: &RuleHit| ids.iter().any(|id| *id == hit.id);
-        (!self.needs_all_events).then_some(move |view: &EventView<'_>| match is_list {
-            true => rules.indicators().hits(view.event()).0.iter().any(&is_counted),
-            false => !rules.matches(view).is_empty(),
+        if self.needs_all_events {
+            return None;
+        }
+
+        let rules = Arc::clone(&self.rules);
+        let ids = self.ids.clone();
+        let is_list = self.is_list;
+        Some(move |view: &EventView<'_>| {
+            if is_list {
+                let (hits, _) = rules.indicators().hits(view.event());
+                hits.iter().any(|hit| is_counted(hit, &ids))
+            } else {
+                !rules.matches(view).is_empty()
+            }
         })
     }
 
     /// Replays rows, which must come in order of time.
     pub fn feed(&mut self, rows: impl IntoIterator<Item = StoredRow>) {
         let mut by_site: BTreeMap<Text, Vec<StoredRow>> = BTreeMap::new();
-        rows.into_iter().for_each(|row| by_site.entry(row.site.clone()).or_default().push(row));
+        for row in rows {
+            by_site.entry(row.site.clone()).or_default().push(row);
+        }
+
         let mut restorer = Restorer::default();
         for (site, rows) in by_site {
             for (mut batch, rows) in restorer.batches(&rows) {
                 let recent = self.recent.entry(site.clone()).or_default();
                 batch.events.retain(|event| recent.insert(event));
 
-                let mut hits = Vec::new();
-                let mut collect = |event: &Event, all: Vec<RuleHit>| {
-                    let own = all.into_iter().filter(|hit| self.ids.iter().any(|id| *id == hit.id));
-                    hits.extend(own.map(|hit| (event.clone(), hit.title)));
-                };
-                if self.is_list {
-                    batch
-                        .events
-                        .iter()
-                        .for_each(|it| collect(it, self.rules.indicators().hits(it).0));
-                } else {
-                    let replay =
-                        self.sites.entry(site.clone()).or_insert_with(|| Replay::new(&self.rules));
-                    replay.feed(&self.rules, batch, &mut |view, all| collect(view.event(), all));
-                }
-                for (event, title) in hits {
-                    self.count(&event, title.into(), &rows[event.position.offset as usize]);
+                for (event, hit) in self.find_hits(&site, batch) {
+                    self.count(&event, hit.title.into(), &rows[event.position.offset as usize]);
                 }
             }
         }
+    }
+
+    /// Returns the hits of the backtest's subject in a batch, each with its event.
+    fn find_hits(&mut self, site: &Text, batch: EventBatch) -> Vec<(Event, RuleHit)> {
+        let mut counted = Vec::new();
+        let mut collect = |event: &Event, hits: Vec<RuleHit>| {
+            let own = hits.into_iter().filter(|hit| is_counted(hit, &self.ids));
+            counted.extend(own.map(|hit| (event.clone(), hit)));
+        };
+
+        if self.is_list {
+            for event in &batch.events {
+                let (hits, _) = self.rules.indicators().hits(event);
+                collect(event, hits);
+            }
+        } else {
+            let replay = self.sites.entry(site.clone()).or_insert_with(|| Replay::new(&self.rules));
+            replay.feed(&self.rules, batch, &mut |view, hits| collect(view.event(), hits));
+        }
+        counted
     }
 
     fn count(&mut self, event: &Event, title: String, row: &StoredRow) {
         self.report.hits += 1;
         let day = format_time(event.time).chars().take_while(|c| *c != 'T').collect();
         let entity = event.actor().with_text(str::to_owned);
-        self.counts.iter_mut().zip([day, entity, title]).for_each(|(all, it)| all.add(it, event));
+        self.days.add(day, event);
+        self.entities.add(entity, event);
+        self.titles.add(title, event);
+
         if self.report.examples.len() < MAX_EXAMPLES {
             self.report.examples.push(FoundEvent::new(row.clone(), event));
         }
     }
 
     pub fn finish(self, missing: Vec<Gap>) -> BacktestReport {
-        let [days, entities, titles] = self.counts;
-        let entity_count = entities.0.len() as u64;
-        let (days, entities, titles) = (days.list(), entities.top(), titles.top());
-        BacktestReport { days, entities, entity_count, titles, missing, ..self.report }
+        BacktestReport {
+            days: self.days.list(),
+            entity_count: self.entities.by_name.len() as u64,
+            entities: self.entities.top(),
+            titles: self.titles.top(),
+            missing,
+            ..self.report
+        }
     }
 }

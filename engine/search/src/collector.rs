@@ -76,12 +76,14 @@ impl Goal {
 
     pub const fn rank(&self, time: Timestamp, source: u64, offset: u64) -> Rank {
         let time = time.micros();
+        // Inverting the bits reverses the order and, unlike negation, cannot overflow.
         if self.is_oldest_first { (time, source, offset) } else { (!time, source, !offset) }
     }
 
     /// Returns the first and the last value that the times of `range` have in a [`Rank`].
     pub fn rank_span(&self, range: TimeRange) -> (i64, i64) {
-        let [from, to] = [range.from, range.to].map(|time| self.rank(time, 0, 0).0);
+        let (from, ..) = self.rank(range.from, 0, 0);
+        let (to, ..) = self.rank(range.to, 0, 0);
         (from.min(to), from.max(to))
     }
 }
@@ -109,6 +111,7 @@ pub struct Collector {
     pub extension: CollectorExtension,
 }
 
+/// Estimates the size of a group in bytes.
 fn group_weight(values: &[String]) -> usize {
     values.iter().map(|value| value.len() + 3).sum::<usize>() + 10
 }
@@ -123,16 +126,20 @@ impl Collector {
     pub fn wants_range(&self, goal: &Goal, range: TimeRange) -> bool {
         let (first, last) = goal.rank_span(range);
         goal.limit > 0
-            && goal.after.is_none_or(|after| last >= after.0)
-            && self.cutoff.is_none_or(|end| first <= end.0)
+            && goal.after.is_none_or(|(time, ..)| last >= time)
+            && self.cutoff.is_none_or(|(time, ..)| first <= time)
     }
 
     pub fn add_event(&mut self, goal: &Goal, rank: Rank, row: StoredRow) {
         if !self.wants(goal, rank) {
             return;
         }
+
         self.event_bytes += row.weight();
-        self.event_bytes -= self.events.insert(rank, row).map_or(0, |same| same.weight());
+        if let Some(replaced) = self.events.insert(rank, row) {
+            self.event_bytes -= replaced.weight();
+        }
+
         while self.events.len() > goal.limit
             || (self.event_bytes > MAX_EVENT_BYTES && self.events.len() > 1)
         {
@@ -173,19 +180,24 @@ impl Collector {
         } else {
             self.is_truncated = true;
         }
+
         let ends = self.timeline.keys().next().zip(self.timeline.keys().next_back());
         if ends.is_some_and(|(first, last)| (last - first) / interval >= ADAPTIVE_LENGTH) {
             self.coarsen(goal, self.coarseness + 1);
         }
     }
 
+    /// Recounts an adaptive timeline in the interval at this index, if that is a longer one.
     fn coarsen(&mut self, goal: &Goal, coarseness: usize) {
-        if goal.timeline == Some(None)
-            && (self.coarseness + 1..INTERVALS.len()).contains(&coarseness)
-        {
-            self.coarseness = coarseness;
-            let finer = std::mem::take(&mut self.timeline);
-            finer.into_iter().for_each(|(start, count)| self.add_interval(goal, start, count));
+        let is_adaptive = goal.timeline == Some(None);
+        let is_coarser = (self.coarseness + 1..INTERVALS.len()).contains(&coarseness);
+        if !is_adaptive || !is_coarser {
+            return;
+        }
+
+        self.coarseness = coarseness;
+        for (start, count) in std::mem::take(&mut self.timeline) {
+            self.add_interval(goal, start, count);
         }
     }
 
@@ -224,26 +236,36 @@ impl Collector {
         self.searched += other.searched;
         self.is_truncated |= other.is_truncated;
         self.extension.merge(&goal.extension, other.extension);
+
         if let Some(end) = other.cutoff {
             while self.events.last_key_value().is_some_and(|(rank, _)| *rank >= end) {
                 self.drop_last();
             }
             self.cutoff = Some(self.cutoff.map_or(end, |own| own.min(end)));
         }
-        other.events.into_iter().for_each(|(rank, row)| self.add_event(goal, rank, row));
+        for (rank, row) in other.events {
+            self.add_event(goal, rank, row);
+        }
+
         self.coarsen(goal, other.coarseness);
-        other.timeline.into_iter().for_each(|(start, count)| self.add_interval(goal, start, count));
+        for (start, count) in other.timeline {
+            self.add_interval(goal, start, count);
+        }
+
         for (grouping, groups) in other.groups {
-            groups.into_iter().for_each(|(values, count)| self.add_group(grouping, values, count));
+            for (values, count) in groups {
+                self.add_group(grouping, values, count);
+            }
         }
     }
 
     /// Removes and returns the groups of a grouping, the most relevant first.
     pub(crate) fn take_groups(&mut self, goal: &Goal, grouping: usize) -> Vec<(Vec<String>, u64)> {
         let mut groups = Vec::from_iter(self.groups.remove(&grouping).unwrap_or_default());
-        match goal.is_rare {
-            true => groups.sort_by_key(|(_, count)| *count),
-            false => groups.sort_by_key(|(_, count)| Reverse(*count)),
+        if goal.is_rare {
+            groups.sort_by_key(|(_, count)| *count);
+        } else {
+            groups.sort_by_key(|(_, count)| Reverse(*count));
         }
         groups
     }

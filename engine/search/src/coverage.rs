@@ -36,25 +36,39 @@ impl Coverage {
         if start >= end {
             return Vec::new();
         }
+
         let ranges = self.0.entry(source).or_default();
-        let (mut added, mut merged, mut rest) = (Vec::new(), (start, end), end);
-        while let Some((&from, &to)) = ranges.range(..=end).next_back().filter(|it| *it.1 >= start)
+        let mut added = Vec::new();
+        let mut merged = start..end;
+
+        // Absorb the ranges that touch the new one, last first. The gaps between them were missing.
+        let mut gap_end = end;
+        while let Some((&from, &to)) = ranges.range(..=end).next_back()
+            && to >= start
         {
             ranges.remove(&from);
-            added.extend((to < rest).then_some((to, rest)));
-            (merged, rest) = ((merged.0.min(from), merged.1.max(to)), from);
+            if to < gap_end {
+                added.push((to, gap_end));
+            }
+            merged = merged.start.min(from)..merged.end.max(to);
+            gap_end = from;
         }
-        added.extend((start < rest).then_some((start, rest)));
-        ranges.insert(merged.0, merged.1);
+        if start < gap_end {
+            added.push((start, gap_end));
+        }
+
+        ranges.insert(merged.start, merged.end);
         added
     }
 
     /// Adds `other` and returns the part of it that was missing.
     pub fn claim(&mut self, other: &Self) -> Self {
         let mut claimed = Self::default();
-        for (source, ranges) in &other.0 {
-            for (start, end) in ranges.iter().flat_map(|it| self.insert(*source, *it.0, *it.1)) {
-                claimed.insert(*source, start, end);
+        for (&source, ranges) in &other.0 {
+            for (&start, &end) in ranges {
+                for (from, to) in self.insert(source, start, end) {
+                    claimed.insert(source, from, to);
+                }
             }
         }
         claimed

@@ -167,10 +167,12 @@ pub(crate) fn all_fields(event: &Event) -> Fields {
     fields
 }
 
+/// Adds a value to `fields`, with dotted names for the members of a map.
 fn flatten(name: &str, value: &Value, fields: &mut Fields) {
     if name.len() > MAX_NAME_BYTES || fields.len() >= MAX_FIELDS {
         return;
     }
+
     let mut add = |text: String| fields.entry(name.to_owned()).or_default().push(text);
     match value {
         Value::Null => {}
@@ -178,7 +180,11 @@ fn flatten(name: &str, value: &Value, fields: &mut Fields) {
         Value::Int(number) => add(number.to_string()),
         Value::Float(number) => add(number.to_string()),
         Value::Text(text) => add(text.to_string()),
-        Value::List(items) => items.iter().for_each(|item| flatten(name, item, fields)),
+        Value::List(items) => {
+            for item in items {
+                flatten(name, item, fields);
+            }
+        }
         Value::Map(members) => {
             for (key, member) in members {
                 flatten(&format!("{name}.{key}"), member, fields);

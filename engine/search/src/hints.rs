@@ -22,6 +22,9 @@ const MAX_HINTS: usize = 5;
 /// The Jaro-Winkler similarity from which a name is suggested.
 const MIN_SIMILARITY: f64 = 0.8;
 
+/// Ranks a name whose last part is similar slightly below one that is similar as a whole.
+const LEAF_WEIGHT: f64 = 0.95;
+
 /// Records which fields the examined events have.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct FieldCensus {
@@ -100,12 +103,13 @@ impl FieldCensus {
             let name = name.to_lowercase();
             // Users often omit the parents of a nested field.
             let leaf = name.rsplit('.').next().unwrap_or_default();
-            strsim::jaro_winkler(&wanted, &name).max(0.95 * strsim::jaro_winkler(&wanted, leaf))
+            let leaf_similarity = LEAF_WEIGHT * strsim::jaro_winkler(&wanted, leaf);
+            strsim::jaro_winkler(&wanted, &name).max(leaf_similarity)
         };
 
         let others = self.names.iter().filter(|name| *name != field);
         let scored = others.map(|name| (similarity(name), name));
-        let (score, name) = scored.max_by(|a, b| a.0.total_cmp(&b.0))?;
+        let (score, name) = scored.max_by(|(left, _), (right, _)| left.total_cmp(right))?;
         (score >= MIN_SIMILARITY).then_some(name)
     }
 }

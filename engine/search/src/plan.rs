@@ -227,7 +227,8 @@ impl Search {
     }
 }
 
-fn format_cursor((time, source, offset): Rank, now: Timestamp) -> String {
+fn format_cursor(rank: Rank, now: Timestamp) -> String {
+    let (time, source, offset) = rank;
     format!("{time}_{source}_{offset}_{}", now.micros())
 }
 

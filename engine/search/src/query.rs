@@ -136,6 +136,7 @@ impl Query {
         if self.matches_all() {
             return Err(QueryError("a rule needs a filter; this query matches everything".into()));
         }
+
         let id = domain::entity::hash_bytes(title.as_bytes());
         let description = Value::from(format!("Saved from the search {}", self.filter));
         let mut rule = format!(
@@ -143,7 +144,9 @@ impl Query {
              level: {level}\n{LOG_SOURCE}",
             Value::from(title)
         );
-        self.terms.iter().enumerate().for_each(|(index, term)| rule += &term.to_sigma(index));
+        for (index, term) in self.terms.iter().enumerate() {
+            rule += &term.to_sigma(index);
+        }
         let _ = writeln!(rule, "  condition: {}", self.condition.to_sigma(true));
         Ok(rule)
     }
@@ -168,6 +171,16 @@ impl Term {
 }
 
 impl Condition {
+    /// Joins `parts` with AND. A single part stands for itself.
+    fn all(mut parts: Vec<Self>) -> Self {
+        if parts.len() == 1 { parts.remove(0) } else { Self::All(parts) }
+    }
+
+    /// Joins `parts` with OR. A single part stands for itself.
+    fn any(mut parts: Vec<Self>) -> Self {
+        if parts.len() == 1 { parts.remove(0) } else { Self::Any(parts) }
+    }
+
     fn to_sigma(&self, is_outermost: bool) -> String {
         let (parts, operator) = match self {
             Self::Term(index) => return format!("term{}", index + 1),
@@ -175,7 +188,8 @@ impl Condition {
             Self::All(parts) => (parts, " and "),
             Self::Any(parts) => (parts, " or "),
         };
-        let joined = parts.iter().map(|it| it.to_sigma(false)).collect::<Vec<_>>().join(operator);
+        let joined =
+            parts.iter().map(|part| part.to_sigma(false)).collect::<Vec<_>>().join(operator);
         if is_outermost { joined } else { format!("({joined})") }
     }
 
@@ -187,6 +201,8 @@ impl Condition {
             Self::All(parts) => (parts, false),
             Self::Any(parts) => (parts, true),
         };
+
+        // One decisive part settles the result, even if others are unknown.
         let mut result = Some(!decisive);
         for part in parts {
             match part.evaluate(term) {
@@ -205,8 +221,16 @@ pub fn quote(value: &str) -> String {
     if !value.is_empty() && value.chars().all(is_plain) && !parser::is_operator(value) {
         return value.to_owned();
     }
-    let escape = |c| matches!(c, '"' | '\\' | '*' | '?').then_some('\\').into_iter().chain([c]);
-    format!("\"{}\"", value.chars().flat_map(escape).collect::<String>())
+
+    let mut quoted = String::from('"');
+    for c in value.chars() {
+        if matches!(c, '"' | '\\' | '*' | '?') {
+            quoted.push('\\');
+        }
+        quoted.push(c);
+    }
+    quoted.push('"');
+    quoted
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ const SHARDS: usize = 1;
 
 /// The state of the windows and correlations of one site.
 pub struct Replay {
-    surroundings: CrossShardState,
+    cross_shard: CrossShardState,
     featurizer: Featurizer,
     correlator: Correlator,
 }
@@ -20,7 +20,7 @@ pub struct Replay {
 impl Replay {
     pub fn new(rules: &RuleSet) -> Self {
         Self {
-            surroundings: CrossShardState::default(),
+            cross_shard: CrossShardState::default(),
             featurizer: Featurizer::new(FeatureLimits::per_shard(SHARDS)),
             correlator: Correlator::new(rules),
         }
@@ -39,14 +39,16 @@ impl Replay {
             tables.follow_proxies(&mut batch.events, &[]);
             tables.enrich(&mut batch.events);
         }
+
         let batch = Arc::new(batch);
-        let context = self.surroundings.observe(&batch);
+        let context = self.cross_shard.observe(&batch);
         let rows = (0..batch.events.len() as u32).collect();
         let features = self.featurizer.extract(&batch, rows, &context, None);
         let matched = match_rules(rules, &features);
+
         for ((event, window), matched) in batch.events.iter().zip(&features.windows).zip(matched) {
             let mut hits = matched.hits;
-            hits.extend(matched.correlation.iter().flat_map(|it| self.correlator.feed(it)));
+            hits.extend(matched.correlation.iter().flat_map(|input| self.correlator.feed(input)));
             on_event(&EventView::new(event, window, batch.raw(event)), hits);
         }
     }

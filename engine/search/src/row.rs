@@ -82,10 +82,13 @@ pub struct Row<'a> {
 
 impl Row<'_> {
     pub fn keys_of(event: &Event) -> [Text; KEYS.len()] {
-        let (windows, fields) = (WindowValues::default(), &*KEY_FIELDS);
+        let windows = WindowValues::default();
+        let fields = &*KEY_FIELDS;
         let view = EventView::new(event, &windows, &[]);
+
         std::array::from_fn(|index| {
-            let (key, mut text) = (KEYS[index], Text::default());
+            let key = KEYS[index];
+            let mut text = Text::default();
             match view.value(fields[index], key.field) {
                 None => {}
                 Some(EventValue::Int(port @ 0..=65_535)) if key.is_number => {
@@ -121,9 +124,12 @@ pub struct StoredRow {
 }
 
 impl StoredRow {
+    /// Estimates the size of the row in bytes.
     pub(crate) fn weight(&self) -> usize {
+        const FIXED_BYTES: usize = 64;
+
         let texts = [&*self.site, &*self.source, &*self.raw, &*self.schema];
-        texts.map(str::len).iter().sum::<usize>() + self.event.len() + 64
+        texts.map(str::len).iter().sum::<usize>() + self.event.len() + FIXED_BYTES
     }
 }
 
@@ -152,7 +158,15 @@ pub fn field_text(view: &EventView<'_>, name: &str) -> String {
 
 /// Restores the events of stored rows.
 #[derive(Default)]
-pub struct Restorer(Vec<(Vec<u8>, Option<Reparser>)>);
+pub struct Restorer {
+    cache: Vec<CachedReparser>,
+}
+
+struct CachedReparser {
+    schema: Vec<u8>,
+    /// `None` if this release cannot read the schema.
+    reparser: Option<Reparser>,
+}
 
 impl Restorer {
     pub fn restore(&mut self, time: Timestamp, raw: &[u8], schema: &[u8], event: &[u8]) -> Event {
@@ -186,7 +200,10 @@ impl Restorer {
         mut rows: &'a [StoredRow],
     ) -> impl Iterator<Item = (EventBatch, &'a [StoredRow])> {
         std::iter::from_fn(move || {
-            let (start, mut batch, mut weight) = (rows.first()?.time, EventBatch::default(), 0);
+            let start = rows.first()?.time;
+            let mut batch = EventBatch::default();
+            let mut weight = 0;
+
             for row in rows.iter().take(MAX_BATCH_EVENTS) {
                 if weight >= MAX_BATCH_WEIGHT || row.time.since(start) > MAX_BATCH_SPAN_SECS {
                     break;
@@ -198,17 +215,20 @@ impl Restorer {
                 batch.bytes.extend(row.raw.as_bytes());
                 batch.events.push(event);
             }
+
             let own = rows.split_off(..batch.events.len())?;
             Some((batch, own))
         })
     }
 
     fn reparser(&mut self, schema: &[u8]) -> Option<&mut Reparser> {
-        let index = self.0.iter().position(|(known, _)| known == schema).unwrap_or_else(|| {
-            self.0.truncate(MAX_REPARSERS - 1);
-            self.0.push((schema.to_vec(), str::from_utf8(schema).ok().and_then(Reparser::new)));
-            self.0.len() - 1
-        });
-        self.0[index].1.as_mut()
+        if let Some(index) = self.cache.iter().position(|cached| cached.schema == schema) {
+            return self.cache[index].reparser.as_mut();
+        }
+
+        self.cache.truncate(MAX_REPARSERS - 1);
+        let reparser = str::from_utf8(schema).ok().and_then(Reparser::new);
+        self.cache.push(CachedReparser { schema: schema.to_vec(), reparser });
+        self.cache.last_mut()?.reparser.as_mut()
     }
 }

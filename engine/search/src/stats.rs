@@ -58,7 +58,11 @@ pub(crate) struct Stats {
 }
 
 /// The time of an event and its offset in its log, which orders the events of one second.
-pub(crate) type Position = (Timestamp, u64);
+#[derive(Clone, Copy)]
+pub(crate) struct Position {
+    pub time: Timestamp,
+    pub offset: u64,
+}
 
 /// A value that may be the first or the last in some order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -80,9 +84,11 @@ enum Accumulator {
 
 impl Accumulator {
     /// Returns the state after a single event.
-    fn new(function: Function, value: &Value, (time, offset): Position) -> Self {
+    fn new(function: Function, value: &Value, position: Position) -> Self {
+        let Position { time, offset } = position;
         let text = cell_text(value);
         let candidate = |order| Candidate { order, json: value.to_string() };
+
         match function {
             _ if value.is_null() => Self::Empty,
             Function::Count => Self::Count(1),

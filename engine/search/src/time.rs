@@ -21,18 +21,15 @@ impl TimeRange {
         until: Option<&str>,
         now: Timestamp,
     ) -> Result<Self, QueryError> {
-        let parse = |text: &str| {
-            let age = parse_duration(text).map(|secs| now.plus_secs(-secs as f64));
-            age.or_else(|| indicators::time::parse(text)).ok_or_else(|| {
-                QueryError(format!(
-                    "invalid time {text:?}: use an age such as 24h or 7d, or a time such as \
-                     2026-01-05T08:00:00Z"
-                ))
-            })
+        let from = match since {
+            Some(text) => parse_bound(text, now)?,
+            None => Self::ALL.from,
         };
-        let from = since.map_or(Ok(Self::ALL.from), parse)?;
-        let before = |time: Timestamp| Timestamp::from_micros(time.micros() - 1);
-        let to = until.map_or(Ok(Self::ALL.to), |text| parse(text).map(before))?;
+        let to = match until {
+            Some(text) => Timestamp::from_micros(parse_bound(text, now)?.micros() - 1),
+            None => Self::ALL.to,
+        };
+
         if from > to {
             return Err(QueryError("`since` must be before `until`".into()));
         }
@@ -48,7 +45,8 @@ impl TimeRange {
     }
 
     pub fn intersection(self, other: Self) -> Option<Self> {
-        let (from, to) = (self.from.max(other.from), self.to.min(other.to));
+        let from = self.from.max(other.from);
+        let to = self.to.min(other.to);
         (from <= to).then_some(Self { from, to })
     }
 
@@ -59,15 +57,30 @@ impl TimeRange {
     }
 }
 
+/// Parses a time, or an age that counts back from `now`.
+fn parse_bound(text: &str, now: Timestamp) -> Result<Timestamp, QueryError> {
+    if let Some(secs) = parse_duration(text) {
+        return Ok(now.plus_secs(-secs as f64));
+    }
+    indicators::time::parse(text).ok_or_else(|| {
+        QueryError(format!(
+            "invalid time {text:?}: use an age such as 24h or 7d, or a time such as \
+             2026-01-05T08:00:00Z"
+        ))
+    })
+}
+
 /// Parses a duration such as `90s`, `15m`, `24h`, `7d` or `2w` into seconds.
 pub fn parse_duration(text: &str) -> Option<i64> {
     let units = [('s', 1), ('m', 60), ('h', 3_600), ('d', 86_400), ('w', 604_800)];
-    let (number, secs) = units.iter().find_map(|it| Some((text.strip_suffix(it.0)?, it.1)))?;
-    number.parse::<u32>().ok().filter(|n| (1..=1_000_000).contains(n)).map(|n| i64::from(n) * secs)
+    let (digits, unit_secs) =
+        units.into_iter().find_map(|(unit, secs)| Some((text.strip_suffix(unit)?, secs)))?;
+    let count = digits.parse::<u32>().ok().filter(|count| (1..=1_000_000).contains(count))?;
+    Some(i64::from(count) * unit_secs)
 }
 
 /// Formats a time as RFC 3339, with as many digits as it has.
 pub fn format_time(time: Timestamp) -> String {
     jiff::Timestamp::from_microsecond(time.micros())
-        .map_or_else(|_| text::time(time), |it| it.to_string())
+        .map_or_else(|_| text::time(time), |instant| instant.to_string())
 }

@@ -46,7 +46,7 @@ impl Decimal {
     const MAX_MAGNITUDE: f64 = 1e20;
 
     pub fn parse(text: &str) -> Option<Self> {
-        let float = text.parse::<f64>().ok().filter(|it| it.abs() < Self::MAX_MAGNITUDE)?;
+        let float = text.parse::<f64>().ok().filter(|float| float.abs() < Self::MAX_MAGNITUDE)?;
         Some(match text.parse::<i128>() {
             Ok(integer) => Self(integer * Self::ONE),
             Err(_) => Self((float * Self::ONE as f64).round() as i128),

@@ -7,7 +7,7 @@ use super::Goal;
 use super::ranking::{RankedEvents, Ranking};
 use crate::hints::FieldCensus;
 use crate::row::StoredRow;
-use crate::stats::{Groups, Stats};
+use crate::stats::{Groups, Position, Stats};
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -64,11 +64,13 @@ impl CollectorExtension {
         row: impl FnOnce() -> Result<StoredRow, E>,
     ) -> Result<(), E> {
         if let Some(stats) = &goal.extension.stats {
-            self.groups.add(stats, (event.time, event.offset), event.read);
+            let position = Position { time: event.time, offset: event.offset };
+            self.groups.add(stats, position, event.read);
         }
+
         if let Some(ranking) = &goal.extension.ranking {
-            let place =
-                ranking.place(goal.rank(event.time, event.source, event.offset), event.read);
+            let rank = goal.rank(event.time, event.source, event.offset);
+            let place = ranking.place(rank, event.read);
             if self.ranked.wants(&place) {
                 self.ranked.add(ranking, place, row()?);
             }

@@ -78,7 +78,8 @@ impl<'a> Parser<'a> {
         self.rest = parser.rest;
         self.regex_count = parser.regex_count;
 
-        Ok(Step::Where(Filter::new(&parser.terms, condition)?, parser.tested_columns))
+        let filter = Filter::new(&parser.terms, condition)?;
+        Ok(Step::Where { filter, columns: parser.tested_columns })
     }
 }
 

@@ -56,14 +56,18 @@ impl Predicate {
     }
 }
 
+/// Compiles a search for the longest literal of any value, if the term has plain ASCII patterns.
 fn literals(term: &Term) -> Option<Regex> {
+    if !matches!(term.modifier, "" | "|contains") {
+        return None;
+    }
+
     let literal = |value: &serde_json::Value| {
         let literal = longest_literal(value.as_str()?);
         literal.is_ascii().then(|| regex::escape(&literal))
     };
     let all: Vec<String> = term.values.iter().map(literal).collect::<Option<_>>()?;
-    let is_pattern = matches!(term.modifier, "" | "|contains");
-    RegexBuilder::new(&all.join("|")).case_insensitive(true).build().ok().filter(|_| is_pattern)
+    RegexBuilder::new(&all.join("|")).case_insensitive(true).build().ok()
 }
 
 /// The compiled filter of a query.
@@ -90,7 +94,8 @@ impl Filter {
 
     /// Returns the fields that only a parsed event has.
     pub fn event_fields(&self) -> impl Iterator<Item = &String> {
-        let on_events = self.predicates.iter().filter(|it| it.operand == Operand::Event);
+        let on_events =
+            self.predicates.iter().filter(|predicate| predicate.operand == Operand::Event);
         on_events.map(|predicate| &predicate.field)
     }
 

@@ -20,6 +20,7 @@ pub(super) fn parse(text: &str) -> Result<Query> {
     if text.len() > MAX_QUERY_BYTES {
         return invalid(format!("shorten the query to {} KiB", MAX_QUERY_BYTES >> 10));
     }
+
     let mut parser = Parser { rest: text, ..Parser::default() };
     let first = text.split('|').next().unwrap_or_default().trim();
     let condition = match first {
@@ -30,6 +31,7 @@ pub(super) fn parse(text: &str) -> Result<Query> {
         _ => parser.any(None)?,
     };
     let filter = text[..text.len() - parser.rest.len()].trim().to_owned();
+
     let pipeline = parser.pipeline()?;
     if !parser.rest.trim().is_empty() {
         return invalid("a closing parenthesis has no opening one");
@@ -79,7 +81,7 @@ impl<'a> Parser<'a> {
         while self.accept_word("or") {
             parts.push(self.all(field)?);
         }
-        Ok(if parts.len() == 1 { parts.remove(0) } else { Condition::Any(parts) })
+        Ok(Condition::any(parts))
     }
 
     fn all(&mut self, field: Option<&str>) -> Result<Condition> {
@@ -87,7 +89,7 @@ impl<'a> Parser<'a> {
         loop {
             let is_end = matches!(self.rest.trim_start().chars().next(), None | Some(')' | '|'));
             if is_end || self.peek_word().eq_ignore_ascii_case("or") {
-                return Ok(if parts.len() == 1 { parts.remove(0) } else { Condition::All(parts) });
+                return Ok(Condition::all(parts));
             }
             self.accept_word("and");
             parts.push(self.operand(field)?);
@@ -99,6 +101,7 @@ impl<'a> Parser<'a> {
         if self.depth > MAX_DEPTH {
             return invalid(format!("the query is nested more than {MAX_DEPTH} deep"));
         }
+
         let condition = if self.accept_word("not") {
             Condition::Not(Box::new(self.operand(field)?))
         } else if self.accept("(") {
@@ -118,6 +121,7 @@ impl<'a> Parser<'a> {
         } else {
             self.word()?
         };
+
         self.depth -= 1;
         Ok(condition)
     }
@@ -128,31 +132,48 @@ impl<'a> Parser<'a> {
         let (name, value) = word.split_once(':')?;
         let is_text = word.parse::<IpAddr>().is_ok() || value.starts_with("//");
         let is_path = name.len() == 1 && value.starts_with('\\');
-        (is_field_name(name) && !is_text && !is_path && self.accept(&word[..=name.len()]))
-            .then_some(name)
+        if !is_field_name(name) || is_text || is_path {
+            return None;
+        }
+        self.accept(&word[..=name.len()]).then_some(name)
     }
 
     /// Consumes a word or a quoted text, and returns it as a Sigma string.
     pub fn pattern(&mut self) -> Result<String> {
-        if !self.accept("\"") {
-            return match self.peek_word() {
-                word if !word.is_empty() && !is_operator(word) && self.accept(word) => {
-                    Ok(word.to_owned())
-                }
-                _ if self.rest.trim().is_empty() => invalid("the query ends where a value belongs"),
-                _ => invalid(format!("expected a value before {:?}", self.rest.trim())),
-            };
+        if self.accept("\"") {
+            return self.quoted_pattern();
         }
-        let (mut pattern, mut chars) = (String::new(), self.rest.chars());
+
+        let word = self.peek_word();
+        if !word.is_empty() && !is_operator(word) && self.accept(word) {
+            return Ok(word.to_owned());
+        }
+        match self.rest.trim() {
+            "" => invalid("the query ends where a value belongs"),
+            rest => invalid(format!("expected a value before {rest:?}")),
+        }
+    }
+
+    /// Consumes the text after an opening quote. Only `\"` is unescaped; Sigma reads the rest.
+    fn quoted_pattern(&mut self) -> Result<String> {
+        let mut pattern = String::new();
+        let mut chars = self.rest.chars();
         loop {
-            match (chars.next(), chars.clone().next()) {
-                (None, _) => return invalid("a quotation mark is not closed"),
-                (Some('"'), _) => break,
-                (Some('\\'), Some('"')) => pattern.extend(chars.next()),
-                (Some('\\'), Some('\\')) => pattern.extend(['\\'].into_iter().chain(chars.next())),
-                (other, _) => pattern.extend(other),
+            match chars.next() {
+                None => return invalid("a quotation mark is not closed"),
+                Some('"') => break,
+                Some('\\') if chars.as_str().starts_with('"') => {
+                    chars.next();
+                    pattern.push('"');
+                }
+                Some('\\') if chars.as_str().starts_with('\\') => {
+                    chars.next();
+                    pattern.push_str(r"\\");
+                }
+                Some(other) => pattern.push(other),
             }
         }
+
         self.rest = chars.as_str();
         Ok(pattern)
     }
@@ -165,26 +186,13 @@ impl<'a> Parser<'a> {
 
     /// Requires text anywhere in the record, also with the escapes of JSON.
     pub fn text(&mut self, plain: String) -> Result<Condition> {
-        let mut escaped = String::new();
-        let mut chars = plain.chars().peekable();
-        while let Some(c) = chars.next() {
-            match c {
-                '\\' if matches!(chars.peek(), Some('*' | '?')) => {
-                    escaped.extend([c].into_iter().chain(chars.next()));
-                }
-                '\\' => {
-                    chars.next_if_eq(&'\\');
-                    escaped += r"\\\\";
-                }
-                '"' => escaped += r#"\\""#,
-                _ => escaped.push(c),
-            }
-        }
+        let escaped = with_json_escapes(&plain);
         let mut values = vec![plain.replace('/', r"\\/"), plain, escaped];
         values.dedup();
         self.term(RAW_RECORD, "|contains", values.into_iter().map(Value::from).collect())
     }
 
+    /// Parses what follows `field:`, which is a bound, a range or a pattern.
     fn value(&mut self, field: &str) -> Result<Condition> {
         for (token, modifier) in [(">=", "|gte"), ("<=", "|lte"), (">", "|gt"), ("<", "|lt")] {
             if self.accept(token) {
@@ -197,15 +205,18 @@ impl<'a> Parser<'a> {
                 return self.range(field, modifier);
             }
         }
+
         let is_quoted = self.rest.trim_start().starts_with('"');
         let pattern = self.pattern()?;
         if !is_quoted {
             check_value(field, &pattern)?;
         }
+
         if field == "account" {
             let names = [format!(r"*\\{pattern}"), format!("{pattern}@*"), pattern];
             return self.term("user", "", names.map(Value::from).into());
         }
+
         let test = if pattern == "*" {
             ("|exists", true.into())
         } else if !is_quoted && is_network(&pattern)? {
@@ -226,10 +237,15 @@ impl<'a> Parser<'a> {
         let upper = if self.rest[end..].starts_with(']') { "|lte" } else { "|lt" };
         let words: Vec<&str> = self.rest[..end].split_whitespace().collect();
         self.rest = &self.rest[end + 1..];
+
         let [low, "TO" | "to", high] = words[..] else { return Err(usage()) };
-        if low.parse::<f64>().ok().zip(high.parse().ok()).is_some_and(|(low, high)| low > high) {
+        if let Ok(start) = low.parse::<f64>()
+            && let Ok(end) = high.parse::<f64>()
+            && start > end
+        {
             return invalid(format!("the range from {low} to {high} is empty"));
         }
+
         let bounds = [(lower, low), (upper, high)].into_iter().filter(|(_, bound)| *bound != "*");
         let tests = bounds.map(|(modifier, bound)| Ok((modifier, number(bound)?)));
         match &tests.collect::<Result<Vec<_>>>()?[..] {
@@ -244,11 +260,13 @@ impl<'a> Parser<'a> {
         let fields = expand_shorthand(name).unwrap_or(&own);
         let mut any = Vec::new();
         for field in fields {
-            let all = tests.iter().map(|it| self.term(field, it.0, vec![it.1.clone()]));
-            let mut all = all.collect::<Result<Vec<_>>>()?;
-            any.push(if all.len() == 1 { all.remove(0) } else { Condition::All(all) });
+            let mut all = Vec::new();
+            for (modifier, value) in tests {
+                all.push(self.term(field, modifier, vec![value.clone()])?);
+            }
+            any.push(Condition::all(all));
         }
-        Ok(if any.len() == 1 { any.remove(0) } else { Condition::Any(any) })
+        Ok(Condition::any(any))
     }
 
     fn term(
@@ -264,6 +282,27 @@ impl<'a> Parser<'a> {
         self.terms.push(Term { field: field.to_owned(), modifier, values });
         Ok(Condition::Term(self.terms.len() - 1))
     }
+}
+
+/// Rewrites a Sigma string so that it matches the same text inside a JSON string.
+fn with_json_escapes(pattern: &str) -> String {
+    let mut escaped = String::new();
+    let mut chars = pattern.chars().peekable();
+    while let Some(c) = chars.next() {
+        match c {
+            '\\' if matches!(chars.peek(), Some('*' | '?')) => {
+                escaped.push(c);
+                escaped.extend(chars.next());
+            }
+            '\\' => {
+                chars.next_if_eq(&'\\');
+                escaped += r"\\\\";
+            }
+            '"' => escaped += r#"\\""#,
+            _ => escaped.push(c),
+        }
+    }
+    escaped
 }
 
 /// Refuses the syntax of other query languages, which would match nothing as plain text.
@@ -286,6 +325,7 @@ fn check_value(field: &str, value: &str) -> Result<()> {
     if is_port && !value.chars().all(|c| c.is_ascii_digit() || matches!(c, '*' | '?')) {
         return invalid(format!("{field} is a number: write 22, (22 OR 80) or [1 TO 1024]"));
     }
+
     let is_slashed = value.len() > 2 && value.starts_with('/') && value.ends_with('/');
     if is_slashed && value.contains(['.', '[', '^', '$', '+']) {
         let expression = &value[1..value.len() - 1];
@@ -297,13 +337,13 @@ fn check_value(field: &str, value: &str) -> Result<()> {
 }
 
 fn is_network(text: &str) -> Result<bool> {
-    let is_meant = text.split_once('/').is_some_and(|(address, length)| {
+    let looks_like_network = text.split_once('/').is_some_and(|(address, length)| {
         address.parse::<IpAddr>().is_ok() && length.parse::<u32>().is_ok()
     });
-    if is_meant && text.parse::<ipnet::IpNet>().is_err() {
+    if looks_like_network && text.parse::<ipnet::IpNet>().is_err() {
         return invalid(format!("invalid network {text}"));
     }
-    Ok(is_meant)
+    Ok(looks_like_network)
 }
 
 pub(super) fn number(text: &str) -> Result<Value> {

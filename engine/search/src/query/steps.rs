@@ -9,7 +9,10 @@ use serde_json::Value;
 #[derive(Debug)]
 pub(crate) enum Step {
     /// A filter, and the column that each of its predicates tests.
-    Where(Filter, Vec<usize>),
+    Where {
+        filter: Filter,
+        columns: Vec<usize>,
+    },
     Sort(Vec<(usize, Direction)>),
     Head(usize),
     Table(Vec<usize>),
@@ -18,7 +21,7 @@ pub(crate) enum Step {
 impl Step {
     pub fn apply(&self, rows: &mut Vec<Vec<Value>>) {
         match self {
-            Self::Where(filter, columns) => rows.retain(|row| {
+            Self::Where { filter, columns } => rows.retain(|row| {
                 let holds = |index: usize| {
                     Some(filter.predicates[index].matches_value(operand(&row[columns[index]])))
                 };
