@@ -5,40 +5,19 @@
 //! all nodes return the same results. Start with [`Query::parse`].
 
 mod parser;
+mod values;
 
 pub use parser::{FIELDS, QueryError, quote};
 
 use coordination::findings::{ReplicatedFinding, TriageStatus};
-use detection::incidents::{target_account, target_call, target_host};
-use domain::entity::Entity;
 use domain::terms::TermKind;
-use domain::{Filing, FindingClass, FindingId, Host, Severity, Text, Timestamp, technique};
+use domain::{Filing, FindingClass, FindingId, Severity, Text, Timestamp};
 use incidents::{IncidentList, IncidentRecord, finding_status};
 use ipnet::IpNet;
 use regex::Regex;
-use std::borrow::Cow;
 use std::cell::{LazyCell, OnceCell};
 use std::collections::BTreeSet;
-use std::net::IpAddr;
-
-/// A group of a finding's values that a search can be limited to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Field {
-    /// All values except hashes, which contain almost any short number.
-    Any,
-    Entity,
-    Host,
-    User,
-    Target,
-    Domain,
-    Process,
-    File,
-    Hash,
-    Signature,
-    Rule,
-    Technique,
-    Class,
-}
+use values::{Field, Values};
 
 /// One test of a finding. All text is in lower case.
 #[derive(Clone, Debug)]
@@ -90,46 +69,33 @@ pub struct Query {
     condition: Option<Condition>,
 }
 
-/// A searchable value of a finding.
-struct Value<'a> {
-    fields: &'static [Field],
-    text: Cow<'a, str>,
-    address: Option<IpAddr>,
-}
-
-impl Value<'_> {
-    fn is_in(&self, field: Field) -> bool {
-        self.fields.contains(&field) || (field == Field::Any && self.fields != [Field::Hash])
-    }
-}
-
 /// A finding that is being tested. Its values are listed when a test first needs them.
 struct Candidate<'a> {
     record: &'a ReplicatedFinding,
     filing: Option<&'a Filing>,
-    values: OnceCell<Vec<Value<'a>>>,
+    values: OnceCell<Values<'a>>,
 }
 
 impl Candidate<'_> {
     fn passes(&self, test: &Test) -> bool {
         let Self { record, filing, .. } = *self;
-        let values = || self.values.get_or_init(|| values(record, filing));
+        let values = |field| self.values.get_or_init(|| Values::new(record, filing)).of(field);
+
         match test {
             Test::Text(field, text) => {
-                values().iter().any(|value| value.is_in(*field) && contains(&value.text, text))
+                values(*field).any(|value| contains(&value.text, text))
                     || (matches!(field, Field::Any | Field::Entity | Field::Host)
                         && filing.is_some_and(|filing| is_qualified_name(filing, text)))
             }
             Test::Pattern(field, pattern) => {
-                values().iter().any(|value| value.is_in(*field) && pattern.is_match(&value.text))
+                values(*field).any(|value| pattern.is_match(&value.text))
             }
             Test::HasContext(kind) => {
                 filing.is_some_and(|filing| filing.terms.of(*kind).next().is_some())
             }
-            Test::Network(field, network) => values().iter().any(|value| {
-                value.address.is_some_and(|address| network.contains(&address))
-                    && value.is_in(*field)
-            }),
+            Test::Network(field, network) => values(*field)
+                .filter_map(|value| value.address)
+                .any(|address| network.contains(&address)),
             Test::Context(kind, text) => {
                 filing.iter().flat_map(|filing| filing.terms.of(*kind)).any(|term| {
                     if *kind == TermKind::Asn { term == text } else { contains(term, text) }
@@ -159,30 +125,31 @@ impl Query {
     /// no finding.
     pub fn resolve(&mut self, list: &IncidentList) {
         for test in &mut self.tests {
-            let all = list.incidents.iter();
-            let (incidents, findings): (Vec<_>, _) = match test {
-                Test::Incident(id, findings) => match id.parse() {
-                    Ok(id) => (list.resolve(id).into_iter().collect(), findings),
-                    Err(_) => (
-                        all.filter(|incident| incident.id.to_string().starts_with(&**id)).collect(),
-                        findings,
-                    ),
-                },
+            match test {
+                Test::Incident(id, findings) => {
+                    *findings = match id.parse() {
+                        Ok(id) => list
+                            .resolve(id)
+                            .into_iter()
+                            .flat_map(|incident| incident.findings())
+                            .collect(),
+                        Err(_) => findings_of(list, |incident| {
+                            incident.id.to_string().starts_with(id.as_str())
+                        }),
+                    };
+                }
                 Test::Assignee(name, findings) => {
                     let is_wanted =
                         |user: &Text| name.as_ref().is_none_or(|name| is_user(name, user));
-                    (
-                        all.filter(|incident| incident.assignees.iter().any(is_wanted)).collect(),
-                        findings,
-                    )
+                    *findings =
+                        findings_of(list, |incident| incident.assignees.iter().any(is_wanted));
                 }
-                Test::Tag(tag, findings) => (
-                    all.filter(|incident| incident.annotations.tags.contains(tag)).collect(),
-                    findings,
-                ),
-                _ => continue,
-            };
-            *findings = incidents.into_iter().flat_map(|incident| incident.findings()).collect();
+                Test::Tag(tag, findings) => {
+                    *findings =
+                        findings_of(list, |incident| incident.annotations.tags.contains(tag));
+                }
+                _ => {}
+            }
         }
     }
 
@@ -238,17 +205,28 @@ impl Query {
     ) -> Option<String> {
         let filing = filing.filter(|_| record.class == FindingClass::Signature)?;
         let all: Vec<&str> = filing.terms.of(TermKind::Signature).collect();
-        let is_asked = |name: &&&str| {
-            self.tests.iter().any(|test| {
-                matches!(test, Test::Text(Field::Any | Field::Signature, it) if contains(name, it))
-            })
-        };
-        let first = all.iter().find(is_asked).or(all.first())?;
+        let first = all.iter().find(|name| self.asks_for_signature(name)).or(all.first())?;
         Some(match all.len() - 1 {
             0 => (*first).to_owned(),
             more => format!("{first} and {more} more"),
         })
     }
+
+    fn asks_for_signature(&self, name: &str) -> bool {
+        self.tests.iter().any(|test| match test {
+            Test::Text(Field::Any | Field::Signature, text) => contains(name, text),
+            _ => false,
+        })
+    }
+}
+
+/// Returns the findings of the incidents that are wanted.
+fn findings_of(
+    list: &IncidentList,
+    is_wanted: impl Fn(&IncidentRecord) -> bool,
+) -> BTreeSet<FindingId> {
+    let wanted = list.incidents.iter().filter(|incident| is_wanted(incident));
+    wanted.flat_map(|incident| incident.findings()).collect()
 }
 
 /// Returns whether `name` is the name of `user`, with or without the suffix of an OIDC user.
@@ -266,9 +244,11 @@ fn contains(text: &str, part: &str) -> bool {
     if !part.is_ascii() {
         return text.to_lowercase().contains(part);
     }
+
     let part = part.as_bytes();
-    let is_equal =
-        |it: &[u8]| it[0].to_ascii_lowercase() == part[0] && it.eq_ignore_ascii_case(part);
+    let is_equal = |window: &[u8]| {
+        window[0].to_ascii_lowercase() == part[0] && window.eq_ignore_ascii_case(part)
+    };
     text.as_bytes().windows(part.len()).any(is_equal)
 }
 
@@ -276,66 +256,4 @@ fn contains(text: &str, part: &str) -> bool {
 fn is_qualified_name(filing: &Filing, text: &str) -> bool {
     let rest = filing.host_name.as_ref().and_then(|(_, name)| text.strip_prefix(name.as_str()));
     rest.is_some_and(|rest| rest.starts_with('.'))
-}
-
-const fn address_of(host: &Host) -> Option<IpAddr> {
-    if let Host::Ip(address) = host { Some(*address) } else { None }
-}
-
-fn values<'a>(record: &'a ReplicatedFinding, filing: Option<&'a Filing>) -> Vec<Value<'a>> {
-    const OWN_HOST: &[Field] = &[Field::Entity, Field::Host];
-    let mut all = Vec::with_capacity(32);
-    let mut add = |fields: &'static [Field], text: Cow<'a, str>, address: Option<IpAddr>| {
-        all.push(Value { fields, text, address });
-    };
-    match &record.entity {
-        Entity::Host(host) => {
-            add(OWN_HOST, record.entity.with_text(str::to_owned).into(), address_of(host));
-        }
-        Entity::User(name) => add(&[Field::Entity, Field::User], name.as_str().into(), None),
-        Entity::Source(name) => {
-            let target = record.entity.crowd_target();
-            add(OWN_HOST, name.as_str().into(), target.as_ref().and_then(address_of));
-        }
-    }
-    for name in [record.class.title(), record.class.name(), record.name()] {
-        add(&[Field::Class], name.into(), None);
-    }
-    record.rules.iter().for_each(|title| add(&[Field::Rule], title.as_str().into(), None));
-    for id in record.technique.iter() {
-        add(&[Field::Technique], technique::label(id).into(), None);
-    }
-    for target in record.targets.iter().map(|target| target.as_str()) {
-        match (target_account(target), target_host(target).and_then(|host| address_of(&host.0))) {
-            (Some(name), _) => add(&[Field::Target, Field::User], name.into(), None),
-            (None, None) if target_call(target).is_none() => {
-                add(&[Field::Target, Field::Domain], target.into(), None)
-            }
-            (None, address) => add(&[Field::Target], target.into(), address),
-        }
-    }
-    let Some(filing) = filing else { return all };
-    filing.host_name.iter().for_each(|(_, name)| add(OWN_HOST, name.as_str().into(), None));
-    for (_, host) in filing.victim.iter() {
-        add(&[Field::Target], host.to_string().into(), address_of(host));
-    }
-    for (kind, text) in filing.terms.iter() {
-        match kind {
-            TermKind::User => add(&[Field::User], text.into(), None),
-            TermKind::Alias => add(OWN_HOST, text.into(), text.parse().ok()),
-            TermKind::Peer => add(&[], text.into(), text.parse().ok()),
-            TermKind::Domain => add(&[Field::Domain], text.into(), text.parse().ok()),
-            TermKind::Process => add(&[Field::Process, Field::File], text.into(), None),
-            TermKind::File => add(&[Field::File], text.into(), None),
-            TermKind::Hash => add(&[Field::Hash], text.into(), None),
-            TermKind::Signature => add(&[Field::Signature], text.into(), None),
-            TermKind::Flood => {}
-            TermKind::Technique => add(&[Field::Technique], technique::label(text).into(), None),
-            TermKind::Criticality | TermKind::Country | TermKind::Asn => {}
-            TermKind::Asset | TermKind::Network | TermKind::Owner | TermKind::Zone => {
-                add(&[], text.into(), None);
-            }
-        }
-    }
-    all
 }

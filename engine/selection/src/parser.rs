@@ -1,10 +1,12 @@
 //! Parses the text of a search. Syntax that is not supported is an error, because an empty result
 //! would suggest that there is no such finding.
 
+use super::values::address_of;
 use super::{Condition, Field, Query, Test, contains};
 use coordination::findings::TriageStatus;
 use domain::context::{self, Attribute};
 use domain::event::file_name;
+use domain::terms::TermKind;
 use domain::{FindingClass, Host, Severity, Timestamp};
 use ipnet::IpNet;
 use regex::{Regex, RegexBuilder};
@@ -23,6 +25,11 @@ const OPERATORS: [&str; 8] = ["=~", "==", "!=", ">=", "<=", "=", ">", "<"];
 
 /// The shortest prefix of a finding's ID, as in commands.
 const MIN_ID_DIGITS: usize = 6;
+
+const FINDING_ID_DIGITS: usize = 32;
+const INCIDENT_ID_DIGITS: usize = 12;
+
+const MAX_COMPILED_REGEX_BYTES: usize = 1 << 20;
 
 /// The length at which a word is cut off in an error message.
 const MAX_SHOWN_CHARS: usize = 60;
@@ -60,17 +67,21 @@ pub const FIELDS: [(&str, &str, &str); 27] = [
 
 /// The reason why a search is invalid. Its message also lists the fields.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{problem}. Fields: {}", FIELDS.map(|field| field.0).join(", "))]
+#[error("{problem}. Fields: {}", FIELDS.map(|(name, ..)| name).join(", "))]
 pub struct QueryError {
     pub problem: String,
 }
 
 /// Returns the search for `value` in `field`, with quotes if it needs them.
 pub fn quote(field: &str, value: &str) -> String {
-    match value.chars().all(|c| c.is_alphanumeric() || "._-".contains(c)) {
-        _ if field.is_empty() => format!("\"{}\"", value.replace('"', "\"\"")),
-        true => format!("{field}:{value}"),
-        false => format!("{field}:\"{}\"", value.replace('"', "\"\"")),
+    let escaped = value.replace('"', "\"\"");
+    let is_plain = value.chars().all(|c| c.is_alphanumeric() || "._-".contains(c));
+    if field.is_empty() {
+        format!("\"{escaped}\"")
+    } else if is_plain {
+        format!("{field}:{value}")
+    } else {
+        format!("{field}:\"{escaped}\"")
     }
 }
 
@@ -80,6 +91,7 @@ struct Word<'a> {
     quoted: Option<String>,
 }
 
+/// Formats a part of the search for an error message.
 fn shown(text: &str) -> String {
     format!("`{}`", truncate(&visible(text), MAX_SHOWN_CHARS))
 }
@@ -88,6 +100,7 @@ fn shown(text: &str) -> String {
 fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
     let end = rest.find(|c: char| "\"()".contains(c) || c.is_whitespace()).unwrap_or(rest.len());
     let (plain, mut after) = rest.split_at(end);
+
     let mut quoted: Option<String> = None;
     while let Some(inner) = after.strip_prefix('"') {
         let part;
@@ -95,12 +108,13 @@ fn next_word<'a>(rest: &mut &'a str) -> Result<Word<'a>, String> {
         // Two quotes in a row stand for one.
         quoted = Some(quoted.map_or_else(|| part.to_owned(), |text| format!("{text}\"{part}")));
     }
+
     let is_separate = matches!(plain, "" | "-") || plain.ends_with(':');
-    if quoted.is_some()
-        && (!is_separate || after.starts_with(|c: char| c != ')' && !c.is_whitespace()))
-    {
+    let is_continued = after.starts_with(|c: char| c != ')' && !c.is_whitespace());
+    if quoted.is_some() && (!is_separate || is_continued) {
         return Err("Quotes must enclose a whole value, as in `rule:\"log cleared\"`".into());
     }
+
     *rest = after.trim_start();
     Ok(Word { plain, quoted })
 }
@@ -109,20 +123,25 @@ impl Query {
     /// Parses a search. `last:` counts back from `now`.
     pub fn parse(text: &str, now: Timestamp) -> Result<Self, QueryError> {
         let mut parser = Parser { rest: text.trim_start(), now, tests: Vec::new(), words: 0 };
-        let condition = (!parser.rest.is_empty()).then(|| parser.any("", 0)).transpose();
-        match condition.map_err(|problem| QueryError { problem })? {
-            _ if !parser.rest.is_empty() => Err(QueryError { problem: "A `)` has no `(`".into() }),
-            condition => Ok(Self { tests: parser.tests, condition }),
+        if parser.rest.is_empty() {
+            return Ok(Self::default());
         }
+
+        let condition = parser.any("", 0).map_err(|problem| QueryError { problem })?;
+        if !parser.rest.is_empty() {
+            return Err(QueryError { problem: "A `)` has no `(`".into() });
+        }
+        Ok(Self { tests: parser.tests, condition: Some(condition) })
     }
 
     /// Parses a search that is applied to each finding as it changes, without its incident.
     pub fn parse_standing(text: &str, now: Timestamp) -> Result<Self, QueryError> {
-        let problem =
-            "Assignees and incident IDs can only be used in lists, and so can tags".into();
-        Some(Self::parse(text, now)?)
-            .filter(|it| !it.needs_incidents())
-            .ok_or(QueryError { problem })
+        let query = Self::parse(text, now)?;
+        if query.needs_incidents() {
+            let problem = "Assignees and incident IDs can only be used in lists, and so can tags";
+            return Err(QueryError { problem: problem.into() });
+        }
+        Ok(query)
     }
 }
 
@@ -178,6 +197,7 @@ impl Parser<'_> {
                 "`AND` and `OR` need a word on each side, and `NOT` and `(` one after".into()
             );
         }
+
         if self.is_at("not") {
             self.skip("not");
             return Ok(Condition::Not(Box::new(self.operand(field, depth + 1)?)));
@@ -190,22 +210,26 @@ impl Parser<'_> {
         let word = next_word(&mut self.rest)?;
         let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
         let condition = if start[word.plain.len()..].starts_with('(') {
-            let unquoted = || format!("Put text with a `(` in quotes: {}", shown(start));
-            let own = plain.strip_suffix(':').or(plain.is_empty().then_some(field));
-            let own = own.ok_or_else(unquoted)?;
-            check_field(&own.to_lowercase())?;
-            self.skip("(");
-            let inner = self.any(own, depth + 1)?;
-            self.rest = self.rest.strip_prefix(')').ok_or("A `(` is not closed")?.trim_start();
-            inner
+            match plain.strip_suffix(':') {
+                Some(own_field) => self.group(own_field, depth)?,
+                None if plain.is_empty() => self.group(field, depth)?,
+                None => return Err(format!("Put text with a `(` in quotes: {}", shown(start))),
+            }
         } else {
             self.add_word(word_tests(&word, field, self.now)?)?
         };
-        Ok(if word.plain.starts_with('-') {
-            Condition::Not(Box::new(condition))
-        } else {
-            condition
-        })
+
+        let is_negated = word.plain.starts_with('-');
+        Ok(if is_negated { Condition::Not(Box::new(condition)) } else { condition })
+    }
+
+    /// Parses a condition in parentheses.
+    fn group(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
+        check_field(&field.to_lowercase())?;
+        self.skip("(");
+        let inner = self.any(field, depth + 1)?;
+        self.rest = self.rest.strip_prefix(')').ok_or("A `(` is not closed")?.trim_start();
+        Ok(inner)
     }
 
     /// Consumes a field and the operator that follows it, as in `user!=` or `severity >= `.
@@ -255,6 +279,7 @@ impl Parser<'_> {
         if self.words > MAX_WORDS {
             return Err(format!("A search can have at most {MAX_WORDS} words"));
         }
+
         let first = self.tests.len();
         self.tests.extend(tests);
         Ok(Condition::Any((first..self.tests.len()).map(Condition::Test).collect()))
@@ -269,6 +294,7 @@ fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>,
     if split.is_some() && (name.is_empty() || (word.quoted.is_some() && !value.is_empty())) {
         return Err(format!("{} is not a field", shown(plain)));
     }
+
     // Threat reports write `example[.]net` so that nobody follows the name by accident.
     let value = word.quoted.as_deref().unwrap_or(value).to_lowercase().replace("[.]", ".");
     let name = name.to_lowercase();
@@ -277,6 +303,7 @@ fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>,
         let word = if word.plain.is_empty() { "\"\"" } else { word.plain };
         return Err(format!("{} needs a value, with no space before it", shown(word)));
     }
+
     if word.quoted.is_some() {
         return tests(&name, &value, now);
     }
@@ -292,7 +319,8 @@ fn word_tests(word: &Word<'_>, field: &str, now: Timestamp) -> Result<Vec<Test>,
 }
 
 fn check_field(name: &str) -> Result<(), String> {
-    if !(matches!(name, "" | "account" | "is") || FIELDS.iter().any(|field| field.0 == name)) {
+    let is_listed = FIELDS.iter().any(|&(field, ..)| field == name);
+    if !is_listed && !matches!(name, "" | "account" | "is") {
         return Err(format!("Unknown field {}; put text with a colon in quotes", shown(name)));
     }
     Ok(())
@@ -300,10 +328,10 @@ fn check_field(name: &str) -> Result<(), String> {
 
 /// Returns a test for each severity that a comparison such as `>=high` includes.
 fn severities(comparison: &str) -> Result<Vec<Test>, String> {
-    let (operator, name) =
-        comparison.split_at(if comparison[1..].starts_with('=') { 2 } else { 1 });
+    let operator_len = if comparison[1..].starts_with('=') { 2 } else { 1 };
+    let (operator, name) = comparison.split_at(operator_len);
     let bound = Severity::parse(name).ok_or_else(|| format!("Unknown severity {}", shown(name)))?;
-    let holds = |it: &Severity| match it.cmp(&bound) {
+    let holds = |severity: &Severity| match severity.cmp(&bound) {
         Ordering::Less => operator.starts_with('<'),
         Ordering::Equal => operator.ends_with('='),
         Ordering::Greater => operator.starts_with('>'),
@@ -311,12 +339,21 @@ fn severities(comparison: &str) -> Result<Vec<Test>, String> {
     Ok(Severity::ALL.into_iter().filter(holds).map(Test::Severity).collect())
 }
 
+/// Returns the attribute of the context tables that a field searches, and its kind of term.
+fn context_field(name: &str) -> Option<(Attribute, TermKind)> {
+    let (attribute, _, kind) =
+        Attribute::SEARCHABLE.into_iter().find(|&(_, field, _)| field == name)?;
+    Some((attribute, kind))
+}
+
 /// Returns the test for a value with wildcards.
 fn pattern(name: &str, value: &str) -> Result<Test, String> {
-    let context = Attribute::SEARCHABLE.into_iter().find(|it| it.1 == name && value == "*");
-    if let Some((.., kind)) = context {
+    if value == "*"
+        && let Some((_, kind)) = context_field(name)
+    {
         return Ok(Test::HasContext(kind));
     }
+
     let field = text_field(name)?;
     let is_file = matches!(field, Field::Process | Field::File);
     let escaped = regex::escape(if is_file { file_name(value) } else { value });
@@ -326,7 +363,11 @@ fn pattern(name: &str, value: &str) -> Result<Test, String> {
 }
 
 fn compile(expression: &str) -> Option<Regex> {
-    RegexBuilder::new(expression).case_insensitive(true).size_limit(1 << 20).build().ok()
+    RegexBuilder::new(expression)
+        .case_insensitive(true)
+        .size_limit(MAX_COMPILED_REGEX_BYTES)
+        .build()
+        .ok()
 }
 
 /// Returns the field of this name, if patterns apply to it.
@@ -385,19 +426,20 @@ const fn is_hex(c: char) -> bool {
 /// Returns the tests for a value of the field `name`, which is empty for a word without a field.
 fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     let invalid = |expected: &str| format!("`{name}:` needs {expected}, not {}", shown(value));
-    if let Some((attribute, _, kind)) = Attribute::SEARCHABLE.into_iter().find(|it| it.1 == name) {
+    if let Some((attribute, kind)) = context_field(name) {
         let value = context::normalize(attribute, value);
         context::check_value(attribute, value).map_err(invalid)?;
         return Ok(vec![Test::Context(kind, value.to_owned())]);
     }
+
     let text = |field| Test::Text(field, value.to_owned());
-    let host =
-        |field| Ok::<_, String>(network(value)?.map_or(text(field), |it| Test::Network(field, it)));
+    let host = |field| host_test(field, value);
     // Findings store no directories, and many logs omit the domain of an account.
     let last_part = |field| match file_name(value) {
         "" => text(field),
         part => Test::Text(field, part.to_owned()),
     };
+
     let test = match name {
         "" if value.contains('\\') || value.starts_with('/') => last_part(Field::Any),
         "" => {
@@ -454,41 +496,55 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
     Ok(vec![test])
 }
 
+/// Returns the test for a value that is an address, a network or else a part of a name.
+fn host_test(field: Field, value: &str) -> Result<Test, String> {
+    Ok(match network(value)? {
+        Some(network) => Test::Network(field, network),
+        None => Test::Text(field, value.to_owned()),
+    })
+}
+
 fn is_class(value: &str) -> bool {
-    let names = FindingClass::ALL.map(|it| [it.name(), it.title(), it.hypothesis()]);
+    let names = FindingClass::ALL.map(|class| [class.name(), class.title(), class.hypothesis()]);
     names.as_flattened().iter().any(|name| contains(name, value))
 }
 
 /// Parses an address or a network. Returns `None` for other text.
 fn network(value: &str) -> Result<Option<IpNet>, String> {
-    let invalid = || format!("{} is not a network such as 10.20.32.0/24", shown(value));
-    match (value.split_once('/'), Host::parse(value)) {
-        (None, Host::Ip(address)) => Ok(Some(address.into())),
-        (Some((address, _)), _)
-            if address.parse::<IpAddr>().is_ok()
-                || (address.contains('.')
-                    && address.chars().all(|c| c.is_ascii_digit() || c == '.')) =>
-        {
-            value.parse().map(Some).map_err(|_| invalid())
-        }
-        _ => Ok(None),
+    let Some((address, _)) = value.split_once('/') else {
+        return Ok(address_of(&Host::parse(value)).map(IpNet::from));
+    };
+
+    let resembles_ipv4 =
+        address.contains('.') && address.chars().all(|c| c.is_ascii_digit() || c == '.');
+    if !resembles_ipv4 && address.parse::<IpAddr>().is_err() {
+        return Ok(None);
     }
+
+    let invalid = |_| format!("{} is not a network such as 10.20.32.0/24", shown(value));
+    value.parse().map(Some).map_err(invalid)
 }
 
 /// Parses the ID of a finding or incident, or its prefix.
 fn id(value: &str) -> Option<Test> {
     if let Some(digits) = value.strip_prefix("inc-") {
-        let is_valid = (1..=12).contains(&digits.len()) && digits.chars().all(is_hex);
+        let is_valid =
+            (1..=INCIDENT_ID_DIGITS).contains(&digits.len()) && digits.chars().all(is_hex);
         return is_valid.then(|| Test::Incident(value.to_owned(), BTreeSet::new()));
     }
-    let is_valid = (MIN_ID_DIGITS..=32).contains(&value.len()) && value.chars().all(is_hex);
-    let (from, to) = (format!("{value:0<32}").parse().ok()?, format!("{value:f<32}").parse().ok()?);
-    is_valid.then_some(Test::Ids(from, to))
+    if !(MIN_ID_DIGITS..=FINDING_ID_DIGITS).contains(&value.len()) || !value.chars().all(is_hex) {
+        return None;
+    }
+
+    // Padding gives the lowest and the highest ID with this prefix.
+    let from = format!("{value:0<FINDING_ID_DIGITS$}").parse().ok()?;
+    let to = format!("{value:f<FINDING_ID_DIGITS$}").parse().ok()?;
+    Some(Test::Ids(from, to))
 }
 
 fn seconds(period: &str) -> Option<f64> {
     let units = [('m', 60.0), ('h', 3_600.0), ('d', 86_400.0), ('w', 604_800.0)];
-    let (count, unit) =
-        units.into_iter().find_map(|it| Some((period.strip_suffix(it.0)?, it.1)))?;
-    Some(f64::from(count.parse::<u16>().ok()?) * unit)
+    let (count, unit_secs) =
+        units.into_iter().find_map(|(unit, secs)| Some((period.strip_suffix(unit)?, secs)))?;
+    Some(f64::from(count.parse::<u16>().ok()?) * unit_secs)
 }
