@@ -4,9 +4,12 @@
 //! substitutions. The JSON matches common exports: an element's attributes are under `#attributes`,
 //! and named data are members of `EventData`. Throughout this module, `None` means corrupt input.
 
+mod values;
+
 use serde_json::{Map, Value as Json};
 use std::cell::Cell;
 use std::ops::Range;
+use values::{unsigned, utf16};
 
 /// The maximum nesting of elements and templates. Real records have about six levels.
 const MAX_DEPTH: usize = 32;
@@ -14,6 +17,27 @@ const MAX_DEPTH: usize = 32;
 /// The total size to which the records of one chunk may expand, which defeats templates that repeat
 /// a value or include themselves. Typical chunks expand fivefold.
 const MAX_EXPANDED_BYTES: usize = 8 << 20;
+
+// The tokens of binary XML.
+const END_OF_STREAM: u8 = 0x00;
+const OPEN_START_TAG: u8 = 0x01;
+const CLOSE_START_TAG: u8 = 0x02;
+const CLOSE_EMPTY_TAG: u8 = 0x03;
+const END_TAG: u8 = 0x04;
+const TEXT: u8 = 0x05;
+const ATTRIBUTE: u8 = 0x06;
+const CDATA: u8 = 0x07;
+const CHARACTER_REFERENCE: u8 = 0x08;
+const ENTITY_REFERENCE: u8 = 0x09;
+const INSTRUCTION_TARGET: u8 = 0x0a;
+const INSTRUCTION_DATA: u8 = 0x0b;
+const TEMPLATE_INSTANCE: u8 = 0x0c;
+const SUBSTITUTION: u8 = 0x0d;
+const OPTIONAL_SUBSTITUTION: u8 = 0x0e;
+const FRAGMENT_HEADER: u8 = 0x0f;
+
+/// A flag of tokens. On a start tag, it means that attributes follow.
+const HAS_MORE: u8 = 0x40;
 
 /// A decoder for the records of one chunk.
 pub(crate) struct RecordDecoder<'a> {
@@ -63,17 +87,6 @@ impl<'a> ChunkCursor<'a> {
     }
 }
 
-fn unsigned(bytes: &[u8]) -> u64 {
-    bytes.iter().rev().fold(0, |sum, byte| sum << 8 | u64::from(*byte))
-}
-
-fn utf16(bytes: &[u8]) -> String {
-    let units = bytes.as_chunks::<2>().0.iter().map(|pair| u16::from_le_bytes(*pair));
-    let mut text = String::with_capacity(bytes.len() / 2);
-    text.extend(char::decode_utf16(units).map(|c| c.unwrap_or(char::REPLACEMENT_CHARACTER)));
-    text
-}
-
 enum Substitution<'a> {
     Value(Json),
     Xml(ChunkCursor<'a>),
@@ -100,6 +113,7 @@ impl<'a> RecordDecoder<'a> {
         let mut cursor = ChunkCursor { chunk: self.chunk, pos: record.start, end: record.end };
         let content = self.content(&mut cursor, None, 0)?;
         let event = Element { name: String::new(), attributes: Vec::new(), content }.json();
+
         let before = out.len();
         let written = event.is_object() && serde_json::to_writer(&mut *out, &event).is_ok();
         if !written {
@@ -110,6 +124,7 @@ impl<'a> RecordDecoder<'a> {
         Some(())
     }
 
+    /// Deducts from the bytes to which the chunk may expand. Fails if they are used up.
     fn charge(&self, bytes: usize) -> Option<()> {
         self.budget.set(self.budget.get().checked_sub(bytes)?);
         Some(())
@@ -126,13 +141,15 @@ impl<'a> RecordDecoder<'a> {
         while depth < MAX_DEPTH && cursor.pos < cursor.end {
             self.charge(1)?;
             let token = cursor.u8()?;
-            match token & !0x40 {
-                0x00 | 0x04 => return Some(content),
-                0x01 => content.push(Item::Element(self.element(token, cursor, values, depth)?)),
-                0x0a => _ = self.name(cursor)?,
-                0x0b => _ = cursor.text()?,
-                0x0c => content.extend(self.instance(cursor, depth)?),
-                0x0f => _ = cursor.take(3)?,
+            match token & !HAS_MORE {
+                END_OF_STREAM | END_TAG => return Some(content),
+                OPEN_START_TAG => {
+                    content.push(Item::Element(self.element(token, cursor, values, depth)?));
+                }
+                INSTRUCTION_TARGET => _ = self.name(cursor)?,
+                INSTRUCTION_DATA => _ = cursor.text()?,
+                TEMPLATE_INSTANCE => content.extend(self.instance(cursor, depth)?),
+                FRAGMENT_HEADER => _ = cursor.take(3)?,
                 token => content.extend(self.value(token, cursor, values, depth)?),
             }
         }
@@ -149,23 +166,25 @@ impl<'a> RecordDecoder<'a> {
         if values.is_some() {
             cursor.u16()?; // Dependency identifier.
         }
-        cursor.u32()?;
+        cursor.u32()?; // Size of the element.
         let name = self.name(cursor)?;
-        if token & 0x40 != 0 {
-            cursor.u32()?;
+        if token & HAS_MORE != 0 {
+            cursor.u32()?; // Size of the attributes.
         }
+
         let mut attributes: Vec<(String, Vec<Item>)> = Vec::new();
         loop {
             self.charge(1)?;
-            match cursor.u8()? & !0x40 {
-                0x02 => {
+            match cursor.u8()? & !HAS_MORE {
+                CLOSE_START_TAG => {
                     let content = self.content(cursor, values, depth + 1)?;
                     return Some(Element { name, attributes, content });
                 }
-                0x03 => return Some(Element { name, attributes, content: Vec::new() }),
-                0x06 => attributes.push((self.name(cursor)?, Vec::new())),
+                CLOSE_EMPTY_TAG => return Some(Element { name, attributes, content: Vec::new() }),
+                ATTRIBUTE => attributes.push((self.name(cursor)?, Vec::new())),
                 token => {
-                    attributes.last_mut()?.1.extend(self.value(token, cursor, values, depth)?);
+                    let (_, items) = attributes.last_mut()?;
+                    items.extend(self.value(token, cursor, values, depth)?);
                 }
             }
         }
@@ -175,9 +194,10 @@ impl<'a> RecordDecoder<'a> {
     fn name(&self, cursor: &mut ChunkCursor<'a>) -> Option<String> {
         let offset = cursor.u32()?;
         let mut target = ChunkCursor { chunk: self.chunk, pos: offset, end: self.chunk.len() };
-        target.take(6)?;
+        target.take(6)?; // Offset of the next name, and hash.
         let name = target.text()?;
-        target.take(2)?;
+        target.take(2)?; // Terminator.
+
         if offset == cursor.pos {
             cursor.pos = target.pos;
         }
@@ -185,6 +205,7 @@ impl<'a> RecordDecoder<'a> {
         Some(name)
     }
 
+    /// Parses the text, reference or substitution that `token` starts.
     fn value(
         &self,
         token: u8,
@@ -193,10 +214,10 @@ impl<'a> RecordDecoder<'a> {
         depth: usize,
     ) -> Option<Vec<Item>> {
         let text = match token {
-            0x05 if cursor.u8()? == 0x01 => cursor.text()?,
-            0x07 => cursor.text()?,
-            0x08 => char::from_u32(cursor.u16()? as u32)?.to_string(),
-            0x09 => match self.name(cursor)?.as_str() {
+            TEXT if cursor.u8()? == values::STRING => cursor.text()?,
+            CDATA => cursor.text()?,
+            CHARACTER_REFERENCE => char::from_u32(cursor.u16()? as u32)?.to_string(),
+            ENTITY_REFERENCE => match self.name(cursor)?.as_str() {
                 "lt" => "<".to_owned(),
                 "gt" => ">".to_owned(),
                 "amp" => "&".to_owned(),
@@ -204,11 +225,11 @@ impl<'a> RecordDecoder<'a> {
                 "apos" => "'".to_owned(),
                 other => format!("&{other};"),
             },
-            0x0d | 0x0e => {
+            SUBSTITUTION | OPTIONAL_SUBSTITUTION => {
                 let number = cursor.u16()?;
-                cursor.u8()?;
+                cursor.u8()?; // Type of the value.
                 return match values?.get(number)? {
-                    Substitution::Xml(xml) => self.content(&mut { *xml }, None, depth + 1),
+                    &Substitution::Xml(mut xml) => self.content(&mut xml, None, depth + 1),
                     Substitution::Value(value) => {
                         self.charge(value.as_str().map_or(8, str::len))?;
                         Some(vec![Item::Value(value.clone())])
@@ -217,97 +238,59 @@ impl<'a> RecordDecoder<'a> {
             }
             _ => return None,
         };
+
         self.charge(text.len())?;
         Some(vec![Item::Value(text.into())])
     }
 
+    /// Expands a template with the values that follow. It is stored inline at its first use.
     fn instance(&self, cursor: &mut ChunkCursor<'a>, depth: usize) -> Option<Vec<Item>> {
-        cursor.take(5)?;
+        cursor.take(5)?; // One unused byte, and the template's ID.
         let offset = cursor.u32()?;
         let mut template = ChunkCursor { chunk: self.chunk, pos: offset, end: self.chunk.len() };
-        template.take(20)?;
+        template.take(20)?; // Offset of the next template, and GUID.
         let size = template.u32()?;
         let mut template = template.split(size)?;
         if offset == cursor.pos {
             cursor.pos = template.end;
         }
-        let count = cursor.u32()?;
-        let kinds = cursor.take(count.checked_mul(4)?)?;
-        let mut values = Vec::new();
-        for [low, high, kind, _] in kinds.as_chunks::<4>().0 {
-            let part = cursor.split(u16::from_le_bytes([*low, *high]).into())?;
-            self.charge(part.end - part.pos)?;
-            values.push(match kind {
-                0x21 => Substitution::Xml(part),
-                _ => Substitution::Value(json(*kind, &part.chunk[part.pos..part.end])),
-            });
-        }
+
+        let values = self.substitutions(cursor)?;
         self.content(&mut template, Some(&values), depth + 1)
     }
-}
 
-fn json(kind: u8, bytes: &[u8]) -> Json {
-    let each = |size: usize| {
-        Json::Array(bytes.chunks_exact(size).map(|one| json(kind & 0x7f, one)).collect())
-    };
-    match (kind, bytes.len()) {
-        (0x01, _) => utf16(bytes).trim_end_matches('\0').into(),
-        (0x02, _) => bytes.iter().map(|b| char::from(*b)).collect::<String>().into(),
-        (0x03 | 0x05 | 0x07 | 0x09, 1..=8) => {
-            let unused = 64 - 8 * bytes.len() as u32;
-            ((unsigned(bytes) << unused) as i64 >> unused).into()
+    /// Parses the values of a template instance: their sizes and types, and then their data.
+    fn substitutions(&self, cursor: &mut ChunkCursor<'a>) -> Option<Vec<Substitution<'a>>> {
+        let count = cursor.u32()?;
+        let (descriptors, _) = cursor.take(count.checked_mul(4)?)?.as_chunks::<4>();
+
+        let mut substitutions = Vec::new();
+        for &[size_low, size_high, kind, _] in descriptors {
+            let data = cursor.split(u16::from_le_bytes([size_low, size_high]).into())?;
+            self.charge(data.end - data.pos)?;
+            substitutions.push(match kind {
+                values::BINARY_XML => Substitution::Xml(data),
+                _ => Substitution::Value(values::to_json(kind, &data.chunk[data.pos..data.end])),
+            });
         }
-        (0x04 | 0x06 | 0x08 | 0x0a | 0x10, 1..=8) => unsigned(bytes).into(),
-        (0x0b, 4) => f32::from_bits(unsigned(bytes) as u32).into(),
-        (0x0c, 8) => f64::from_bits(unsigned(bytes)).into(),
-        (0x0d, 1..=8) => (unsigned(bytes) != 0).into(),
-        (0x0f, 16) => guid(bytes).into(),
-        (0x11, 8) => file_time(unsigned(bytes)),
-        (0x12, 16) => system_time(bytes).into(),
-        (0x13, 8..) => sid(bytes).into(),
-        (0x14 | 0x15, 1..=8) => format!("{:#x}", unsigned(bytes)).into(),
-        (0x81, _) => {
-            let text = utf16(bytes);
-            text.trim_end_matches('\0').split('\0').collect::<Vec<_>>().into()
-        }
-        (0x83 | 0x84, _) => each(1),
-        (0x85 | 0x86, _) => each(2),
-        (0x87 | 0x88 | 0x8b | 0x8d | 0x94, _) => each(4),
-        (0x89 | 0x8a | 0x8c | 0x91 | 0x95, _) => each(8),
-        (0x8f | 0x92, _) => each(16),
-        (_, 0) => Json::Null,
-        _ => hex(bytes).into(),
+        Some(substitutions)
     }
 }
 
-fn hex(bytes: &[u8]) -> String {
-    bytes.iter().map(|b| format!("{b:02X}")).collect()
-}
-
-fn guid(bytes: &[u8]) -> String {
-    let (a, b) = (unsigned(&bytes[..4]), unsigned(&bytes[4..6]));
-    let c = unsigned(&bytes[6..8]);
-    format!("{a:08X}-{b:04X}-{c:04X}-{}-{}", hex(&bytes[8..10]), hex(&bytes[10..]))
-}
-
-/// Converts a `FILETIME`: 100 ns ticks since 1601.
-fn file_time(time: u64) -> Json {
-    const EPOCH: i64 = 11_644_473_600_000_000;
-    let time = jiff::Timestamp::from_microsecond((time / 10) as i64 - EPOCH);
-    time.map_or(Json::Null, |time| format!("{time:.6}").into())
-}
-
-fn system_time(bytes: &[u8]) -> String {
-    let part = |at: usize| unsigned(&bytes[at * 2..at * 2 + 2]);
-    let (day, time) = ([part(0), part(1), part(3)], [part(4), part(5), part(6), part(7)]);
-    let ([y, m, d], [h, min, s, ms]) = (day, time);
-    format!("{y:04}-{m:02}-{d:02}T{h:02}:{min:02}:{s:02}.{ms:03}Z")
-}
-
-fn sid(bytes: &[u8]) -> String {
-    let authority = bytes[2..8].iter().fold(0, |sum, b| sum << 8 | u64::from(*b));
-    let parts = bytes[8..].chunks_exact(4).map(|part| format!("-{}", unsigned(part)));
-    format!("S-{}-{authority}{}", bytes[0], parts.collect::<String>())
+/// Converts the attributes that have a value.
+fn attributes_to_json(attributes: Vec<(String, Vec<Item>)>) -> Map<String, Json> {
+    let mut members = Map::new();
+    for (name, items) in attributes {
+        let values = items.into_iter().filter_map(|item| match item {
+            Item::Value(value) => Some(value),
+            Item::Element(_) => None,
+        });
+        let value = concat_values(values.collect());
+        if !value.is_null() {
+            members.insert(name, value);
+        }
+    }
+    members
 }
 
 /// Combines values into one, concatenating them as text if there are several.
@@ -325,7 +308,8 @@ fn concat_values(mut values: Vec<Json>) -> Json {
 
 impl Element {
     fn json(self) -> Json {
-        let (mut members, mut values) = (Map::new(), Vec::new());
+        let mut members = Map::new();
+        let mut values = Vec::new();
         for item in self.content {
             match item {
                 Item::Value(value) => values.push(value),
@@ -335,20 +319,12 @@ impl Element {
                 }
             }
         }
-        let mut attributes = Map::new();
-        for (name, items) in self.attributes {
-            let values = items.into_iter().filter_map(|item| match item {
-                Item::Value(value) => Some(value),
-                Item::Element(_) => None,
-            });
-            let value = concat_values(values.collect());
-            if !value.is_null() {
-                attributes.insert(name, value);
-            }
-        }
+
+        let attributes = attributes_to_json(self.attributes);
         if !attributes.is_empty() {
             members.insert("#attributes".to_owned(), attributes.into());
         }
+
         let value = concat_values(values);
         if members.is_empty() {
             return value;

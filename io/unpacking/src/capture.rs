@@ -32,6 +32,7 @@ impl Read for CaptureText {
                 Error::Corrupt => CorruptInput::damaged(Packing::Capture),
             })?;
         }
+
         let n = (&self.text[self.consumed..]).read(buf)?;
         self.consumed += n;
         Ok(n)

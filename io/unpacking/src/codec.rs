@@ -55,6 +55,7 @@ pub(crate) fn read_array<const N: usize>(
 ) -> io::Result<[u8; N]> {
     let mut bytes = [0; N];
     let Err(error) = reader.read_exact(&mut bytes) else { return Ok(bytes) };
+
     let is_eof = error.kind() == io::ErrorKind::UnexpectedEof;
     let is_truncated = is_eof && CorruptInput::from_io_error(&error).is_none();
     Err(if is_truncated { CorruptInput::truncated(packing) } else { error })
@@ -78,9 +79,9 @@ impl Read for TrackedInput {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let (input_state, result) = match self.inner.read(buf) {
             Ok(0) if !buf.is_empty() => (InputState::Ended, Ok(0)),
-            Err(e) if e.kind() != io::ErrorKind::Interrupted => {
-                let kind = e.kind();
-                (InputState::Failed(e), Err(kind.into()))
+            Err(error) if error.kind() != io::ErrorKind::Interrupted => {
+                let kind = error.kind();
+                (InputState::Failed(error), Err(kind.into()))
             }
             read => return read,
         };
@@ -122,6 +123,7 @@ impl Read for Decompressor {
             if CorruptInput::from_io_error(&error).is_some() {
                 return error;
             }
+
             let mut input_state = self.input_state.lock().unwrap_or_else(PoisonError::into_inner);
             match std::mem::take(&mut *input_state) {
                 InputState::Open => CorruptInput::damaged(self.packing),

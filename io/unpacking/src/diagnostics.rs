@@ -86,16 +86,19 @@ impl Diagnostics {
     pub fn messages(&self) -> Vec<String> {
         self.with(|counts| {
             let mut messages = Vec::new();
-            let mut count = |n: u64, label: &str| {
-                if n > 0 {
-                    messages.push(format!("{label}: {n}"));
+            let mut count = |total: u64, label: &str| {
+                if total > 0 {
+                    messages.push(format!("{label}: {total}"));
                 }
             };
             count(counts.zeros, "zero bytes skipped (typical of a log truncated while in use)");
             count(counts.chunks, "corrupt event log chunks skipped");
             count(counts.records, "corrupt event log records skipped");
             count(counts.fields, "journal fields over 1 MiB skipped");
-            counts.capture.iter().for_each(|(problem, n)| count(*n, &problem.to_string()));
+            for (problem, total) in &counts.capture {
+                count(*total, &problem.to_string());
+            }
+
             if counts.broken_utf16 {
                 messages.push("invalid UTF-16 was replaced with \u{fffd}".to_owned());
             }

@@ -19,6 +19,19 @@ const HEADER_BYTES: u64 = 4 << 10;
 const CHUNK_BYTES: u64 = 64 << 10;
 const CHUNK_HEADER_BYTES: usize = 512;
 
+/// The length of the fixed fields in the header of a file or a chunk.
+const FIXED_FIELDS_BYTES: usize = 128;
+
+// The offsets of fields in a chunk's header. The file's header has its flags in the same place.
+const FIRST_RECORD_ID_AT: usize = 24;
+const LAST_RECORD_ID_AT: usize = 32;
+const FREE_SPACE_AT: usize = 48;
+const RECORDS_CHECKSUM_AT: usize = 52;
+const FLAGS_AT: usize = 120;
+const HEADER_CHECKSUM_AT: usize = 124;
+
+const RECORD_SIGNATURE: &[u8] = b"**\0\0";
+
 /// The sizes of the header and footer around a record's content.
 const RECORD_HEADER_BYTES: usize = 24;
 const RECORD_FOOTER_BYTES: usize = 4;
@@ -59,13 +72,14 @@ impl EventLog {
         diagnostics: Diagnostics,
     ) -> io::Result<Self> {
         let bytes = file.seek(SeekFrom::End(0))?;
-        let header = read_at(&mut file, 0, 128)?;
+        let header = read_at(&mut file, 0, FIXED_FIELDS_BYTES as u64)?;
         let chunks = bytes.saturating_sub(HEADER_BYTES).div_ceil(CHUNK_BYTES);
         let oldest = oldest_chunk(&mut file, chunks)?;
+
         Ok(Self {
             file,
             diagnostics,
-            dirty: u32_at(&header, 120) & DIRTY != 0,
+            dirty: u32_at(&header, FLAGS_AT) & DIRTY != 0,
             chunks: (oldest..chunks).chain(0..oldest),
             text: Vec::new(),
             consumed: 0,
@@ -79,33 +93,44 @@ impl EventLog {
             return Ok(()); // Preallocated but unused.
         }
         // A chunk that was still being written has stale checksums.
-        if !is_chunk(&chunk) || !self.dirty && !has_valid_checksums(&chunk) {
+        if !is_chunk(&chunk) || (!self.dirty && !has_valid_checksums(&chunk)) {
             self.diagnostics.damaged_chunk();
             return Ok(());
         }
-        let free = u32_at(&chunk, 48) as usize;
-        let records = RecordDecoder::new(&chunk);
-        let (mut at, mut last) = (CHUNK_HEADER_BYTES, None);
+
+        self.convert_records(&chunk);
+        Ok(())
+    }
+
+    fn convert_records(&mut self, chunk: &[u8]) {
+        let free_space = u32_at(chunk, FREE_SPACE_AT) as usize;
+        let decoder = RecordDecoder::new(chunk);
+        let mut at = CHUNK_HEADER_BYTES;
+        let mut next_id = None;
+
         loop {
-            let (size, id) = (u32_at(&chunk, at + 4) as usize, u64_at(&chunk, at + 8));
-            // Stale records from the chunk's previous use may follow the last one.
-            let newer = self.dirty && last.is_some_and(|last: u64| last.checked_add(1) == Some(id));
-            let is_record = chunk.get(at..at + 4) == Some(b"**\0\0")
+            let size = u32_at(chunk, at + 4) as usize;
+            let id = u64_at(chunk, at + 8);
+            let is_record = chunk.get(at..at + 4) == Some(RECORD_SIGNATURE)
                 && size >= RECORD_HEADER_BYTES + RECORD_FOOTER_BYTES
                 && chunk.len() - at >= size;
-            if at >= free && !newer || !is_record {
+            // Stale records from the chunk's previous use may follow the last one.
+            let is_current = at < free_space || (self.dirty && next_id == Some(id));
+            if !is_record || !is_current {
                 break;
             }
+
             let content = at + RECORD_HEADER_BYTES..at + size - RECORD_FOOTER_BYTES;
-            if records.write(content, &mut self.text).is_none() {
+            if decoder.write(content, &mut self.text).is_none() {
                 self.diagnostics.damaged_record();
             }
-            (at, last) = (at + size, Some(id));
+            at += size;
+            next_id = id.checked_add(1);
         }
-        if at < free {
+
+        if at < free_space {
             self.diagnostics.damaged_record();
         }
-        Ok(())
     }
 }
 
@@ -119,6 +144,7 @@ impl Read for EventLog {
                 None => return self.pending_error.take().map_or(Ok(0), Err),
             }
         }
+
         let n = (&self.text[self.consumed..]).read(buf)?;
         self.consumed += n;
         Ok(n)
@@ -136,27 +162,41 @@ fn is_chunk(chunk: &[u8]) -> bool {
     chunk.starts_with(b"ElfChnk\0")
 }
 
+/// Returns the number of the chunk whose first record has the lowest ID.
 fn oldest_chunk(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
-    let mut oldest = (u64::MAX, 0);
+    const NEEDED_BYTES: u64 = (LAST_RECORD_ID_AT + size_of::<u64>()) as u64;
+
+    let mut oldest = 0;
+    let mut lowest_id = u64::MAX;
     for number in 0..chunks {
-        let header = read_at(file, HEADER_BYTES + number * CHUNK_BYTES, 40)?;
-        let (first, last) = (u64_at(&header, 24), u64_at(&header, 32));
-        if is_chunk(&header) && first <= last {
-            oldest = oldest.min((first, number));
+        let header = read_at(file, HEADER_BYTES + number * CHUNK_BYTES, NEEDED_BYTES)?;
+        let first_id = u64_at(&header, FIRST_RECORD_ID_AT);
+        let last_id = u64_at(&header, LAST_RECORD_ID_AT);
+        if is_chunk(&header) && first_id <= last_id && first_id < lowest_id {
+            oldest = number;
+            lowest_id = first_id;
         }
     }
-    Ok(oldest.1)
+    Ok(oldest)
 }
 
 fn has_valid_checksums(chunk: &[u8]) -> bool {
-    let sum = |parts: &[Option<&[u8]>]| {
-        let mut crc = Crc::new();
-        parts.iter().flatten().for_each(|part| crc.update(part));
-        crc.sum()
-    };
-    let records = chunk.get(CHUNK_HEADER_BYTES..u32_at(chunk, 48) as usize);
-    u32_at(chunk, 120) & UNCHECKED != 0
-        || sum(&[chunk.get(..120), chunk.get(128..CHUNK_HEADER_BYTES)]) == u32_at(chunk, 124)
-            && records.is_some()
-            && sum(&[records]) == u32_at(chunk, 52)
+    if u32_at(chunk, FLAGS_AT) & UNCHECKED != 0 {
+        return true;
+    }
+
+    let free_space = u32_at(chunk, FREE_SPACE_AT) as usize;
+    let Some(records) = chunk.get(CHUNK_HEADER_BYTES..free_space) else { return false };
+    // The header's checksum covers neither the flags nor itself.
+    let header = [&chunk[..FLAGS_AT], &chunk[FIXED_FIELDS_BYTES..CHUNK_HEADER_BYTES]];
+    checksum(&header) == u32_at(chunk, HEADER_CHECKSUM_AT)
+        && checksum(&[records]) == u32_at(chunk, RECORDS_CHECKSUM_AT)
+}
+
+fn checksum(parts: &[&[u8]]) -> u32 {
+    let mut crc = Crc::new();
+    for part in parts {
+        crc.update(part);
+    }
+    crc.sum()
 }

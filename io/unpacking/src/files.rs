@@ -30,19 +30,26 @@ impl ZipFiles {
                 let reason = member.packing.err().unwrap_or("unsupported compression method");
                 return Err(io::Error::other(format!("{}: {reason}", member.name)));
             }
-            let (mut bytes, mut block) = (Vec::new(), [0; 16 << 10]);
-            loop {
-                match self.0.read(&mut block)? {
-                    0 => return Ok(Some((member.name, bytes))),
-                    n if bytes.len() + n > max_bytes => {
-                        let reason =
-                            format!("{}: larger than the limit of {max_bytes} bytes", member.name);
-                        return Err(io::Error::other(reason));
-                    }
-                    n => bytes.extend_from_slice(&block[..n]),
-                }
-            }
+
+            let bytes = self.read_current(&member.name, max_bytes)?;
+            return Ok(Some((member.name, bytes)));
         }
         Ok(None)
+    }
+
+    fn read_current(&mut self, name: &str, max_bytes: usize) -> io::Result<Vec<u8>> {
+        let mut bytes = Vec::new();
+        let mut block = [0; 16 << 10];
+        loop {
+            let n = self.0.read(&mut block)?;
+            if n == 0 {
+                return Ok(bytes);
+            }
+            if bytes.len() + n > max_bytes {
+                let reason = format!("{name}: larger than the limit of {max_bytes} bytes");
+                return Err(io::Error::other(reason));
+            }
+            bytes.extend_from_slice(&block[..n]);
+        }
     }
 }

@@ -16,6 +16,19 @@ const MAX_FIELD_BYTES: u64 = 1 << 20;
 /// The maximum total size of an entry's fields. A larger entry is treated as corrupt.
 const MAX_ENTRY_BYTES: usize = 16 << 20;
 
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+
+enum Line {
+    Field {
+        name: String,
+        value: String,
+    },
+    /// A field whose value is too long.
+    Skipped,
+    /// The end of an entry.
+    Empty,
+}
+
 /// A reader that yields a journal export as JSON lines.
 pub(crate) struct JournalExport {
     export: BufReader<ByteStream>,
@@ -33,20 +46,20 @@ impl JournalExport {
     fn convert_entry(&mut self) -> io::Result<()> {
         let mut fields = Map::new();
         let mut bytes = 0;
-        while let Some((name, value)) = self.read_field()? {
-            if name.is_empty() {
-                if fields.is_empty() {
-                    continue; // Skip consecutive empty lines.
-                }
-                break;
-            }
-            let Some(value) = value else { continue };
+        while let Some(line) = self.read_line()? {
+            let (name, value) = match line {
+                Line::Field { name, value } => (name, value),
+                Line::Empty if !fields.is_empty() => break,
+                Line::Empty | Line::Skipped => continue,
+            };
+
             bytes += name.len() + value.len();
             if bytes > MAX_ENTRY_BYTES {
                 return Err(CorruptInput::damaged(Packing::Journal));
             }
             add_member(&mut fields, name, Value::String(value));
         }
+
         if !fields.is_empty() {
             serde_json::to_writer(&mut self.text, &fields)?;
             self.text.push(b'\n');
@@ -54,8 +67,8 @@ impl JournalExport {
         Ok(())
     }
 
-    /// Reads the next field. A value that is too long is `None`, and an empty name ends the entry.
-    fn read_field(&mut self) -> io::Result<Option<(String, Option<String>)>> {
+    /// Reads the next line, and its value if it names a binary field.
+    fn read_line(&mut self) -> io::Result<Option<Line>> {
         let mut line = Vec::new();
         let read = (&mut self.export).take(MAX_FIELD_BYTES).read_until(b'\n', &mut line)?;
         if read == 0 {
@@ -66,16 +79,28 @@ impl JournalExport {
             let error = if is_truncated { CorruptInput::truncated } else { CorruptInput::damaged };
             return Err(error(Packing::Journal));
         }
+
         // The journal writes a value with a control character as binary, so an editor added this.
         let is_crlf = line.pop_if(|b| *b == b'\r').is_some();
-        let line = line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(&line);
-        let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-        if let Some(at) = line.iter().position(|b| *b == b'=') {
-            return Ok(Some((text(&line[..at]), Some(text(&line[at + 1..])))));
-        }
-        if line.trim_ascii().is_empty() {
-            return Ok(Some((String::new(), None)));
-        }
+        let line = line.strip_prefix(BYTE_ORDER_MARK).unwrap_or(&line);
+        let field = |name: &[u8], value: &[u8]| Line::Field {
+            name: String::from_utf8_lossy(name).into_owned(),
+            value: String::from_utf8_lossy(value).into_owned(),
+        };
+
+        Ok(Some(match line.iter().position(|b| *b == b'=') {
+            Some(0) => Line::Empty,
+            Some(at) => field(&line[..at], &line[at + 1..]),
+            None if line.trim_ascii().is_empty() => Line::Empty,
+            None => match self.read_binary_value(is_crlf)? {
+                Some(value) => field(line, &value),
+                None => Line::Skipped,
+            },
+        }))
+    }
+
+    /// Reads a length, a value and a line ending. Skips a value that is too long.
+    fn read_binary_value(&mut self, is_crlf: bool) -> io::Result<Option<Vec<u8>>> {
         let length = u64::from_le_bytes(self.read_array()?);
         let mut value = Vec::new();
         let fits = length <= MAX_FIELD_BYTES;
@@ -86,20 +111,21 @@ impl JournalExport {
             self.diagnostics.long_field();
             io::copy(&mut rest, &mut io::sink())?
         };
+
         if read < length {
             return Err(CorruptInput::truncated(Packing::Journal));
         }
         if (is_crlf && self.read_array()? != *b"\r") || self.read_array()? != *b"\n" {
             return Err(CorruptInput::damaged(Packing::Journal));
         }
-        Ok(Some((text(line), fits.then(|| text(&value)))))
+        Ok(fits.then_some(value))
     }
 
     /// Reads bytes that must be present, reporting EOF as truncation.
     fn read_array<const N: usize>(&mut self) -> io::Result<[u8; N]> {
         let mut bytes = [0; N];
         match self.export.read_exact(&mut bytes) {
-            Err(e) if e.kind() == io::ErrorKind::UnexpectedEof => {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
                 Err(CorruptInput::truncated(Packing::Journal))
             }
             read => read.map(|()| bytes),
@@ -114,6 +140,7 @@ impl Read for JournalExport {
             self.consumed = 0;
             self.convert_entry()?;
         }
+
         let n = (&self.text[self.consumed..]).read(buf)?;
         self.consumed += n;
         Ok(n)

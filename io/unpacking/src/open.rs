@@ -29,6 +29,9 @@ const ZERO_READ_BYTES: usize = 64 << 10;
 /// The number of bytes searched for the first line ending of a file.
 const FIRST_LINE_BYTES: usize = 64 << 10;
 
+/// The offset of the first file's name in a zip archive.
+const ZIP_NAME_AT: usize = 30;
+
 /// The first members that identify a zip-based document, each with its rejection message.
 const DOCUMENTS: &[(&str, &str)] = &[
     ("[Content_Types].xml", "Office documents are not supported: export to CSV first"),
@@ -94,9 +97,12 @@ impl Unpacked {
             head.extend(more);
             pending_error = error;
         }
-        if head.is_empty() {
-            pending_error.take().map_or(Ok(()), Err)?;
+        if head.is_empty()
+            && let Some(error) = pending_error
+        {
+            return Err(error.into());
         }
+
         source = source.or_error(pending_error);
         let nesting = Nesting { compressions: 0, archives: 0 };
         let (packing, text) = unpack(head, source, nesting, &diagnostics)?;
@@ -121,7 +127,7 @@ impl Read for Unpacked {
         let read = self.text.read(buf);
         let is_done = match &read {
             Ok(n) => *n == 0 && !buf.is_empty(),
-            Err(e) => e.kind() != io::ErrorKind::Interrupted,
+            Err(error) => error.kind() != io::ErrorKind::Interrupted,
         };
         if is_done {
             self.text = Box::new(io::empty());
@@ -147,6 +153,7 @@ pub(crate) fn open(
     unpack(head, source.or_error(pending_error), nesting, diagnostics)
 }
 
+/// Returns the format and the text of a source, from which `head` has already been read.
 fn unpack(
     head: Vec<u8>,
     source: Source,
@@ -161,48 +168,81 @@ fn unpack(
             let bytes = Box::new(Cursor::new(head).chain(source));
             Box::new(CaptureText::new(bytes, diagnostics.clone()))
         }
-        Packing::Journal => {
-            // Binary fields may contain zeros, which `open_text` removes.
-            let export: ByteStream = if head.starts_with(b"\xff") || has_cr_line_endings(&head) {
-                open_text(head, source, diagnostics)?
-            } else {
-                Box::new(Cursor::new(head).chain(source))
-            };
-            Box::new(JournalExport::new(export, diagnostics.clone()))
-        }
-        Packing::Zip | Packing::Tar => {
-            if nesting.archives == MAX_ARCHIVE_DEPTH {
-                return Err(Error::Unsupported("archive nested too deeply: extract it first"));
-            }
-            let is_match = |(name, _): &&(&str, &str)| {
-                packing == Packing::Zip
-                    && head.get(30..).is_some_and(|n| n.starts_with(name.as_bytes()))
-            };
-            if let Some((_, reason)) = DOCUMENTS.iter().find(is_match) {
-                return Err(Error::Unsupported(reason));
-            }
-            let (packed, diagnostics) =
-                (Box::new(Cursor::new(head).chain(source)), diagnostics.clone());
-            let nesting = Nesting { compressions: 0, archives: nesting.archives + 1 };
-            if packing == Packing::Zip {
-                Box::new(Members::new(Zip::new(packed), nesting, diagnostics))
-            } else {
-                Box::new(Members::new(Tar::new(packed), nesting, diagnostics))
-            }
-        }
+        Packing::Journal => open_journal(head, source, diagnostics)?,
+        Packing::Zip | Packing::Tar => open_archive(packing, head, source, nesting, diagnostics)?,
         Packing::Gzip | Packing::Zstd | Packing::Bzip2 | Packing::Xz => {
-            // Firehose can compress the messages of CloudWatch Logs, which are already in gzip.
-            let max_outer_layers = u8::from(packing == Packing::Gzip);
-            if nesting.compressions > max_outer_layers {
-                return Err(Error::Unsupported("compressed repeatedly: decompress it first"));
-            }
-            let packed = Cursor::new(head).chain(source);
-            let inner = Source::Stream(Box::new(Decompressor::new(packing, Box::new(packed))));
-            open(inner, Nesting { compressions: nesting.compressions + 1, ..nesting }, diagnostics)?
-                .1
+            open_compressed(packing, head, source, nesting, diagnostics)?
         }
     };
     Ok((packing, text))
+}
+
+fn open_journal(
+    head: Vec<u8>,
+    source: Source,
+    diagnostics: &Diagnostics,
+) -> Result<ByteStream, Error> {
+    // Binary fields may contain zeros, which `open_text` removes.
+    let is_utf16 = head.starts_with(b"\xff");
+    let export: ByteStream = if is_utf16 || has_cr_line_endings(&head) {
+        open_text(head, source, diagnostics)?
+    } else {
+        Box::new(Cursor::new(head).chain(source))
+    };
+    Ok(Box::new(JournalExport::new(export, diagnostics.clone())))
+}
+
+fn open_archive(
+    packing: Packing,
+    head: Vec<u8>,
+    source: Source,
+    nesting: Nesting,
+    diagnostics: &Diagnostics,
+) -> Result<ByteStream, Error> {
+    if nesting.archives == MAX_ARCHIVE_DEPTH {
+        return Err(Error::Unsupported("archive nested too deeply: extract it first"));
+    }
+    if packing == Packing::Zip
+        && let Some(reason) = document_rejection(&head)
+    {
+        return Err(Error::Unsupported(reason));
+    }
+
+    let packed = Box::new(Cursor::new(head).chain(source));
+    let nesting = Nesting { compressions: 0, archives: nesting.archives + 1 };
+    let members = if packing == Packing::Zip {
+        Members::new(Zip::new(packed), nesting, diagnostics.clone())
+    } else {
+        Members::new(Tar::new(packed), nesting, diagnostics.clone())
+    };
+    Ok(Box::new(members))
+}
+
+/// Returns the message for a zip archive that is one of the [`DOCUMENTS`].
+fn document_rejection(head: &[u8]) -> Option<&'static str> {
+    let first_name = head.get(ZIP_NAME_AT..)?;
+    let (_, reason) = DOCUMENTS.iter().find(|(name, _)| first_name.starts_with(name.as_bytes()))?;
+    Some(reason)
+}
+
+fn open_compressed(
+    packing: Packing,
+    head: Vec<u8>,
+    source: Source,
+    nesting: Nesting,
+    diagnostics: &Diagnostics,
+) -> Result<ByteStream, Error> {
+    // Firehose can compress the messages of CloudWatch Logs, which are already in gzip.
+    let max_outer_layers = u8::from(packing == Packing::Gzip);
+    if nesting.compressions > max_outer_layers {
+        return Err(Error::Unsupported("compressed repeatedly: decompress it first"));
+    }
+
+    let packed = Box::new(Cursor::new(head).chain(source));
+    let inner = Source::Stream(Box::new(Decompressor::new(packing, packed)));
+    let nesting = Nesting { compressions: nesting.compressions + 1, ..nesting };
+    let (_, text) = open(inner, nesting, diagnostics)?;
+    Ok(text)
 }
 
 /// Opens plain or UTF-16 text. `head` may consist entirely of zeros.
@@ -222,18 +262,22 @@ fn open_text(
             return Err(Error::Unsupported("the file contains only zero bytes"));
         }
         let (more, pending_error) = fill(&mut source, 1, ZERO_READ_BYTES);
-        (head, source) = (more, source.or_error(pending_error));
+        head = more;
+        source = source.or_error(pending_error);
     }
+
     // Keep the alignment, because a UTF-16 code unit may start with a zero byte.
     let first = head.iter().position(|b| *b != 0).unwrap_or_default() & !1;
     let sample = &head[first..head.len().min(first + SNIFF_BYTES)];
     let found = encoding(sample).map_err(Error::Unsupported)?;
+
     // A file can be read ahead to the end of a long first line. A pipe might block.
     if matches!(source, Source::File(_)) && !sample.contains(&b'\n') {
         let (more, pending_error) = fill(&mut source, FIRST_LINE_BYTES, FIRST_LINE_BYTES);
         head.extend(more);
         source = source.or_error(pending_error);
     }
+
     let has_cr_endings = has_cr_line_endings(&head[first..]);
     let bytes = Cursor::new(head).chain(source);
     let text: ByteStream = match found {
@@ -256,6 +300,7 @@ fn open_event_log(
         Source::File(file) => return Ok(Box::new(EventLog::new(file, None, diagnostics.clone())?)),
         Source::Stream(stream) => stream,
     };
+
     let limit = MAX_SPOOLED_BYTES + 1 - head.len() as u64;
     // Bytes read before an error are still used.
     let pending_error = (&mut rest).take(limit).read_to_end(&mut head).err();
@@ -264,6 +309,7 @@ fn open_event_log(
             "cannot stream an event log over 256 MiB: extract it to a file first",
         ));
     }
+
     Ok(Box::new(EventLog::new(Box::new(Cursor::new(head)), pending_error, diagnostics.clone())?))
 }
 
@@ -281,18 +327,20 @@ impl Read for FailingReader {
 /// It does not wait for more than `min`, so that a slow pipe's line does not wait for the next.
 fn fill(reader: &mut impl Read, min: usize, max: usize) -> (Vec<u8>, Option<io::Error>) {
     let mut head = vec![0; max];
-    let (mut n, mut pending_error) = (0, None);
+    let mut n = 0;
+    let mut pending_error = None;
     while n < min {
         match reader.read(&mut head[n..]) {
             Ok(0) => break,
             Ok(more) => n += more,
-            Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
-            Err(e) => {
-                pending_error = Some(e);
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+            Err(error) => {
+                pending_error = Some(error);
                 break;
             }
         }
     }
+
     head.truncate(n);
     (head, pending_error)
 }

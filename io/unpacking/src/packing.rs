@@ -83,6 +83,7 @@ pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     if let Some((_, packing)) = MAGIC_NUMBERS.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Ok(*packing);
     }
+
     if head.starts_with(b"BZh") && head.get(4..10) == Some(b"1AY&SY") {
         return Ok(Packing::Bzip2);
     }
@@ -93,6 +94,7 @@ pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     if head.get(257..262) == Some(b"ustar") {
         return Ok(Packing::Tar);
     }
+
     Ok(match encoding(head)? {
         Encoding::Bytes => Packing::Plain,
         Encoding::Utf16Le | Encoding::Utf16Be => Packing::Utf16,
@@ -132,29 +134,34 @@ pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
     if !head.contains(&0) {
         return Ok(Encoding::Bytes);
     }
+
     let unmarked = [Encoding::Utf16Le, Encoding::Utf16Be];
     if let Some(found) = unmarked.into_iter().find(|encoding| is_utf16(head, *encoding)) {
         return Ok(found);
     }
+    if is_text_with_zeros(head) { Ok(Encoding::Bytes) } else { Err(BINARY) }
+}
+
+/// Returns whether `head` is plausible text once its zero bytes are removed.
+fn is_text_with_zeros(head: &[u8]) -> bool {
     let text: Vec<u8> = head.iter().copied().filter(|b| *b != 0).collect();
     let first = head.iter().position(|b| *b != 0).unwrap_or(head.len());
+    let has_only_leading_zeros = !head[first..].contains(&0);
+
     // Zero-padded tables of short names, such as `lastlog`, have no newlines.
-    let has_lines = !head[first..].contains(&0) || text.contains(&b'\n');
+    let has_lines = has_only_leading_zeros || text.contains(&b'\n');
     let is_utf8 = match std::str::from_utf8(&text) {
         Ok(_) => true,
         // The last character may continue beyond `head`.
-        Err(e) => e.error_len().is_none() || !head[first..].contains(&0),
+        Err(error) => error.error_len().is_none() || has_only_leading_zeros,
     };
-    if has_lines && is_utf8 && !text.iter().copied().any(is_control) {
-        Ok(Encoding::Bytes)
-    } else {
-        Err(BINARY)
-    }
+    has_lines && is_utf8 && !text.iter().copied().any(is_control)
 }
 
 /// Returns whether `head` is plausible UTF-16: mostly ASCII, without NUL or odd control characters.
 fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
-    let units: Vec<u16> = head.as_chunks::<2>().0.iter().map(|pair| encoding.unit(*pair)).collect();
+    let (pairs, _) = head.as_chunks::<2>();
+    let units: Vec<u16> = pairs.iter().map(|pair| encoding.unit(*pair)).collect();
     let ascii = units.iter().filter(|unit| **unit < 0x80).count();
     let is_text_unit = |unit: &u16| u8::try_from(*unit).map_or(true, |b| b != 0 && !is_control(b));
     !units.is_empty() && ascii * 2 > units.len() && units.iter().all(is_text_unit)

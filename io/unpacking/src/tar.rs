@@ -4,8 +4,15 @@ use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, CorruptInput, read_array};
 use crate::packing::Packing;
 use std::io::{self, Read};
+use std::ops::Range;
 
 const BLOCK_BYTES: usize = 512;
+
+// The positions of the fields in a header.
+const NAME: Range<usize> = 0..100;
+const SIZE: Range<usize> = 124..136;
+const CHECKSUM: Range<usize> = 148..156;
+const TYPE_FLAG: usize = 156;
 
 /// A tar archive, read sequentially.
 pub(crate) struct Tar {
@@ -32,15 +39,16 @@ fn parse_number(field: &[u8]) -> Option<u64> {
         let (high, low) = number.split_last_chunk()?;
         return high.iter().all(|b| *b == 0).then_some(u64::from_be_bytes(*low));
     }
+
     let digits = std::str::from_utf8(field).ok()?.trim_matches([' ', '\0']);
     if digits.is_empty() { Some(0) } else { u64::from_str_radix(digits, 8).ok() }
 }
 
 /// Verifies the header checksum, for which the checksum field counts as spaces.
 fn has_valid_checksum(header: &[u8; BLOCK_BYTES]) -> bool {
-    let sum: u64 = header.iter().map(|b| u64::from(*b)).sum();
-    let field = &header[148..156];
-    let computed = sum - field.iter().map(|b| u64::from(*b)).sum::<u64>() + 8 * u64::from(b' ');
+    let sum = |bytes: &[u8]| bytes.iter().copied().map(u64::from).sum::<u64>();
+    let field = &header[CHECKSUM];
+    let computed = sum(header) - sum(field) + sum(&[b' '; 8]);
     parse_number(field) == Some(computed)
 }
 
@@ -48,18 +56,23 @@ impl Archive for Tar {
     fn next(&mut self) -> io::Result<Option<Member>> {
         loop {
             self.skip(self.remaining.saturating_add(self.padding))?;
-            (self.remaining, self.padding) = (0, 0);
+            self.remaining = 0;
+            self.padding = 0;
+
             let header: [u8; BLOCK_BYTES] = read_array(&mut self.packed, Packing::Tar)?;
             if header.iter().all(|b| *b == 0) {
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
             }
-            let size = parse_number(&header[124..136]).filter(|_| has_valid_checksum(&header));
+
+            let size = parse_number(&header[SIZE]).filter(|_| has_valid_checksum(&header));
             let Some(size) = size else { return Err(CorruptInput::damaged(Packing::Tar)) };
-            (self.remaining, self.padding) = (size, size.wrapping_neg() % BLOCK_BYTES as u64);
+            self.remaining = size;
+            self.padding = size.wrapping_neg() % BLOCK_BYTES as u64;
+
             // Skip directories, links and extension headers such as long names.
-            if matches!(header[156], b'0' | b'7' | 0) {
-                let name = header[..100].split(|b| *b == 0).next().unwrap_or_default();
+            if matches!(header[TYPE_FLAG], b'0' | b'7' | 0) {
+                let name = header[NAME].split(|b| *b == 0).next().unwrap_or_default();
                 let name = String::from_utf8_lossy(name).into_owned();
                 return Ok(Some(Member { name, packing: Ok(Packing::Plain) }));
             }

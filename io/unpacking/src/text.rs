@@ -24,7 +24,8 @@ impl<R> WithoutZeros<R> {
 
     /// Compacts `bytes` in place and returns the new length.
     fn remove_zeros(&mut self, bytes: &mut [u8]) -> usize {
-        let (mut len, mut removed) = (0, 0);
+        let mut len = 0;
+        let mut removed = 0;
         for at in 0..bytes.len() {
             let mut byte = bytes[at];
             if byte == 0 {
@@ -37,10 +38,12 @@ impl<R> WithoutZeros<R> {
             } else {
                 self.zeros = 0;
             }
+
             self.mid_line = byte != b'\n';
             bytes[len] = byte;
             len += 1;
         }
+
         self.diagnostics.add_zeros(removed);
         len
     }
@@ -53,9 +56,11 @@ impl<R: Read> Read for WithoutZeros<R> {
             let bytes = &mut buf[..n];
             let Some(last) = bytes.last() else { return Ok(0) };
             if !bytes.contains(&0) {
-                (self.mid_line, self.zeros) = (*last != b'\n', 0);
+                self.mid_line = *last != b'\n';
+                self.zeros = 0;
                 return Ok(n);
             }
+
             let len = self.remove_zeros(bytes);
             if self.diagnostics.has_too_many_zeros() {
                 return Err(io::Error::other(TOO_MANY_ZEROS));
@@ -80,7 +85,11 @@ pub(crate) struct CrToLf<R>(pub R);
 impl<R: Read> Read for CrToLf<R> {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let n = self.0.read(buf)?;
-        buf[..n].iter_mut().filter(|b| **b == b'\r').for_each(|b| *b = b'\n');
+        for byte in &mut buf[..n] {
+            if *byte == b'\r' {
+                *byte = b'\n';
+            }
+        }
         Ok(n)
     }
 }
@@ -99,19 +108,28 @@ pub(crate) struct Utf16Reader<R> {
 
 impl<R: Read> Utf16Reader<R> {
     pub fn new(inner: R, encoding: Encoding, diagnostics: Diagnostics) -> Self {
-        let (undecoded, text) = (Vec::new(), String::new());
-        Self { inner, encoding, diagnostics, undecoded, text, consumed: 0, started: false }
+        Self {
+            inner,
+            encoding,
+            diagnostics,
+            undecoded: Vec::new(),
+            text: String::new(),
+            consumed: 0,
+            started: false,
+        }
     }
 
     /// Decodes more input. Leaves `text` empty at the end of the input.
     fn refill(&mut self) -> io::Result<()> {
         self.text.clear();
         self.consumed = 0;
+
         while self.text.is_empty() {
             let pending = self.undecoded.len();
             self.undecoded.resize(pending + UTF16_CHUNK_BYTES, 0);
             let read = self.inner.read(&mut self.undecoded[pending..]);
             self.undecoded.truncate(pending + *read.as_ref().unwrap_or(&0));
+
             let ended = read? == 0;
             if ended && self.undecoded.is_empty() {
                 break;
@@ -121,16 +139,20 @@ impl<R: Read> Utf16Reader<R> {
         Ok(())
     }
 
+    /// Moves the complete characters of `undecoded` to `text`.
     fn decode(&mut self, ended: bool) {
         let (pairs, odd) = self.undecoded.as_chunks::<2>();
         let mut units: Vec<u16> = pairs.iter().map(|pair| self.encoding.unit(*pair)).collect();
+
+        // The second half of a surrogate pair may arrive with the next read.
         let is_high_surrogate = |unit: &u16| (0xd800..0xdc00).contains(unit);
-        let mut rest = odd.len();
+        let mut partial_bytes = odd.len();
         if !ended && units.last().is_some_and(is_high_surrogate) {
             units.pop();
-            rest += 2;
+            partial_bytes += 2;
         }
-        let mut is_invalid = ended && rest > 0;
+
+        let mut is_invalid = ended && partial_bytes > 0;
         for character in char::decode_utf16(units) {
             let character = character.unwrap_or_else(|_| {
                 is_invalid = true;
@@ -144,7 +166,8 @@ impl<R: Read> Utf16Reader<R> {
         if is_invalid {
             self.diagnostics.broken_utf16();
         }
-        let decoded = self.undecoded.len() - if ended { 0 } else { rest };
+
+        let decoded = self.undecoded.len() - if ended { 0 } else { partial_bytes };
         self.undecoded.drain(..decoded);
     }
 }

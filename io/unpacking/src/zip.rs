@@ -25,12 +25,46 @@ const HAS_DESCRIPTOR: u16 = 1 << 3;
 
 const ZIP64_FIELD: u16 = 1;
 
+// The compression methods.
+const STORED: u16 = 0;
+const DEFLATED: u16 = 8;
+const BZIP2: u16 = 12;
+const ZSTD: u16 = 93;
+const XZ: u16 = 95;
+
 const NO_SIZES: &str = "unreadable (file sizes are missing; extract it first with unzip)";
 
 enum Method {
     Stored,
     Deflated(Decompress),
     Finished,
+}
+
+/// The fixed fields of a local file header, which follow its signature.
+struct FileHeader {
+    flags: u16,
+    method: u16,
+    crc: u32,
+    packed_size: u32,
+    size: u32,
+    name_length: u16,
+    extra_length: u16,
+}
+
+impl FileHeader {
+    fn parse(bytes: [u8; 26]) -> Self {
+        let u16_at = |at: usize| u16::from_le_bytes([bytes[at], bytes[at + 1]]);
+        let u32_at = |at: usize| u32::from(u16_at(at)) | (u32::from(u16_at(at + 2)) << 16);
+        Self {
+            flags: u16_at(2),
+            method: u16_at(4),
+            crc: u32_at(10),
+            packed_size: u32_at(14),
+            size: u32_at(18),
+            name_length: u16_at(22),
+            extra_length: u16_at(24),
+        }
+    }
 }
 
 /// A zip archive, read sequentially.
@@ -49,9 +83,14 @@ pub(crate) struct Zip {
 
 impl Zip {
     pub fn new(packed: ByteStream) -> Self {
-        let packed = BufReader::with_capacity(INPUT_BUFFER_BYTES, packed);
-        let (method, remaining) = (Method::Finished, Some(0));
-        Self { packed, method, remaining, expected_crc: Some(0), crc: None, next_signature: None }
+        Self {
+            packed: BufReader::with_capacity(INPUT_BUFFER_BYTES, packed),
+            method: Method::Finished,
+            remaining: Some(0),
+            expected_crc: Some(0),
+            crc: None,
+            next_signature: None,
+        }
     }
 
     fn field(&mut self, length: u16) -> io::Result<Vec<u8>> {
@@ -70,6 +109,7 @@ impl Zip {
         if io::copy(&mut (&mut self.packed).take(remaining), &mut io::sink())? < remaining {
             return Err(CorruptInput::truncated(Packing::Zip));
         }
+
         let mut descriptor = Vec::new();
         while self.next_signature.is_none() {
             let word = u32::from_le_bytes(read_array(&mut self.packed, Packing::Zip)?);
@@ -81,6 +121,7 @@ impl Zip {
                 return Err(CorruptInput::error(Packing::Zip, NO_SIZES));
             }
         }
+
         let Some(crc) = self.crc.take().map(|crc| crc.sum()) else { return Ok(()) };
         // An optional signature may precede the CRC.
         let is_valid = match self.expected_crc {
@@ -91,32 +132,33 @@ impl Zip {
     }
 
     fn read_file_header(&mut self) -> io::Result<Member> {
-        let header: [u8; 26] = read_array(&mut self.packed, Packing::Zip)?;
-        let u16_at = |at: usize| u16::from_le_bytes([header[at], header[at + 1]]);
-        let u32_at = |at: usize| u32::from(u16_at(at)) | (u32::from(u16_at(at + 2)) << 16);
-        let (flags, method) = (u16_at(2), u16_at(4));
-        let name = self.field(u16_at(22))?;
-        let extra = self.field(u16_at(24))?;
-        let packed = match (u32_at(14), u32_at(18)) {
-            (u32::MAX, size) => zip64_size(&extra, size == u32::MAX),
-            (packed, _) => Some(u64::from(packed)),
+        let header = FileHeader::parse(read_array(&mut self.packed, Packing::Zip)?);
+        let name = self.field(header.name_length)?;
+        let extra = self.field(header.extra_length)?;
+        let packed_size = match header.packed_size {
+            u32::MAX => zip64_size(&extra, header.size == u32::MAX)
+                .ok_or_else(|| CorruptInput::damaged(Packing::Zip))?,
+            size => u64::from(size),
         };
-        let Some(packed) = packed else { return Err(CorruptInput::damaged(Packing::Zip)) };
-        self.expected_crc = (flags & HAS_DESCRIPTOR == 0).then(|| u32_at(10));
-        self.remaining =
-            (self.expected_crc.is_some() || packed > 0 || method != 8).then_some(packed);
+
+        let has_descriptor = header.flags & HAS_DESCRIPTOR != 0;
+        let is_size_unknown = has_descriptor && packed_size == 0 && header.method == DEFLATED;
+        self.expected_crc = if has_descriptor { None } else { Some(header.crc) };
+        self.remaining = if is_size_unknown { None } else { Some(packed_size) };
         self.method = Method::Stored;
         self.crc = None;
-        let packing = match method {
-            _ if flags & ENCRYPTED != 0 => Err("encrypted: extract it first with its password"),
-            0 => Ok(Packing::Plain),
-            8 => {
+
+        let is_encrypted = header.flags & ENCRYPTED != 0;
+        let packing = match header.method {
+            _ if is_encrypted => Err("encrypted: extract it first with its password"),
+            STORED => Ok(Packing::Plain),
+            DEFLATED => {
                 self.method = Method::Deflated(Decompress::new(false));
                 Ok(Packing::Plain)
             }
-            12 => Ok(Packing::Bzip2),
-            93 => Ok(Packing::Zstd),
-            95 => Ok(Packing::Xz),
+            BZIP2 => Ok(Packing::Bzip2),
+            ZSTD => Ok(Packing::Zstd),
+            XZ => Ok(Packing::Xz),
             _ => Err("unsupported compression method: extract it first (7z x)"),
         };
         if packing == Ok(Packing::Plain) {
@@ -137,10 +179,12 @@ impl Zip {
 /// Returns the compressed size from the Zip64 field. It is the `second` value if the uncompressed
 /// size is present too.
 fn zip64_size(mut extra: &[u8], second: bool) -> Option<u64> {
-    while let Some(([a, b, c, d], rest)) = extra.split_first_chunk() {
-        let (field, rest) = rest.split_at_checked(u16::from_le_bytes([*c, *d]).into())?;
-        if u16::from_le_bytes([*a, *b]) == ZIP64_FIELD {
-            let sizes = field.as_chunks::<8>().0;
+    while let Some((&[id_low, id_high, length_low, length_high], rest)) = extra.split_first_chunk()
+    {
+        let length = u16::from_le_bytes([length_low, length_high]);
+        let (field, rest) = rest.split_at_checked(length.into())?;
+        if u16::from_le_bytes([id_low, id_high]) == ZIP64_FIELD {
+            let (sizes, _) = field.as_chunks::<8>();
             return sizes.get(usize::from(second)).map(|size| u64::from_le_bytes(*size));
         }
         extra = rest;
@@ -161,14 +205,17 @@ fn inflate(
         let packed = &packed[..packed.len().min(limit)];
         // Even without more input, the inflater may have buffered output.
         let is_exhausted = packed.is_empty();
-        let (consumed, produced) = (inflater.total_in(), inflater.total_out());
+
+        let consumed_before = inflater.total_in();
+        let produced_before = inflater.total_out();
         let status = inflater
             .decompress(packed, buf, FlushDecompress::None)
             .map_err(|_| CorruptInput::damaged(Packing::Zip))?;
-        let (consumed, produced) =
-            (inflater.total_in() - consumed, inflater.total_out() - produced);
+        let consumed = inflater.total_in() - consumed_before;
+        let produced = inflater.total_out() - produced_before;
         source.consume(consumed as usize);
         *remaining = remaining.map(|remaining| remaining - consumed);
+
         let ended = status == Status::StreamEnd;
         if produced > 0 || ended {
             return Ok((produced as usize, ended));
@@ -197,6 +244,7 @@ impl Archive for Zip {
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
             }
+
             let member = self.read_file_header()?;
             // Skip directories and macOS resource forks.
             if !member.name.ends_with('/') && !member.name.starts_with("__MACOSX/") {
@@ -209,6 +257,7 @@ impl Archive for Zip {
         if buf.is_empty() {
             return Ok(0);
         }
+
         let n = match &mut self.method {
             Method::Finished => 0,
             Method::Stored => self.read_stored(buf)?,
@@ -221,6 +270,7 @@ impl Archive for Zip {
                 n
             }
         };
+
         if let Some(crc) = &mut self.crc {
             crc.update(&buf[..n]);
         }

@@ -50,6 +50,7 @@ impl<R: BufRead> Zstd<R> {
         if self.packed.fill_buf()?.is_empty() {
             return Ok(false);
         }
+
         match self.frame.reset(&mut self.packed) {
             Ok(()) => self.in_frame = true,
             Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
@@ -87,10 +88,12 @@ impl<R: BufRead> Read for Zstd<R> {
                 self.decode_block();
                 continue;
             }
+
             let stored = self.frame.get_checksum_from_data();
             if self.in_frame && stored.is_some() && stored != self.frame.get_calculated_checksum() {
                 return Err(CorruptInput::damaged(Packing::Zstd));
             }
+
             self.in_frame = false;
             if !self.next_frame()? {
                 return Ok(0);
@@ -131,6 +134,7 @@ impl<R: BufRead> Read for Xz<R> {
                 self.stream.reset();
                 self.between_streams = false;
             }
+
             if packed.is_empty() {
                 return Err(io::ErrorKind::UnexpectedEof.into());
             }
@@ -145,6 +149,7 @@ impl<R: BufRead> Read for Xz<R> {
                 }
                 Err(error) => return Err(io::Error::other(error)),
             };
+
             self.packed.consume(consumed);
             if n > 0 || buf.is_empty() {
                 return Ok(n);

@@ -1,6 +1,6 @@
 //! Concatenates the members of an archive into one text stream.
 
-use super::{Nesting, Source, open};
+use super::{Error, Nesting, Source, open};
 use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, Decompressor};
 use crate::diagnostics::Diagnostics;
@@ -48,25 +48,29 @@ impl Members {
                 }
                 self.diagnostics.skipped_member(&name, &format!("{error}; rest of file skipped"));
             }
+
             let Some(Member { name, packing }) = next? else { return Ok(false) };
-            let opened = packing.map_err(str::to_owned).and_then(|packing| {
-                let mut bytes: ByteStream = Box::new(CurrentMember(Arc::clone(&self.archive)));
-                if packing != Packing::Plain {
-                    bytes = Box::new(Decompressor::new(packing, bytes));
-                }
-                open(Source::Stream(bytes), self.nesting, &self.diagnostics)
-                    .map_err(|e| e.to_string())
-            });
-            match opened {
-                Ok((_, text)) => {
+            match packing.map_err(Error::Unsupported).and_then(|packing| self.open_member(packing))
+            {
+                Ok(text) => {
                     // The previous member may lack a final newline.
                     let end = if self.mid_line { "\n" } else { "" };
                     self.current = Some((name, Box::new(Cursor::new(end).chain(text))));
                     return Ok(true);
                 }
-                Err(reason) => self.diagnostics.skipped_member(&name, &reason),
+                Err(error) => self.diagnostics.skipped_member(&name, &error.to_string()),
             }
         }
+    }
+
+    /// Opens the member that the archive has advanced to.
+    fn open_member(&self, packing: Packing) -> Result<ByteStream, Error> {
+        let mut bytes: ByteStream = Box::new(CurrentMember(Arc::clone(&self.archive)));
+        if packing != Packing::Plain {
+            bytes = Box::new(Decompressor::new(packing, bytes));
+        }
+        let (_, text) = open(Source::Stream(bytes), self.nesting, &self.diagnostics)?;
+        Ok(text)
     }
 }
 
@@ -75,6 +79,7 @@ impl Read for Members {
         if buf.is_empty() {
             return Ok(0);
         }
+
         loop {
             let Some((name, mut text)) = self.current.take() else {
                 if self.open_next()? {
@@ -82,6 +87,7 @@ impl Read for Members {
                 }
                 return Ok(0);
             };
+
             match text.read(buf) {
                 Ok(0) => {}
                 Ok(n) => {
@@ -89,11 +95,11 @@ impl Read for Members {
                     self.current = Some((name, text));
                     return Ok(n);
                 }
-                Err(e) if e.kind() == io::ErrorKind::Interrupted => {
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {
                     self.current = Some((name, text));
-                    return Err(e);
+                    return Err(error);
                 }
-                Err(e) => self.failed = Some((name, e)),
+                Err(error) => self.failed = Some((name, error)),
             }
         }
     }
