@@ -15,24 +15,29 @@ use std::borrow::Cow;
 /// Event times before 1971 come from captures whose clock starts at zero.
 const RELATIVE_BEFORE_SECS: i64 = 31_536_000;
 
+/// The code point of the symbol for NUL, which those of the other control characters follow.
+const CONTROL_PICTURES: u32 = 0x2400;
+
 /// Formats a time as RFC 3339 UTC with second precision, or as `+123.4 s` on a relative clock.
-pub fn time(t: Timestamp) -> String {
-    if t.secs() < RELATIVE_BEFORE_SECS {
-        return format!("{:+.1} s", t.secs_f64());
+pub fn time(time: Timestamp) -> String {
+    if time.secs() < RELATIVE_BEFORE_SECS {
+        return format!("{:+.1} s", time.secs_f64());
     }
-    Instant::from_second(t.secs())
-        .map_or_else(|_| format!("{:+.1} s", t.secs_f64()), |i| i.to_string())
+    Instant::from_second(time.secs())
+        .map_or_else(|_| format!("{:+.1} s", time.secs_f64()), |instant| instant.to_string())
 }
 
 /// Formats a time range, omitting the second date if both ends are on the same day.
 pub fn span(from: Timestamp, to: Timestamp) -> String {
-    let (a, b) = (time(from), time(to));
-    if a == b {
-        return a;
+    let start = time(from);
+    let end = time(to);
+    if start == end {
+        return start;
     }
-    match (a.split_once('T'), b.split_once('T')) {
-        (Some((day, _)), Some((same, clock))) if day == same => format!("{a} to {clock}"),
-        _ => format!("{a} to {b}"),
+
+    match (start.split_once('T'), end.split_once('T')) {
+        (Some((day, _)), Some((same, clock))) if day == same => format!("{start} to {clock}"),
+        _ => format!("{start} to {end}"),
     }
 }
 
@@ -47,26 +52,29 @@ pub fn duration(secs: f64) -> String {
     if secs < 60.0 {
         return format!("{secs:.1} s");
     }
-    let s = secs.round() as u64;
-    let (d, h, m) = (s / 86_400, s / 3_600 % 24, s / 60 % 60);
-    match (d, h) {
-        (0, 0) => format!("{m} min {} s", s % 60),
-        (0, _) => format!("{h} h {m} min"),
-        _ => format!("{d} d {h} h"),
+
+    let secs = secs.round() as u64;
+    let days = secs / 86_400;
+    let hours = secs / 3_600 % 24;
+    let minutes = secs / 60 % 60;
+    match (days, hours) {
+        (0, 0) => format!("{minutes} min {} s", secs % 60),
+        (0, _) => format!("{hours} h {minutes} min"),
+        _ => format!("{days} d {hours} h"),
     }
 }
 
 /// Formats a count with the singular or plural noun.
-pub fn plural(n: u64, one: &str, many: &str) -> String {
-    format!("{} {}", number(n), if n == 1 { one } else { many })
+pub fn plural(count: u64, one: &str, many: &str) -> String {
+    format!("{} {}", number(count), if count == 1 { one } else { many })
 }
 
 /// Formats a byte count in binary units.
-pub fn bytes(n: u64) -> String {
-    let mut value = n as f64;
+pub fn bytes(count: u64) -> String {
+    let mut value = count as f64;
     for unit in ["B", "KiB", "MiB", "GiB"] {
         if value < 1_024.0 {
-            return if unit == "B" { format!("{n} B") } else { format!("{value:.1} {unit}") };
+            return if unit == "B" { format!("{count} B") } else { format!("{value:.1} {unit}") };
         }
         value /= 1_024.0;
     }
@@ -78,12 +86,16 @@ pub fn percent(part: u64, whole: u64) -> String {
     if whole == 0 {
         return "–".to_owned();
     }
-    let p = part as f64 * 100.0 / whole as f64;
-    match p {
-        p if p == 0.0 || p == 100.0 => format!("{p:.0}%"),
-        p if p < 0.1 => "<0.1%".to_owned(),
-        p if p > 99.9 => ">99.9%".to_owned(),
-        p => format!("{p:.1}%"),
+
+    let percent = part as f64 * 100.0 / whole as f64;
+    if percent == 0.0 || percent == 100.0 {
+        format!("{percent:.0}%")
+    } else if percent < 0.1 {
+        "<0.1%".to_owned()
+    } else if percent > 99.9 {
+        ">99.9%".to_owned()
+    } else {
+        format!("{percent:.1}%")
     }
 }
 
@@ -99,7 +111,10 @@ pub fn visible(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
-            '\u{0}'..='\u{1f}' => out.push(char::from_u32(0x2400 + c as u32).unwrap_or('\u{fffd}')),
+            '\u{0}'..='\u{1f}' => {
+                let picture = char::from_u32(CONTROL_PICTURES + c as u32);
+                out.push(picture.unwrap_or(char::REPLACEMENT_CHARACTER));
+            }
             '\u{7f}' => out.push('\u{2421}'),
             '\u{80}'..='\u{9f}'
             | '\u{200b}'..='\u{200f}'
@@ -161,8 +176,8 @@ pub fn hex(bytes: &[u8]) -> String {
 }
 
 /// Returns the lowercase severity name, for use as a CSS class or key.
-pub const fn severity_key(s: Severity) -> &'static str {
-    match s {
+pub const fn severity_key(severity: Severity) -> &'static str {
+    match severity {
         Severity::Informational => "informational",
         Severity::Low => "low",
         Severity::Medium => "medium",

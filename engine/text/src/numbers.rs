@@ -1,52 +1,59 @@
 //! Human-readable number formatting.
 
 /// Formats an integer with thousands separators.
-pub fn number(n: u64) -> String {
-    let digits = n.to_string();
+pub fn number(integer: u64) -> String {
+    let digits = integer.to_string();
     let mut out = String::with_capacity(digits.len() + digits.len() / 3);
-    for (i, c) in digits.chars().enumerate() {
-        if i > 0 && (digits.len() - i).is_multiple_of(3) {
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
             out.push(',');
         }
-        out.push(c);
+        out.push(digit);
     }
     out
 }
 
 /// Formats a measurement with about four significant digits.
-pub fn value(v: f32) -> String {
-    let a = v.abs();
-    match v {
-        _ if !v.is_finite() => "not a number".to_owned(),
-        _ if a >= 1e15 => format!("{v:.3e}"),
-        _ if a >= 1_000.0 => {
-            format!("{}{}", if v < 0.0 { "−" } else { "" }, number(a.round() as u64))
-        }
-        _ if v.fract() == 0.0 => format!("{v:.0}"),
-        _ if a >= 1.0 => format!("{v:.2}"),
-        _ if a >= 0.001 => format!("{v:.3}"),
-        _ => format!("{v:.1e}"),
+pub fn value(value: f32) -> String {
+    let magnitude = value.abs();
+    if !value.is_finite() {
+        "not a number".to_owned()
+    } else if magnitude >= 1e15 {
+        format!("{value:.3e}")
+    } else if magnitude >= 1_000.0 {
+        let sign = if value < 0.0 { "−" } else { "" };
+        format!("{sign}{}", number(magnitude.round() as u64))
+    } else if value.fract() == 0.0 {
+        format!("{value:.0}")
+    } else if magnitude >= 1.0 {
+        format!("{value:.2}")
+    } else if magnitude >= 0.001 {
+        format!("{value:.3}")
+    } else {
+        format!("{value:.1e}")
     }
 }
 
 /// Formats a fraction as a percentage, without rounding small values to zero.
-pub fn share(p: f64) -> String {
-    match p * 100.0 {
-        p if p <= 0.0 => "0%".to_owned(),
-        p if p < 0.1 => "<0.1%".to_owned(),
-        p if p < 10.0 => format!("{p:.1}%"),
-        p => format!("{p:.0}%"),
+pub fn share(fraction: f64) -> String {
+    match fraction * 100.0 {
+        percent if percent <= 0.0 => "0%".to_owned(),
+        percent if percent < 0.1 => "<0.1%".to_owned(),
+        percent if percent < 10.0 => format!("{percent:.1}%"),
+        percent => format!("{percent:.0}%"),
     }
 }
 
 /// Formats a probability as "1 in N" with two significant digits, or as a percentage if it is high.
-pub fn one_in(p: f64) -> String {
-    let n = 1.0 / p.max(1e-15);
-    if n < 1.5 {
-        return share(p);
+pub fn one_in(probability: f64) -> String {
+    let trials = 1.0 / probability.max(1e-15);
+    if trials < 1.5 {
+        return share(probability);
     }
-    let unit = 10f64.powf((n.log10().floor() - 1.0).max(0.0));
-    format!("1 in {}", number(((n / unit).round() * unit) as u64))
+
+    // The place value of the second significant digit.
+    let unit = 10f64.powf((trials.log10().floor() - 1.0).max(0.0));
+    format!("1 in {}", number(((trials / unit).round() * unit) as u64))
 }
 
 /// Formats a list as `a, b and c`.
