@@ -58,8 +58,9 @@ fn values(terms: Vec<Term>) -> Result<Vec<IndicatorValue>, String> {
             _ => {}
         }
     }
-    let files = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
-    if values.is_empty() || (has_file_property && !files) {
+
+    let has_only_hashes = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
+    if values.is_empty() || (has_file_property && !has_only_hashes) {
         return Err("cannot be matched by address, domain, URL or file hash alone".into());
     }
     Ok(values)
@@ -72,12 +73,16 @@ fn tokenize(pattern: &str) -> Result<Vec<Token<'_>>, String> {
         if let Some(text) = rest.strip_prefix('\'') {
             let (text, after) = quoted(text).ok_or("unterminated string")?;
             tokens.push(Token::Text(text));
-            rest = after.trim_start();
-            continue;
+            rest = after;
+        } else if is_mark(first) {
+            tokens.push(Token::Punct(first));
+            rest = &rest[first.len_utf8()..];
+        } else {
+            let (word, after) = rest.split_at(word_length(rest));
+            tokens.push(Token::Word(word));
+            rest = after;
         }
-        let end = if is_mark(first) { first.len_utf8() } else { word_length(rest) };
-        tokens.push(if is_mark(first) { Token::Punct(first) } else { Token::Word(&rest[..end]) });
-        rest = rest[end..].trim_start();
+        rest = rest.trim_start();
     }
     Ok(tokens)
 }
@@ -88,11 +93,11 @@ fn is_mark(c: char) -> bool {
 
 /// Returns the length of the leading word. Path segments may be quoted (`file:hashes.'SHA-256'`).
 fn word_length(text: &str) -> usize {
-    let mut inside = false;
+    let mut is_quoted = false;
     for (at, c) in text.char_indices() {
         match c {
-            '\'' | '"' => inside = !inside,
-            c if !inside && (c.is_whitespace() || is_mark(c)) => return at,
+            '\'' | '"' => is_quoted = !is_quoted,
+            c if !is_quoted && (c.is_whitespace() || is_mark(c)) => return at,
             _ => {}
         }
     }
@@ -101,7 +106,8 @@ fn word_length(text: &str) -> usize {
 
 /// Splits at the closing quote and returns the unescaped string and the remaining input.
 fn quoted(text: &str) -> Option<(String, &str)> {
-    let (mut value, mut escaped) = (String::new(), false);
+    let mut value = String::new();
+    let mut escaped = false;
     for (at, c) in text.char_indices() {
         match c {
             '\\' if !escaped => escaped = true,
@@ -149,11 +155,12 @@ impl Parser<'_, '_> {
     fn observations(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
         let mut alternatives = Vec::new();
         loop {
-            let inner = self.eat(&Token::Punct('('));
+            let is_nested = self.eat(&Token::Punct('('));
             if depth > MAX_DEPTH {
                 return Err(format!("more than {MAX_DEPTH} levels of parentheses"));
             }
-            if inner {
+
+            if is_nested {
                 alternatives.extend(self.observations(depth + 1)?);
                 self.expect(')')?;
             } else {
@@ -161,6 +168,7 @@ impl Parser<'_, '_> {
                 alternatives.extend(self.disjunction(depth)?);
                 self.expect(']')?;
             }
+
             if !self.eat(&Token::Word("OR")) {
                 return Ok(alternatives);
             }
@@ -185,15 +193,12 @@ impl Parser<'_, '_> {
             if alternatives.len() * more.len() > MAX_ALTERNATIVES {
                 return Err(format!("more than {MAX_ALTERNATIVES} OR alternatives"));
             }
-            let both = |a: &Alternative, b: &Alternative| -> Alternative {
-                let all = [a.clone()?, b.clone()?].concat();
-                if all.len() > MAX_TERMS {
-                    return Err(format!("more than {MAX_TERMS} AND terms"));
-                }
-                Ok(all)
-            };
-            alternatives =
-                alternatives.iter().flat_map(|a| more.iter().map(move |b| both(a, b))).collect();
+
+            // AND distributes over OR.
+            alternatives = alternatives
+                .iter()
+                .flat_map(|left| more.iter().map(move |right| require_both(left, right)))
+                .collect();
         }
         Ok(alternatives)
     }
@@ -207,10 +212,19 @@ impl Parser<'_, '_> {
             self.expect(')')?;
             return Ok(alternatives);
         }
+
         let Some(Token::Word(path)) = self.tokens.get(self.at) else {
             return Err(self.unexpected("a name"));
         };
         self.at += 1;
+        let operator = self.operator();
+
+        let alternative = |value: &String| Ok(vec![term(path, &operator, value)?]);
+        Ok(self.values()?.iter().map(alternative).collect())
+    }
+
+    /// Consumes an operator, which consists of marks or a word.
+    fn operator(&mut self) -> String {
         let mut operator = String::new();
         loop {
             match self.tokens.get(self.at) {
@@ -222,13 +236,12 @@ impl Parser<'_, '_> {
             }
             self.at += 1;
         }
-        let alternative = |value: &String| Ok(vec![term(path, &operator, value)?]);
-        Ok(self.values()?.iter().map(alternative).collect())
+        operator
     }
 
     /// Parses a single value or a parenthesized list.
     fn values(&mut self) -> Result<Vec<String>, String> {
-        let several = self.eat(&Token::Punct('('));
+        let is_list = self.eat(&Token::Punct('('));
         let mut values = Vec::new();
         loop {
             let value = match self.tokens.get(self.at) {
@@ -238,40 +251,52 @@ impl Parser<'_, '_> {
             };
             self.at += 1;
             values.push(value);
-            if !several || !self.eat(&Token::Punct(',')) {
+            if !is_list || !self.eat(&Token::Punct(',')) {
                 break;
             }
         }
-        if several {
+
+        if is_list {
             self.expect(')')?;
         }
         Ok(values)
     }
 }
 
+fn require_both(left: &Alternative, right: &Alternative) -> Alternative {
+    let terms = [left.clone()?, right.clone()?].concat();
+    if terms.len() > MAX_TERMS {
+        return Err(format!("more than {MAX_TERMS} AND terms"));
+    }
+    Ok(terms)
+}
+
+/// Interprets one comparison. The error quotes one that is unsupported.
 fn term(path: &str, operator: &str, value: &str) -> Result<Term, String> {
     let plain = path.replace(['\'', '"'], "").to_ascii_lowercase();
     if plain.starts_with("file:") && !plain.starts_with("file:hashes.") {
         return Ok(Term::FileProperty);
     }
+
     let unusable = || format!("{path} {operator} '{value}'");
     let value_term = |fits: fn(&IndicatorValue) -> bool| {
-        let equal = matches!(operator, "=" | "==" | "IN" | "ISSUBSET");
-        let value = IndicatorValue::parse(value).filter(|value| equal && fits(value));
+        let is_equality = matches!(operator, "=" | "==" | "IN" | "ISSUBSET");
+        let value = IndicatorValue::parse(value).filter(|value| is_equality && fits(value));
         value.map(Term::Value).ok_or_else(unusable)
     };
+
     match plain.as_str() {
         "ipv4-addr:value" | "ipv6-addr:value" => {
-            value_term(|v| matches!(v, IndicatorValue::Net(_)))
+            value_term(|value| matches!(value, IndicatorValue::Net(_)))
         }
-        "domain-name:value" => value_term(|v| matches!(v, IndicatorValue::Domain(_))),
-        "url:value" => value_term(|v| matches!(v, IndicatorValue::Url(..))),
+        "domain-name:value" => value_term(|value| matches!(value, IndicatorValue::Domain(_))),
+        "url:value" => value_term(|value| matches!(value, IndicatorValue::Url(..))),
         "network-traffic:dst_ref.value" | "network-traffic:src_ref.value" => {
-            value_term(|v| matches!(v, IndicatorValue::Net(_) | IndicatorValue::Domain(_)))
+            value_term(|value| matches!(value, IndicatorValue::Net(_) | IndicatorValue::Domain(_)))
         }
         "network-traffic:dst_ref.type" | "network-traffic:src_ref.type" => Ok(Term::Implied),
         hash if hash.starts_with("file:hashes.") => {
-            value_term(|v| matches!(v, IndicatorValue::File(_)))
+            value_term(|value| matches!(value, IndicatorValue::File(_)))
         }
         _ => Err(unusable()),
     }

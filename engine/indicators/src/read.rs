@@ -79,13 +79,14 @@ impl ImportReport {
             let separator = if self.format.is_empty() { "" } else { ", " };
             self.format = format!("{}{separator}{}", self.format, other.format);
         }
+
         for (kind, count) in other.accepted {
             *self.accepted.entry(kind).or_default() += count;
         }
-        for (reason, left) in other.skipped {
-            let first = left.first;
+        for (reason, skipped) in other.skipped {
+            let first = skipped.first;
             let entry = self.skipped.entry(reason).or_insert(SkippedEntries { count: 0, first });
-            entry.count += left.count;
+            entry.count += skipped.count;
         }
     }
 }
@@ -121,12 +122,12 @@ impl Collector<'_> {
 
     /// Parses `text` as an indicator and accepts it, or records it as unreadable.
     pub fn accept_text(&mut self, location: impl Display, text: &str, metadata: IndicatorMetadata) {
-        match IndicatorValue::parse(text) {
-            Some(value) => self.accept(location, value, metadata),
-            None => match AddressRange::parse(text) {
-                Some(range) => self.accept_range(location, range, &metadata),
-                None => self.skip(reason::UNREADABLE, location, text),
-            },
+        if let Some(value) = IndicatorValue::parse(text) {
+            self.accept(location, value, metadata);
+        } else if let Some(range) = AddressRange::parse(text) {
+            self.accept_range(location, range, &metadata);
+        } else {
+            self.skip(reason::UNREADABLE, location, text);
         }
     }
 
@@ -166,6 +167,7 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
     let text = String::from_utf8_lossy(bytes);
     let text = text.trim_start_matches('\u{feff}');
     let trimmed = text.trim_start();
+
     if trimmed.starts_with(['{', '[']) && !trimmed.starts_with("[.") {
         read_json(trimmed, &mut collector)?;
     } else if let Some(columns) = columns::detect(text) {
@@ -175,6 +177,7 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
         collector.report.format = "text".into();
         read_lines(text, &mut collector);
     }
+
     let report = collector.report;
     if let Some(unreadable) = report.skipped.get(reason::UNREADABLE)
         && report.total() == 0
@@ -186,10 +189,12 @@ pub fn read(bytes: &[u8], emit: &mut dyn FnMut(Indicator)) -> Result<ImportRepor
 }
 
 fn read_json(text: &str, collector: &mut Collector<'_>) -> Result<(), Error> {
-    let documents: Vec<misp::MispDocument> = match text.starts_with('[') {
-        true => serde_json::from_str(text)?,
-        false => vec![serde_json::from_str(text)?],
+    let documents: Vec<misp::MispDocument> = if text.starts_with('[') {
+        serde_json::from_str(text)?
+    } else {
+        vec![serde_json::from_str(text)?]
     };
+
     for document in documents {
         if let Some(objects) = &document.objects {
             collector.report.format = "STIX".into();
@@ -207,31 +212,35 @@ fn read_json(text: &str, collector: &mut Collector<'_>) -> Result<(), Error> {
 /// Parses one indicator per line. The rest of the line is a description or, in a hosts file, the
 /// blocked name.
 fn read_lines(text: &str, collector: &mut Collector<'_>) {
-    for (number, line) in text.lines().enumerate() {
+    for (index, line) in text.lines().enumerate() {
         let line = line.trim();
         if line.is_empty() || COMMENT_PREFIXES.iter().any(|mark| line.starts_with(mark)) {
             continue;
         }
+
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
-        let (number, rest) = (number + 1, rest.trim());
-        // Hosts file syntax for blocking a name: `0.0.0.0 bad.example`.
-        let name = rest.split_whitespace().next().filter(|_| SINKHOLES.contains(&first));
-        let describe = |text: &str| {
-            IndicatorMetadata::new(text.trim_start().trim_start_matches(['#', ';', '/', ' ']))
-        };
-        if name.is_none()
-            && !rest.is_empty()
-            && let Some((range, rest)) = AddressRange::split(first, rest)
+        let rest = rest.trim();
+        let number = index + 1;
+        let location = format_args!("line {number}");
+
+        if SINKHOLES.contains(&first)
+            && let Some(name) = rest.split_whitespace().next()
         {
-            collector.accept_range(format_args!("line {number}"), range, &describe(rest));
-            continue;
+            // Hosts file syntax for blocking a name: `0.0.0.0 bad.example`.
+            collector.accept_text(location, name, IndicatorMetadata::default());
+        } else if !rest.is_empty()
+            && let Some((range, comment)) = AddressRange::split(first, rest)
+        {
+            collector.accept_range(location, range, &comment_metadata(comment));
+        } else {
+            collector.accept_text(location, first, comment_metadata(rest));
         }
-        let metadata = match name {
-            Some(_) => IndicatorMetadata::default(),
-            None => describe(rest),
-        };
-        collector.accept_text(format_args!("line {number}"), name.unwrap_or(first), metadata);
     }
+}
+
+/// Uses the text after an indicator as its description.
+fn comment_metadata(comment: &str) -> IndicatorMetadata {
+    IndicatorMetadata::new(comment.trim_start().trim_start_matches(['#', ';', '/', ' ']))
 }
 
 /// The sinkhole addresses used in hosts files.

@@ -18,6 +18,9 @@ const DOMAIN_SEED: u64 = 0x646f_6d61;
 const URL_SEED: u64 = 0x75_726c;
 const FILE_SEED: u64 = 0x66_696c;
 
+const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
+const FNV_PRIME: u64 = 0x0100_0000_01b3;
+
 /// Length of the longest supported file hash, in hex digits.
 const HASH_DIGITS: usize = 64;
 
@@ -25,13 +28,13 @@ pub(crate) fn net_key(address: IpAddr, length: u8) -> u64 {
     // The prefix length is mixed in differently for each address family, which keeps their keys
     // distinct.
     match address {
-        IpAddr::V4(a) => {
+        IpAddr::V4(address) => {
             let mask = u32::MAX.checked_shl(32 - u32::from(length)).unwrap_or(0);
-            mix64(u64::from(a.to_bits() & mask) | u64::from(length) << 32 | 1 << 40)
+            mix64(u64::from(address.to_bits() & mask) | u64::from(length) << 32 | 1 << 40)
         }
-        IpAddr::V6(a) => {
+        IpAddr::V6(address) => {
             let mask = u128::MAX.checked_shl(128 - u32::from(length)).unwrap_or(0);
-            let bits = a.to_bits() & mask;
+            let bits = address.to_bits() & mask;
             mix64(mix64((bits >> 64) as u64 ^ u64::from(length) << 8) ^ bits as u64)
         }
     }
@@ -39,12 +42,13 @@ pub(crate) fn net_key(address: IpAddr, length: u8) -> u64 {
 
 /// Calls `each` with the key and start offset of every suffix of a domain, shortest first.
 pub(crate) fn for_each_domain_key(name: &[u8], mut each: impl FnMut(u64, usize)) {
-    let mut hash = 0xcbf2_9ce4_8422_2325u64;
+    // Hashing from the end yields the keys of all suffixes in one pass.
+    let mut hash = FNV_OFFSET_BASIS;
     for (at, byte) in name.iter().enumerate().rev() {
         if *byte == b'.' {
             each(mix64(hash ^ DOMAIN_SEED), at + 1);
         }
-        hash = (hash ^ u64::from(byte.to_ascii_lowercase())).wrapping_mul(0x0100_0000_01b3);
+        hash = (hash ^ u64::from(byte.to_ascii_lowercase())).wrapping_mul(FNV_PRIME);
     }
     each(mix64(hash ^ DOMAIN_SEED), 0);
 }
@@ -64,6 +68,7 @@ pub(crate) fn file_key(hash: &str) -> Option<u64> {
     if !matches!(hash.len(), 32 | 40 | HASH_DIGITS) {
         return None;
     }
+
     let mut lower = [0; HASH_DIGITS];
     let lower = &mut lower[..hash.len()];
     lower.copy_from_slice(hash.as_bytes());
@@ -84,8 +89,11 @@ fn value_key(value: &IndicatorValue) -> u64 {
 #[derive(Default)]
 pub struct IndicatorSetBuilder {
     lists: Vec<Text>,
+    /// The key of each indicator, and the ID of its metadata.
     entries: Vec<(u64, u32)>,
+    /// The IDs by the index of the list and the metadata.
     metadata_ids: HashMap<(u32, IndicatorMetadata), u32>,
+    /// The prefix lengths in use.
     v4: Vec<u8>,
     v6: Vec<u8>,
 }
@@ -103,6 +111,7 @@ impl IndicatorSetBuilder {
                 lengths.push(net.prefix_len());
             }
         }
+
         let list = self.lists.len().saturating_sub(1) as u32;
         let next = self.metadata_ids.len() as u32;
         let id = *self.metadata_ids.entry((list, metadata)).or_insert(next);
@@ -114,15 +123,17 @@ impl IndicatorSetBuilder {
         self.entries.dedup();
         let mut ids: Vec<_> = self.metadata_ids.into_iter().collect();
         ids.sort_unstable_by_key(|(_, index)| *index);
+
         let mut set = IndicatorSet {
             filter: vec![0; (self.entries.len() / 4).next_power_of_two()],
             keys: self.entries.iter().map(|(key, _)| *key).collect(),
-            metadata_ids: self.entries.iter().map(|(_, ids)| *ids).collect(),
+            metadata_ids: self.entries.iter().map(|(_, id)| *id).collect(),
             metadata: ids.into_iter().map(|(metadata, _)| metadata).collect(),
             lists: self.lists,
             v4: self.v4,
             v6: self.v6,
         };
+
         for at in 0..set.keys.len() {
             let (word, bits) = set.filter_slot(set.keys[at]);
             set.filter[word] |= bits;
@@ -162,6 +173,7 @@ impl IndicatorSet {
         self.keys.is_empty()
     }
 
+    /// Returns the index of a key's word in the filter, and the three bits that it sets there.
     const fn filter_slot(&self, key: u64) -> (usize, u64) {
         let word = (key >> 24) as usize & (self.filter.len() - 1);
         (word, 1 << (key & 63) | 1 << (key >> 6 & 63) | 1 << (key >> 12 & 63))
@@ -175,10 +187,12 @@ impl IndicatorSet {
     ) -> impl Iterator<Item = (&Text, &IndicatorMetadata)> {
         let (word, bits) = self.filter_slot(key);
         let may_exist = self.filter[word] & bits == bits;
-        let first = if may_exist { self.keys.partition_point(|n| *n < key) } else { self.len() };
-        let matching = self.keys[first..].iter().take_while(move |n| **n == key);
+        let first =
+            if may_exist { self.keys.partition_point(|known| *known < key) } else { self.len() };
+        let matching = self.keys[first..].iter().take_while(move |known| **known == key);
         let ids = matching.zip(&self.metadata_ids[first..]);
         let entries = ids.map(move |(_, id)| &self.metadata[*id as usize]);
+
         let is_valid = move |metadata: &IndicatorMetadata| {
             metadata.from.is_none_or(|from| from <= at)
                 && metadata.until.is_none_or(|until| at < until)

@@ -5,7 +5,7 @@
 //! raise one.
 
 use crate::set::{IndicatorSet, file_key, for_each_domain_key, url_key};
-use crate::value::{split_url, without_port};
+use crate::value::{is_file_hash, split_url, without_port};
 use crate::{Conjunction, IndicatorMetadata};
 use domain::event::{AuthActivity, AuthOutcome, Value};
 use domain::{Body, Event, Host, RuleHit, Severity, Text};
@@ -26,6 +26,9 @@ const LOW_CONFIDENCE: u8 = 30;
 
 /// Maximum nesting depth searched in structured fields.
 const MAX_DEPTH: usize = 4;
+
+/// The length of the shortest address. Shorter text is not searched.
+const MIN_TEXT_BYTES: usize = 7;
 
 /// Fields that hold a host name (matched case-insensitively), and the kind of sighting for each.
 const HOST_FIELDS: [(&str, SightingKind); 8] = [
@@ -128,6 +131,7 @@ impl IndicatorSet {
         if self.is_empty() {
             return Default::default();
         }
+
         let mut scanner = Scanner { set: self, event, sightings: Vec::new() };
         let reached =
             if has_response(event) { SightingKind::Connected } else { SightingKind::Attempted };
@@ -136,25 +140,36 @@ impl IndicatorSet {
         for (name, value) in domain::context::logged(event) {
             scanner.scan_field(name, value, 0);
         }
+
         if scanner.sightings.is_empty() { Default::default() } else { hits(scanner.sightings) }
     }
 }
 
-fn hits(mut sightings: Vec<Sighting<'_>>) -> (Vec<RuleHit>, usize) {
+/// Removes the sightings that belong to an AND group of which the event lacks a member.
+fn drop_incomplete_groups(sightings: &mut Vec<Sighting<'_>>) {
     let mut groups: BTreeMap<(&Text, u32), BTreeSet<u64>> = BTreeMap::new();
-    for sighting in &sightings {
+    for sighting in sightings.iter() {
         if let Some(Conjunction { group, .. }) = sighting.metadata.together {
             groups.entry((sighting.list, group)).or_default().insert(sighting.key);
         }
     }
-    sightings.retain(|sighting| {
-        let is_complete =
-            |t: Conjunction| groups[&(sighting.list, t.group)].len() >= usize::from(t.size);
-        sighting.metadata.together.is_none_or(is_complete)
+
+    sightings.retain(|sighting| match sighting.metadata.together {
+        Some(Conjunction { group, size }) => {
+            groups[&(sighting.list, group)].len() >= usize::from(size)
+        }
+        None => true,
     });
+}
+
+fn hits(mut sightings: Vec<Sighting<'_>>) -> (Vec<RuleHit>, usize) {
+    drop_incomplete_groups(&mut sightings);
+
+    // Each indicator of a list is reported once, in its most severe role.
     sightings.sort_by(|a, b| (a.kind, a.list, &a.value).cmp(&(b.kind, b.list, &b.value)));
     let mut reported = BTreeSet::new();
     sightings.retain(|sighting| reported.insert((sighting.list.clone(), sighting.key)));
+
     let hits = sightings.iter().take(MAX_HITS).map(Sighting::hit).collect();
     (hits, sightings.len().saturating_sub(MAX_HITS))
 }
@@ -167,6 +182,7 @@ impl Sighting<'_> {
         };
         let shown = &self.value[..self.value.floor_char_boundary(MAX_TITLE_VALUE_BYTES)];
         let ellipsis = if shown.len() < self.value.len() { "…" } else { "" };
+
         let mut fields: Vec<(Text, Text)> =
             vec![("indicator".into(), (&*self.value).into()), ("list".into(), self.list.clone())];
         if !self.metadata.text.is_empty() {
@@ -175,6 +191,7 @@ impl Sighting<'_> {
         if let Some(confidence) = self.metadata.confidence {
             fields.push(("confidence".into(), confidence.to_string().into()));
         }
+
         RuleHit {
             id: format!("{RULE_ID_PREFIX}{}", self.list).into(),
             title: format!("{} {shown}{ellipsis} ({})", self.kind.title(), self.list).into(),
@@ -187,7 +204,7 @@ impl Sighting<'_> {
 }
 
 fn lower(severity: Severity) -> Severity {
-    let at = Severity::ALL.iter().position(|s| *s == severity).unwrap_or_default();
+    let at = Severity::ALL.iter().position(|level| *level == severity).unwrap_or_default();
     Severity::ALL[at.saturating_sub(1)]
 }
 
@@ -198,9 +215,10 @@ struct Scanner<'s> {
 }
 
 impl Scanner<'_> {
+    /// Records a sighting for each entry that has `key`, and returns whether there was one.
     fn add(&mut self, kind: SightingKind, key: u64, value: impl Fn() -> String) -> bool {
-        let (set, before) = (self.set, self.sightings.len());
-        for (list, metadata) in set.lookup(key, self.event.time) {
+        let before = self.sightings.len();
+        for (list, metadata) in self.set.lookup(key, self.event.time) {
             self.sightings.push(Sighting { kind, key, value: value(), list, metadata });
         }
         self.sightings.len() > before
@@ -209,10 +227,12 @@ impl Scanner<'_> {
     fn address(&mut self, kind: SightingKind, address: IpAddr) {
         let host = Host::Ip(address);
         // Lists contain no internal addresses, and the event's endpoints have already been checked.
-        let ends = || self.event.src.iter().chain(&self.event.dst).any(|end| end.host == host);
-        if host.is_internal() || (kind == SightingKind::Mentioned && ends()) {
+        let is_endpoint =
+            || self.event.src.iter().chain(&self.event.dst).any(|end| end.host == host);
+        if host.is_internal() || (kind == SightingKind::Mentioned && is_endpoint()) {
             return;
         }
+
         let set = self.set;
         for (key, net) in set.nets(address) {
             self.add(kind, key, || crate::IndicatorValue::Net(net.trunc()).to_string());
@@ -253,13 +273,15 @@ impl Scanner<'_> {
     fn scan_endpoints(&mut self, reached: SightingKind) {
         let event = self.event;
         let inbound = match &event.body {
-            Body::Authentication(a)
-                if a.outcome == AuthOutcome::Success && a.activity != AuthActivity::Logoff =>
+            Body::Authentication(auth)
+                if auth.outcome == AuthOutcome::Success
+                    && auth.activity != AuthActivity::Logoff =>
             {
                 SightingKind::Logon
             }
             _ => SightingKind::Inbound,
         };
+
         for (end, kind) in [(&event.src, inbound), (&event.dst, reached)] {
             match end.as_ref().map(|end| &end.host) {
                 Some(Host::Ip(address)) => self.address(kind, *address),
@@ -273,85 +295,100 @@ impl Scanner<'_> {
         let event = self.event;
         match &event.body {
             Body::Dns(dns) => {
-                dns.query.iter().for_each(|query| self.name(SightingKind::Lookup, query));
-                dns.answers.iter().for_each(|answer| self.host(SightingKind::Resolved, answer));
-            }
-            Body::Tls(tls) => tls.server_name.iter().for_each(|name| self.name(reached, name)),
-            Body::Http(http) => {
-                let uri = http.uri.as_deref().unwrap_or("/");
-                // Proxy requests contain the absolute URL.
-                let (within, path) = match uri.split_once("://") {
-                    Some((_, rest)) if !uri.starts_with('/') => {
-                        let (host, path) = split_url(rest);
-                        (Some(host), path)
-                    }
-                    _ => (None, uri),
-                };
-                let server = || event.dst.as_ref().map(|dst| dst.host.to_string());
-                let host = within.or(http.host.as_deref()).map(without_port);
-                if let Some(host) = host {
-                    self.host(reached, host);
-                    self.url(SightingKind::Requested, host, path);
-                } else if let Some(host) = server() {
-                    self.url(SightingKind::Requested, &host, path);
+                if let Some(query) = &dns.query {
+                    self.name(SightingKind::Lookup, query);
+                }
+                for answer in &dns.answers {
+                    self.host(SightingKind::Resolved, answer);
                 }
             }
+            Body::Tls(tls) => {
+                if let Some(name) = &tls.server_name {
+                    self.name(reached, name);
+                }
+            }
+            Body::Http(http) => {
+                self.scan_request(reached, http.host.as_deref(), http.uri.as_deref().unwrap_or("/"))
+            }
             Body::File(file) => {
-                let hashes = [&file.md5, &file.sha1, &file.sha256];
-                hashes.into_iter().flatten().for_each(|hash| self.file(SightingKind::File, hash));
+                for hash in [&file.md5, &file.sha1, &file.sha256].into_iter().flatten() {
+                    self.file(SightingKind::File, hash);
+                }
             }
             _ => {}
+        }
+    }
+
+    fn scan_request(&mut self, reached: SightingKind, host_header: Option<&str>, uri: &str) {
+        // Proxy requests contain the absolute URL.
+        let (host, path) = match uri.split_once("://") {
+            Some((_, rest)) if !uri.starts_with('/') => {
+                let (host, path) = split_url(rest);
+                (Some(host), path)
+            }
+            _ => (host_header, uri),
+        };
+
+        if let Some(host) = host.map(without_port) {
+            self.host(reached, host);
+            self.url(SightingKind::Requested, host, path);
+        } else if let Some(server) = &self.event.dst {
+            self.url(SightingKind::Requested, &server.host.to_string(), path);
         }
     }
 
     fn scan_field(&mut self, name: &str, value: &Value, depth: usize) {
         match value {
             Value::Text(text) => self.scan_text(name, text),
-            Value::List(all) if depth < MAX_DEPTH => {
-                all.iter().for_each(|value| self.scan_field(name, value, depth + 1));
+            Value::List(items) if depth < MAX_DEPTH => {
+                for item in items {
+                    self.scan_field(name, item, depth + 1);
+                }
             }
-            Value::Map(all) if depth < MAX_DEPTH => {
-                all.iter().for_each(|(name, value)| self.scan_field(name, value, depth + 1));
+            Value::Map(members) if depth < MAX_DEPTH => {
+                for (name, member) in members {
+                    self.scan_field(name, member, depth + 1);
+                }
             }
             _ => {}
         }
     }
 
     fn scan_text(&mut self, name: &str, text: &str) {
-        // The shortest address has seven characters.
-        if text.len() < 7 {
+        if text.len() < MIN_TEXT_BYTES {
             return;
         }
-        let event = self.event;
-        let file = || if is_execution(event) { SightingKind::Executed } else { SightingKind::File };
-        if matches!(text.len(), 32 | 40 | 64) && text.bytes().all(|b| b.is_ascii_hexdigit()) {
-            return self.file(file(), text);
-        }
-        let known = |all: &[(&str, SightingKind)]| {
-            all.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, kind)| *kind)
-        };
-        if name.eq_ignore_ascii_case("hashes") {
-            // Sysmon format: `SHA1=..,MD5=..,SHA256=..,IMPHASH=..`. IMPHASH is not a file hash.
-            let hashes = text.split(',').filter_map(|part| part.split_once('='));
-            let hashes = hashes.filter(|(kind, _)| !kind.eq_ignore_ascii_case("imphash"));
-            let file = file();
-            return hashes.for_each(|(_, hash)| self.file(file, hash));
-        }
-        if let Some(kind) = known(&HOST_FIELDS) {
+
+        if is_file_hash(text) {
+            self.file(file_kind(self.event), text);
+        } else if name.eq_ignore_ascii_case("hashes") {
+            self.scan_sysmon_hashes(text);
+        } else if let Some(kind) = field_kind(&HOST_FIELDS, name) {
             self.host(kind, text);
-        } else if let Some(kind) = known(&TEXT_FIELDS) {
+        } else if let Some(kind) = field_kind(&TEXT_FIELDS, name) {
             self.scan_words(kind, text);
-        } else if is_address(name)
+        } else if is_address_field(name)
             && let Some(address) = address(text)
         {
             self.address(SightingKind::Mentioned, address);
         }
     }
 
+    /// Scans `SHA1=..,MD5=..,SHA256=..,IMPHASH=..`. IMPHASH is not a file hash.
+    fn scan_sysmon_hashes(&mut self, text: &str) {
+        let kind = file_kind(self.event);
+        for (algorithm, hash) in text.split(',').filter_map(|part| part.split_once('=')) {
+            if !algorithm.eq_ignore_ascii_case("imphash") {
+                self.file(kind, hash);
+            }
+        }
+    }
+
     /// Scans free text for URLs and addresses.
     fn scan_words(&mut self, kind: SightingKind, text: &str) {
-        let outside = |c: char| !(c.is_ascii_alphanumeric() || "-._~:/?#[]@!$&+=%".contains(c));
-        for word in text.split(outside).filter(|word| word.len() >= 7) {
+        let is_separator =
+            |c: char| !(c.is_ascii_alphanumeric() || "-._~:/?#[]@!$&+=%".contains(c));
+        for word in text.split(is_separator).filter(|word| word.len() >= MIN_TEXT_BYTES) {
             if let Some((_, rest)) = word.split_once("://") {
                 let (host, path) = split_url(rest);
                 self.host(kind, host);
@@ -363,17 +400,23 @@ impl Scanner<'_> {
     }
 }
 
+fn field_kind(fields: &[(&str, SightingKind)], name: &str) -> Option<SightingKind> {
+    fields.iter().find(|(field, _)| field.eq_ignore_ascii_case(name)).map(|(_, kind)| *kind)
+}
+
 /// Parses `text` as an IP address, with a fast path that rejects most other words.
 fn address(text: &str) -> Option<IpAddr> {
-    let may_be = text.starts_with(|c: char| c.is_ascii_digit()) || text.contains(':');
-    match may_be.then(|| Host::parse(text))? {
+    if !text.starts_with(|c: char| c.is_ascii_digit()) && !text.contains(':') {
+        return None;
+    }
+    match Host::parse(text) {
         Host::Ip(address) => Some(address),
         Host::Name(_) => None,
     }
 }
 
 /// Returns whether the field name suggests an address. Version numbers can look like addresses too.
-fn is_address(name: &str) -> bool {
+fn is_address_field(name: &str) -> bool {
     ["ip", "address", "addr"].iter().any(|end| {
         let tail = name.len().checked_sub(end.len()).and_then(|at| name.get(at..));
         tail.is_some_and(|tail| tail.eq_ignore_ascii_case(end))
@@ -396,9 +439,13 @@ fn has_response(event: &Event) -> bool {
     }
 }
 
-/// Returns whether a Windows event records that a file was executed or loaded.
-fn is_execution(event: &Event) -> bool {
-    matches!(event.extra("EventID"), Some(Value::Int(1 | 6 | 7 | 4688)))
+/// Returns the role of a file hash in an event.
+fn file_kind(event: &Event) -> SightingKind {
+    match event.extra("EventID") {
+        // Windows has started a process (1, 4688), or loaded a driver (6) or a library (7).
+        Some(Value::Int(1 | 6 | 7 | 4688)) => SightingKind::Executed,
+        _ => SightingKind::File,
+    }
 }
 
 #[cfg(test)]

@@ -11,12 +11,14 @@ pub fn parse(text: &str) -> Option<Timestamp> {
         return Some(Timestamp::from_micros(match number {
             // Small numbers, such as a bare year, are not timestamps.
             ..=100_000_000 => return None,
+            // The magnitude tells seconds, milliseconds, microseconds and nanoseconds apart.
             100_000_001..100_000_000_000 => number * 1_000_000,
             100_000_000_000..100_000_000_000_000 => number * 1_000,
             100_000_000_000_000..100_000_000_000_000_000 => number,
             _ => number / 1_000,
         }));
     }
+
     let instant = text.parse::<jiff::Timestamp>().ok();
     let utc = || Offset::UTC.to_timestamp(text.parse::<DateTime>().ok()?).ok();
     instant.or_else(utc).map(|time| Timestamp::from_micros(time.as_microsecond()))

@@ -114,8 +114,10 @@ fn refang(text: &str) -> Cow<'_, str> {
             }
         }
     }
-    let scheme = text.get(..4).is_some_and(|scheme| scheme.eq_ignore_ascii_case("hxxp"));
-    if scheme { format!("http{}", &text[4..]).into() } else { text }
+
+    let has_defanged_scheme =
+        text.get(..4).is_some_and(|scheme| scheme.eq_ignore_ascii_case("hxxp"));
+    if has_defanged_scheme { format!("http{}", &text[4..]).into() } else { text }
 }
 
 fn parse_ip(text: &str) -> Option<IpAddr> {
@@ -124,13 +126,14 @@ fn parse_ip(text: &str) -> Option<IpAddr> {
 
 /// Parses an IP address or a CIDR network.
 pub(crate) fn network(text: &str) -> Option<IpNet> {
-    let digits = |c: char| c.is_ascii_hexdigit() || matches!(c, '.' | ':' | '/');
-    if !text.chars().all(digits) {
+    let is_allowed = |c: char| c.is_ascii_hexdigit() || matches!(c, '.' | ':' | '/');
+    if !text.chars().all(is_allowed) {
         return None;
     }
-    match text.contains('/') {
-        true => text.parse::<IpNet>().ok().map(|net| net.trunc()),
-        false => parse_ip(text).map(IpNet::from),
+    if text.contains('/') {
+        text.parse::<IpNet>().ok().map(|net| net.trunc())
+    } else {
+        parse_ip(text).map(IpNet::from)
     }
 }
 
@@ -141,25 +144,36 @@ const FILE_EXTENSIONS: [&str; 36] = [
     "pdf", "php", "png", "rar", "scr", "sys", "txt", "vbs", "xls", "xml",
 ];
 
+const MAX_DOMAIN_BYTES: usize = 253;
+const MAX_LABEL_BYTES: usize = 63;
+
 /// Parses and lowercases a DNS name with at least two labels. The last label must start with a
 /// letter, which excludes version numbers and malformed addresses.
 pub(crate) fn domain(text: &str) -> Option<Text> {
     let text = text.strip_prefix("*.").or_else(|| text.strip_prefix('.')).unwrap_or(text);
     let text = text.strip_suffix('.').unwrap_or(text);
-    let label = |label: &str| {
-        let plain = |b: u8| b.is_ascii_alphanumeric() || matches!(b, b'-' | b'_');
-        (1..=63).contains(&label.len()) && label.bytes().all(plain)
-    };
-    let (_, top) = text.rsplit_once('.')?;
-    let file = FILE_EXTENSIONS.iter().any(|known| known.eq_ignore_ascii_case(top));
-    let named = top.len() > 1 && top.starts_with(|c: char| c.is_ascii_alphabetic()) && !file;
-    let fits = named && text.len() <= 253 && text.split('.').all(label);
-    fits.then(|| text.to_ascii_lowercase().into())
+    let (_, last_label) = text.rsplit_once('.')?;
+
+    let is_valid = is_top_level_domain(last_label)
+        && text.len() <= MAX_DOMAIN_BYTES
+        && text.split('.').all(is_label);
+    is_valid.then(|| text.to_ascii_lowercase().into())
+}
+
+fn is_label(label: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
+    (1..=MAX_LABEL_BYTES).contains(&label.len()) && label.bytes().all(is_allowed)
+}
+
+fn is_top_level_domain(label: &str) -> bool {
+    label.len() > 1
+        && label.starts_with(|c: char| c.is_ascii_alphabetic())
+        && !FILE_EXTENSIONS.iter().any(|extension| extension.eq_ignore_ascii_case(label))
 }
 
 /// Returns the host of a URL authority, without the port or IPv6 brackets.
 pub(crate) fn without_port(authority: &str) -> &str {
-    if let Some((address, _)) = authority.strip_prefix('[').and_then(|a| a.split_once(']')) {
+    if let Some((address, _)) = authority.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
         return address;
     }
     match authority.split_once(':') {
@@ -188,9 +202,9 @@ fn url(rest: &str) -> Option<IndicatorValue> {
     Some(IndicatorValue::Url(host, path.into()))
 }
 
-fn file(text: &str) -> Option<IndicatorValue> {
-    let hash = matches!(text.len(), 32 | 40 | 64) && text.bytes().all(|b| b.is_ascii_hexdigit());
-    hash.then(|| IndicatorValue::File(text.to_ascii_lowercase().into()))
+/// Returns whether `text` has the form of an MD5, SHA-1 or SHA-256 hash.
+pub(crate) fn is_file_hash(text: &str) -> bool {
+    matches!(text.len(), 32 | 40 | 64) && text.bytes().all(|b| b.is_ascii_hexdigit())
 }
 
 impl IndicatorValue {
@@ -200,12 +214,23 @@ impl IndicatorValue {
         let refanged = refang(text);
         let text = &*refanged;
         if let Some((scheme, rest)) = text.split_once("://") {
-            return scheme.bytes().all(|b| b.is_ascii_alphanumeric()).then(|| url(rest))?;
+            let is_scheme = scheme.bytes().all(|b| b.is_ascii_alphanumeric());
+            return if is_scheme { url(rest) } else { None };
         }
-        let address = || network(text).or_else(|| parse_ip(without_port(text)).map(IpNet::from));
-        let with_path = || text.contains('/').then(|| url(text)).flatten();
-        let name = || domain(without_port(text)).map(Self::Domain);
-        address().map(Self::Net).or_else(|| file(text)).or_else(with_path).or_else(name)
+
+        if let Some(network) = network(text) {
+            Some(Self::Net(network))
+        } else if let Some(address) = parse_ip(without_port(text)) {
+            Some(Self::Net(address.into()))
+        } else if is_file_hash(text) {
+            Some(Self::File(text.to_ascii_lowercase().into()))
+        } else if text.contains('/')
+            && let Some(url) = url(text)
+        {
+            Some(url)
+        } else {
+            domain(without_port(text)).map(Self::Domain)
+        }
     }
 
     pub const fn kind(&self) -> IndicatorKind {
@@ -222,16 +247,12 @@ impl IndicatorValue {
         match self {
             Self::Net(net) => {
                 let min_prefix = if net.addr().is_ipv4() { 8 } else { 19 };
-                let resolver = || {
-                    let address = net.addr().to_string();
-                    net.prefix_len() == net.max_prefix_len() && RESOLVERS.contains(&&*address)
-                };
                 if net.prefix_len() < min_prefix {
                     Some(Rejection::TooBroad)
                 } else if Host::Ip(net.addr()).is_internal() || is_reserved(net.addr()) {
                     Some(Rejection::Private)
                 } else {
-                    resolver().then_some(Rejection::Resolver)
+                    is_public_resolver(net).then_some(Rejection::Resolver)
                 }
             }
             Self::Domain(_) => None,
@@ -244,6 +265,10 @@ impl IndicatorValue {
             }
         }
     }
+}
+
+fn is_public_resolver(net: &IpNet) -> bool {
+    net.prefix_len() == net.max_prefix_len() && RESOLVERS.contains(&net.addr().to_string().as_str())
 }
 
 /// Returns whether `address` is in `0.0.0.0/8`, `240.0.0.0/4` or the carrier-grade NAT range.

@@ -6,6 +6,7 @@ use crate::value::{IndicatorKind, IndicatorValue};
 use crate::{IndicatorMetadata, time};
 use csv::{ReaderBuilder, StringRecord};
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 
 /// Number of rows sampled to detect the columns.
 const SAMPLE_ROWS: usize = 200;
@@ -58,16 +59,17 @@ pub(crate) struct TableLayout {
     until: Option<usize>,
 }
 
+/// Returns the rows that are not empty, each with its line number.
 fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = (u64, StringRecord)> {
     let mut builder = ReaderBuilder::new();
     builder.has_headers(false).flexible(true).comment(Some(b'#')).delimiter(delimiter);
     let reader = builder.trim(csv::Trim::All).from_reader(text.as_bytes());
     // Reading UTF-8 text from memory cannot fail.
-    let rows = reader.into_records().filter_map(Result::ok).filter(|row| filled(row) > 0);
+    let rows = reader.into_records().filter_map(Result::ok).filter(|row| filled_cells(row) > 0);
     rows.map(|row| (row.position().map_or(0, csv::Position::line), row))
 }
 
-fn filled(row: &StringRecord) -> usize {
+fn filled_cells(row: &StringRecord) -> usize {
     row.iter().filter(|cell| !cell.is_empty()).count()
 }
 
@@ -79,7 +81,7 @@ fn cell_kind(cell: &str) -> Option<IndicatorKind> {
 /// Returns whether a row is a title or a note: a single cell that starts with no indicator.
 fn is_note(row: &StringRecord) -> bool {
     let mut words = row.iter().filter_map(|cell| cell.split_whitespace().next());
-    filled(row) == 1 && words.all(|word| cell_kind(word).is_none())
+    filled_cells(row) == 1 && words.all(|word| cell_kind(word).is_none())
 }
 
 /// Returns the number of rows before the data, and the header among them.
@@ -87,8 +89,11 @@ fn find_header(sample: &[StringRecord]) -> (usize, Option<&StringRecord>) {
     let is_text = |row: &&StringRecord| row.iter().all(|cell| cell_kind(cell).is_none());
     let leading = sample.iter().take(MAX_TITLE_ROWS + 1).take_while(is_text).enumerate();
     // The header is the fullest row. A later one that is as full is a row of unreadable data.
-    let header = leading.min_by_key(|(_, row)| std::cmp::Reverse(filled(row)));
-    header.map_or((0, None), |(at, row)| (at + 1, Some(row).filter(|row| row.len() > 1)))
+    let header = leading.min_by_key(|(_, row)| std::cmp::Reverse(filled_cells(row)));
+    match header {
+        Some((index, row)) => (index + 1, (row.len() > 1).then_some(row)),
+        None => (0, None),
+    }
 }
 
 /// Returns the column after `start` if the two hold the ends of ranges. Two address columns may
@@ -97,6 +102,7 @@ fn find_range_end(start: usize, names: &[String], data: &[&StringRecord]) -> Opt
     let end = start + 1;
     let ranges = data.iter().filter_map(|row| Some((row.get(start)?, row.get(end)?)));
     let mut ranges = ranges.map(|(first, last)| AddressRange::from_ends(first, last));
+
     let is_range = match names.get(end) {
         Some(name) => {
             (name == "to" || RANGE_END_COLUMNS.iter().any(|part| name.contains(part)))
@@ -115,76 +121,80 @@ fn normalize_quotes(text: &str) -> Cow<'_, str> {
 /// Detects the table layout, or returns `None` if `text` is not a table.
 pub(crate) fn detect(text: &str) -> Option<TableLayout> {
     let text = &*normalize_quotes(text);
-    DELIMITERS.into_iter().find_map(|delimiter| {
-        let sample: Vec<StringRecord> =
-            rows(text, delimiter).take(SAMPLE_ROWS).map(|(_, row)| row).collect();
-        let (preamble, header) = find_header(&sample);
-        let data: Vec<&StringRecord> = sample[preamble..].iter().filter(|r| !is_note(r)).collect();
-        let width = data.iter().map(|row| row.len()).max()?;
-        // Below a header, rows may omit their trailing cells.
-        let is_even = |len: usize| len == width || (len > 1 && header.is_some());
-        let even = data.iter().filter(|row| is_even(row.len())).count();
-        let layout = (width > 1 && even * 10 >= data.len() * 9)
-            .then(|| infer_layout(text, delimiter, width, header, &data))??;
-        Some(TableLayout { preamble, ..layout })
-    })
+    DELIMITERS.into_iter().find_map(|delimiter| detect_with_delimiter(text, delimiter))
 }
 
-fn infer_layout(
-    text: &str,
-    delimiter: u8,
-    width: usize,
-    header: Option<&StringRecord>,
-    data: &[&StringRecord],
-) -> Option<TableLayout> {
-    // Some feeds put the header in the last comment before the rows.
-    let comment = || {
-        let comments = text.lines().take_while(|l| l.starts_with('#') || l.trim().is_empty());
-        let last = comments.filter(|l| l.starts_with('#')).last()?;
-        let row = rows(last.trim_start_matches('#').trim_start(), delimiter).next()?.1;
-        (row.len() == width).then_some(row)
-    };
-    let names = header.cloned().or_else(comment).unwrap_or_default();
-    let names: Vec<String> = names.iter().map(str::to_ascii_lowercase).collect();
-    let named = |column: usize, parts: &[&str]| {
+fn detect_with_delimiter(text: &str, delimiter: u8) -> Option<TableLayout> {
+    let sample: Vec<StringRecord> =
+        rows(text, delimiter).take(SAMPLE_ROWS).map(|(_, row)| row).collect();
+    let (preamble, header) = find_header(&sample);
+    let data: Vec<&StringRecord> = sample[preamble..].iter().filter(|row| !is_note(row)).collect();
+
+    // Nine in ten rows must be regular. Below a header, rows may omit their trailing cells.
+    let width = data.iter().map(|row| row.len()).max()?;
+    let is_regular = |len: usize| len == width || (len > 1 && header.is_some());
+    let regular_rows = data.iter().filter(|row| is_regular(row.len())).count();
+    if width <= 1 || regular_rows * 10 < data.len() * 9 {
+        return None;
+    }
+
+    let header = header.cloned().or_else(|| commented_header(text, delimiter, width));
+    let names: Vec<String> = header.iter().flatten().map(str::to_ascii_lowercase).collect();
+    Some(TableLayout { delimiter, preamble, ..infer_columns(&names, width, &data)? })
+}
+
+/// Returns the header of a feed that puts it in the last comment before the rows.
+fn commented_header(text: &str, delimiter: u8, width: usize) -> Option<StringRecord> {
+    let leading = text.lines().take_while(|line| line.starts_with('#') || line.trim().is_empty());
+    let comment = leading.filter(|line| line.starts_with('#')).last()?;
+    let (_, row) = rows(comment.trim_start_matches('#').trim_start(), delimiter).next()?;
+    (row.len() == width).then_some(row)
+}
+
+/// Returns the kind of a column's first indicator, if at least half of its filled cells hold one.
+fn column_kind(column: usize, data: &[&StringRecord]) -> Option<IndicatorKind> {
+    let cells = data.iter().filter_map(|row| row.get(column)).filter(|cell| !cell.is_empty());
+    let kinds: Vec<IndicatorKind> = cells.clone().filter_map(cell_kind).collect();
+    if kinds.len() * 2 < cells.count() {
+        return None;
+    }
+    kinds.first().copied()
+}
+
+/// Assigns the roles of the columns. Returns `None` if no column holds indicators.
+fn infer_columns(names: &[String], width: usize, data: &[&StringRecord]) -> Option<TableLayout> {
+    let name_contains = |column: usize, parts: &[&str]| {
         names.get(column).is_some_and(|name| parts.iter().any(|part| name.contains(part)))
     };
     let position =
         |candidates: &[&str]| names.iter().position(|name| candidates.contains(&name.as_str()));
 
-    // A column has a kind if at least half of its non-empty cells parse as indicators.
-    let kind = |column: usize| {
-        let cells = data.iter().filter_map(|row| row.get(column)).filter(|cell| !cell.is_empty());
-        let kinds: Vec<Option<IndicatorKind>> = cells.map(cell_kind).collect();
-        let found: Vec<IndicatorKind> = kinds.iter().copied().flatten().collect();
-        found.first().copied().filter(|_| found.len() * 2 >= kinds.len())
-    };
-    let value_columns: Vec<(usize, IndicatorKind)> = (0..width)
-        .filter(|column| !named(*column, &REFERENCE_COLUMNS))
-        .filter_map(|column| Some((column, kind(column)?)))
+    let kinds: BTreeMap<usize, IndicatorKind> = (0..width)
+        .filter(|column| !name_contains(*column, &REFERENCE_COLUMNS))
+        .filter_map(|column| Some((column, column_kind(column, data)?)))
         .collect();
-    let first = value_columns.first()?.0;
-    let is_value_column = |at: &usize| value_columns.iter().any(|(column, _)| column == at);
-    let first_and_hashes = value_columns
-        .iter()
-        .filter(|(column, kind)| *column == first || *kind == IndicatorKind::Files);
-    let values = match position(&VALUE_COLUMNS).filter(is_value_column) {
-        Some(column) => vec![column],
-        None => first_and_hashes.map(|(column, _)| *column).collect(),
+    let first = *kinds.keys().next()?;
+    let is_first_or_hash =
+        |column: &usize| *column == first || kinds[column] == IndicatorKind::Files;
+    let values = match position(&VALUE_COLUMNS) {
+        Some(column) if kinds.contains_key(&column) => vec![column],
+        _ => kinds.keys().copied().filter(is_first_or_hash).collect(),
     };
+
+    let descriptions = (0..width)
+        .filter(|column| !values.contains(column) && name_contains(*column, &DESCRIPTION_COLUMNS))
+        .take(MAX_DESCRIPTION_COLUMNS)
+        .collect();
+
     Some(TableLayout {
-        delimiter,
-        preamble: 0,
-        range_end: values.first().and_then(|start| find_range_end(*start, &names, data)),
-        descriptions: (0..width)
-            .filter(|c| !values.contains(c) && named(*c, &DESCRIPTION_COLUMNS))
-            .take(MAX_DESCRIPTION_COLUMNS)
-            .collect(),
+        range_end: values.first().and_then(|start| find_range_end(*start, names, data)),
+        descriptions,
         to_ids: position(&["to_ids"]),
         confidence: position(&["confidence", "confidence_level"]),
         from: position(&["valid_from"]),
         until: position(&["valid_until", "expires", "expiration", "expiration_date"]),
         values,
+        ..TableLayout::default()
     })
 }
 
@@ -192,33 +202,40 @@ impl TableLayout {
     pub fn read(&self, text: &str, collector: &mut Collector<'_>) {
         let text = &*normalize_quotes(text);
         for (line, row) in rows(text, self.delimiter).skip(self.preamble) {
-            let cell = |column: Option<usize>| column.and_then(|c| row.get(c)).unwrap_or_default();
-            let location = format_args!("line {line}");
-            let first = cell(self.values.first().copied());
-            if matches!(cell(self.to_ids), "0" | "false" | "False" | "no") {
-                collector.skip(reason::NOT_FOR_DETECTION, location, first);
-                continue;
-            }
-            let description = join_non_empty(self.descriptions.iter().map(|c| cell(Some(*c))));
-            let metadata = IndicatorMetadata {
-                confidence: cell(self.confidence).parse().ok().filter(|c| *c <= 100),
-                from: time::parse(cell(self.from)),
-                until: time::parse(cell(self.until)),
-                ..IndicatorMetadata::new(&description)
-            };
-            if let Some(range) = AddressRange::from_ends(first, cell(self.range_end)) {
-                collector.accept_range(location, range, &metadata);
-                continue;
-            }
-            let cells = self.values.iter().map(|column| cell(Some(*column)));
-            let filled: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
-            for value in &filled {
-                collector.accept_text(location, value, metadata.clone());
-            }
-            if filled.is_empty() {
-                let text = row.iter().collect::<Vec<_>>().join(",");
-                collector.skip(reason::UNREADABLE, location, &text);
-            }
+            self.read_row(line, &row, collector);
+        }
+    }
+
+    fn read_row(&self, line: u64, row: &StringRecord, collector: &mut Collector<'_>) {
+        let cell = |column: Option<usize>| column.and_then(|at| row.get(at)).unwrap_or_default();
+        let location = format_args!("line {line}");
+        let first = cell(self.values.first().copied());
+        if matches!(cell(self.to_ids), "0" | "false" | "False" | "no") {
+            collector.skip(reason::NOT_FOR_DETECTION, location, first);
+            return;
+        }
+
+        let description =
+            join_non_empty(self.descriptions.iter().map(|column| cell(Some(*column))));
+        let metadata = IndicatorMetadata {
+            confidence: cell(self.confidence).parse().ok().filter(|percent| *percent <= 100),
+            from: time::parse(cell(self.from)),
+            until: time::parse(cell(self.until)),
+            ..IndicatorMetadata::new(&description)
+        };
+        if let Some(range) = AddressRange::from_ends(first, cell(self.range_end)) {
+            collector.accept_range(location, range, &metadata);
+            return;
+        }
+
+        let cells = self.values.iter().map(|column| cell(Some(*column)));
+        let filled: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
+        for value in &filled {
+            collector.accept_text(location, value, metadata.clone());
+        }
+        if filled.is_empty() {
+            let text = row.iter().collect::<Vec<_>>().join(",");
+            collector.skip(reason::UNREADABLE, location, &text);
         }
     }
 }

@@ -85,13 +85,16 @@ impl MispDocument {
         for attribute in self.attributes.iter().flatten() {
             attribute.read(info, collector);
         }
+
         let responses = match &self.response {
             Some(Response::Several(parts)) => parts.as_slice(),
             Some(Response::One(part)) => std::slice::from_ref(&**part),
             None => &[],
         };
         let inner = self.event.as_deref().into_iter().chain(responses).chain(&self.inner);
-        inner.for_each(|part| part.read(info, collector));
+        for part in inner {
+            part.read(info, collector);
+        }
     }
 }
 
@@ -104,18 +107,20 @@ impl Attribute {
         if is_flag(&self.to_ids, false) {
             return collector.skip(reason::NOT_FOR_DETECTION, kind, value);
         }
-        let (first, last) =
-            (LEADING_TYPES.contains(&kind.as_str()), TRAILING_TYPES.contains(&kind.as_str()));
-        if !first && !last {
+
+        let is_leading = LEADING_TYPES.contains(&kind.as_str());
+        let is_trailing = TRAILING_TYPES.contains(&kind.as_str());
+        if !is_leading && !is_trailing {
             return collector.skip(reason::OTHER_TYPE, kind, value);
         }
+
         let metadata = IndicatorMetadata::new(&join_non_empty([info, &self.comment]));
-        let parts = value.split_once('|').unwrap_or((value, value));
-        if first {
-            collector.accept_text(kind, parts.0, metadata.clone());
+        let (leading, trailing) = value.split_once('|').unwrap_or((value, value));
+        if is_leading {
+            collector.accept_text(kind, leading, metadata.clone());
         }
-        if last {
-            collector.accept_text(kind, parts.1, metadata);
+        if is_trailing {
+            collector.accept_text(kind, trailing, metadata);
         }
     }
 }

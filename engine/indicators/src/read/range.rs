@@ -36,18 +36,21 @@ impl AddressRange {
     /// Parses a range at the start of a list's line, given as its first word and the rest. Returns
     /// the text after the range too.
     pub fn split<'a>(first: &str, rest: &'a str) -> Option<(Self, &'a str)> {
-        let word = |text: &'a str| text.split_once(char::is_whitespace).unwrap_or((text, ""));
+        let split_word = |text: &'a str| text.split_once(char::is_whitespace).unwrap_or((text, ""));
         if let Some(after) = MARKS.iter().find_map(|mark| rest.strip_prefix(mark.trim_start())) {
-            let (last, rest) = word(after.trim_start());
+            let (last, rest) = split_word(after.trim_start());
             return Some((Self::from_ends(first, last)?, rest));
         }
-        let (last, rest) = word(rest);
+
+        let (last, rest) = split_word(rest);
         if let Some(first) = MARKS.iter().find_map(|mark| first.strip_suffix(mark)) {
             return Some((Self::from_ends(first, last)?, rest));
         }
+
         // Three addresses in a row are a list.
         let range = Self::from_ends(first, last).filter(Self::is_plausible)?;
-        address(word(rest.trim_start()).0).is_none().then_some((range, rest))
+        let (third, _) = split_word(rest.trim_start());
+        address(third).is_none().then_some((range, rest))
     }
 
     fn new(first: IpAddr, last: IpAddr) -> Option<Self> {
@@ -64,17 +67,28 @@ impl AddressRange {
 
     /// Returns whether the range is larger than a /8 (IPv6: /19), even if none of its networks is.
     pub fn is_too_broad(&self) -> bool {
+        const MAX_V4_ADDRESSES: u32 = 1 << (32 - 8);
+        const MAX_V6_ADDRESSES: u128 = 1 << (128 - 19);
+
         match (self.first, self.last) {
-            (IpAddr::V4(first), IpAddr::V4(last)) => last.to_bits() - first.to_bits() >= 1 << 24,
-            (IpAddr::V6(first), IpAddr::V6(last)) => last.to_bits() - first.to_bits() >= 1 << 109,
+            (IpAddr::V4(first), IpAddr::V4(last)) => {
+                last.to_bits() - first.to_bits() >= MAX_V4_ADDRESSES
+            }
+            (IpAddr::V6(first), IpAddr::V6(last)) => {
+                last.to_bits() - first.to_bits() >= MAX_V6_ADDRESSES
+            }
             _ => true,
         }
     }
 
     pub fn networks(&self) -> Vec<IpNet> {
         match (self.first, self.last) {
-            (IpAddr::V4(a), IpAddr::V4(b)) => Ipv4Subnets::new(a, b, 0).map(IpNet::V4).collect(),
-            (IpAddr::V6(a), IpAddr::V6(b)) => Ipv6Subnets::new(a, b, 0).map(IpNet::V6).collect(),
+            (IpAddr::V4(first), IpAddr::V4(last)) => {
+                Ipv4Subnets::new(first, last, 0).map(IpNet::V4).collect()
+            }
+            (IpAddr::V6(first), IpAddr::V6(last)) => {
+                Ipv6Subnets::new(first, last, 0).map(IpNet::V6).collect()
+            }
             _ => Vec::new(),
         }
     }

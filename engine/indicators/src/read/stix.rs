@@ -37,12 +37,14 @@ pub(crate) fn read(objects: &[StixObject], collector: &mut Collector<'_>) {
             collector.skip(reason::OTHER_TYPE, &object.id, pattern);
             continue;
         }
+
         let metadata = IndicatorMetadata {
             confidence: object.confidence,
             from: object.valid_from.as_deref().and_then(time::parse),
             until: object.valid_until.as_deref().and_then(time::parse),
             ..IndicatorMetadata::new(&join_non_empty([&*object.name, &*object.description]))
         };
+
         let alternatives = pattern::parse(pattern).unwrap_or_else(|reason| vec![Err(reason)]);
         for (number, alternative) in alternatives.into_iter().enumerate() {
             // The group ID must differ from that of every other pattern in any file.
@@ -64,16 +66,18 @@ fn accept_alternative(
         Ok(values) => values,
         Err(reason) => return collector.skip(reason::PATTERN, id, &reason),
     };
+
     // Any one hash identifies a file.
-    let files = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
+    let has_only_hashes = values.iter().all(|value| matches!(value, IndicatorValue::File(_)));
     let size = u8::try_from(values.len()).unwrap_or(u8::MAX);
-    let together = (size > 1 && !files).then_some(Conjunction { group, size });
+    let together = (size > 1 && !has_only_hashes).then_some(Conjunction { group, size });
     if together.is_some()
         && let Some(rejection) = values.iter().find_map(IndicatorValue::rejection)
     {
         // The group could never be complete without the rejected value.
         return collector.skip(rejection.description(), id, &values[0].to_string());
     }
+
     for value in values {
         collector.accept(id, value, IndicatorMetadata { together, ..metadata.clone() });
     }
