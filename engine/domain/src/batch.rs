@@ -125,7 +125,10 @@ impl EventBatch {
             self.joined.push(self.span(0));
         }
         self.joined.push(next.span(self.events.len() as u32));
-        next.events.iter_mut().for_each(|event| event.raw.start += self.bytes.len() as u32);
+
+        for event in &mut next.events {
+            event.raw.start += self.bytes.len() as u32;
+        }
         self.events.append(&mut next.events);
         self.bytes.append(&mut next.bytes);
     }
@@ -161,6 +164,6 @@ impl EventBatch {
     }
 
     pub fn latest(&self) -> Option<Timestamp> {
-        self.events.iter().map(|e| e.time).max()
+        self.events.iter().map(|event| event.time).max()
     }
 }

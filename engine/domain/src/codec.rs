@@ -114,6 +114,7 @@ fn read<T: DeserializeOwned>(version: u8, bytes: &[u8], config: impl Config) -> 
     if found != version {
         return Err(Error::Version { found, expected: version });
     }
+
     // Borrowing avoids an intermediate copy of each string.
     let (value, used) = bincode::serde::borrow_decode_from_slice(body, config)?;
     if used == body.len() { Ok(value) } else { Err(Error::Trailing(body.len() - used)) }

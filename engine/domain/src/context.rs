@@ -80,6 +80,7 @@ impl Attribute {
                 }
             };
         }
+
         match self {
             Self::Name => each_party!("asset.", "name"),
             Self::Network => each_party!("asset.", "network"),
@@ -98,7 +99,8 @@ impl Attribute {
     /// Returns the value that a table added to `event`, as text. Logged values do not count.
     pub fn get(self, event: &Event, party: Party) -> Option<Text> {
         let field = self.field(party);
-        split(event).1.iter().find(|(name, _)| name == field).map(|(_, value)| to_text(value))
+        let (_, added) = split(event);
+        added.iter().find(|(name, _)| name == field).map(|(_, value)| to_text(value))
     }
 }
 
@@ -116,12 +118,14 @@ pub fn split(event: &Event) -> (&[NamedValue], &[NamedValue]) {
 /// Returns the untyped fields of an event's record, without its context.
 #[inline]
 pub fn logged(event: &Event) -> &[NamedValue] {
-    split(event).0
+    let (logged, _) = split(event);
+    logged
 }
 
 /// Returns the fields that tables added to an event, as text.
 pub fn added(event: &Event) -> BTreeMap<Text, Text> {
-    split(event).1.iter().map(|(name, value)| (name.clone(), to_text(value))).collect()
+    let (_, added) = split(event);
+    added.iter().map(|(name, value)| (name.clone(), to_text(value))).collect()
 }
 
 /// Formats the value of an added field.
@@ -146,6 +150,7 @@ pub fn append(event: &mut Event, fields: &mut Vec<NamedValue>) {
 #[inline]
 pub fn rename_reserved(event: &mut Event) {
     for (name, value) in &mut event.extra {
+        // Every reserved name starts with `asset`, so two bytes rule out almost all fields.
         let is_candidate =
             matches!(name.as_bytes(), [b'a' | b'A', b's' | b'S' | b' ', ..] | [b' ', ..]);
         if is_candidate && is_reserved(name, value) {
@@ -177,14 +182,14 @@ impl Selector {
     pub fn parse(text: &str) -> Option<Self> {
         let (key, value) = text.split_once('=')?;
         let mut all = Attribute::SEARCHABLE.into_iter();
-        let (attribute, ..) = all.find(|it| it.1.eq_ignore_ascii_case(key.trim()))?;
+        let (attribute, ..) = all.find(|(_, known, _)| known.eq_ignore_ascii_case(key.trim()))?;
         Some(Self { attribute, value: normalize(attribute, value.trim()).into() })
     }
 
     /// Checks a condition on a host or address, so that a typo does not silently match nothing.
     pub fn check(text: &str) -> Result<(), String> {
         let Some(Self { attribute, value }) = Self::parse(text) else {
-            let keys = Attribute::SEARCHABLE.map(|it| it.1).join(", ");
+            let keys = Attribute::SEARCHABLE.map(|(_, key, _)| key).join(", ");
             return Err(format!("invalid condition {text}: the key must be one of {keys}"));
         };
         check_value(attribute, &value)
@@ -192,13 +197,18 @@ impl Selector {
     }
 
     pub fn matches(&self, event: &Event, party: Party) -> bool {
-        self.attribute.get(event, party).is_some_and(|it| it.eq_ignore_ascii_case(&self.value))
+        self.attribute
+            .get(event, party)
+            .is_some_and(|value| value.eq_ignore_ascii_case(&self.value))
     }
 
     /// Returns whether any party to a finding's events had this value.
     pub fn matches_terms(&self, terms: &Terms) -> bool {
-        let kinds = Attribute::SEARCHABLE.into_iter().filter(|it| it.0 == self.attribute);
-        kinds.flat_map(|it| terms.of(it.2)).any(|it| it.eq_ignore_ascii_case(&self.value))
+        Attribute::SEARCHABLE
+            .into_iter()
+            .filter(|(attribute, ..)| *attribute == self.attribute)
+            .flat_map(|(.., kind)| terms.of(kind))
+            .any(|term| term.eq_ignore_ascii_case(&self.value))
     }
 }
 

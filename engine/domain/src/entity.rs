@@ -21,14 +21,16 @@ impl Host {
     /// socket (`::ffff:192.0.2.1`) becomes plain IPv4.
     pub fn parse(text: &str) -> Self {
         // This runs for every event, so skip the parsers for text that cannot be an address.
-        let ip = if text.starts_with(|c: char| c.is_ascii_digit()) && text.contains('.') {
-            text.parse::<Ipv4Addr>().map(IpAddr::V4).ok()
-        } else {
-            None
-        };
-        let v6 = || text.contains(':').then(|| text.parse::<Ipv6Addr>().ok()).flatten();
-        ip.or_else(|| v6().map(|a| a.to_canonical()))
-            .map_or_else(|| Self::Name(text.into()), Self::Ip)
+        let may_be_v4 = text.starts_with(|c: char| c.is_ascii_digit()) && text.contains('.');
+        if may_be_v4 && let Ok(address) = text.parse::<Ipv4Addr>() {
+            return Self::Ip(IpAddr::V4(address));
+        }
+        if text.contains(':')
+            && let Ok(address) = text.parse::<Ipv6Addr>()
+        {
+            return Self::Ip(address.to_canonical());
+        }
+        Self::Name(text.into())
     }
 
     /// Returns whether the host is inside the organization.
@@ -39,30 +41,30 @@ impl Host {
     #[inline]
     pub fn is_internal(&self) -> bool {
         match self {
-            Self::Ip(IpAddr::V4(a)) => {
-                a.is_private()
-                    || matches!(a.octets(), [100, 64..=127, ..])
-                    || a.is_loopback()
-                    || a.is_link_local()
-                    || a.is_multicast()
-                    || a.is_broadcast()
-                    || a.is_unspecified()
+            Self::Ip(IpAddr::V4(address)) => {
+                address.is_private()
+                    || matches!(address.octets(), [100, 64..=127, ..])
+                    || address.is_loopback()
+                    || address.is_link_local()
+                    || address.is_multicast()
+                    || address.is_broadcast()
+                    || address.is_unspecified()
             }
-            Self::Ip(IpAddr::V6(a)) => {
-                a.is_loopback()
-                    || a.is_unspecified()
-                    || a.is_multicast()
-                    || a.is_unique_local()
-                    || a.is_unicast_link_local()
+            Self::Ip(IpAddr::V6(address)) => {
+                address.is_loopback()
+                    || address.is_unspecified()
+                    || address.is_multicast()
+                    || address.is_unique_local()
+                    || address.is_unicast_link_local()
             }
-            Self::Name(n) => !n.contains('.'),
+            Self::Name(name) => !name.contains('.'),
         }
     }
 
     pub const fn is_loopback(&self) -> bool {
         match self {
-            Self::Ip(IpAddr::V4(a)) => a.is_loopback(),
-            Self::Ip(IpAddr::V6(a)) => a.is_loopback(),
+            Self::Ip(IpAddr::V4(address)) => address.is_loopback(),
+            Self::Ip(IpAddr::V6(address)) => address.is_loopback(),
             Self::Name(_) => false,
         }
     }
@@ -74,16 +76,17 @@ impl Host {
         #[inline(never)]
         fn hash_other(host: &Host) -> u64 {
             match host {
-                Host::Ip(IpAddr::V4(a)) => mix64(u64::from(a.to_bits())),
-                Host::Ip(IpAddr::V6(a)) => {
-                    let bits = a.to_bits();
+                Host::Ip(IpAddr::V4(address)) => mix64(u64::from(address.to_bits())),
+                Host::Ip(IpAddr::V6(address)) => {
+                    let bits = address.to_bits();
                     mix64(mix64((bits >> 64) as u64) ^ bits as u64)
                 }
-                Host::Name(n) => hash_bytes(n.as_bytes()),
+                Host::Name(name) => hash_bytes(name.as_bytes()),
             }
         }
-        if let Self::Ip(IpAddr::V4(a)) = self {
-            mix64(a.to_bits().into())
+
+        if let Self::Ip(IpAddr::V4(address)) = self {
+            mix64(address.to_bits().into())
         } else {
             hash_other(self)
         }
@@ -100,6 +103,7 @@ fn format_ipv4(address: Ipv4Addr, out: &mut [u8; MAX_IPV4_TEXT_LEN]) -> &str {
         out[end] = byte;
         end += 1;
     };
+
     for (index, octet) in address.octets().into_iter().enumerate() {
         if index > 0 {
             push(b'.');
@@ -112,6 +116,7 @@ fn format_ipv4(address: Ipv4Addr, out: &mut [u8; MAX_IPV4_TEXT_LEN]) -> &str {
         }
         push(b'0' + octet % 10);
     }
+
     // The buffer contains only ASCII digits and dots.
     std::str::from_utf8(&out[..end]).unwrap_or_default()
 }
@@ -119,11 +124,11 @@ fn format_ipv4(address: Ipv4Addr, out: &mut [u8; MAX_IPV4_TEXT_LEN]) -> &str {
 impl Serialize for Host {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self {
-            Self::Ip(IpAddr::V4(a)) => {
-                serializer.serialize_str(format_ipv4(*a, &mut [0; MAX_IPV4_TEXT_LEN]))
+            Self::Ip(IpAddr::V4(address)) => {
+                serializer.serialize_str(format_ipv4(*address, &mut [0; MAX_IPV4_TEXT_LEN]))
             }
-            Self::Ip(IpAddr::V6(a)) => serializer.collect_str(a),
-            Self::Name(n) => serializer.serialize_str(n),
+            Self::Ip(IpAddr::V6(address)) => serializer.collect_str(address),
+            Self::Name(name) => serializer.serialize_str(name),
         }
     }
 }
@@ -142,6 +147,7 @@ impl<'de> Deserialize<'de> for Host {
                 Ok(Host::parse(text))
             }
         }
+
         deserializer.deserialize_str(HostVisitor)
     }
 }
@@ -149,8 +155,8 @@ impl<'de> Deserialize<'de> for Host {
 impl fmt::Display for Host {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Ip(a) => write!(f, "{a}"),
-            Self::Name(n) => f.write_str(n),
+            Self::Ip(address) => write!(f, "{address}"),
+            Self::Name(name) => f.write_str(name),
         }
     }
 }
@@ -160,16 +166,22 @@ impl fmt::Display for Host {
 /// It is not cryptographic: an adversary can find collisions with about 2^32 inputs.
 #[inline]
 pub fn hash_bytes(bytes: &[u8]) -> u64 {
-    let mut h = mix64(bytes.len() as u64);
+    let mut hash = mix64(bytes.len() as u64);
     let (words, tail) = bytes.as_chunks::<8>();
     for word in words {
-        h = mix64(h ^ u64::from_le_bytes(*word));
+        hash = mix64(hash ^ u64::from_le_bytes(*word));
     }
-    match bytes.last_chunk::<8>() {
-        _ if tail.is_empty() => h,
-        Some(last) => mix64(h ^ u64::from_le_bytes(*last) >> (64 - 8 * tail.len())),
-        None => mix64(h ^ tail.iter().rev().fold(0u64, |a, &b| (a << 8) | u64::from(b))),
+
+    if tail.is_empty() {
+        return hash;
     }
+
+    // Both ways give the tail as a little-endian number, but the first needs only one load.
+    let tail = match bytes.last_chunk::<8>() {
+        Some(last) => u64::from_le_bytes(*last) >> (64 - 8 * tail.len()),
+        None => tail.iter().rev().fold(0u64, |word, &byte| (word << 8) | u64::from(byte)),
+    };
+    mix64(hash ^ tail)
 }
 
 /// The owner of an event's state: the source host, or the user of an authentication or command.
@@ -183,42 +195,48 @@ pub enum Entity {
 }
 
 /// The name of an aggregate entity, and the separator before its target.
-const CROWD: (&str, &str) = ("many sources", " against ");
+const CROWD_NAME: &str = "many sources";
+const CROWD_SEPARATOR: &str = " against ";
 
 impl Entity {
     /// Returns the entity of a finding that stands for many sources, such as a flood on `target`.
     ///
     /// It is deliberately not a host: a playbook would block the victim.
     pub fn crowd(target: Option<&Host>) -> Self {
-        let (name, against) = CROWD;
-        Self::Source(target.map_or(name.into(), |host| format!("{name}{against}{host}").into()))
+        Self::Source(match target {
+            Some(host) => format!("{CROWD_NAME}{CROWD_SEPARATOR}{host}").into(),
+            None => CROWD_NAME.into(),
+        })
     }
 
     /// Returns whether this entity stands for many sources.
     pub fn is_crowd(&self) -> bool {
-        matches!(self, Self::Source(name) if name == CROWD.0) || self.crowd_target().is_some()
+        matches!(self, Self::Source(name) if name == CROWD_NAME) || self.crowd_target().is_some()
     }
 
     /// Returns the target of a [crowd](Self::crowd), if it has one.
     pub fn crowd_target(&self) -> Option<Host> {
         let Self::Source(name) = self else { return None };
-        name.strip_prefix(CROWD.0)?.strip_prefix(CROWD.1).map(Host::parse)
+        name.strip_prefix(CROWD_NAME)?.strip_prefix(CROWD_SEPARATOR).map(Host::parse)
     }
 
     /// Returns the key of this entity's state.
     pub fn id(&self) -> EntityId {
         EntityId(match self {
-            Self::Host(h) => h.hash64(),
-            Self::User(u) => mix64(hash_bytes(u.as_bytes()) ^ 0x75),
-            Self::Source(s) => mix64(hash_bytes(s.as_bytes()) ^ 0x73),
+            Self::Host(host) => host.hash64(),
+            // The letters keep a host, a user and a source with the same name apart.
+            Self::User(name) => mix64(hash_bytes(name.as_bytes()) ^ u64::from(b'u')),
+            Self::Source(name) => mix64(hash_bytes(name.as_bytes()) ^ u64::from(b's')),
         })
     }
 
     /// Calls `f` with the entity's display text. An IPv4 address is formatted on the stack.
     pub fn with_text<R>(&self, f: impl FnOnce(&str) -> R) -> R {
         match self {
-            Self::Host(Host::Ip(IpAddr::V4(a))) => f(format_ipv4(*a, &mut [0; MAX_IPV4_TEXT_LEN])),
-            Self::Host(Host::Ip(IpAddr::V6(a))) => f(&a.to_string()),
+            Self::Host(Host::Ip(IpAddr::V4(address))) => {
+                f(format_ipv4(*address, &mut [0; MAX_IPV4_TEXT_LEN]))
+            }
+            Self::Host(Host::Ip(IpAddr::V6(address))) => f(&address.to_string()),
             Self::Host(Host::Name(text)) | Self::User(text) | Self::Source(text) => f(text),
         }
     }
@@ -235,8 +253,8 @@ impl Entity {
 impl fmt::Display for Entity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Host(h) => write!(f, "{h}"),
-            Self::User(u) | Self::Source(u) => f.write_str(u),
+            Self::Host(host) => write!(f, "{host}"),
+            Self::User(name) | Self::Source(name) => f.write_str(name),
         }
     }
 }

@@ -4,9 +4,12 @@
 //! generators", OOPSLA 2014). The generator is xoshiro256++ (Blackman, Vigna: "Scrambled linear
 //! pseudorandom number generators", TOMS 2021). It is not cryptographically secure.
 
+/// The increment of SplitMix64: 2^64 divided by the golden ratio.
+const GOLDEN_GAMMA: u64 = 0x9e37_79b9_7f4a_7c15;
+
 /// Mixes the bits of `x` with one step of SplitMix64.
 pub const fn mix64(x: u64) -> u64 {
-    let z = x.wrapping_add(0x9e37_79b9_7f4a_7c15);
+    let z = x.wrapping_add(GOLDEN_GAMMA);
     let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     z ^ (z >> 31)
@@ -20,22 +23,23 @@ pub struct Rng {
 
 impl Rng {
     pub fn new(seed: u64) -> Self {
-        let mut x = seed;
+        let mut counter = seed;
         let state = std::array::from_fn(|_| {
-            x = x.wrapping_add(0x9e37_79b9_7f4a_7c15);
-            mix64(x)
+            counter = counter.wrapping_add(GOLDEN_GAMMA);
+            mix64(counter)
         });
         Self { state }
     }
 
     /// Creates an independent stream for a named task, so that tasks cannot affect each other.
     pub fn fork(seed: u64, name: &str) -> Self {
-        Self::new(name.bytes().fold(mix64(seed), |h, b| mix64(h ^ u64::from(b))))
+        Self::new(name.bytes().fold(mix64(seed), |hash, byte| mix64(hash ^ u64::from(byte))))
     }
 
     pub fn next_u64(&mut self) -> u64 {
         let [s0, s1, s2, s3] = &mut self.state;
         let out = s0.wrapping_add(*s3).rotate_left(23).wrapping_add(*s0);
+
         let t = *s1 << 17;
         *s2 ^= *s0;
         *s3 ^= *s1;

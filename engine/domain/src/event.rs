@@ -28,7 +28,11 @@ pub use process::{Process, file_name};
 use serde::{Deserialize, Serialize};
 
 /// The untyped fields that mark the source and the destination as local. Flows have typed ones.
-const LOCAL_FIELDS: [&str; 2] = ["local_orig", "local_resp"];
+const LOCAL_SRC_FIELD: &str = "local_orig";
+const LOCAL_DST_FIELD: &str = "local_resp";
+
+/// The usual ports of forward proxies.
+const PROXY_PORTS: [u16; 2] = [3_128, 8_080];
 
 /// The longest name of a principal in a finding, which must stay small enough to be replicated.
 const MAX_PRINCIPAL_BYTES: usize = 1_024;
@@ -114,7 +118,7 @@ pub enum Value {
 impl Value {
     #[inline]
     pub fn as_str(&self) -> Option<&str> {
-        if let Self::Text(t) = self { Some(t) } else { None }
+        if let Self::Text(text) = self { Some(text) } else { None }
     }
 }
 
@@ -229,9 +233,12 @@ impl Event {
     /// agent it is the host itself, unless the record has a remote source. Otherwise it is
     /// [`Self::entity`].
     pub fn actor(&self) -> Entity {
-        if let Some(user) = self.user.as_ref().filter(|_| self.is_api_call()) {
+        if let Some(user) = &self.user
+            && self.is_api_call()
+        {
             return Entity::User(user[..user.floor_char_boundary(MAX_PRINCIPAL_BYTES)].into());
         }
+
         let is_from_agent = || matches!(self.origin.product.as_str(), "falco" | "osquery");
         let is_local = match &self.src {
             Some(src) => self.is_from_host_log() && src.host.is_loopback(),
@@ -246,13 +253,13 @@ impl Event {
     /// Returns whether the source is internal, by its address or because it is marked as local.
     #[inline]
     pub fn is_src_internal(&self) -> bool {
-        self.is_internal(self.src.as_ref(), LOCAL_FIELDS[0], |flow| flow.local_orig)
+        self.is_internal(self.src.as_ref(), LOCAL_SRC_FIELD, |flow| flow.local_orig)
     }
 
     /// Like [`Self::is_src_internal`], for the destination.
     #[inline]
     pub fn is_dst_internal(&self) -> bool {
-        self.is_internal(self.dst.as_ref(), LOCAL_FIELDS[1], |flow| flow.local_resp)
+        self.is_internal(self.dst.as_ref(), LOCAL_DST_FIELD, |flow| flow.local_resp)
     }
 
     #[inline]
@@ -266,20 +273,27 @@ impl Event {
             Body::Flow(flow) => flag(flow) == Some(true),
             _ => self.extra(field) == Some(&Value::Bool(true)),
         };
-        endpoint.is_some_and(|it| it.host.is_internal() || is_marked())
+        endpoint.is_some_and(|endpoint| endpoint.host.is_internal() || is_marked())
     }
 
     /// Marks the source and the destination as local, where the respective flag is set.
     pub fn mark_local(&mut self, flags: [bool; 2]) {
-        for side in (0..2).filter(|side| flags[*side]) {
-            match &mut self.body {
-                Body::Flow(flow) if side == 0 => flow.local_orig = Some(true),
-                Body::Flow(flow) => flow.local_resp = Some(true),
-                _ => {
-                    self.extra.retain(|(name, _)| name != LOCAL_FIELDS[side]);
-                    self.extra.push((LOCAL_FIELDS[side].into(), Value::Bool(true)));
-                }
-            }
+        let [is_src_local, is_dst_local] = flags;
+        if is_src_local {
+            self.mark(LOCAL_SRC_FIELD, |flow| &mut flow.local_orig);
+        }
+        if is_dst_local {
+            self.mark(LOCAL_DST_FIELD, |flow| &mut flow.local_resp);
+        }
+    }
+
+    /// Sets the typed `flag` of a flow, or the untyped `field` of another event.
+    fn mark(&mut self, field: &str, flag: fn(&mut Flow) -> &mut Option<bool>) {
+        if let Body::Flow(flow) = &mut self.body {
+            *flag(flow) = Some(true);
+        } else {
+            self.extra.retain(|(name, _)| name != field);
+            self.extra.push((field.into(), Value::Bool(true)));
         }
     }
 
@@ -306,7 +320,8 @@ impl Event {
                     || self.extra("proxied").is_some_and(has_proxy_header)
             }
             Body::Tls(_) => {
-                self.dst.as_ref().is_some_and(|it| matches!(it.port, Some(3_128 | 8_080)))
+                let port = self.dst.as_ref().and_then(|dst| dst.port);
+                port.is_some_and(|port| PROXY_PORTS.contains(&port))
             }
             _ => false,
         }
@@ -325,15 +340,18 @@ impl Event {
     /// Returns the smallest gap in seconds between the start or end times of two events. This suits
     /// logs ordered by either connection start or end.
     pub fn seconds_apart(&self, other: &Self) -> f64 {
-        let (own, others) = ([self.time, self.end_time()], [other.time, other.end_time()]);
-        let pairs = own.iter().flat_map(|a| others.iter().map(|b| a.since(*b).abs()));
-        pairs.fold(f64::INFINITY, f64::min)
+        let own_times = [self.time, self.end_time()];
+        let other_times = [other.time, other.end_time()];
+        let gaps = own_times
+            .iter()
+            .flat_map(|own| other_times.iter().map(|other| own.since(*other).abs()));
+        gaps.fold(f64::INFINITY, f64::min)
     }
 
     /// Returns the untyped field with exactly this name.
     #[inline]
     pub fn extra(&self, name: &str) -> Option<&Value> {
-        self.extra.iter().find(|(n, _)| n == name).map(|(_, v)| v)
+        self.extra.iter().find(|(field, _)| field == name).map(|(_, value)| value)
     }
 }
 

@@ -87,7 +87,7 @@ impl EventClass {
     }
 
     pub fn parse(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|c| c.name() == name)
+        Self::ALL.into_iter().find(|class| class.name() == name)
     }
 }
 

@@ -28,6 +28,7 @@ pub enum Selection {
     LimitReached,
 }
 
+/// Returns the titles of a verdict's rules, or the empty title if it has none.
 fn titles(verdict: &Verdict) -> impl Iterator<Item = &str> {
     let rules = verdict.rules.iter().map(|hit| hit.title.as_str());
     rules.chain(verdict.rules.is_empty().then_some(""))
@@ -49,12 +50,14 @@ impl ExampleCoverage {
         if self.examples >= FIRST_EXAMPLES && !self.lacks(verdict) {
             return Selection::Redundant;
         }
+
         // More severe examples of known rules must not use the slots reserved for new rules.
         let has_new_rule = titles(verdict).any(|title| !self.rules.contains_key(title));
         let limit = MAX_FINDING_EXAMPLES - if has_new_rule { 0 } else { MAX_FINDING_RULES };
         if self.examples >= limit {
             return Selection::LimitReached;
         }
+
         self.add(verdict);
         Selection::Keep
     }
@@ -97,6 +100,7 @@ pub fn matched_rules<'a>(examples: impl IntoIterator<Item = &'a Example>) -> Vec
             }
         }
     }
+
     let mut rules: Vec<MatchedRule<'a>> = by_title.into_values().collect();
     rules.sort_by_key(|rule| (Reverse(rule.hit.severity), rule.example.time));
     rules

@@ -78,6 +78,7 @@ impl Serialize for Exception {
         let Some(filter) = self.filter.as_ref().filter(|_| !serializer.is_human_readable()) else {
             return Self::serialize(self, serializer);
         };
+
         let host = format!("{}{FILTER_MARK}{filter}", self.host.as_deref().unwrap_or_default());
         Self::serialize(&Self { host: Some(host.into()), filter: None, ..self.clone() }, serializer)
     }
@@ -128,6 +129,7 @@ impl Exception {
         if self.until <= self.added {
             return Err(Error::EndsBefore);
         }
+
         let texts = named.into_iter().flatten().chain(&self.rules).chain([&self.reason, &self.by]);
         let bytes: usize = texts.map(|text| text.len()).sum();
         if bytes > MAX_EXCEPTION_BYTES { Err(Error::TooLong(bytes as u64)) } else { Ok(()) }
@@ -146,11 +148,18 @@ impl Exception {
             let rules: Vec<&str> = self.rules.iter().map(Text::as_str).collect();
             parts.push(format!("rule {}", rules.join(", ")));
         }
-        let named = [("host", &self.host), ("account", &self.account), ("address", &self.address)];
-        for (word, part) in named {
-            parts.extend(part.as_ref().map(|part| format!("{word} {part}")));
+
+        let conditions = [
+            ("host", &self.host),
+            ("account", &self.account),
+            ("address", &self.address),
+            ("where", &self.filter),
+        ];
+        for (word, condition) in conditions {
+            if let Some(condition) = condition {
+                parts.push(format!("{word} {condition}"));
+            }
         }
-        parts.extend(self.filter.iter().map(|filter| format!("where {filter}")));
         parts.join(" · ")
     }
 }

@@ -33,6 +33,7 @@ impl Contribution {
         if self.value.is_some() && self.baseline.is_none() && self.frequency.is_none() {
             return Some(self.observed.to_string());
         }
+
         let frequency = self.frequency?;
         let account_feature = self.feature.strip_prefix("account_");
         if frequency > 0.0 {
@@ -41,6 +42,7 @@ impl Contribution {
             let share = if percent < 0.1 { "<0.1".to_owned() } else { format!("{percent:.1}") };
             return Some(format!("in {share}% of {population} events"));
         }
+
         let observed = &self.observed;
         Some(match account_feature {
             Some("host") => format!("first logon by this account to {observed}"),
@@ -96,6 +98,7 @@ impl Serialize for Example {
         if self.context.is_empty() {
             return Self::serialize(self, serializer);
         }
+
         let mut stored = self.clone();
         stored.contributions.extend(self.context.iter().map(|(name, value)| Contribution {
             feature: format!("{CONTEXT_MARK}{name}").into(),
@@ -109,10 +112,11 @@ impl Serialize for Example {
 impl<'de> Deserialize<'de> for Example {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut example = Self::deserialize(deserializer)?;
-        let is_context = |it: &mut Contribution| it.feature.starts_with(CONTEXT_MARK);
-        let fields = example.contributions.extract_if(.., is_context);
-        example.context =
-            fields.map(|it| (it.feature[CONTEXT_MARK.len()..].into(), it.observed)).collect();
+        let is_context = |stored: &mut Contribution| stored.feature.starts_with(CONTEXT_MARK);
+        for field in example.contributions.extract_if(.., is_context) {
+            let name = &field.feature[CONTEXT_MARK.len()..];
+            example.context.insert(name.into(), field.observed);
+        }
         Ok(example)
     }
 }

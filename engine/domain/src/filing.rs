@@ -49,7 +49,7 @@ impl WeakSignal {
 /// Returns the time before which signals no longer matter. It follows the newest signal, so that
 /// the signals of old logs are not dropped on arrival.
 pub fn signal_horizon(filings: &Filings, now: Timestamp) -> Timestamp {
-    let newest = filings.values().filter_map(|it| Some(it.signal.as_ref()?.time)).max();
+    let newest = filings.values().filter_map(|filing| Some(filing.signal.as_ref()?.time)).max();
     newest.map_or(now, |newest| newest.min(now)).plus_secs(-RISK_HORIZON_SECS)
 }
 
@@ -61,26 +61,38 @@ impl Filing {
         let is_internal = self.is_internal || other.is_internal;
         let is_changed =
             host_name != self.host_name || victim != self.victim || is_internal != self.is_internal;
-        (self.host_name, self.victim, self.is_internal) = (host_name, victim, is_internal);
+        self.host_name = host_name;
+        self.victim = victim;
+        self.is_internal = is_internal;
+
         let is_stronger = other.signal > self.signal;
         if is_stronger {
             self.signal.clone_from(&other.signal);
         }
-        self.terms.join(&other.terms) || is_changed || is_stronger
+
+        let has_new_terms = self.terms.join(&other.terms);
+        is_changed || is_stronger || has_new_terms
     }
 
     /// Returns an upper bound of the encoded size of the filing and its finding's ID.
     pub fn weight(&self) -> usize {
+        // The sizes without any text.
+        const FILING_BYTES: usize = 128;
+        const SIGNAL_BYTES: usize = 32;
+        const TERM_BYTES: usize = 20;
+
         let name = self.host_name.as_ref().map_or(0, |(_, name)| name.len());
         let victim = match &self.victim {
             Some((_, Host::Name(name))) => name.len(),
             _ => 0,
         };
-        let signal = self.signal.as_ref().map_or(0, |it| 32 + it.entity.with_text(str::len));
-        128 + name
-            + victim
-            + signal
-            + self.terms.iter().map(|(_, text)| 20 + text.len()).sum::<usize>()
+        let signal = match &self.signal {
+            Some(signal) => SIGNAL_BYTES + signal.entity.with_text(str::len),
+            None => 0,
+        };
+        let terms: usize = self.terms.iter().map(|(_, text)| TERM_BYTES + text.len()).sum();
+
+        FILING_BYTES + name + victim + signal + terms
     }
 }
 

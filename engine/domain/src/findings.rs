@@ -3,6 +3,7 @@
 use crate::entity::Entity;
 use crate::{DetectorKind, Severity, Text, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::fmt;
 use utoipa::ToSchema;
@@ -227,27 +228,22 @@ impl FindingClass {
     /// Returns the class of an ATT&CK technique, if it has one.
     pub fn from_technique(technique: &str) -> Option<Self> {
         let base = technique.split('.').next().unwrap_or(technique);
-        Some(match (technique, base) {
-            ("T1071.004", _) => Self::DnsTunnel,
-            ("T1568.002", _) => Self::DomainGeneration,
-            (_, "T1046" | "T1594" | "T1595") => Self::Scan,
-            (_, "T1110") => Self::BruteForce,
-            (
-                _,
-                "T1071" | "T1571" | "T1573" | "T1568" | "T1095" | "T1105" | "T1090" | "T1102"
-                | "T1104" | "T1132" | "T1572" | "T1219" | "T1659" | "T1001" | "T1008" | "T1092"
-                | "T1665",
-            ) => Self::CommandAndControl,
-            (
-                _,
-                "T1048" | "T1041" | "T1567" | "T1030" | "T1020" | "T1011" | "T1029" | "T1052"
-                | "T1537",
-            ) => Self::Exfiltration,
-            (_, "T1021" | "T1534" | "T1563" | "T1570" | "T1080" | "T1210") => Self::LateralMovement,
-            (_, "T1078") => Self::InsiderMisuse,
+        Some(match base {
+            _ if technique == "T1071.004" => Self::DnsTunnel,
+            _ if technique == "T1568.002" => Self::DomainGeneration,
+            "T1046" | "T1594" | "T1595" => Self::Scan,
+            "T1110" => Self::BruteForce,
+            "T1071" | "T1571" | "T1573" | "T1568" | "T1095" | "T1105" | "T1090" | "T1102"
+            | "T1104" | "T1132" | "T1572" | "T1219" | "T1659" | "T1001" | "T1008" | "T1092"
+            | "T1665" => Self::CommandAndControl,
+            "T1048" | "T1041" | "T1567" | "T1030" | "T1020" | "T1011" | "T1029" | "T1052"
+            | "T1537" => Self::Exfiltration,
+            "T1021" | "T1534" | "T1563" | "T1570" | "T1080" | "T1210" => Self::LateralMovement,
+            "T1078" => Self::InsiderMisuse,
             _ => {
                 let number = base.strip_prefix('T')?.parse::<u16>().ok()?;
-                TACTICS.iter().find(|(_, techniques)| techniques.contains(&number))?.0
+                let (class, _) = TACTICS.iter().find(|(_, numbers)| numbers.contains(&number))?;
+                *class
             }
         })
     }
@@ -270,18 +266,22 @@ fn is_denial_of_service(technique: Option<&str>) -> bool {
 pub struct FindingId(pub u128);
 
 impl Serialize for FindingId {
-    fn serialize<S: serde::Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-        if s.is_human_readable() { s.collect_str(self) } else { s.serialize_u128(self.0) }
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        if serializer.is_human_readable() {
+            serializer.collect_str(self)
+        } else {
+            serializer.serialize_u128(self.0)
+        }
     }
 }
 
 impl<'de> Deserialize<'de> for FindingId {
-    fn deserialize<D: serde::Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        if d.is_human_readable() {
-            let hex = <std::borrow::Cow<'de, str>>::deserialize(d)?;
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        if deserializer.is_human_readable() {
+            let hex = <std::borrow::Cow<'de, str>>::deserialize(deserializer)?;
             hex.parse().map_err(serde::de::Error::custom)
         } else {
-            u128::deserialize(d).map(Self)
+            u128::deserialize(deserializer).map(Self)
         }
     }
 }
@@ -289,10 +289,10 @@ impl<'de> Deserialize<'de> for FindingId {
 impl FindingId {
     pub fn new(entity: &Entity, class: FindingClass, hour: i64) -> Self {
         // The input is short, so hashing it in one call is several times faster than incrementally.
-        let hour = hour.to_le_bytes();
-        let (kind, name) = (entity.kind().as_bytes(), class.name().as_bytes());
-        let bytes =
-            entity.with_text(|text| [kind, text.as_bytes(), &[name, &hour].concat()].join(&0));
+        let kind = entity.kind().as_bytes();
+        let class_and_hour = [class.name().as_bytes(), &hour.to_le_bytes()].concat();
+        let bytes = entity.with_text(|text| [kind, text.as_bytes(), &class_and_hour].join(&0));
+
         let mut id = [0u8; 16];
         id.copy_from_slice(&blake3::hash(&bytes).as_bytes()[..16]);
         Self(u128::from_le_bytes(id))
@@ -314,8 +314,8 @@ impl fmt::Debug for FindingId {
 impl std::str::FromStr for FindingId {
     type Err = std::num::ParseIntError;
 
-    fn from_str(s: &str) -> Result<Self, Self::Err> {
-        u128::from_str_radix(s, 16).map(Self)
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        u128::from_str_radix(text, 16).map(Self)
     }
 }
 
@@ -337,8 +337,8 @@ impl Indicators {
 
     /// Adds `count` occurrences of `indicator`, storing at most `limit` distinct indicators.
     pub fn add_within(&mut self, limit: usize, indicator: &str, count: u64) {
-        if let Some(c) = self.counts.get_mut(indicator) {
-            *c += count;
+        if let Some(known) = self.counts.get_mut(indicator) {
+            *known += count;
         } else if self.counts.len() < limit {
             self.counts.insert(indicator.into(), count);
         } else {
@@ -348,8 +348,8 @@ impl Indicators {
 
     /// Returns the stored indicators, most frequent first, with ties ordered by name.
     pub fn top(&self) -> Vec<(&Text, u64)> {
-        let mut all: Vec<_> = self.counts.iter().map(|(k, &c)| (k, c)).collect();
-        all.sort_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(b.0)));
+        let mut all: Vec<_> = self.counts.iter().map(|(name, &count)| (name, count)).collect();
+        all.sort_by_key(|&(name, count)| (Reverse(count), name));
         all
     }
 }

@@ -48,6 +48,7 @@ impl HourCounts {
         } else {
             ("".into(), kind)
         };
+
         let sum = self.counts.entry(key).or_default();
         *sum = sum.saturating_add(count);
     }

@@ -14,7 +14,11 @@ const SHARES: usize = 400;
 const MIN_SHARE: usize = 250;
 
 /// A class, and whether the severity is at least high: noise must not crowd out severe findings.
-type Kind = (FindingClass, bool);
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Kind {
+    class: FindingClass,
+    is_severe: bool,
+}
 
 /// The account to which a finding's space is charged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +30,7 @@ pub struct QuotaHolder {
 impl QuotaHolder {
     /// Returns the holder of a finding from the source `sender`.
     pub fn new(sender: u64, class: FindingClass, severity: Severity) -> Self {
-        Self { sender, kind: (class, severity >= Severity::High) }
+        Self { sender, kind: Kind { class, is_severe: severity >= Severity::High } }
     }
 }
 
@@ -47,9 +51,12 @@ impl Quota {
     /// Returns whether `holder` may add a finding. The table checks its own capacity.
     pub fn admits(&self, holder: QuotaHolder) -> bool {
         let share = (self.capacity / SHARES).max(MIN_SHARE);
-        let is_under = |held: Option<&usize>| held.is_none_or(|held| *held < share);
-        (self.used < self.capacity / 4 * 3 || is_under(self.by_holder.get(&holder)))
-            && (self.used < self.capacity / 8 * 7 || is_under(self.by_kind.get(&holder.kind)))
+        let is_under_share = |held: Option<&usize>| held.is_none_or(|held| *held < share);
+
+        let is_open_to_all_senders = self.used < self.capacity / 4 * 3;
+        let is_open_to_all_kinds = self.used < self.capacity / 8 * 7;
+        (is_open_to_all_senders || is_under_share(self.by_holder.get(&holder)))
+            && (is_open_to_all_kinds || is_under_share(self.by_kind.get(&holder.kind)))
     }
 
     pub fn charge(&mut self, holder: QuotaHolder, units: usize) {

@@ -56,8 +56,9 @@ impl Severity {
 
     /// Parses an OCSF `severity_id` or a case-insensitive caption.
     pub fn parse(text: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|s| {
-            s.name().eq_ignore_ascii_case(text) || text.parse::<u8>().is_ok_and(|id| id == s.id())
+        Self::ALL.into_iter().find(|level| {
+            level.name().eq_ignore_ascii_case(text)
+                || text.parse::<u8>().is_ok_and(|id| id == level.id())
         })
     }
 }

@@ -36,15 +36,19 @@ pub const TACTICS: [(&str, &[FindingClass]); 15] = {
 
 /// Returns the position in [`TACTICS`] of a technique's main tactic.
 pub fn tactic(id: &str) -> usize {
+    const RECONNAISSANCE: usize = 0;
+    const RESOURCE_DEVELOPMENT: usize = 1;
+    const OTHER: usize = TACTICS.len() - 1;
+
     // The first two tactics have no finding classes of their own.
     match id.get(1..5).and_then(|number| number.parse::<u16>().ok()) {
-        Some(1589..=1598 | 1681) => return 0,
-        Some(1583..=1588 | 1608 | 1650) => return 1,
+        Some(1589..=1598 | 1681) => return RECONNAISSANCE,
+        Some(1583..=1588 | 1608 | 1650) => return RESOURCE_DEVELOPMENT,
         _ => {}
     }
-    let class = FindingClass::from_technique(id);
-    let at = TACTICS.iter().position(|(_, all)| class.is_some_and(|it| all.contains(&it)));
-    at.unwrap_or(TACTICS.len() - 1)
+
+    let Some(class) = FindingClass::from_technique(id) else { return OTHER };
+    TACTICS.iter().position(|(_, classes)| classes.contains(&class)).unwrap_or(OTHER)
 }
 
 /// Returns the name of the tactic that a class belongs to. Signatures and anomalies have none.
@@ -60,7 +64,8 @@ pub fn name(id: &str) -> Option<&'static str> {
 /// Returns the ID followed by the full name, such as `T1053.003 Scheduled Task/Job: Cron`. An
 /// unknown ID comes from a custom rule and is returned as it is, so it may need escaping.
 pub fn label(id: &str) -> String {
-    match (id.split_once('.').and_then(|(parent, _)| name(parent)), name(id)) {
+    let parent = id.split_once('.').and_then(|(parent_id, _)| name(parent_id));
+    match (parent, name(id)) {
         (Some(parent), Some(own)) => format!("{id} {parent}: {own}"),
         (Some(name), None) | (None, Some(name)) => format!("{id} {name}"),
         (None, None) => id.to_owned(),

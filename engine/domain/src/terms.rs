@@ -56,6 +56,11 @@ impl TermRank {
     pub fn by_size(size: f64) -> Self {
         Self(Reverse(Severity::Informational), u16::MAX - (size.log2() * 256.0) as u16)
     }
+
+    const fn severity(self) -> Severity {
+        let Self(Reverse(severity), _) = self;
+        severity
+    }
 }
 
 /// A CRDT: for each kind, the [`MAX_TERMS_PER_KIND`] terms with the best rank, in that order.
@@ -66,18 +71,29 @@ impl Terms {
     /// Adds a term and returns whether the set changed. It allocates only in that case.
     pub fn add(&mut self, kind: TermKind, rank: TermRank, text: &str) -> bool {
         let text = &text[..text.floor_char_boundary(MAX_TERM_BYTES)];
-        let start = self.0.partition_point(|it| it.0 < kind);
-        let same = &self.0[start..self.0.partition_point(|it| it.0 <= kind)];
-        let at = same.partition_point(|it| (it.1, it.2.as_str()) < (rank, text));
-        let known = same.iter().position(|it| it.2 == text);
-        if text.is_empty() || at >= MAX_TERMS_PER_KIND || known.is_some_and(|it| same[it].1 <= rank)
+        let start = self.0.partition_point(|(other, ..)| *other < kind);
+        let end = self.0.partition_point(|(other, ..)| *other <= kind);
+        let same_kind = &self.0[start..end];
+
+        let at = same_kind
+            .partition_point(|(_, other_rank, other)| (*other_rank, other.as_str()) < (rank, text));
+        if text.is_empty() || at >= MAX_TERMS_PER_KIND {
+            return false;
+        }
+
+        let known = same_kind.iter().position(|(.., other)| other == text);
+        if let Some((_, known_rank, _)) = known.map(|index| &same_kind[index])
+            && *known_rank <= rank
         {
             return false;
         }
-        let last = (same.len() >= MAX_TERMS_PER_KIND).then(|| same.len() - 1);
+
+        // The term replaces its own entry with a worse rank, or else the last one of a full set.
+        let last = (same_kind.len() >= MAX_TERMS_PER_KIND).then(|| same_kind.len() - 1);
         if let Some(replaced) = known.or(last) {
             self.0.remove(start + replaced);
         }
+
         // Most sets are small, and a node holds one for many of its findings.
         self.0.reserve_exact(1);
         self.0.insert(start + at, (kind, rank, text.into()));
@@ -86,8 +102,11 @@ impl Terms {
 
     /// Merges another set and returns whether this one changed.
     pub fn join(&mut self, other: &Self) -> bool {
-        let added = other.0.iter().filter(|(kind, rank, text)| self.add(*kind, *rank, text));
-        added.count() > 0
+        let mut is_changed = false;
+        for (kind, rank, text) in &other.0 {
+            is_changed |= self.add(*kind, *rank, text);
+        }
+        is_changed
     }
 
     pub fn retain(&mut self, keep: impl Fn(&str) -> bool) {
@@ -102,13 +121,15 @@ impl Terms {
     pub fn top_users(&self) -> impl Iterator<Item = &str> {
         self.0
             .iter()
-            .filter(|(kind, rank, _)| *kind == TermKind::User && rank.0.0 == Severity::Critical)
+            .filter(|(kind, rank, _)| {
+                *kind == TermKind::User && rank.severity() == Severity::Critical
+            })
             .map(|(_, _, name)| name.as_str())
     }
 
     /// Returns the terms of one kind, those of the most severe events first.
     pub fn of(&self, kind: TermKind) -> impl Iterator<Item = &str> {
-        self.iter().filter(move |it| it.0 == kind).map(|it| it.1)
+        self.iter().filter(move |(other, _)| *other == kind).map(|(_, text)| text)
     }
 }
 

@@ -159,6 +159,7 @@ impl Match {
             Entity::User(_) => Parties { account: name, ..Parties::default() },
             Entity::Host(_) | Entity::Source(_) => Parties { host: name, ..Parties::default() },
         };
+
         Self {
             time: example.time,
             finding: Some(finding.id),
@@ -226,12 +227,9 @@ pub struct Outline {
 impl Outline {
     /// Adds a match under its most severe cause, unless it repeats an earlier step.
     pub fn add(&mut self, matched: &Match) {
-        let Some(cause) = matched.causes.iter().rev().max_by_key(|cause| {
-            // A rule's title says more than the models' alert.
-            (cause.title != MODEL_ALERT, cause.severity)
-        }) else {
-            return;
-        };
+        // A rule's title says more than the models' alert.
+        let priority = |cause: &&Cause| (cause.title != MODEL_ALERT, cause.severity);
+        let Some(cause) = matched.causes.iter().rev().max_by_key(priority) else { return };
 
         let has_cause = |step: &Step| step.cause == *cause;
         let is_full = self.steps.len() >= MAX_SIMILAR_STEPS;

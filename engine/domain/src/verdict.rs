@@ -38,10 +38,17 @@ impl DetectorKind {
     /// The detectors that score the windows of hosts and accounts.
     pub const PER_WINDOW: [Self; 3] = [Self::WindowForest, Self::Pca, Self::Mixture];
 
-    pub const ALL: [Self; 9] = {
-        let ([a, b, c, d, e, f], [g, h, i]) = (Self::PER_EVENT, Self::PER_WINDOW);
-        [a, b, c, d, e, f, g, h, i]
-    };
+    pub const ALL: [Self; 9] = [
+        Self::Forest,
+        Self::Sequence,
+        Self::Bayes,
+        Self::Neighbours,
+        Self::Users,
+        Self::Labelled,
+        Self::WindowForest,
+        Self::Pca,
+        Self::Mixture,
+    ];
 
     /// Returns the stable short name.
     pub const fn name(self) -> &'static str {
@@ -173,20 +180,23 @@ impl Verdict {
     /// Returns whether the votes are evidence for this verdict. They are not if only rules flagged
     /// the event.
     pub fn is_supported_by_models(&self) -> bool {
-        self.rules.is_empty() || self.votes.iter().filter(|it| it.ballot.is_flagged()).count() > 1
+        self.rules.is_empty()
+            || self.votes.iter().filter(|vote| vote.ballot.is_flagged()).count() > 1
     }
 
     /// Returns the votes to show. If only rules flagged the event, those are the missing ones,
     /// which say why the models could not confirm it.
     pub fn relevant_votes(&self) -> impl Iterator<Item = &Vote> {
         let is_supported = self.is_supported_by_models();
-        self.votes.iter().filter(move |it| is_supported || matches!(it.ballot, Ballot::Missing(_)))
+        self.votes
+            .iter()
+            .filter(move |vote| is_supported || matches!(vote.ballot, Ballot::Missing(_)))
     }
 
     /// Returns the voters whose expected votes are missing, with the reasons.
     pub fn missing(&self) -> impl Iterator<Item = (DetectorKind, Absence)> + '_ {
-        self.votes.iter().filter_map(|v| match v.ballot {
-            Ballot::Missing(reason) => Some((v.detector, reason)),
+        self.votes.iter().filter_map(|vote| match vote.ballot {
+            Ballot::Missing(reason) => Some((vote.detector, reason)),
             _ => None,
         })
     }

@@ -40,6 +40,7 @@ impl Event {
         if !self.is_api_call() {
             return None;
         }
+
         let text = |name| self.extra(name).and_then(Value::as_str);
         Some(ApiCall {
             operation: text(OPERATION_FIELD)?,

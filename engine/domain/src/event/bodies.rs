@@ -160,6 +160,7 @@ impl Flow {
     /// Returns whether the sensor missed one side of a working TCP connection, whose state then
     /// looks like a failure. Checksum offloading and asymmetric routes cause that.
     pub fn is_one_sided(&self) -> bool {
+        // Zeek writes C for a bad checksum and D for data, in lower case for the responder.
         let is_hidden = |history: &str| history.contains(['c', 'C', 'D', 'd']);
         self.state.is_failed()
             && self.protocol == Protocol::Tcp
@@ -174,17 +175,22 @@ impl Flow {
     /// Returns whether this is an unanswered TCP packet without a handshake or data, as in an ACK,
     /// FIN or null scan. A server's keep-alive looks the same, except for its ports.
     pub fn is_lone_probe(&self) -> bool {
-        const MAX_BARE_BYTES: u64 = 60;
         self.state == ConnState::OTH
             && self.protocol == Protocol::Tcp
             && matches!((self.orig_packets, self.resp_packets), (Some(1 | 2), Some(0) | None))
-            && match self.history.as_deref() {
-                Some(history) => matches!(history, "A" | "AA"),
-                // A packet without flags leaves no history.
-                None => {
-                    self.resp_packets.is_some() && self.sent().is_none_or(|n| n <= MAX_BARE_BYTES)
-                }
+            && self.has_only_bare_packets()
+    }
+
+    fn has_only_bare_packets(&self) -> bool {
+        const MAX_BARE_BYTES: u64 = 60;
+
+        match self.history.as_deref() {
+            Some(history) => matches!(history, "A" | "AA"),
+            // A packet without flags leaves no history.
+            None => {
+                self.resp_packets.is_some() && self.sent().is_none_or(|sent| sent <= MAX_BARE_BYTES)
             }
+        }
     }
 
     /// Returns the bytes sent by the originator: payload bytes, or wire bytes for sensors that

@@ -15,10 +15,11 @@ struct DepthGuard;
 impl DepthGuard {
     fn enter() -> Option<Self> {
         let depth = DEPTH.get();
-        (depth < MAX_VALUE_DEPTH).then(|| {
-            DEPTH.set(depth + 1);
-            Self
-        })
+        if depth >= MAX_VALUE_DEPTH {
+            return None;
+        }
+        DEPTH.set(depth + 1);
+        Some(Self)
     }
 }
 

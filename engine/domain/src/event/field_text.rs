@@ -58,8 +58,9 @@ impl FieldText {
         decode: fn(&str) -> Text,
         decoded_len: usize,
     ) -> Option<Self> {
-        let (source, decoded) = (RecordSlice::new(record, range)?, OnceLock::new());
-        Some(Self(Repr::Encoded(Box::new(Encoded { source, decode, decoded_len, decoded }))))
+        let source = RecordSlice::new(record, range)?;
+        let encoded = Encoded { source, decode, decoded_len, decoded: OnceLock::new() };
+        Some(Self(Repr::Encoded(Box::new(encoded))))
     }
 
     #[inline]
@@ -67,7 +68,9 @@ impl FieldText {
         match &self.0 {
             Repr::Owned(text) => text,
             Repr::Verbatim(slice) => slice.as_str(),
-            Repr::Encoded(it) => it.decoded.get_or_init(|| (it.decode)(it.source.as_str())),
+            Repr::Encoded(encoded) => {
+                encoded.decoded.get_or_init(|| (encoded.decode)(encoded.source.as_str()))
+            }
         }
     }
 

@@ -32,7 +32,9 @@ struct Edge {
 /// Hashes only the first byte of a name, so that a record's other fields cost almost nothing, and
 /// a name with dots is found in the bucket of its first segment.
 fn bucket(parent: PathId, name: &[u8]) -> usize {
-    let initial = name.first().unwrap_or(&b'.') | 0x20;
+    const LOWERCASE_BIT: u8 = 0x20;
+
+    let initial = name.first().unwrap_or(&b'.') | LOWERCASE_BIT;
     (parent.0 as usize * 27 + usize::from(initial)) % BUCKETS
 }
 
@@ -45,14 +47,16 @@ impl Default for PathTable {
 impl PathTable {
     /// Adds a dotted name if it is new, and returns its index.
     pub fn insert(&mut self, path: &str) -> PathId {
-        path.split('.').fold(ROOT, |parent, segment| {
-            let child = PathId(self.ids.len() as u32 + 1);
-            let key = (parent, Text::from(segment).to_ascii_lowercase());
-            *self.ids.entry(key).or_insert_with(|| {
-                let edge = Edge { parent, segment: segment.into(), child };
-                self.buckets[bucket(parent, segment.as_bytes())].push(edge);
-                child
-            })
+        path.split('.').fold(ROOT, |parent, segment| self.insert_child(parent, segment))
+    }
+
+    fn insert_child(&mut self, parent: PathId, segment: &str) -> PathId {
+        let child = PathId(self.ids.len() as u32 + 1);
+        let key = (parent, Text::from(segment).to_ascii_lowercase());
+        *self.ids.entry(key).or_insert_with(|| {
+            let edge = Edge { parent, segment: segment.into(), child };
+            self.buckets[bucket(parent, segment.as_bytes())].push(edge);
+            child
         })
     }
 
@@ -80,7 +84,11 @@ impl PathTable {
     fn descend<'f>(&self, parent: PathId, value: &'f Value, out: &mut PathValues<'f>) {
         match value {
             Value::Map(members) => self.collect(parent, members, out),
-            Value::List(items) => items.iter().for_each(|item| self.descend(parent, item, out)),
+            Value::List(items) => {
+                for item in items {
+                    self.descend(parent, item, out);
+                }
+            }
             _ => {}
         }
     }
@@ -98,8 +106,10 @@ impl PathTable {
                     && (start == segment || start.eq_ignore_ascii_case(segment));
                 is_match.then_some((edge.child, rest))
             })?;
+
             let Some((_dot, rest)) = rest.split_first() else { return Some(child) };
-            (parent, name) = (child, rest);
+            parent = child;
+            name = rest;
         }
     }
 }
@@ -119,7 +129,8 @@ impl<'f> PathValues<'f> {
     pub fn get(&self, path: PathId) -> impl Iterator<Item = &'f Value> {
         let first = self.first[path.0 as usize];
         let more = if first.is_some() { &self.more[..] } else { &[] };
-        first.into_iter().chain(more.iter().filter(move |it| it.0 == path).map(|it| it.1))
+        let further = more.iter().filter(move |(id, _)| *id == path).map(|(_, value)| *value);
+        first.into_iter().chain(further)
     }
 }
 

@@ -38,37 +38,74 @@ impl Event {
     }
 
     fn process_fields(&self) -> Process<'_> {
-        // Each array holds the alternative names of one field, in order of precedence.
-        let ([mut program, mut parent, mut integrity], mut command) = ([[None; 2]; 3], [None; 2]);
-        let ([mut guids, mut ids], mut new_id) = ([[None; 2]; 2], None);
-        for (name, value) in self.extra.iter().rev() {
-            *match name.as_str() {
-                "Image" => &mut program[0],
-                "NewProcessName" => &mut program[1],
-                "ParentImage" => &mut parent[0],
-                "ParentProcessName" => &mut parent[1],
-                "IntegrityLevel" => &mut integrity[0],
-                "MandatoryLabel" => &mut integrity[1],
-                "CommandLine" => &mut command[0],
-                "ProcessGuid" => &mut guids[0],
-                "ParentProcessGuid" => &mut guids[1],
-                "ProcessId" => &mut ids[0],
-                "ParentProcessId" => &mut ids[1],
-                "NewProcessId" => &mut new_id,
-                _ => continue,
-            } = Some(value);
-        }
-        let [id, parent_id] = match (guids, new_id) {
-            ([Some(_), _], _) => guids,
+        let logged = LoggedFields::of(self);
+        let (id, parent_id) = if logged.process_guid.is_some() {
+            (logged.process_guid, logged.parent_process_guid)
+        } else if logged.new_process_id.is_some() {
             // `ProcessId` is the parent in the Security log, but the process itself in other logs.
-            (_, Some(_)) => [new_id, ids[0]],
-            _ => ids,
+            (logged.new_process_id, logged.process_id)
+        } else {
+            (logged.process_id, logged.parent_process_id)
         };
-        let [program, command_line, parent, integrity] = [program, command, parent, integrity]
-            .map(|values| values.into_iter().flatten().find_map(Value::as_str).unwrap_or(""));
-        let user = self.user.as_deref().unwrap_or("");
-        Process { program, command_line, parent, user, integrity, id, parent_id }
+
+        Process {
+            program: first_text([logged.image, logged.new_process_name]),
+            command_line: first_text([logged.command_line]),
+            parent: first_text([logged.parent_image, logged.parent_process_name]),
+            user: self.user.as_deref().unwrap_or(""),
+            integrity: first_text([logged.integrity_level, logged.mandatory_label]),
+            id,
+            parent_id,
+        }
     }
+}
+
+/// The fields that describe a process in any of the logs, found in one pass over the event.
+#[derive(Default)]
+struct LoggedFields<'e> {
+    image: Option<&'e Value>,
+    new_process_name: Option<&'e Value>,
+    parent_image: Option<&'e Value>,
+    parent_process_name: Option<&'e Value>,
+    integrity_level: Option<&'e Value>,
+    mandatory_label: Option<&'e Value>,
+    command_line: Option<&'e Value>,
+    process_guid: Option<&'e Value>,
+    parent_process_guid: Option<&'e Value>,
+    process_id: Option<&'e Value>,
+    parent_process_id: Option<&'e Value>,
+    new_process_id: Option<&'e Value>,
+}
+
+impl<'e> LoggedFields<'e> {
+    fn of(event: &'e Event) -> Self {
+        let mut fields = Self::default();
+        // In reverse, so that the first of several fields with one name wins.
+        for (name, value) in event.extra.iter().rev() {
+            let field = match name.as_str() {
+                "Image" => &mut fields.image,
+                "NewProcessName" => &mut fields.new_process_name,
+                "ParentImage" => &mut fields.parent_image,
+                "ParentProcessName" => &mut fields.parent_process_name,
+                "IntegrityLevel" => &mut fields.integrity_level,
+                "MandatoryLabel" => &mut fields.mandatory_label,
+                "CommandLine" => &mut fields.command_line,
+                "ProcessGuid" => &mut fields.process_guid,
+                "ParentProcessGuid" => &mut fields.parent_process_guid,
+                "ProcessId" => &mut fields.process_id,
+                "ParentProcessId" => &mut fields.parent_process_id,
+                "NewProcessId" => &mut fields.new_process_id,
+                _ => continue,
+            };
+            *field = Some(value);
+        }
+        fields
+    }
+}
+
+/// Returns the first of the alternatives that is text, or else an empty string.
+fn first_text<const N: usize>(alternatives: [Option<&Value>; N]) -> &str {
+    alternatives.into_iter().flatten().find_map(Value::as_str).unwrap_or("")
 }
 
 /// Returns the last component of a Windows or Unix path.
