@@ -6,13 +6,18 @@ use std::fmt::Write;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo::rerun-if-changed=definitions");
+
     let mut names = Vec::new();
     for entry in std::fs::read_dir("definitions")? {
         let file = entry?.file_name();
-        names.extend(file.to_string_lossy().strip_suffix(".yml").map(str::to_owned));
+        if let Some(name) = file.to_string_lossy().strip_suffix(".yml") {
+            names.push(name.to_owned());
+        }
     }
     names.sort();
-    let (root, mut list) = (std::env::var("CARGO_MANIFEST_DIR")?, String::new());
+
+    let root = std::env::var("CARGO_MANIFEST_DIR")?;
+    let mut list = String::new();
     for name in names {
         write!(list, "({name:?}, include_str!({:?})),", format!("{root}/definitions/{name}.yml"))?;
     }

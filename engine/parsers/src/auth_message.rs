@@ -44,10 +44,11 @@ impl AuthMessage {
             user.strip_prefix("invalid user").or_else(|| user.strip_prefix("illegal user"));
         self.invalid_user |= invalid.is_some();
         self.user = non_empty(invalid.unwrap_or(user));
+
         let mut words = peer.split_ascii_whitespace();
-        self.host = words.next().map(|h| Host::parse(h.trim_end_matches([':', ','])));
+        self.host = words.next().map(|host| Host::parse(host.trim_end_matches([':', ','])));
         if words.next() == Some("port") {
-            self.port = words.next().and_then(|p| p.parse().ok());
+            self.port = words.next().and_then(|port| port.parse().ok());
         }
         Some(self)
     }
@@ -64,6 +65,7 @@ pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
         auth.attempts = auth.attempts.saturating_mul(times);
         return Some(auth);
     }
+
     let mut auth = match program {
         "sudo" => sudo(message).or_else(|| pam(program, message)),
         "su" => su(message).or_else(|| pam(program, message)),
@@ -71,6 +73,7 @@ pub(crate) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
             .or_else(|| pam(program, message))
             .or_else(|| services::parse(program, message)),
     }?;
+
     // Since version 9.8, OpenSSH logs under the names of its helper programs.
     let program = if matches!(program, "sshd-session" | "sshd-auth") { "sshd" } else { program };
     auth.service = auth.service.or_else(|| non_empty(program));
@@ -93,6 +96,7 @@ fn sshd(message: &str) -> Option<AuthMessage> {
     if let Some(auth) = preauth_disconnect(message) {
         return Some(auth);
     }
+
     if let Some(rest) = message.strip_prefix("Failed ") {
         let (method, rest) = rest.split_once(" for ")?;
         let auth = AuthMessage { method: non_empty(method), ..AuthMessage::failure() };
@@ -105,16 +109,18 @@ fn sshd(message: &str) -> Option<AuthMessage> {
         let rest = rest.split(" ssh2").next().unwrap_or(rest);
         return AuthMessage { method: non_empty(method), ..auth }.with_peer(rest);
     }
+
     let invalid = message.strip_prefix("Invalid user").or(message.strip_prefix("Illegal user"));
     if let Some(rest) = invalid {
         return AuthMessage { invalid_user: true, ..AuthMessage::failure() }.with_peer(rest);
     }
     let refused =
-        message.strip_prefix("User ").and_then(|it| it.rsplit_once(" not allowed because"));
+        message.strip_prefix("User ").and_then(|rest| rest.rsplit_once(" not allowed because"));
     if let Some((rest, _)) = refused {
         // `AllowUsers` and its relatives make sshd treat the account as invalid.
         return AuthMessage { invalid_user: true, ..AuthMessage::failure() }.with_peer(rest);
     }
+
     let prefix = "maximum authentication attempts exceeded for ";
     message.strip_prefix(prefix).and_then(|rest| AuthMessage::failure().with_peer(rest))
 }
@@ -124,12 +130,16 @@ fn sshd(message: &str) -> Option<AuthMessage> {
 fn preauth_disconnect(message: &str) -> Option<AuthMessage> {
     const PREFIXES: [&str; 3] =
         ["Connection closed by ", "Connection reset by ", "Disconnected from "];
+
     let rest = PREFIXES.iter().find_map(|prefix| message.strip_prefix(prefix))?;
     let rest = rest.strip_prefix("authenticating user ")?.strip_suffix(" [preauth]")?;
     let (rest, port) = rest.rsplit_once(" port ")?;
     let (user, host) = rest.rsplit_once(' ')?;
-    let (host, port) = (Some(Host::parse(host)), port.parse().ok());
-    Some(AuthMessage { host, port, ..AuthMessage::failure().with_user(user) })
+    Some(AuthMessage {
+        host: Some(Host::parse(host)),
+        port: port.parse().ok(),
+        ..AuthMessage::failure().with_user(user)
+    })
 }
 
 /// Parses `pam_unix(sshd:auth): ..`. The module prefix is absent if the syslog tag names it.
@@ -142,8 +152,9 @@ fn pam(program: &str, message: &str) -> Option<AuthMessage> {
         }
         None => ("unix", program, message),
     };
-    let switch = matches!(service, "su" | "su-l" | "sudo" | "runuser");
-    let activity = if switch { AuthActivity::Switch } else { AuthActivity::Logon };
+    let is_switch = matches!(service, "su" | "su-l" | "sudo" | "runuser");
+    let activity = if is_switch { AuthActivity::Switch } else { AuthActivity::Logon };
+
     let auth = if let Some(fields) = message.strip_prefix("authentication failure; ") {
         // A directory module rejects the same attempt as `pam_unix`, so they must be told apart.
         let method = non_empty(module).filter(|module| module != "unix");
@@ -155,7 +166,7 @@ fn pam(program: &str, message: &str) -> Option<AuthMessage> {
     } else if let Some(rest) = message.strip_prefix("PAM ") {
         // sshd's count of the failures after the first.
         let (times, rest) = rest.split_once(" more authentication failure")?;
-        let attempts = times.parse().ok().filter(|n| *n > 0)?;
+        let attempts = times.parse().ok().filter(|count| *count > 0)?;
         pam_fields(AuthMessage { attempts, ..AuthMessage::failure() }, rest)
     } else if let Some(rest) = message.strip_prefix("session opened for user ") {
         AuthMessage::new(activity, AuthOutcome::Success).with_user(session_user(rest))
@@ -189,10 +200,12 @@ fn pam_fields(mut auth: AuthMessage, text: &str) -> AuthMessage {
 /// root by alice`.
 fn su(message: &str) -> Option<AuthMessage> {
     fn invoker(rest: &str) -> Option<&str> {
-        rest.split_once(") ")?.1.split(" on ").next()
+        let (_, rest) = rest.split_once(") ")?;
+        rest.split(" on ").next()
     }
     let switch =
         |outcome, user| Some(AuthMessage::new(AuthActivity::Switch, outcome).with_user(user));
+
     if let Some(rest) = message.strip_prefix("FAILED SU (to ") {
         return switch(AuthOutcome::Failure, invoker(rest)?);
     }
@@ -200,10 +213,11 @@ fn su(message: &str) -> Option<AuthMessage> {
         return switch(AuthOutcome::Success, invoker(rest)?);
     }
     if let Some(rest) = message.strip_prefix("Successful su for ") {
-        return switch(AuthOutcome::Success, rest.split_once(" by ")?.1);
+        let (_, user) = rest.split_once(" by ")?;
+        return switch(AuthOutcome::Success, user);
     }
-    let rest = message.strip_prefix("FAILED su for ")?;
-    switch(AuthOutcome::Failure, rest.split_once(" by ")?.1)
+    let (_, user) = message.strip_prefix("FAILED su for ")?.split_once(" by ")?;
+    switch(AuthOutcome::Failure, user)
 }
 
 /// Parses `alice : TTY=.. ; PWD=.. ; USER=root ; COMMAND=..`. On failure, an error message precedes
@@ -211,8 +225,9 @@ fn su(message: &str) -> Option<AuthMessage> {
 fn sudo(message: &str) -> Option<AuthMessage> {
     let (user, rest) = message.split_once(" : ")?;
     let mut auth = AuthMessage::new(AuthActivity::Switch, AuthOutcome::Success).with_user(user);
+
     if let Some((times, _)) = rest.split_once(" incorrect password attempt") {
-        auth.attempts = times.parse().ok().filter(|n| *n > 0)?;
+        auth.attempts = times.parse().ok().filter(|count| *count > 0)?;
         auth.outcome = AuthOutcome::Failure;
     } else if rest.contains("NOT in sudoers") {
         auth.outcome = AuthOutcome::Failure;
@@ -234,13 +249,15 @@ fn is_field(name: &str) -> bool {
 pub(crate) fn peer_address(message: &str) -> Option<Host> {
     let address = |text: &str| Some(Host::parse(text)).filter(|host| matches!(host, Host::Ip(_)));
     let after = |word: &str| {
-        let rest = message.split_once(word)?.1;
+        let (_, rest) = message.split_once(word)?;
         let token = rest.split_ascii_whitespace().next()?;
         address(token.trim_end_matches([':', ',', '.']))
     };
+
     after(" from ").or_else(|| after(" by ")).or_else(|| {
         // `.. getaddrinfo for NAME [ADDRESS] failed`
-        let inside = message.split_once('[')?.1.split_once(']')?.0;
+        let (_, rest) = message.split_once('[')?;
+        let (inside, _) = rest.split_once(']')?;
         address(inside)
     })
 }

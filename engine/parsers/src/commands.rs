@@ -4,10 +4,10 @@
 use crate::record::EventDraft;
 use domain::event::Value;
 
-/// Adds the command fields of `message` to `draft`. `ran` is whether sudo allowed the command.
-pub(crate) fn add_fields(draft: &mut EventDraft, program: &str, message: &str, ran: bool) {
+/// Adds the command fields of `message` to `draft`. `is_allowed` is whether sudo ran the command.
+pub(crate) fn add_fields(draft: &mut EventDraft, program: &str, message: &str, is_allowed: bool) {
     match program {
-        "sudo" => sudo(draft, message, ran),
+        "sudo" => sudo(draft, message, is_allowed),
         "cron" | "crond" => cron(draft, message),
         _ => {}
     }
@@ -19,11 +19,12 @@ fn add_text(draft: &mut EventDraft, name: &str, value: &str) {
 
 /// Parses `alice : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/id -u`. The command is
 /// always the last field.
-fn sudo(draft: &mut EventDraft, message: &str, ran: bool) {
+fn sudo(draft: &mut EventDraft, message: &str, is_allowed: bool) {
     let (fields, command) = message.split_once("COMMAND=").unwrap_or((message, ""));
     if command.is_empty() {
         return;
     }
+
     for part in fields.split(" ; ") {
         let Some((before, value)) = part.split_once('=') else { continue };
         let name = before.rsplit(' ').next().unwrap_or(before);
@@ -34,8 +35,9 @@ fn sudo(draft: &mut EventDraft, message: &str, ran: bool) {
             _ => {}
         }
     }
+
     add_text(draft, "COMMAND", command);
-    if ran {
+    if is_allowed {
         add_text(draft, "Image", command.split(' ').next().unwrap_or(command));
         add_text(draft, "CommandLine", command);
     }
@@ -49,6 +51,7 @@ fn cron(draft: &mut EventDraft, message: &str) {
         Some((user, rest.trim_end().strip_suffix(')')?.trim()))
     };
     let Some((user, command)) = parse() else { return };
+
     add_text(draft, "User", user);
     add_text(draft, "Image", "/bin/sh");
     add_text(draft, "CommandLine", &format!("/bin/sh -c {command}"));

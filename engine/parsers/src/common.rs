@@ -20,20 +20,30 @@ const SLOTS: [Slot; 6] =
 const MAX_REMEMBERED_NAMES: usize = 1_024;
 const MAX_REMEMBERED_NAME_BYTES: usize = 128;
 
-/// The field names of a source, each resolved once to its index in [`SLOTS`] and its rank.
+/// The meaning of a field name.
+#[derive(Clone, Copy, Debug)]
+struct Resolved {
+    /// The index in [`SLOTS`].
+    slot: usize,
+    /// Among the names of one slot, the lowest rank wins.
+    rank: usize,
+}
+
+/// The field names of a source, each resolved once.
 #[derive(Debug, Default)]
-pub(crate) struct ResolvedNames(
-    HashMap<Text, Option<(usize, usize)>, BuildHasherDefault<DefaultHasher>>,
-);
+pub(crate) struct ResolvedNames(HashMap<Text, Option<Resolved>, BuildHasherDefault<DefaultHasher>>);
 
 impl ResolvedNames {
-    fn resolve(&mut self, name: &Text) -> Option<(usize, usize)> {
+    fn resolve(&mut self, name: &Text) -> Option<Resolved> {
         if let Some(known) = self.0.get(name) {
             return *known;
         }
+
         let resolved = classify(name).and_then(|(kind, rank)| {
-            Some((SLOTS.iter().position(|slot| kind == ColumnKind::Slot(*slot))?, rank))
+            let slot = SLOTS.iter().position(|slot| kind == ColumnKind::Slot(*slot))?;
+            Some(Resolved { slot, rank })
         });
+
         if self.0.len() == MAX_REMEMBERED_NAMES {
             self.0.clear();
         }
@@ -41,6 +51,18 @@ impl ResolvedNames {
             self.0.insert(name.clone(), resolved);
         }
         resolved
+    }
+
+    /// Returns the index of the best field for each of the [`SLOTS`].
+    fn best_fields(&mut self, fields: &Fields) -> [Option<usize>; SLOTS.len()] {
+        let mut best = [None; SLOTS.len()];
+        for (at, (name, value)) in fields.iter().enumerate() {
+            let Some(Resolved { slot, rank }) = self.resolve(name) else { continue };
+            if fits(SLOTS[slot], value) && best[slot].is_none_or(|(lowest, _)| rank < lowest) {
+                best[slot] = Some((rank, at));
+            }
+        }
+        best.map(|found| found.map(|(_, at)| at))
     }
 }
 
@@ -60,25 +82,19 @@ pub(crate) fn fill(
     names: &mut ResolvedNames,
     offset_seconds: i32,
 ) -> Result<(), Error> {
-    // The rank and field index of the best name for each slot.
-    let mut best: [Option<(usize, usize)>; SLOTS.len()] = [None; SLOTS.len()];
-    for (at, (name, value)) in fields.iter().enumerate() {
-        let Some((index, rank)) = names.resolve(name) else { continue };
-        if fits(SLOTS[index], value) && best[index].is_none_or(|current| (rank, at) < current) {
-            best[index] = Some((rank, at));
-        }
-    }
-    let [time, src, dst, src_port, dst_port, user] = best.map(|found| found.map(|(_, at)| at));
+    let [time, src, dst, src_port, dst_port, user] = names.best_fields(fields);
     // A port is meaningless without its host.
     let src_port = src_port.filter(|_| src.is_some());
     let dst_port = dst_port.filter(|_| dst.is_some());
-    let value = |at: Option<usize>| at.map(|at| &fields[at].1);
-    draft.time = value(time).map(|v| v.time(offset_seconds)).transpose()?;
+    let value = |at: Option<usize>| at.map(|at| &fields[at]).map(|(_, value)| value);
+
+    draft.time = value(time).map(|time| time.time(offset_seconds)).transpose()?;
     draft.src_host = value(src).and_then(Value::host);
     draft.dst_host = value(dst).and_then(Value::host);
     draft.src_port = value(src_port).map_or(Ok(None), Value::port)?;
     draft.dst_port = value(dst_port).map_or(Ok(None), Value::port)?;
     draft.user = value(user).and_then(Value::text);
+
     let mut taken: Vec<usize> =
         [time, src, dst, src_port, dst_port, user].into_iter().flatten().collect();
     taken.sort_unstable();

@@ -14,10 +14,13 @@ const ERROR: u16 = 3;
 
 const DEBUG: u16 = 7;
 
+const MAX_PRIORITY_VALUE: u16 = 191;
+
 /// Returns the priority of a datagram from its `<PRI>` header, or normal priority if it has none.
 pub fn datagram_priority(datagram: &[u8]) -> Priority {
     let Some(value) = priority_value(datagram) else { return Priority::Normal };
-    let (facility, severity) = (value / 8, value % 8);
+    let facility = value / 8;
+    let severity = value % 8;
     match severity {
         _ if severity <= ALERT => Priority::Critical,
         _ if severity <= ERROR || AUTHENTICATION.contains(&facility) => Priority::High,
@@ -26,12 +29,12 @@ pub fn datagram_priority(datagram: &[u8]) -> Priority {
     }
 }
 
-/// Parses the value of `<PRI>`, which is at most 191.
+/// Parses the value of `<PRI>`.
 fn priority_value(datagram: &[u8]) -> Option<u16> {
     let rest = datagram.strip_prefix(b"<")?;
     let digits = rest.iter().take(4).position(|&b| b == b'>')?;
     let text = std::str::from_utf8(&rest[..digits]).ok()?;
-    text.parse().ok().filter(|n| *n <= 191)
+    text.parse().ok().filter(|value| *value <= MAX_PRIORITY_VALUE)
 }
 
 #[cfg(test)]

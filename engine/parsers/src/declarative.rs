@@ -70,13 +70,15 @@ fn in_order_of_trial(mut parsers: Vec<Parser>) -> Vec<Parser> {
 impl Added {
     fn new(parsers: Vec<Parser>) -> Self {
         let parsers = in_order_of_trial(parsers);
-        let all: Vec<_> =
+        let strings: Vec<Vec<&str>> =
             parsers.iter().filter(|parser| parser.reads_lines()).map(Parser::markers).collect();
 
-        // This kind of match allows the SIMD search.
-        let build =
-            || AhoCorasick::builder().match_kind(MatchKind::LeftmostFirst).build(all.concat());
-        let markers = all.iter().all(|own| !own.is_empty()).then(|| build().ok()).flatten();
+        let markers = if strings.iter().any(Vec::is_empty) {
+            None
+        } else {
+            // This kind of match allows the SIMD search.
+            AhoCorasick::builder().match_kind(MatchKind::LeftmostFirst).build(strings.concat()).ok()
+        };
         Self { parsers, markers }
     }
 
@@ -141,11 +143,11 @@ impl Parsers {
     }
 
     pub(crate) fn added_for_json(&self, fields: &Fields) -> Option<&Parser> {
-        find(self.added.as_ref()?.parsers.iter().filter(|it| it.is_json()), fields)
+        find(self.added.as_ref()?.parsers.iter().filter(|parser| parser.is_json()), fields)
     }
 
     pub(crate) fn built_in_for_json(&self, fields: &Fields) -> Option<&Parser> {
-        find(self.built_in().filter(|it| it.is_json()), fields)
+        find(self.built_in().filter(|parser| parser.is_json()), fields)
     }
 
     /// Returns whether any parser reads tables with these columns.
@@ -160,8 +162,10 @@ impl Parsers {
     /// Hides what the added parsers, or the built-in one named `recent`, would drop or mask in a
     /// record that is too damaged for them to recognize.
     pub(crate) fn redact_unrecognized(&self, record: &mut Vec<u8>, recent: Option<&str>) {
-        let built_in = recent.and_then(|name| self.built_in().find(|it| it.name() == name));
-        self.added().iter().chain(built_in).for_each(|parser| parser.redact_text(record));
+        let built_in = recent.and_then(|name| self.built_in().find(|parser| parser.name() == name));
+        for parser in self.added().iter().chain(built_in) {
+            parser.redact_text(record);
+        }
     }
 
     /// Returns whether [`Self::redact_unrecognized`] would change a record for an added parser.
@@ -198,6 +202,7 @@ impl Parsers {
     }
 }
 
+/// Returns the first parser that recognizes a record.
 fn find<'p>(mut parsers: impl Iterator<Item = &'p Parser>, fields: &Fields) -> Option<&'p Parser> {
     let names = NameFilter::new(fields.iter().map(|(name, _)| &**name));
     parsers.find(|parser| parser.recognizes(fields, names))

@@ -208,7 +208,8 @@ impl Decoder {
 
     /// Sets the handling of dates without a year from the next record on. See [`DecoderOptions`].
     pub const fn set_reference_year(&mut self, reference_year: i16, not_after: Option<Timestamp>) {
-        (self.options.reference_year, self.options.not_after) = (reference_year, not_after);
+        self.options.reference_year = reference_year;
+        self.options.not_after = not_after;
     }
 
     /// Appends a chunk of any size. Drain all batches before pushing again, so that at most one
@@ -242,13 +243,15 @@ impl Decoder {
             self.weight += weight(&event);
             append_event(&mut self.batch, event, &raw);
         }
+
         loop {
-            let full = self.batch.events.len() >= self.options.batch_events.max(1)
+            let is_full = self.batch.events.len() >= self.options.batch_events.max(1)
                 || self.weight >= MAX_BATCH_WEIGHT;
             let before = self.progress();
-            if full {
+            if is_full {
                 return Some(self.take_batch(before));
             }
+
             let (ahead, at_end) = self.framer.unframed();
             if self.headers.csv.as_ref().is_some_and(|header| !header.is_resolved()) {
                 if !csv::resolve_date_order(&mut self.headers.csv, ahead, at_end, &self.options) {
@@ -258,18 +261,22 @@ impl Decoder {
                     return Some(self.take_batch(before));
                 }
             }
+
             let Some((position, frame)) = self.next_frame() else { break };
-            let events = self.batch.events.len();
+            let event_count = self.batch.events.len();
             self.decode_record(position, frame);
-            if self.batch.events.len() > events {
+            let has_new_event = self.batch.events.len() > event_count;
+            if has_new_event {
                 self.note_last_event();
             }
-            if events == 0 {
+
+            if event_count == 0 {
                 self.adopt_clock();
-            } else if self.batch.events.len() > events && self.defer_last_event() {
+            } else if has_new_event && self.defer_last_event() {
                 return Some(self.take_batch(before));
             }
         }
+
         let has_advanced = self.framer.position().offset != self.checkpoint.offset
             || self.counts != self.checkpoint.counts;
         (flush && has_advanced).then(|| self.take_batch(self.progress()))
@@ -307,6 +314,7 @@ impl Decoder {
         if last.seconds_apart(first) <= MAX_BATCH_SPAN_SECS && !self.has_clock_changed() {
             return false;
         }
+
         self.deferred = self.batch.events.pop().map(|event| {
             let raw = self.batch.bytes.split_off(event.raw.start as usize);
             (event, raw)
@@ -368,6 +376,7 @@ impl Decoder {
         }
     }
 
+    /// Closes the batch, and moves the checkpoint to its end `at`.
     fn take_batch(&mut self, at: Progress) -> EventBatch {
         self.checkpoint = Checkpoint {
             source: self.source,
@@ -381,6 +390,7 @@ impl Decoder {
         };
         self.repeats_at_checkpoint = at.repeats;
         self.close_settings();
+
         let next = EventBatch {
             source: self.source,
             events: Vec::with_capacity(self.batch.events.len()),
@@ -394,6 +404,7 @@ impl Decoder {
         batch
     }
 
+    /// Counts a record, and resets what the previous one has left behind.
     fn begin_record(&mut self, position: Position) {
         self.counts.read += 1;
         self.counts.bytes += self.framer.position().offset - position.offset;
@@ -402,6 +413,7 @@ impl Decoder {
         self.declared.has_broken_json = false;
     }
 
+    /// Parses a record and accounts for it as an event, a comment, a repeat or a rejection.
     fn decode_record(&mut self, position: Position, frame: Frame) {
         self.begin_record(position);
         let (record, parsed) = match &frame {
@@ -417,11 +429,13 @@ impl Decoder {
                         ParseContext::new(&mut self.headers, layouts, &mut self.declared, options);
                     (read(record, &mut self.format, &mut ctx), self.format)
                 };
+
                 let (mut parsed, format) = parse(&self.options);
                 if let Ok(Parsed::Event(event, _)) = &mut parsed {
                     let is_syslog = format == Some(Format::Syslog);
+                    // The clock parses the record again to try another year or offset.
                     self.clock.follow(event.time, is_syslog, &mut self.options, |options| {
-                        let Ok(Parsed::Event(new, _)) = parse(options).0 else { return None };
+                        let (Ok(Parsed::Event(new, _)), _) = parse(options) else { return None };
                         *event = new;
                         Some(event.time)
                     });
@@ -435,6 +449,7 @@ impl Decoder {
                 (&self.framer.bytes()[*start..*end], Err(Error::Aborted(self.abort_reason.clone())))
             }
         };
+
         let weight = match &parsed {
             Ok(Parsed::Event(event, _)) => record.len() + weight(event),
             _ => 0,
@@ -447,6 +462,7 @@ impl Decoder {
             }
             _ => parsed,
         };
+
         match parsed {
             Ok(Parsed::Event(event, _))
                 if self.recent.as_mut().is_some_and(|recent| !recent.insert(&event)) =>
@@ -462,6 +478,7 @@ impl Decoder {
                     let events = self.last_parser.take().map_or(0, |(_, events)| events);
                     self.last_parser = Some((name.clone(), events + 1));
                 }
+
                 self.weight += weight;
                 append_event(&mut self.batch, *event, record);
             }

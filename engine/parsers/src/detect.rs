@@ -12,6 +12,9 @@ use domain::event::Position;
 /// first.
 const SNIFFED_RECORDS: usize = 32;
 
+/// The length up to which a line may be filler around JSON records, such as `{"Records":[`.
+const MAX_FILLER_BYTES: usize = 64;
+
 /// Strips a trailing carriage return, the byte order mark at the start of a source, the indentation
 /// of an XML event, and the length in front of a syslog message.
 pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
@@ -21,6 +24,7 @@ pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
     } else {
         record
     };
+
     match record {
         [b' ' | b'\t', ..] if xml::starts_event(record.trim_ascii()) => record.trim_ascii(),
         [b'1'..=b'9', ..] => split_octet_count(record).map_or(record, |(_, message)| message),
@@ -28,12 +32,26 @@ pub(crate) fn trim_record(record: &[u8], position: Position) -> &[u8] {
     }
 }
 
+/// Rules out [`is_blank`] for a typical record by its first and last byte.
+#[inline]
+fn may_be_blank(record: &[u8]) -> bool {
+    let starts_like_filler =
+        record.first().is_none_or(|byte| byte.is_ascii_whitespace() || matches!(byte, b'[' | b']'));
+    let ends_like_filler = match record.last() {
+        Some(b'>') => true,
+        Some(b'[') => record.len() <= MAX_OPENING_BYTES,
+        Some(b'}') => record.len() <= MAX_FILLER_BYTES,
+        _ => false,
+    };
+    starts_like_filler || ends_like_filler
+}
+
 /// Returns whether `record` is only filler between records: a blank line, an array bracket, an
 /// array wrapper such as `{"Records":[`, or an XML tag around events.
 fn is_blank(record: &[u8]) -> bool {
     match record.trim_ascii() {
         b"" | b"[" | b"]" | b"]," | b"]}" | b"}" | b"}," => true,
-        [b'{', .., b'['] if record.len() <= 64 => true,
+        [b'{', .., b'['] if record.len() <= MAX_FILLER_BYTES => true,
         other => is_wrapper_part(other) || xml::is_filler(other),
     }
 }
@@ -68,21 +86,16 @@ fn read_in_any_format(
         let plain = plain.trim_start_matches('\x1b');
         return read_in_any_format(plain.as_bytes(), format, ctx);
     }
-    // Fast path: a typical record starts with none of these bytes.
-    let may_be_blank =
-        record.first().is_none_or(|b| b.is_ascii_whitespace() || matches!(b, b'[' | b']'));
-    let may_be_blank = may_be_blank || record.last() == Some(&b'>');
-    let max_len = if record.last() == Some(&b'[') { MAX_OPENING_BYTES } else { 64 };
-    if (may_be_blank || matches!(record.last(), Some(b'[' | b'}')) && record.len() <= max_len)
-        && is_blank(record)
-    {
+    if may_be_blank(record) && is_blank(record) {
         return Ok(Parsed::Comment);
     }
+
     // Syslog would accept the lines of most parsers, so they get the first look.
     let is_syslog = *format == Some(Format::Syslog);
     if is_syslog && let Some(parsed) = read_declared_line(record, ctx) {
         return parsed;
     }
+
     let mut reason = Error::Unknown;
     if let Some(current) = *format {
         match current.read(record, ctx) {
@@ -92,6 +105,7 @@ fn read_in_any_format(
             Err(error) => reason = error,
         }
     }
+
     if !is_syslog && let Some(parsed) = read_declared_line(record, ctx) {
         return parsed;
     }
@@ -99,7 +113,18 @@ fn read_in_any_format(
         *format = Some(Format::Csv);
         return Ok(parsed);
     }
-    let mut claimed = format.is_some_and(|f| f.matches_record(record, ctx.headers, ctx.options));
+    read_in_other_format(record, format, ctx, reason)
+}
+
+/// Tries all formats but the current one, which has failed for `reason`.
+fn read_in_other_format(
+    record: &[u8],
+    format: &mut Option<Format>,
+    ctx: &mut ParseContext<'_>,
+    mut reason: Error,
+) -> Result<Parsed, Error> {
+    let mut is_recognized =
+        format.is_some_and(|current| current.matches_record(record, ctx.headers, ctx.options));
     for other in Format::ALL {
         let is_match = other.matches_record(record, ctx.headers, ctx.options);
         if Some(other) == *format || !is_match {
@@ -112,23 +137,26 @@ fn read_in_any_format(
             }
             Err(error) if ctx.declared.parser.is_some() => return Err(error),
             // The first format that recognizes the record gives the most useful reason.
-            Err(error) if !claimed => {
-                claimed = true;
+            Err(error) if !is_recognized => {
+                is_recognized = true;
                 reason = error;
             }
             Err(_) => {}
         }
     }
+
     // Report malformed JSON as such, even among lines of another format.
-    if !claimed && (format.is_none() || record.starts_with(b"{")) {
+    if !is_recognized && (format.is_none() || record.starts_with(b"{")) {
         reason = rejection_reason(record);
     }
     comment_or(record, reason)
 }
 
 fn read_declared_line(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {
-    let is_text = !matches!(record.trim_ascii_start(), [b'{' | b'#', ..]);
-    is_text.then(|| declared::read_line(&crate::table::text(record), ctx))?
+    if matches!(record.trim_ascii_start(), [b'{' | b'#', ..]) {
+        return None;
+    }
+    declared::read_line(&crate::table::text(record), ctx)
 }
 
 /// Treats an unparsed line that starts with `#` as a comment.
@@ -139,7 +167,7 @@ fn comment_or(record: &[u8], reason: Error) -> Result<Parsed, Error> {
 /// Returns the reason why no format accepts `record`.
 fn rejection_reason(record: &[u8]) -> Error {
     match std::str::from_utf8(record) {
-        Err(e) => Error::Utf8(e.valid_up_to()),
+        Err(error) => Error::Utf8(error.valid_up_to()),
         Ok(text) if text.trim_start().starts_with('{') => {
             crate::json::parse(text).err().unwrap_or(Error::Unknown)
         }
@@ -155,6 +183,7 @@ impl Format {
         let mut framer = Framer::new(0, 0, options.max_record_bytes);
         framer.push(prefix);
         framer.finish();
+
         for _ in 0..SNIFFED_RECORDS {
             let (position, Frame::Record { start, end }) = framer.next()? else { continue };
             let record = trim_record(&framer.bytes()[start..end], position);

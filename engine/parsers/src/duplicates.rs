@@ -91,7 +91,10 @@ fn windows_fingerprint(event: &Event) -> Option<u64> {
     if event.origin.product != "windows" {
         return None;
     }
-    let (mut record_id, mut computer, mut channel) = (None, None, None);
+
+    let mut record_id = None;
+    let mut computer = None;
+    let mut channel = None;
     for (name, value) in &event.extra {
         match name.as_str() {
             "EventRecordID" => record_id = number(value),
@@ -102,6 +105,7 @@ fn windows_fingerprint(event: &Event) -> Option<u64> {
             _ => {}
         }
     }
+
     // IDs start at 1. They restart when a log is cleared, so the time is part of the identity, in
     // milliseconds because exporters differ in precision.
     let identity = (record_id.filter(|id| *id > 0)?, computer?, channel, event.time.millis());

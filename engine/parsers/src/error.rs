@@ -80,5 +80,6 @@ pub enum Error {
 
 /// Truncates `text` for use in an error message.
 pub(crate) fn abbreviate(text: &str) -> String {
-    text.chars().take(40).collect()
+    const MAX_CHARS: usize = 40;
+    text.chars().take(MAX_CHARS).collect()
 }

@@ -20,9 +20,11 @@ impl FieldExtractor {
 
     /// Removes and returns the last member named `name`.
     pub(crate) fn take(&mut self, name: &str) -> Option<Value> {
-        let index = self.fields.iter().rposition(|(n, _)| n.len() == name.len() && n == name)?;
+        let index =
+            self.fields.iter().rposition(|(key, _)| key.len() == name.len() && key == name)?;
         self.taken += 1;
-        Some(self.fields.remove(index).1)
+        let (_, value) = self.fields.remove(index);
+        Some(value)
     }
 
     pub(crate) fn text(&mut self, name: &str) -> Option<Text> {
@@ -30,23 +32,23 @@ impl FieldExtractor {
     }
 
     pub(crate) fn count(&mut self, name: &str) -> Result<Option<u64>, Error> {
-        self.take(name).map_or(Ok(None), |v| v.count())
+        self.take(name).map_or(Ok(None), |value| value.count())
     }
 
     pub(crate) fn amount(&mut self, name: &str) -> Result<Option<f64>, Error> {
-        self.take(name).map_or(Ok(None), |v| v.amount())
+        self.take(name).map_or(Ok(None), |value| value.amount())
     }
 
     pub(crate) fn flag(&mut self, name: &str) -> Result<Option<bool>, Error> {
-        self.take(name).map_or(Ok(None), |v| v.flag())
+        self.take(name).map_or(Ok(None), |value| value.flag())
     }
 
     pub(crate) fn port(&mut self, name: &str) -> Result<Option<u16>, Error> {
-        self.take(name).map_or(Ok(None), |v| v.port())
+        self.take(name).map_or(Ok(None), |value| value.port())
     }
 
     pub(crate) fn host(&mut self, name: &str) -> Option<Host> {
-        self.text(name).map(|t| Host::parse(&t))
+        self.text(name).map(|text| Host::parse(&text))
     }
 
     /// Returns a member without removing it, for values that carry more information than their

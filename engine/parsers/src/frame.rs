@@ -15,10 +15,13 @@ pub(crate) use joined::split_octet_count;
 
 use domain::event::Position;
 use domain::limits::QUARANTINE_EXCERPT_BYTES;
-use elements::{ElementScanner, Opening, closing, opening, trailing_metadata};
+use elements::{ElementScanner, Metadata, Opening, closing, opening, trailing_metadata};
 use flow_tuples::NoPart;
 use memchr::{memchr, memchr_iter};
 use xml::Boundary;
+
+/// The first byte of a byte order mark.
+const BOM_START: u8 = 0xef;
 
 /// A framed record, or the remains of an invalid one.
 #[derive(Debug, PartialEq, Eq)]
@@ -29,6 +32,25 @@ pub(crate) enum Frame {
     TooLong { length: u64, excerpt: Vec<u8> },
     /// The partial record left by an aborted source, as `start..end` of [`Framer::bytes`].
     Broken { start: usize, end: usize },
+}
+
+/// The result of looking for one kind of record that need not end with its line.
+enum Attempt {
+    Framed(Frame),
+    /// More input is needed.
+    Incomplete,
+    /// The next record is not of this kind.
+    NoMatch,
+}
+
+impl Attempt {
+    #[inline]
+    fn or_else(self, other: impl FnOnce() -> Self) -> Self {
+        match self {
+            Self::NoMatch => other(),
+            decided => decided,
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,6 +116,17 @@ enum ArrayMode {
     Yes(ElementScanner),
 }
 
+fn count_lines(bytes: &[u8]) -> u64 {
+    memchr_iter(b'\n', bytes).count() as u64
+}
+
+/// Returns the indentation of a line, and its content without trailing white space.
+#[inline]
+fn split_indent(line: &[u8]) -> (usize, &[u8]) {
+    let indent = line.iter().take_while(|byte| matches!(byte, b' ' | b'\t')).count();
+    (indent, line[indent..].trim_ascii_end())
+}
+
 impl Framer {
     pub(crate) fn new(offset: u64, lines: u64, limit: usize) -> Self {
         let unknown = ArrayMode::Unknown(ElementScanner::default());
@@ -131,7 +164,10 @@ impl Framer {
         if self.end != EndState::Open {
             return;
         }
-        if let Some(discard) = self.discard.as_mut().filter(|s| !s.ended) {
+
+        if let Some(discard) = &mut self.discard
+            && !discard.ended
+        {
             let Some(end) = memchr(b'\n', bytes) else {
                 discard.length += bytes.len() as u64;
                 return;
@@ -140,6 +176,7 @@ impl Framer {
             discard.ended = true;
             bytes = &bytes[end + 1..];
         }
+
         self.compact();
         self.buffer.extend_from_slice(bytes);
     }
@@ -151,6 +188,7 @@ impl Framer {
         self.scanned -= self.head;
         self.buffer.drain(..self.head);
         self.head = 0;
+
         if self.buffer.is_empty() && self.buffer.capacity() > 4 * self.limit {
             self.buffer = Vec::new();
         }
@@ -174,58 +212,65 @@ impl Framer {
         if self.discard.is_some() {
             return self.finish_discard(position);
         }
-        if self.document.is_none()
-            && let Some(found) =
-                self.next_flow_tuple().or_else(|| self.next_element()).or_else(|| self.next_xml())
-        {
-            return found.map(|frame| (position, frame));
+
+        if self.document.is_none() {
+            match self.next_flow_tuple().or_else(|| self.next_element()).or_else(|| self.next_xml())
+            {
+                Attempt::Framed(frame) => return Some((position, frame)),
+                Attempt::Incomplete => return None,
+                Attempt::NoMatch => {}
+            }
         }
-        loop {
-            let Some(i) = memchr(b'\n', &self.buffer[self.scanned..]) else {
-                self.scanned = self.buffer.len();
-                return self.handle_tail(position);
-            };
-            let line_end = self.scanned + i;
-            if let Some(frame) = self.cut_joined(line_end) {
+
+        while let Some(distance) = memchr(b'\n', &self.buffer[self.scanned..]) {
+            if let Some(frame) = self.add_line(self.scanned + distance) {
                 return Some((position, frame));
             }
-            self.scanned = line_end + 1;
-            let line = &self.buffer[self.line_start..line_end];
-            let indent = line.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
-            let content = line[indent..].trim_ascii_end();
-            match self.document {
-                None if content == b"{" => self.document = Some(Document::Json(indent)),
-                None if audit::starts_event(line) && self.can_extend(line.len()) => {
-                    self.document = Some(Document::Audit);
-                }
-                None => return Some((position, self.cut(line_end, line_end + 1, 1))),
-                Some(Document::Audit) => {
-                    let first = &self.buffer[self.head..];
-                    if !audit::continues_event(first, line) {
-                        return Some((position, self.cut_before_line()));
-                    }
-                    if audit::ends_event(line) || !self.can_extend(line_end - self.head) {
-                        let lines = self.document_lines + 1;
-                        return Some((position, self.cut(line_end, line_end + 1, lines)));
-                    }
-                }
-                Some(Document::Json(depth)) if indent <= depth && !content.is_empty() => {
-                    if content[0] == b'}' {
-                        let lines = self.document_lines + 1;
-                        return Some((position, self.cut(line_end, line_end + 1, lines)));
-                    }
-                    return Some((position, self.cut_before_line()));
-                }
-                Some(Document::Json(_)) => {}
-            }
-            self.line_start = line_end + 1;
-            self.document_lines += 1;
-            if self.line_start - self.head > self.limit {
-                // An oversized document ends with the line that crosses the limit.
-                let lines = self.document_lines;
-                return Some((position, self.cut(line_end, line_end + 1, lines)));
-            }
         }
+        self.scanned = self.buffer.len();
+        self.handle_tail(position)
+    }
+
+    /// Takes the line that ends at `line_end`. Returns `None` if it is part of an open document.
+    #[inline]
+    fn add_line(&mut self, line_end: usize) -> Option<Frame> {
+        if let Some(frame) = self.cut_joined(line_end) {
+            return Some(frame);
+        }
+        self.scanned = line_end + 1;
+
+        let line = &self.buffer[self.line_start..line_end];
+        let (indent, content) = split_indent(line);
+        match self.document {
+            None if content == b"{" => self.document = Some(Document::Json(indent)),
+            None if audit::starts_event(line) && self.can_extend(line.len()) => {
+                self.document = Some(Document::Audit);
+            }
+            None => return Some(self.cut(line_end, line_end + 1, 1)),
+            Some(Document::Audit) => {
+                if !audit::continues_event(&self.buffer[self.head..], line) {
+                    return Some(self.cut_before_line());
+                }
+                if audit::ends_event(line) || !self.can_extend(line_end - self.head) {
+                    return Some(self.cut_after_line(line_end));
+                }
+            }
+            // A line that is not indented any further closes the document, or starts another.
+            Some(Document::Json(depth)) if indent <= depth => match content.first() {
+                Some(b'}') => return Some(self.cut_after_line(line_end)),
+                Some(_) => return Some(self.cut_before_line()),
+                None => {}
+            },
+            Some(Document::Json(_)) => {}
+        }
+
+        // An oversized document ends with the line that crosses the limit.
+        if line_end + 1 - self.head > self.limit {
+            return Some(self.cut_after_line(line_end));
+        }
+        self.line_start = line_end + 1;
+        self.document_lines += 1;
+        None
     }
 
     /// Returns whether no record has been framed or discarded in part.
@@ -237,71 +282,88 @@ impl Framer {
     pub(crate) fn take_lines(&mut self, length: usize) -> (Position, Frame) {
         let position = self.position();
         let end = self.head + length;
-        let lines = memchr_iter(b'\n', &self.buffer[self.head..end]).count() as u64 + 1;
+        let lines = count_lines(&self.buffer[self.head..end]) + 1;
         (position, self.cut(end, (end + 1).min(self.buffer.len()), lines))
     }
 
-    /// Frames the next array element, or the text before the first one.
-    ///
-    /// Returns `Some(None)` if more input is needed, and `None` if this is not an array or the
-    /// element is too long.
-    fn next_element(&mut self) -> Option<Option<Frame>> {
-        let (bytes, at_end) = (&self.buffer[self.head..], self.end != EndState::Open);
-        let (first, at_start) = (*bytes.first()?, self.base + self.head as u64 == 0);
+    /// Frames the next array element, or the text around the elements.
+    fn next_element(&mut self) -> Attempt {
+        let Some(&first) = self.buffer.get(self.head) else { return Attempt::NoMatch };
+        self.open_array(first)
+            .or_else(|| self.close_array(first))
+            .or_else(|| self.scan_element(first))
+    }
+
+    /// Frames the text before the first element. `first` is the first byte that is not framed.
+    #[inline]
+    fn open_array(&mut self, first: u8) -> Attempt {
+        let at_start = self.position().offset == 0;
         // Indentation or a byte order mark may precede the array of a file.
         let may_open =
-            matches!(first, b'[' | b'{') || (at_start && matches!(first, b' ' | b'\t' | 0xef));
-        if may_open && !matches!(self.array, ArrayMode::Yes(_)) {
-            match opening(bytes, at_start) {
-                found @ (Opening::Array(length) | Opening::Lines(length)) => {
-                    let lines = memchr_iter(b'\n', &bytes[..length]).count() as u64;
-                    let end = self.head + bytes[..length].trim_ascii_end().len();
-                    self.array = match found {
-                        Opening::Array(_) => ArrayMode::Yes(ElementScanner::default()),
-                        _ => ArrayMode::No,
-                    };
-                    return Some(Some(self.cut(end, self.head + length, lines)));
-                }
-                Opening::Incomplete if !at_end => return Some(None),
-                _ => {}
-            }
+            matches!(first, b'[' | b'{') || (at_start && matches!(first, b' ' | b'\t' | BOM_START));
+        if !may_open || matches!(self.array, ArrayMode::Yes(_)) {
+            return Attempt::NoMatch;
         }
-        match (first == b' ').then(|| trailing_metadata(bytes)).flatten() {
-            Some(Some(length)) => {
-                let lines = memchr_iter(b'\n', &bytes[..length]).count() as u64;
-                return Some(Some(self.cut(self.head, self.head + length, lines)));
-            }
-            Some(None) if !at_end => return Some(None),
-            _ => {}
-        }
-        if matches!(first, b']' | b'}')
-            && let Some(end) = closing(bytes).map(|length| self.head + length)
-        {
-            self.array = ArrayMode::No;
-            return Some(Some(self.cut(end, end, 0)));
-        }
-        let scan = match &mut self.array {
-            ArrayMode::No => return None,
-            ArrayMode::Unknown(_) | ArrayMode::Yes(_) if first != b'{' => {
-                self.array = ArrayMode::No;
-                return None;
-            }
-            ArrayMode::Unknown(scan) | ArrayMode::Yes(scan) => scan,
+
+        let (bytes, at_end) = self.unframed();
+        let (length, mode) = match opening(bytes, at_start) {
+            Opening::Array(length) => (length, ArrayMode::Yes(ElementScanner::default())),
+            Opening::Lines(length) => (length, ArrayMode::No),
+            Opening::Incomplete if !at_end => return Attempt::Incomplete,
+            Opening::Incomplete | Opening::Other => return Attempt::NoMatch,
         };
-        let found = scan.find(bytes, at_end);
-        let too_long = scan.scanned() > self.limit;
+
+        let trimmed_length = bytes[..length].trim_ascii_end().len();
+        self.array = mode;
+        Attempt::Framed(self.cut_prefix(trimmed_length, length))
+    }
+
+    /// Frames the text after the last element, unless it is a line of its own.
+    #[inline]
+    fn close_array(&mut self, first: u8) -> Attempt {
+        let (bytes, at_end) = self.unframed();
+        match first {
+            b' ' => match trailing_metadata(bytes) {
+                Metadata::Found { length } => Attempt::Framed(self.cut_prefix(0, length)),
+                Metadata::Incomplete if !at_end => Attempt::Incomplete,
+                Metadata::Incomplete | Metadata::Absent => Attempt::NoMatch,
+            },
+            b']' | b'}' => {
+                let Some(length) = closing(bytes) else { return Attempt::NoMatch };
+                self.array = ArrayMode::No;
+                Attempt::Framed(self.cut_prefix(length, length))
+            }
+            _ => Attempt::NoMatch,
+        }
+    }
+
+    /// Frames an element. One that is too long is left to line framing.
+    #[inline]
+    fn scan_element(&mut self, first: u8) -> Attempt {
         let in_array = matches!(self.array, ArrayMode::Yes(_));
-        let Some(found) = found else {
+        let (ArrayMode::Unknown(scanner) | ArrayMode::Yes(scanner)) = &mut self.array else {
+            return Attempt::NoMatch;
+        };
+        if first != b'{' {
+            self.array = ArrayMode::No;
+            return Attempt::NoMatch;
+        }
+
+        let bytes = &self.buffer[self.head..];
+        let at_end = self.end != EndState::Open;
+        let Some(found) = scanner.find(bytes, at_end) else {
             // Fall back to line framing if the element never ends, or if it spans lines outside a
             // known array.
-            if at_end || too_long || (!in_array && memchr(b'\n', bytes).is_some()) {
+            let is_too_long = scanner.scanned() > self.limit;
+            if at_end || is_too_long || (!in_array && memchr(b'\n', bytes).is_some()) {
                 self.array = ArrayMode::No;
-                return None;
+                return Attempt::NoMatch;
             }
-            return Some(None);
+            return Attempt::Incomplete;
         };
-        let same_line = !bytes[found.end..found.next].contains(&b'\n');
-        let is_element = in_array || (same_line && (found.has_next || found.closes));
+
+        let is_same_line = !bytes[found.end..found.next].contains(&b'\n');
+        let is_element = in_array || (is_same_line && (found.has_next || found.closes));
         self.array = match (is_element, found.has_next) {
             (true, true) => ArrayMode::Yes(ElementScanner::default()),
             // With one element per line, only the last element reveals the array.
@@ -309,45 +371,40 @@ impl Framer {
             (_, false) => ArrayMode::No,
         };
         if !is_element {
-            return None;
+            return Attempt::NoMatch;
         }
-        let lines = bytes[..found.next].iter().filter(|b| **b == b'\n').count() as u64;
-        let (end, next) = (self.head + found.end, self.head + found.next);
-        Some(Some(self.cut(end, next, lines)))
+        Attempt::Framed(self.cut_prefix(found.end, found.next))
     }
 
     /// Frames the next flow of an Azure flow log. The JSON before one becomes a blank record.
-    /// Returns the same as `next_element`.
-    fn next_flow_tuple(&mut self) -> Option<Option<Frame>> {
+    fn next_flow_tuple(&mut self) -> Attempt {
         let (bytes, at_end) = self.unframed();
-        if !matches!(bytes, [b'{' | b'[' | b'"' | 0xef, ..]) {
-            return None;
+        if !matches!(bytes, [b'{' | b'[' | b'"' | BOM_START, ..]) {
+            return Attempt::NoMatch;
         }
 
         let part = match flow_tuples::next_part(bytes, at_end) {
             Ok(part) => part,
-            Err(NoPart::Incomplete) => return Some(None),
-            Err(NoPart::OtherText) => return None,
+            Err(NoPart::Incomplete) => return Attempt::Incomplete,
+            Err(NoPart::OtherText) => return Attempt::NoMatch,
         };
-        let lines = memchr_iter(b'\n', &bytes[..part.next]).count() as u64;
         self.array = ArrayMode::No;
-        Some(Some(self.cut(self.head + part.tuple_length, self.head + part.next, lines)))
+        Attempt::Framed(self.cut_prefix(part.tuple_length, part.next))
     }
 
-    /// Frames the next XML event, or a tag around events. Returns the same as `next_element`.
-    fn next_xml(&mut self) -> Option<Option<Frame>> {
-        let (bytes, at_end) = (&self.buffer[self.head..], self.end != EndState::Open);
+    /// Frames the next XML event, or a tag around events.
+    fn next_xml(&mut self) -> Attempt {
+        let bytes = &self.buffer[self.head..];
+        let at_end = self.end != EndState::Open;
         // Fast path: a tag, indentation or a byte order mark must come first.
-        if !matches!(bytes, [b'<' | b' ' | b'\t' | 0xef, ..]) {
-            return None;
+        if !matches!(bytes, [b'<' | b' ' | b'\t' | BOM_START, ..]) {
+            return Attempt::NoMatch;
         }
+
         match xml::boundary(bytes, &mut self.xml_scanned, self.limit, at_end) {
-            Boundary::Line => None,
-            Boundary::Incomplete => Some(None),
-            Boundary::Found { end, next } => {
-                let lines = memchr_iter(b'\n', &bytes[..next]).count() as u64;
-                Some(Some(self.cut(self.head + end, self.head + next, lines)))
-            }
+            Boundary::Line => Attempt::NoMatch,
+            Boundary::Incomplete => Attempt::Incomplete,
+            Boundary::Found { end, next } => Attempt::Framed(self.cut_prefix(end, next)),
         }
     }
 
@@ -366,6 +423,12 @@ impl Framer {
         Some(self.cut(end, end, 0))
     }
 
+    /// Frames the next `length` bytes, and continues after the next `consumed` ones.
+    fn cut_prefix(&mut self, length: usize, consumed: usize) -> Frame {
+        let lines = count_lines(&self.buffer[self.head..self.head + consumed]);
+        self.cut(self.head + length, self.head + consumed, lines)
+    }
+
     /// Frames `head..end` and continues at `next`.
     fn cut(&mut self, end: usize, next: usize, lines: u64) -> Frame {
         let start = self.head;
@@ -376,6 +439,7 @@ impl Framer {
         self.document_lines = 0;
         self.xml_scanned = 0;
         self.lines += lines;
+
         if end - start > self.limit {
             let length = (end - start) as u64;
             return Frame::TooLong { length, excerpt: self.excerpt(start, end) };
@@ -387,6 +451,11 @@ impl Framer {
     /// crossing the limit is long enough to be attributed.
     fn can_extend(&self, length: usize) -> bool {
         length + audit::MAX_HEADER_BYTES <= self.limit
+    }
+
+    /// Frames the open document, including the line that ends at `line_end`.
+    fn cut_after_line(&mut self, line_end: usize) -> Frame {
+        self.cut(line_end, line_end + 1, self.document_lines + 1)
     }
 
     /// Frames an unterminated document, because another record starts at `line_start`.
@@ -414,8 +483,7 @@ impl Framer {
                     && !audit::continues_event(&self.buffer[self.head..], line)
             }
             Some(Document::Json(depth)) => {
-                let indent = line.iter().take_while(|b| matches!(b, b' ' | b'\t')).count();
-                let content = line[indent..].trim_ascii_end();
+                let (indent, content) = split_indent(line);
                 indent <= depth && content.first().is_some_and(|first| *first != b'}')
             }
         }
@@ -427,6 +495,7 @@ impl Framer {
         if self.is_unterminated() {
             return Some((position, self.cut_before_line()));
         }
+
         let length = self.buffer.len();
         let is_oversized = length - self.head > self.limit;
         if (is_oversized || self.end != EndState::Open)
@@ -435,16 +504,10 @@ impl Framer {
             return Some((position, frame));
         }
         if is_oversized {
-            let excerpt = self.excerpt(self.head, length);
-            let (length, lines) = ((length - self.head) as u64, self.document_lines);
-            self.discard = Some(Discard { length, lines, excerpt, ended: false });
-            self.base += self.head as u64;
-            self.buffer.clear();
-            (self.head, self.line_start, self.scanned, self.xml_scanned) = (0, 0, 0, 0);
-            self.document = None;
-            self.document_lines = 0;
+            self.start_discard();
             return if self.end == EndState::Open { None } else { self.finish_discard(position) };
         }
+
         let start = self.head;
         let lines = self.document_lines + u64::from(length > self.line_start);
         match self.end {
@@ -461,12 +524,33 @@ impl Framer {
         }
     }
 
+    /// Drops the buffered part of an oversized record. [`Self::push`] drops the rest.
+    fn start_discard(&mut self) {
+        let end = self.buffer.len();
+        self.discard = Some(Discard {
+            length: (end - self.head) as u64,
+            lines: self.document_lines,
+            excerpt: self.excerpt(self.head, end),
+            ended: false,
+        });
+
+        self.base += self.head as u64;
+        self.buffer.clear();
+        self.head = 0;
+        self.line_start = 0;
+        self.scanned = 0;
+        self.xml_scanned = 0;
+        self.document = None;
+        self.document_lines = 0;
+    }
+
     /// Reports a discarded record once its end is known.
     fn finish_discard(&mut self, position: Position) -> Option<(Position, Frame)> {
         let ended = self.discard.as_ref()?.ended;
         if !ended && self.end == EndState::Open {
             return None;
         }
+
         let discard = self.discard.take()?;
         self.base += discard.length + u64::from(ended);
         self.lines += discard.lines + 1;

@@ -40,6 +40,7 @@ fn parse_object(line: &str, nesting: Nesting) -> Result<Fields, Error> {
 /// Returns why `text` is invalid, and where.
 #[cold]
 fn syntax_error(text: &str) -> Error {
+    // serde_json reveals the kind of a syntax error only in its message.
     match serde_json::from_str::<serde_json::Value>(text).map_err(|error| error.to_string()) {
         Err(message) if message.starts_with("number out of range") => Error::NotFinite,
         Err(message) => Error::Json(message),
@@ -49,7 +50,10 @@ fn syntax_error(text: &str) -> Error {
 
 /// Parses an object or array that a record holds as text, `depth` levels down.
 pub(crate) fn parse_nested(text: &str, depth: usize) -> Option<Value> {
-    let text = Some(text.trim()).filter(|text| text.starts_with(['{', '[']))?;
+    let text = text.trim();
+    if !text.starts_with(['{', '[']) {
+        return None;
+    }
     Reader::new(text).document(depth)
 }
 
@@ -61,23 +65,23 @@ pub(crate) fn to_vec(fields: &Fields) -> Vec<u8> {
     writer.into_inner()
 }
 
-fn serialize_members<S: Serializer>(fields: &Fields, to: S) -> Result<S::Ok, S::Error> {
-    to.collect_map(fields.iter().map(|(name, value)| (name, Untagged(value))))
+fn serialize_members<S: Serializer>(fields: &Fields, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map(fields.iter().map(|(name, value)| (name, Untagged(value))))
 }
 
 /// Serializes a value without the name of its variant.
 struct Untagged<'v>(&'v Value);
 
 impl Serialize for Untagged<'_> {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         match self.0 {
-            Value::Null => to.serialize_unit(),
-            Value::Bool(flag) => to.serialize_bool(*flag),
-            Value::Int(n) => to.serialize_i64(*n),
-            Value::Float(n) => to.serialize_f64(*n),
-            Value::Text(text) => to.serialize_str(text),
-            Value::List(items) => to.collect_seq(items.iter().map(Untagged)),
-            Value::Map(members) => serialize_members(members, to),
+            Value::Null => serializer.serialize_unit(),
+            Value::Bool(flag) => serializer.serialize_bool(*flag),
+            Value::Int(number) => serializer.serialize_i64(*number),
+            Value::Float(number) => serializer.serialize_f64(*number),
+            Value::Text(text) => serializer.serialize_str(text),
+            Value::List(items) => serializer.collect_seq(items.iter().map(Untagged)),
+            Value::Map(members) => serialize_members(members, serializer),
         }
     }
 }
@@ -85,7 +89,7 @@ impl Serialize for Untagged<'_> {
 /// Returns the first member named `name`.
 #[inline]
 pub(crate) fn get<'f>(fields: &'f Fields, name: &str) -> Option<&'f Value> {
-    fields.iter().find(|(n, _)| n == name).map(|(_, v)| v)
+    fields.iter().find(|(key, _)| key == name).map(|(_, value)| value)
 }
 
 pub(crate) fn get_str<'f>(fields: &'f Fields, name: &str) -> Option<&'f str> {
@@ -98,8 +102,9 @@ pub(crate) fn get_map<'f>(fields: &'f Fields, name: &str) -> Option<&'f Fields> 
 
 /// Removes and returns the first member named `name`.
 pub(crate) fn remove(fields: &mut Fields, name: &str) -> Option<Value> {
-    let index = fields.iter().position(|(n, _)| n == name)?;
-    Some(fields.remove(index).1)
+    let index = fields.iter().position(|(key, _)| key == name)?;
+    let (_, value) = fields.remove(index);
+    Some(value)
 }
 
 pub(crate) fn has(fields: &Fields, name: &str) -> bool {
@@ -108,11 +113,12 @@ pub(crate) fn has(fields: &Fields, name: &str) -> bool {
 
 /// Flattens nested objects into members with dotted names. Lists are left unchanged.
 pub(crate) fn flatten(fields: Fields) -> Fields {
-    if !fields.iter().any(|(_, v)| matches!(v, Value::Map(_))) {
+    if !fields.iter().any(|(_, value)| matches!(value, Value::Map(_))) {
         return fields;
     }
-    let members = |(_, value): &(_, Value)| if let Value::Map(it) = value { it.len() } else { 1 };
-    let mut flat = Vec::with_capacity(fields.iter().map(members).sum());
+
+    let width = |value: &Value| if let Value::Map(members) = value { members.len() } else { 1 };
+    let mut flat = Vec::with_capacity(fields.iter().map(|(_, value)| width(value)).sum());
     for (name, value) in fields {
         flatten_into(name, value, &mut flat);
     }

@@ -26,6 +26,7 @@ mod json;
 mod limits;
 mod name_set;
 mod number;
+mod ocsf_ids;
 mod quarantine;
 mod raw_record;
 mod record;

@@ -1,7 +1,13 @@
 //! A Bloom filter of field names, which avoids comparing every name with every other.
 
+const INDEX_BITS: u32 = 11;
+const WORDS: usize = (1 << INDEX_BITS) / 64;
+
+/// The multiplier of Fibonacci hashing: 2^64 divided by the golden ratio.
+const MULTIPLIER: u64 = 0x9e37_79b9_7f4a_7c15;
+
 #[derive(Default)]
-pub(crate) struct NameSet([u64; 32]);
+pub(crate) struct NameSet([u64; WORDS]);
 
 impl NameSet {
     /// Adds `name`, and returns whether it may have been present.
@@ -29,7 +35,9 @@ impl NameSet {
             }
             None => bytes.iter().fold(0, |all, byte| all << 8 | u64::from(*byte)),
         };
-        let hash = (ends ^ (bytes.len() as u64) << 28).wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 53;
-        (hash as usize / 64, 1 << (hash % 64))
+
+        let key = ends ^ ((bytes.len() as u64) << 28);
+        let index = key.wrapping_mul(MULTIPLIER) >> (u64::BITS - INDEX_BITS);
+        (index as usize / 64, 1 << (index % 64))
     }
 }

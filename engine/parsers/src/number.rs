@@ -5,37 +5,38 @@ use std::net::Ipv4Addr;
 
 /// Formats a number, using an exponent where ECMAScript does. Written in full, `1e308` would be
 /// about sixty times as long.
-pub(crate) fn format_float(n: f64) -> String {
-    let plain = n == 0.0 || !n.is_finite() || (1e-6..1e21).contains(&n.abs());
-    if plain { n.to_string() } else { format!("{n:e}") }
+pub(crate) fn format_float(number: f64) -> String {
+    let is_plain = number == 0.0 || !number.is_finite() || (1e-6..1e21).contains(&number.abs());
+    if is_plain { number.to_string() } else { format!("{number:e}") }
 }
 
 /// Converts a float that is a non-negative integer to `u64`.
-pub(crate) fn float_to_u64(n: f64) -> Result<u64, Error> {
-    if !n.is_finite() || n < 0.0 {
+pub(crate) fn float_to_u64(number: f64) -> Result<u64, Error> {
+    if !number.is_finite() || number < 0.0 {
         return Err(Error::NotFinite);
     }
-    if n.fract() != 0.0 || n >= u64::MAX as f64 {
-        return Err(Error::Number(abbreviate(&n.to_string())));
+    if number.fract() != 0.0 || number >= u64::MAX as f64 {
+        return Err(Error::Number(abbreviate(&number.to_string())));
     }
-    Ok(n as u64)
+    Ok(number as u64)
 }
 
 /// Parses a string of at most 18 decimal digits and nothing else.
 #[inline]
 pub(crate) fn parse_digits(text: &str) -> Option<u64> {
-    if text.is_empty() || text.len() > 18 {
+    if text.is_empty() || text.len() > Decimal::MAX_DIGITS {
         return None;
     }
-    let mut n = 0u64;
-    for b in text.bytes() {
-        let digit = b.wrapping_sub(b'0');
+
+    let mut number = 0u64;
+    for byte in text.bytes() {
+        let digit = byte.wrapping_sub(b'0');
         if digit > 9 {
             return None;
         }
-        n = n * 10 + u64::from(digit);
+        number = number * 10 + u64::from(digit);
     }
-    Some(n)
+    Some(number)
 }
 
 /// An unsigned number without an exponent.
@@ -55,8 +56,9 @@ impl Decimal {
     /// Reads the number with which `bytes` start, if it is valid in JSON.
     #[inline(always)]
     pub(crate) fn read(bytes: &[u8]) -> Option<Self> {
-        let (mut mantissa, mut length) = (0u64, 0);
-        let mut digits = |length: &mut usize| {
+        let mut mantissa = 0u64;
+        // Appends a run of digits to the mantissa, and returns their number unless there are none.
+        let mut read_digits = |length: &mut usize| {
             let start = *length;
             while let Some(digit @ b'0'..=b'9') = bytes.get(*length) {
                 mantissa = mantissa.wrapping_mul(10).wrapping_add(u64::from(digit - b'0'));
@@ -64,11 +66,15 @@ impl Decimal {
             }
             (*length > start).then_some(*length - start)
         };
-        let (whole, mut decimals) = (digits(&mut length)?, 0);
+
+        let mut length = 0;
+        let whole = read_digits(&mut length)?;
+        let mut decimals = 0;
         if bytes.get(length) == Some(&b'.') {
             length += 1;
-            decimals = digits(&mut length)?;
+            decimals = read_digits(&mut length)?;
         }
+
         let is_valid = (whole == 1 || bytes[0] != b'0') && whole + decimals <= Self::MAX_DIGITS;
         is_valid.then_some(Self { mantissa, decimals, length })
     }
@@ -91,20 +97,27 @@ pub(crate) fn parse_decimal(text: &str) -> Option<f64> {
 /// Parses a canonical IPv4 address: four numbers up to 255 without leading zeros.
 #[inline]
 pub(crate) fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
-    let (mut address, mut part, mut length, mut dots) = (0u32, 0u32, 0, 0);
-    for b in text.bytes() {
-        let digit = u32::from(b.wrapping_sub(b'0'));
-        if digit <= 9 && length < 3 && (length == 0 || part != 0) {
-            part = part * 10 + digit;
-            length += 1;
-        } else if b == b'.' && length > 0 && part <= 255 && dots < 3 {
-            address = address << 8 | part;
-            (part, length, dots) = (0, 0, dots + 1);
+    let mut address = 0u32;
+    let mut dots = 0;
+    let mut octet = 0u32;
+    let mut digits = 0;
+
+    for byte in text.bytes() {
+        let digit = u32::from(byte.wrapping_sub(b'0'));
+        if digit <= 9 && digits < 3 && (digits == 0 || octet != 0) {
+            octet = octet * 10 + digit;
+            digits += 1;
+        } else if byte == b'.' && digits > 0 && octet <= 255 && dots < 3 {
+            address = address << 8 | octet;
+            dots += 1;
+            octet = 0;
+            digits = 0;
         } else {
             return None;
         }
     }
-    (dots == 3 && length > 0 && part <= 255).then(|| Ipv4Addr::from_bits(address << 8 | part))
+
+    (dots == 3 && digits > 0 && octet <= 255).then(|| Ipv4Addr::from_bits(address << 8 | octet))
 }
 
 #[cfg(test)]

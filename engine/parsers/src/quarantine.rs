@@ -34,6 +34,7 @@ impl Quarantine {
             self.overflow += 1;
             return;
         }
+
         let excerpt = &record[..record.len().min(QUARANTINE_EXCERPT_BYTES)];
         self.records.push(QuarantinedRecord {
             position,
@@ -45,8 +46,8 @@ impl Quarantine {
     /// Returns the number of stored records for each reason.
     pub fn reasons(&self) -> BTreeMap<&str, u64> {
         let mut counts = BTreeMap::new();
-        for q in &self.records {
-            *counts.entry(q.reason.as_str()).or_insert(0) += 1;
+        for record in &self.records {
+            *counts.entry(record.reason.as_str()).or_insert(0) += 1;
         }
         counts
     }

@@ -71,7 +71,10 @@ impl EventDraft {
 
     /// Adds untyped fields. If they are the first, the event takes over their list.
     pub(crate) fn add_extras(&mut self, mut fields: Fields) {
-        fields.iter_mut().for_each(|(_, value)| canonicalize(value));
+        for (_, value) in &mut fields {
+            canonicalize(value);
+        }
+
         if self.extra.is_empty() {
             fields.shrink_to_fit();
             self.extra = fields;
@@ -84,7 +87,10 @@ impl EventDraft {
     /// Adds those of `fields` whose name is not taken.
     pub(crate) fn add_missing_extras(&mut self, mut fields: Fields) {
         let mut taken = NameSet::default();
-        self.extra.iter().for_each(|(name, _)| _ = taken.insert(name));
+        for (name, _) in &self.extra {
+            taken.insert(name);
+        }
+
         fields.retain(|(name, _)| {
             !taken.may_contain(name) || self.extra.iter().all(|(other, _)| other != name)
         });
@@ -109,6 +115,7 @@ impl EventDraft {
         if self.extra.len() > 1 {
             dedup_fields(&mut self.extra);
         }
+
         let service = &service[..service.floor_char_boundary(MAX_NAME_BYTES)];
         let event = Box::new(Event {
             time,
@@ -127,6 +134,7 @@ impl EventDraft {
     }
 }
 
+/// Combines a host and a port. A port without a host goes to `extra`, as `port_name`.
 #[inline]
 fn endpoint(
     extra: &mut Vec<(Text, Value)>,
@@ -138,7 +146,9 @@ fn endpoint(
         Some(Host::Name(name)) => Some(Endpoint { host: Host::Name(truncate_name(name)), port }),
         Some(host) => Some(Endpoint { host, port }),
         None => {
-            extra.extend(port.map(|p| (Text::from(port_name), Value::Int(i64::from(p)))));
+            if let Some(port) = port {
+                extra.push((Text::from(port_name), Value::Int(i64::from(port))));
+            }
             None
         }
     }
@@ -155,36 +165,43 @@ fn truncate_name(mut name: Text) -> Text {
 /// Combines the ground truth into `label/detail`, or returns the part that is present.
 #[inline]
 fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
-    let is_present = |t: &Text| !matches!(t.as_str(), "" | "-" | "(empty)");
+    let is_present = |text: &Text| !matches!(text.as_str(), "" | "-" | "(empty)");
     match (label.filter(is_present), detailed.filter(is_present)) {
-        (Some(l), Some(d)) => Some(Text::from(format!("{l}/{d}"))),
+        (Some(label), Some(detail)) => Some(Text::from(format!("{label}/{detail}"))),
         (one, other) => one.or(other),
     }
 }
 
-/// Removes duplicate names, retaining the last value at the first position.
+/// Returns whether no name repeats.
 ///
 /// For few fields, a Bloom filter avoids most comparisons. For many, an exact set prevents
 /// quadratic time on hostile records.
-fn dedup_fields(extra: &mut Vec<(Text, Value)>) {
+fn has_distinct_names(extra: &[(Text, Value)]) -> bool {
     const MAX_LINEAR_FIELDS: usize = 128;
-    let distinct = if extra.len() <= MAX_LINEAR_FIELDS {
-        let mut seen = NameSet::default();
-        extra.iter().enumerate().all(|(at, (name, _))| {
-            !seen.insert(name) || extra[..at].iter().all(|(other, _)| other != name)
-        })
-    } else {
-        let names: BTreeSet<&str> = extra.iter().map(|(n, _)| n.as_str()).collect();
-        names.len() == extra.len()
-    };
-    if distinct {
+
+    if extra.len() > MAX_LINEAR_FIELDS {
+        let names: BTreeSet<&str> = extra.iter().map(|(name, _)| name.as_str()).collect();
+        return names.len() == extra.len();
+    }
+
+    let mut seen = NameSet::default();
+    extra.iter().enumerate().all(|(at, (name, _))| {
+        let may_repeat = seen.insert(name);
+        !may_repeat || extra[..at].iter().all(|(other, _)| other != name)
+    })
+}
+
+/// Removes duplicate names, retaining the last value at the first position.
+fn dedup_fields(extra: &mut Vec<(Text, Value)>) {
+    if has_distinct_names(extra) {
         return;
     }
+
     let mut indices: BTreeMap<Text, usize> = BTreeMap::new();
     let mut unique: Vec<(Text, Value)> = Vec::with_capacity(extra.len());
     for (name, value) in extra.drain(..) {
         match indices.get(&name) {
-            Some(&first) => unique[first].1 = value,
+            Some(&first) => unique[first] = (name, value),
             None => {
                 indices.insert(name.clone(), unique.len());
                 unique.push((name, value));

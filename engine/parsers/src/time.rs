@@ -15,22 +15,66 @@ use jiff::tz::Offset;
 /// milliseconds. Each smaller unit starts at 1,000 times the previous boundary.
 const MAX_EPOCH_SECONDS: f64 = 1e11;
 
+/// The digits of the epoch seconds below that boundary.
+const MAX_SECOND_DIGITS: usize = 11;
+
+const MICROSECOND_DIGITS: usize = 6;
+const NANOSECOND_DIGITS: usize = 9;
+
+/// A calendar date that has not been validated.
+#[derive(Clone, Copy)]
+pub(crate) struct Date {
+    pub year: i16,
+    pub month: i8,
+    pub day: i8,
+}
+
+/// A time of day that has not been validated.
+#[derive(Clone, Copy)]
+pub(crate) struct TimeOfDay {
+    pub hour: i8,
+    pub minute: i8,
+    pub second: i8,
+    pub nanos: i32,
+}
+
+impl TimeOfDay {
+    const MIDNIGHT: Self = Self { hour: 0, minute: 0, second: 0, nanos: 0 };
+
+    /// Splits `hh:mm:ss` and an optional fraction off the start of `bytes`.
+    #[inline]
+    pub(crate) fn split(bytes: &[u8]) -> Option<(Self, &[u8])> {
+        let (clock, rest) = bytes.split_first_chunk::<8>()?;
+        if clock[2] != b':' || clock[5] != b':' {
+            return None;
+        }
+
+        let hour = two_digits(&clock[..2])?;
+        let minute = two_digits(&clock[3..5])?;
+        let second = two_digits(&clock[6..])?;
+        let (nanos, rest) = fraction(rest)?;
+        Some((Self { hour, minute, second, nanos }, rest))
+    }
+}
+
 /// Parses decimal epoch seconds, exact to the microsecond. Larger values are handled as in
 /// [`epoch`].
 pub(crate) fn decimal(text: &str) -> Option<Timestamp> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));
-    let digits = |t: &str| t.bytes().all(|b| b.is_ascii_digit());
-    if whole.is_empty() || whole.len() > 11 || !digits(whole) || !digits(fraction) {
+    let is_digits = |part: &str| part.bytes().all(|b| b.is_ascii_digit());
+    if !(1..=MAX_SECOND_DIGITS).contains(&whole.len()) || !is_digits(whole) || !is_digits(fraction)
+    {
         let looks_numeric = text.bytes().all(|b| b"0123456789+-.eE".contains(&b));
         return if looks_numeric { text.parse().ok().and_then(epoch) } else { None };
     }
+
     let seconds: i64 = whole.parse().ok()?;
     let mut micros = 0i64;
-    for i in 0..6 {
-        let digit = fraction.as_bytes().get(i).map_or(0, |b| i64::from(b - b'0'));
+    for place in 0..MICROSECOND_DIGITS {
+        let digit = fraction.as_bytes().get(place).map_or(0, |b| i64::from(b - b'0'));
         micros = micros * 10 + digit;
     }
-    let round_up = fraction.as_bytes().get(6).is_some_and(|&b| b >= b'5');
+    let round_up = fraction.as_bytes().get(MICROSECOND_DIGITS).is_some_and(|&b| b >= b'5');
     Some(Timestamp::from_micros(seconds * 1_000_000 + micros + i64::from(round_up)))
 }
 
@@ -40,13 +84,15 @@ pub(crate) fn zeek_seconds(text: &str) -> Option<Timestamp> {
     let (whole, fraction) = text.as_bytes().split_first_chunk::<10>()?;
     let [b'.', fraction @ ..] = fraction else { return None };
     let fraction: &[u8; 6] = fraction.try_into().ok()?;
-    let (mut micros, mut invalid) = (0i64, false);
-    for b in whole.iter().chain(fraction) {
-        let digit = b.wrapping_sub(b'0');
-        invalid |= digit > 9;
+
+    let mut micros = 0i64;
+    let mut is_invalid = false;
+    for byte in whole.iter().chain(fraction) {
+        let digit = byte.wrapping_sub(b'0');
+        is_invalid |= digit > 9;
         micros = micros.wrapping_mul(10) + i64::from(digit);
     }
-    (!invalid).then(|| Timestamp::from_micros(micros))
+    (!is_invalid).then(|| Timestamp::from_micros(micros))
 }
 
 /// Converts epoch seconds, milliseconds, microseconds or nanoseconds, inferring the unit from the
@@ -75,9 +121,11 @@ pub(crate) fn epoch_int(value: i64) -> Option<Timestamp> {
     }))
 }
 
-pub(crate) fn two_digits(bytes: &[u8]) -> Option<i8> {
+fn two_digits(bytes: &[u8]) -> Option<i8> {
     match bytes {
-        [a @ b'0'..=b'9', b @ b'0'..=b'9'] => Some(((a - b'0') * 10 + (b - b'0')) as i8),
+        [tens @ b'0'..=b'9', ones @ b'0'..=b'9'] => {
+            Some(((tens - b'0') * 10 + (ones - b'0')) as i8)
+        }
         _ => None,
     }
 }
@@ -87,38 +135,44 @@ pub(crate) fn two_digits(bytes: &[u8]) -> Option<i8> {
 ///
 /// A time without an offset is taken as `offset_seconds` east of UTC. A date alone is midnight.
 pub(crate) fn iso(text: &str, offset_seconds: i32) -> Option<Timestamp> {
-    let b = text.as_bytes();
-    let separator = *b.get(4)?;
-    if !matches!(separator, b'-' | b'/') || b.get(7) != Some(&separator) {
+    let bytes = text.as_bytes();
+    let separator = *bytes.get(4)?;
+    if !matches!(separator, b'-' | b'/') || bytes.get(7) != Some(&separator) {
         return None;
     }
-    let year = i16::from(two_digits(b.get(0..2)?)?) * 100 + i16::from(two_digits(b.get(2..4)?)?);
-    let (month, day) = (two_digits(b.get(5..7)?)?, two_digits(b.get(8..10)?)?);
-    if b.len() == 10 {
-        return civil(year, month, day, [0; 3], 0, offset_seconds);
+
+    let number_at = |at: usize| two_digits(bytes.get(at..at + 2)?);
+    let year = i16::from(number_at(0)?) * 100 + i16::from(number_at(2)?);
+    let date = Date { year, month: number_at(5)?, day: number_at(8)? };
+    if bytes.len() == 10 {
+        return civil(date, TimeOfDay::MIDNIGHT, offset_seconds);
     }
-    if !matches!(b[10], b'T' | b't' | b' ') || b.get(13) != Some(&b':') {
+
+    if !matches!(bytes[10], b'T' | b't' | b' ') || bytes.get(13) != Some(&b':') {
         return None;
     }
-    let (hour, minute) = (two_digits(b.get(11..13)?)?, two_digits(b.get(14..16)?)?);
-    let (second, rest) = match b.get(16) {
-        Some(b':') => (two_digits(b.get(17..19)?)?, &b[19..]),
-        _ => (0, &b[16..]),
+    let hour = number_at(11)?;
+    let minute = number_at(14)?;
+    let (second, rest) = match bytes.get(16) {
+        Some(b':') => (number_at(17)?, &bytes[19..]),
+        _ => (0, &bytes[16..]),
     };
     let (nanos, rest) = fraction(rest)?;
-    let zone = zone(rest, offset_seconds)?;
-    civil(year, month, day, [hour, minute, second], nanos, zone)
+
+    civil(date, TimeOfDay { hour, minute, second, nanos }, zone(rest, offset_seconds)?)
 }
 
 /// Parses an optional `.` or `,` and digits as nanoseconds, ignoring digits after the ninth.
-pub(crate) fn fraction(bytes: &[u8]) -> Option<(i32, &[u8])> {
+fn fraction(bytes: &[u8]) -> Option<(i32, &[u8])> {
     let Some((b'.' | b',', digits)) = bytes.split_first() else { return Some((0, bytes)) };
     let length = digits.iter().take_while(|b| b.is_ascii_digit()).count();
     if length == 0 {
         return None;
     }
-    let at = |i: usize| if i < length { i32::from(digits[i] - b'0') } else { 0 };
-    Some(((0..9).fold(0, |n, i| n * 10 + at(i)), &digits[length..]))
+
+    let digit = |place: usize| if place < length { i32::from(digits[place] - b'0') } else { 0 };
+    let nanos = (0..NANOSECOND_DIGITS).fold(0, |nanos, place| nanos * 10 + digit(place));
+    Some((nanos, &digits[length..]))
 }
 
 /// Parses a UTC offset in seconds, or returns `default` if `bytes` is empty.
@@ -132,26 +186,24 @@ pub(crate) fn zone(bytes: &[u8], default: i32) -> Option<i32> {
         Some((b'-', rest)) => (-1, rest),
         _ => return None,
     };
+
     let minutes = match rest.len() {
         2 => 0,
         4 => two_digits(&rest[2..])?,
         5 if rest[2] == b':' => two_digits(&rest[3..])?,
         _ => return None,
     };
-    Some(sign * (i32::from(two_digits(&rest[..2])?) * 3_600 + i32::from(minutes) * 60))
+    let hours = two_digits(&rest[..2])?;
+    Some(sign * (i32::from(hours) * 3_600 + i32::from(minutes) * 60))
 }
 
 /// Validates and converts a civil date and time at an offset. A leap second is clamped to second
 /// 59.
-pub(crate) fn civil(
-    year: i16,
-    month: i8,
-    day: i8,
-    [hour, minute, second]: [i8; 3],
-    nanos: i32,
-    offset_seconds: i32,
-) -> Option<Timestamp> {
+pub(crate) fn civil(date: Date, time: TimeOfDay, offset_seconds: i32) -> Option<Timestamp> {
+    let Date { year, month, day } = date;
+    let TimeOfDay { hour, minute, second, nanos } = time;
     let second = if second == 60 { 59 } else { second };
+
     let date_time = DateTime::new(year, month, day, hour, minute, second, nanos).ok()?;
     let offset = Offset::from_seconds(offset_seconds).ok()?;
     Some(Timestamp::from_micros(offset.to_timestamp(date_time).ok()?.as_microsecond()))
@@ -170,30 +222,26 @@ pub(crate) fn any(text: &str, offset_seconds: i32) -> Option<Timestamp> {
 
 /// Parses a leading `Mmm dd hh:mm:ss` in `year`, and returns the time and the remaining text.
 pub(crate) fn yearless(text: &str, year: i16, offset: i32) -> Option<(Option<Timestamp>, &str)> {
-    const MONTHS: [&str; 12] =
-        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
-    let month = MONTHS.iter().position(|m| text.starts_with(m))? as i8 + 1;
+    let month = months::ENGLISH.iter().position(|name| text.starts_with(name))? as i8 + 1;
     let rest = text.get(3..)?.trim_start();
     let (day, rest) = rest.split_once(' ')?;
     let day: i8 = day.parse().ok()?;
     let rest = rest.trim_start();
+
     // Some daemons write the year after the day.
     let (year, rest) = match rest.split_once(' ') {
-        Some((y, after)) if y.len() == 4 && y.bytes().all(|b| b.is_ascii_digit()) => {
-            (y.parse().ok()?, after)
+        Some((word, after)) if word.len() == 4 && word.bytes().all(|b| b.is_ascii_digit()) => {
+            (word.parse().ok()?, after)
         }
         _ => (year, rest),
     };
-    let clock = rest.get(..8)?.as_bytes();
-    if clock[2] != b':' || clock[5] != b':' {
-        return None;
-    }
-    let clock = [two_digits(&clock[..2])?, two_digits(&clock[3..5])?, two_digits(&clock[6..8])?];
-    let (nanos, rest) = fraction(&rest.as_bytes()[8..])?;
+
+    let (time, rest) = TimeOfDay::split(rest.as_bytes())?;
     let rest = std::str::from_utf8(rest).ok()?.strip_prefix(' ')?;
+
     // Others write it after the time.
     let (year, rest) = split_year(rest).unwrap_or((year, rest));
-    Some((civil(year, month, day, clock, nanos, offset), rest))
+    Some((civil(Date { year, month, day }, time, offset), rest))
 }
 
 /// Splits a year and a space off the start of `text`.

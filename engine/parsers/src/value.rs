@@ -45,11 +45,11 @@ impl ValueExt for Value {
     #[inline]
     fn text(&self) -> Option<Text> {
         match self {
-            Self::Text(t) if t.is_empty() => None,
-            Self::Text(t) => Some(Text::from(t.as_str())),
-            Self::Int(n) => Some(Text::from(n.to_string())),
-            Self::Float(n) => Some(Text::from(format_float(*n))),
-            Self::Bool(b) => Some(Text::from(if *b { "true" } else { "false" })),
+            Self::Text(text) if text.is_empty() => None,
+            Self::Text(text) => Some(Text::from(text.as_str())),
+            Self::Int(number) => Some(Text::from(number.to_string())),
+            Self::Float(number) => Some(Text::from(format_float(*number))),
+            Self::Bool(flag) => Some(Text::from(if *flag { "true" } else { "false" })),
             Self::Null | Self::List(_) | Self::Map(_) => None,
         }
     }
@@ -73,14 +73,12 @@ impl ValueExt for Value {
     fn count(&self) -> Result<Option<u64>, Error> {
         match self {
             Self::Null => Ok(None),
-            Self::Int(n) => u64::try_from(*n).map(Some).map_err(|_| Error::NotFinite),
-            Self::Float(n) => float_to_u64(*n).map(Some),
-            Self::Text(t) if t.is_empty() => Ok(None),
-            Self::Text(t) => match t.parse::<u64>() {
-                Ok(n) => Ok(Some(n)),
-                Err(_) => {
-                    float_to_u64(t.parse().map_err(|_| Error::Number(abbreviate(t)))?).map(Some)
-                }
+            Self::Int(number) => u64::try_from(*number).map(Some).map_err(|_| Error::NotFinite),
+            Self::Float(number) => float_to_u64(*number).map(Some),
+            Self::Text(text) if text.is_empty() => Ok(None),
+            Self::Text(text) => match text.parse::<u64>() {
+                Ok(number) => Ok(Some(number)),
+                Err(_) => float_to_u64(parse_float(text)?).map(Some),
             },
             other => Err(Error::Number(kind(other).into())),
         }
@@ -88,25 +86,25 @@ impl ValueExt for Value {
 
     #[inline]
     fn amount(&self) -> Result<Option<f64>, Error> {
-        let n = match self {
+        let number = match self {
             Self::Null => return Ok(None),
-            Self::Int(n) => *n as f64,
-            Self::Float(n) => *n,
-            Self::Text(t) if t.is_empty() => return Ok(None),
-            Self::Text(t) => t.parse::<f64>().map_err(|_| Error::Number(abbreviate(t)))?,
+            Self::Int(number) => *number as f64,
+            Self::Float(number) => *number,
+            Self::Text(text) if text.is_empty() => return Ok(None),
+            Self::Text(text) => parse_float(text)?,
             other => return Err(Error::Number(kind(other).into())),
         };
-        if n.is_finite() && n >= 0.0 { Ok(Some(n)) } else { Err(Error::NotFinite) }
+        if number.is_finite() && number >= 0.0 { Ok(Some(number)) } else { Err(Error::NotFinite) }
     }
 
     #[inline]
     fn flag(&self) -> Result<Option<bool>, Error> {
         match self {
             Self::Null => Ok(None),
-            Self::Bool(b) => Ok(Some(*b)),
+            Self::Bool(flag) => Ok(Some(*flag)),
             Self::Int(0) => Ok(Some(false)),
             Self::Int(1) => Ok(Some(true)),
-            Self::Text(t) => match t.as_str() {
+            Self::Text(text) => match text.as_str() {
                 "" => Ok(None),
                 "T" | "true" | "True" | "1" => Ok(Some(true)),
                 "F" | "false" | "False" | "0" => Ok(Some(false)),
@@ -118,27 +116,36 @@ impl ValueExt for Value {
 
     #[inline]
     fn port(&self) -> Result<Option<u16>, Error> {
-        let Some(n) = self.count()? else { return Ok(None) };
-        u16::try_from(n).map(Some).map_err(|_| Error::Port(n.to_string()))
+        let Some(number) = self.count()? else { return Ok(None) };
+        u16::try_from(number).map(Some).map_err(|_| Error::Port(number.to_string()))
     }
 
     #[inline]
     fn host(&self) -> Option<Host> {
         let text = self.as_str()?;
-        let general = || Some(text.trim()).filter(|t| !matches!(*t, "" | "-")).map(Host::parse);
-        parse_ipv4(text).map(|address| Host::Ip(address.into())).or_else(general)
+        if let Some(address) = parse_ipv4(text) {
+            return Some(Host::Ip(address.into()));
+        }
+        match text.trim() {
+            "" | "-" => None,
+            name => Some(Host::parse(name)),
+        }
     }
 
     #[inline]
     fn time(&self, offset_seconds: i32) -> Result<Timestamp, Error> {
         let time = match self {
-            Self::Int(n) => crate::time::epoch_int(*n),
-            Self::Float(n) => crate::time::epoch(*n),
-            Self::Text(t) => crate::time::any(t.trim(), offset_seconds),
+            Self::Int(number) => crate::time::epoch_int(*number),
+            Self::Float(number) => crate::time::epoch(*number),
+            Self::Text(text) => crate::time::any(text.trim(), offset_seconds),
             _ => None,
         };
-        time.ok_or_else(|| Error::Time(self.text().map_or_else(String::new, |t| abbreviate(&t))))
+        time.ok_or_else(|| Error::Time(abbreviate(&self.text().unwrap_or_default())))
     }
+}
+
+fn parse_float(text: &str) -> Result<f64, Error> {
+    text.parse().map_err(|_| Error::Number(abbreviate(text)))
 }
 
 /// Sorts the members of nested objects by name and keeps the last duplicate, so that equal records
@@ -146,7 +153,9 @@ impl ValueExt for Value {
 #[inline(always)]
 pub(crate) fn canonicalize(value: &mut Value) {
     match value {
-        Value::Float(n) if !n.is_finite() => *value = Value::Text(format_float(*n).into()),
+        Value::Float(number) if !number.is_finite() => {
+            *value = Value::Text(format_float(*number).into())
+        }
         Value::List(items) => canonicalize_items(items),
         Value::Map(members) => canonicalize_members(members),
         _ => {}
@@ -155,17 +164,24 @@ pub(crate) fn canonicalize(value: &mut Value) {
 
 #[inline(never)]
 fn canonicalize_items(items: &mut [Value]) {
-    items.iter_mut().for_each(canonicalize);
+    for item in items {
+        canonicalize(item);
+    }
 }
 
 #[inline(never)]
 fn canonicalize_members(members: &mut Vec<(Text, Value)>) {
-    members.iter_mut().for_each(|(_, value)| canonicalize(value));
-    if !members.is_sorted_by(|a, b| a.0.as_str() < b.0.as_str()) {
-        members.reverse();
-        members.sort_by(|a, b| a.0.as_str().cmp(&b.0));
-        members.dedup_by(|later, retained| later.0 == retained.0);
+    for (_, value) in members.iter_mut() {
+        canonicalize(value);
     }
+    if members.is_sorted_by(|(left, _), (right, _)| left.as_str() < right.as_str()) {
+        return;
+    }
+
+    // The sort is stable, so reversing puts the last duplicate first, where it is retained.
+    members.reverse();
+    members.sort_by(|(left, _), (right, _)| left.as_str().cmp(right));
+    members.dedup_by(|(later, _), (retained, _)| later == retained);
 }
 
 fn kind(value: &Value) -> &'static str {

@@ -17,42 +17,58 @@ pub fn weight(event: &Event) -> usize {
         Some(Endpoint { host: Host::Name(name), .. }) => name.len(),
         _ => 0,
     };
+
     let names = [user, uid, label].into_iter().flatten().map(Text::len).sum::<usize>();
     let names = names + origin.product.len() + origin.service.len() + host(src) + host(dst);
     raw.len as usize + names + body_weight(body) + members_weight(extra)
 }
 
 fn body_weight(body: &Body) -> usize {
-    let all =
+    let total =
         |texts: &[&Option<Text>]| -> usize { texts.iter().copied().flatten().map(Text::len).sum() };
+
     match body {
-        Body::Flow(b) => all(&[&b.service, &b.history]),
-        Body::Http(b) => all(&[&b.method, &b.host, &b.uri, &b.referrer, &b.user_agent, &b.mime]),
-        Body::Dns(b) => {
+        Body::Flow(flow) => total(&[&flow.service, &flow.history]),
+        Body::Http(http) => total(&[
+            &http.method,
+            &http.host,
+            &http.uri,
+            &http.referrer,
+            &http.user_agent,
+            &http.mime,
+        ]),
+        Body::Dns(dns) => {
             let answers =
-                b.answers.iter().map(|answer| VALUE_OVERHEAD + answer.len()).sum::<usize>();
-            answers + all(&[&b.query, &b.qtype, &b.rcode])
+                dns.answers.iter().map(|answer| VALUE_OVERHEAD + answer.len()).sum::<usize>();
+            answers + total(&[&dns.query, &dns.qtype, &dns.rcode])
         }
-        Body::Tls(b) => {
-            let names = [&b.version, &b.cipher, &b.server_name, &b.ja3];
-            all(&names) + all(&[&b.subject, &b.issuer, &b.validation])
+        Body::Tls(tls) => {
+            let names = [&tls.version, &tls.cipher, &tls.server_name, &tls.ja3];
+            total(&names) + total(&[&tls.subject, &tls.issuer, &tls.validation])
         }
-        Body::Authentication(b) => all(&[&b.service, &b.method, &b.client, &b.server]),
-        Body::Finding(b) => b.name.len() + all(&[&b.category, &b.rule_id, &b.message, &b.action]),
-        Body::File(b) => all(&[&b.mime, &b.name, &b.source, &b.md5, &b.sha1, &b.sha256]),
-        Body::Anomaly(b) => b.name.len() + all(&[&b.detail]),
+        Body::Authentication(auth) => {
+            total(&[&auth.service, &auth.method, &auth.client, &auth.server])
+        }
+        Body::Finding(alert) => {
+            alert.name.len()
+                + total(&[&alert.category, &alert.rule_id, &alert.message, &alert.action])
+        }
+        Body::File(file) => {
+            total(&[&file.mime, &file.name, &file.source, &file.md5, &file.sha1, &file.sha256])
+        }
+        Body::Anomaly(anomaly) => anomaly.name.len() + total(&[&anomaly.detail]),
         Body::Generic => 0,
     }
 }
 
 #[inline(never)]
-fn items_weight(all: &[Value]) -> usize {
-    all.iter().map(of_value).sum()
+fn items_weight(items: &[Value]) -> usize {
+    items.iter().map(of_value).sum()
 }
 
 #[inline(never)]
-fn members_weight(all: &[(Text, Value)]) -> usize {
-    all.iter().map(|(name, value)| name.len() + of_value(value)).sum()
+fn members_weight(members: &[(Text, Value)]) -> usize {
+    members.iter().map(|(name, value)| name.len() + of_value(value)).sum()
 }
 
 #[inline(always)]
@@ -61,8 +77,8 @@ pub(crate) fn of_value(value: &Value) -> usize {
         + match value {
             Value::Null | Value::Bool(_) | Value::Int(_) | Value::Float(_) => 0,
             Value::Text(text) => text.len(),
-            Value::List(all) => items_weight(all),
-            Value::Map(all) => members_weight(all),
+            Value::List(items) => items_weight(items),
+            Value::Map(members) => members_weight(members),
         }
 }
 

@@ -149,114 +149,123 @@ pub(crate) fn assign_fast(draft: &mut EventDraft, slot: Slot, cell: &str) -> boo
     if cell.is_empty() {
         return false;
     }
-    let text = || Some(Text::from(cell));
     match slot {
         Slot::Time => match time::zeek_seconds(cell) {
             Some(time) => draft.time = Some(time),
             None => return false,
         },
-        Slot::Uid => draft.uid = text(),
+        Slot::Uid => draft.uid = Some(Text::from(cell)),
         Slot::SrcHost | Slot::DstHost => {
             let Some(host) = number::parse_ipv4(cell) else { return false };
             let host = Some(Host::Ip(host.into()));
             if slot == Slot::SrcHost { draft.src_host = host } else { draft.dst_host = host }
         }
         _ if slot.is_integer() => {
-            return number::parse_digits(cell).is_some_and(|n| assign_integer(draft, slot, n));
+            return number::parse_digits(cell)
+                .is_some_and(|integer| assign_integer(draft, slot, integer));
         }
-        _ => match &mut draft.body {
-            Body::Flow(flow) => match (slot, cell) {
-                (Slot::Service, _) => flow.service = text(),
-                (Slot::History, _) => flow.history = text(),
-                (Slot::Protocol, "tcp") => flow.protocol = Protocol::Tcp,
-                (Slot::Protocol, "udp") => flow.protocol = Protocol::Udp,
-                (Slot::LocalOrig, "T" | "F") => flow.local_orig = Some(cell == "T"),
-                (Slot::LocalResp, "T" | "F") => flow.local_resp = Some(cell == "T"),
-                (Slot::ConnState, _) if let Some(state) = ConnState::parse(cell) => {
-                    flow.state = state
-                }
-                (Slot::Duration, _) if let Some(n) = number::parse_decimal(cell) => {
-                    flow.duration = Some(n)
-                }
-                _ => return false,
-            },
-            Body::Dns(b) => match slot {
-                Slot::Query => b.query = text(),
-                Slot::Qtype => b.qtype = text(),
-                Slot::Rcode => b.rcode = text(),
-                _ => return false,
-            },
-            Body::Http(b) => match slot {
-                Slot::Method => b.method = text(),
-                Slot::HttpHost => b.host = text(),
-                Slot::Uri => b.uri = text(),
-                Slot::Referrer => b.referrer = text(),
-                Slot::UserAgent => b.user_agent = text(),
-                _ => return false,
-            },
-            Body::Tls(b) => match slot {
-                Slot::Version => b.version = text(),
-                Slot::Cipher => b.cipher = text(),
-                Slot::ServerName => b.server_name = text(),
-                Slot::Ja3 => b.ja3 = text(),
-                Slot::Subject => b.subject = text(),
-                Slot::Issuer => b.issuer = text(),
-                Slot::Validation => b.validation = text(),
-                _ => return false,
-            },
+        _ if assign_body_fast(&mut draft.body, slot, cell) => {}
+        _ => return false,
+    }
+
+    draft.typed += 1;
+    true
+}
+
+/// The part of [`assign_fast`] for the fields of an event's class.
+#[inline(always)]
+fn assign_body_fast(body: &mut Body, slot: Slot, cell: &str) -> bool {
+    let text = || Some(Text::from(cell));
+    match body {
+        Body::Flow(flow) => match (slot, cell) {
+            (Slot::Service, _) => flow.service = text(),
+            (Slot::History, _) => flow.history = text(),
+            (Slot::Protocol, "tcp") => flow.protocol = Protocol::Tcp,
+            (Slot::Protocol, "udp") => flow.protocol = Protocol::Udp,
+            (Slot::LocalOrig, "T" | "F") => flow.local_orig = Some(cell == "T"),
+            (Slot::LocalResp, "T" | "F") => flow.local_resp = Some(cell == "T"),
+            (Slot::ConnState, _) if let Some(state) = ConnState::parse(cell) => flow.state = state,
+            (Slot::Duration, _) if let Some(secs) = number::parse_decimal(cell) => {
+                flow.duration = Some(secs)
+            }
             _ => return false,
         },
+        Body::Dns(dns) => match slot {
+            Slot::Query => dns.query = text(),
+            Slot::Qtype => dns.qtype = text(),
+            Slot::Rcode => dns.rcode = text(),
+            _ => return false,
+        },
+        Body::Http(http) => match slot {
+            Slot::Method => http.method = text(),
+            Slot::HttpHost => http.host = text(),
+            Slot::Uri => http.uri = text(),
+            Slot::Referrer => http.referrer = text(),
+            Slot::UserAgent => http.user_agent = text(),
+            _ => return false,
+        },
+        Body::Tls(tls) => match slot {
+            Slot::Version => tls.version = text(),
+            Slot::Cipher => tls.cipher = text(),
+            Slot::ServerName => tls.server_name = text(),
+            Slot::Ja3 => tls.ja3 = text(),
+            Slot::Subject => tls.subject = text(),
+            Slot::Issuer => tls.issuer = text(),
+            Slot::Validation => tls.validation = text(),
+            _ => return false,
+        },
+        _ => return false,
     }
-    draft.typed += 1;
     true
 }
 
 /// Like [`assign_fast`], for a port or a counter of a flow.
 #[inline(always)]
-pub(crate) fn assign_integer(draft: &mut EventDraft, slot: Slot, n: u64) -> bool {
-    match (slot, &mut draft.body, u16::try_from(n)) {
+pub(crate) fn assign_integer(draft: &mut EventDraft, slot: Slot, integer: u64) -> bool {
+    match (slot, &mut draft.body, u16::try_from(integer)) {
         (Slot::SrcPort, _, Ok(port)) => draft.src_port = Some(port),
         (Slot::DstPort, _, Ok(port)) => draft.dst_port = Some(port),
-        (Slot::OrigBytes, Body::Flow(f), _) => f.orig_bytes = Some(n),
-        (Slot::RespBytes, Body::Flow(f), _) => f.resp_bytes = Some(n),
-        (Slot::Missed, Body::Flow(f), _) => f.missed_bytes = Some(n),
-        (Slot::OrigPackets, Body::Flow(f), _) => f.orig_packets = Some(n),
-        (Slot::OrigIpBytes, Body::Flow(f), _) => f.orig_ip_bytes = Some(n),
-        (Slot::RespPackets, Body::Flow(f), _) => f.resp_packets = Some(n),
-        (Slot::RespIpBytes, Body::Flow(f), _) => f.resp_ip_bytes = Some(n),
+        (Slot::OrigBytes, Body::Flow(flow), _) => flow.orig_bytes = Some(integer),
+        (Slot::RespBytes, Body::Flow(flow), _) => flow.resp_bytes = Some(integer),
+        (Slot::Missed, Body::Flow(flow), _) => flow.missed_bytes = Some(integer),
+        (Slot::OrigPackets, Body::Flow(flow), _) => flow.orig_packets = Some(integer),
+        (Slot::OrigIpBytes, Body::Flow(flow), _) => flow.orig_ip_bytes = Some(integer),
+        (Slot::RespPackets, Body::Flow(flow), _) => flow.resp_packets = Some(integer),
+        (Slot::RespIpBytes, Body::Flow(flow), _) => flow.resp_ip_bytes = Some(integer),
         _ => return false,
     }
+
     draft.typed += 1;
     true
 }
 
 /// Returns the value if it has no exact typed representation.
 #[inline]
-fn flow_field(f: &mut Flow, slot: Slot, value: Value) -> Result<Option<Value>, Error> {
+fn flow_field(flow: &mut Flow, slot: Slot, value: Value) -> Result<Option<Value>, Error> {
     match slot {
         Slot::Protocol => {
             let text = value.as_str().unwrap_or_default();
-            f.protocol = Protocol::parse(text);
-            if f.protocol == Protocol::Other && text != Protocol::Other.name() {
+            flow.protocol = Protocol::parse(text);
+            if flow.protocol == Protocol::Other && text != Protocol::Other.name() {
                 return Ok(Some(value));
             }
         }
-        Slot::Service => f.service = value.into_text(),
-        Slot::Duration => f.duration = value.amount()?,
-        Slot::OrigBytes => f.orig_bytes = value.count()?,
-        Slot::RespBytes => f.resp_bytes = value.count()?,
+        Slot::Service => flow.service = value.into_text(),
+        Slot::Duration => flow.duration = value.amount()?,
+        Slot::OrigBytes => flow.orig_bytes = value.count()?,
+        Slot::RespBytes => flow.resp_bytes = value.count()?,
         Slot::ConnState => match value.as_str().and_then(ConnState::parse) {
-            Some(state) => f.state = state,
+            Some(state) => flow.state = state,
             None => return Ok(Some(value)),
         },
-        Slot::LocalOrig => f.local_orig = value.flag()?,
-        Slot::LocalResp => f.local_resp = value.flag()?,
-        Slot::Missed => f.missed_bytes = value.count()?,
-        Slot::History => f.history = value.into_text(),
-        Slot::OrigPackets => f.orig_packets = value.count()?,
-        Slot::OrigIpBytes => f.orig_ip_bytes = value.count()?,
-        Slot::RespPackets => f.resp_packets = value.count()?,
-        Slot::RespIpBytes => f.resp_ip_bytes = value.count()?,
+        Slot::LocalOrig => flow.local_orig = value.flag()?,
+        Slot::LocalResp => flow.local_resp = value.flag()?,
+        Slot::Missed => flow.missed_bytes = value.count()?,
+        Slot::History => flow.history = value.into_text(),
+        Slot::OrigPackets => flow.orig_packets = value.count()?,
+        Slot::OrigIpBytes => flow.orig_ip_bytes = value.count()?,
+        Slot::RespPackets => flow.resp_packets = value.count()?,
+        Slot::RespIpBytes => flow.resp_ip_bytes = value.count()?,
         _ => return Ok(Some(value)),
     }
     Ok(None)
@@ -275,42 +284,42 @@ fn dns_field(dns: &mut Dns, slot: Slot, value: Value) -> Result<(), Error> {
 }
 
 /// Returns the value if it has no exact typed representation.
-fn http_field(h: &mut Http, slot: Slot, value: Value) -> Result<Option<Value>, Error> {
+fn http_field(http: &mut Http, slot: Slot, value: Value) -> Result<Option<Value>, Error> {
     match slot {
-        Slot::Method => h.method = value.into_text(),
-        Slot::HttpHost => h.host = value.into_text(),
-        Slot::Uri => h.uri = value.into_text(),
-        Slot::Referrer => h.referrer = value.into_text(),
-        Slot::UserAgent => h.user_agent = value.into_text(),
+        Slot::Method => http.method = value.into_text(),
+        Slot::HttpHost => http.host = value.into_text(),
+        Slot::Uri => http.uri = value.into_text(),
+        Slot::Referrer => http.referrer = value.into_text(),
+        Slot::UserAgent => http.user_agent = value.into_text(),
         Slot::Status => match value.count()?.map(u16::try_from) {
-            Some(Ok(status)) => h.status = Some(status),
+            Some(Ok(status)) => http.status = Some(status),
             _ => return Ok(Some(value)),
         },
-        Slot::RequestBytes => h.request_bytes = value.count()?,
-        Slot::ResponseBytes => h.response_bytes = value.count()?,
+        Slot::RequestBytes => http.request_bytes = value.count()?,
+        Slot::ResponseBytes => http.response_bytes = value.count()?,
         _ => {
-            let mut all = value.texts();
-            if all.len() > 1 {
-                h.mime = Some(all.swap_remove(0));
+            let mut mime_types = value.texts();
+            if mime_types.len() > 1 {
+                http.mime = Some(mime_types.swap_remove(0));
                 return Ok(Some(value));
             }
-            h.mime = all.pop();
+            http.mime = mime_types.pop();
         }
     }
     Ok(None)
 }
 
-fn tls_field(t: &mut Tls, slot: Slot, value: Value) -> Result<(), Error> {
+fn tls_field(tls: &mut Tls, slot: Slot, value: Value) -> Result<(), Error> {
     match slot {
-        Slot::Version => t.version = value.into_text(),
-        Slot::Cipher => t.cipher = value.into_text(),
-        Slot::ServerName => t.server_name = value.into_text(),
-        Slot::Established => t.established = value.flag()?,
-        Slot::Resumed => t.resumed = value.flag()?,
-        Slot::Ja3 => t.ja3 = value.into_text(),
-        Slot::Subject => t.subject = value.into_text(),
-        Slot::Issuer => t.issuer = value.into_text(),
-        _ => t.validation = value.into_text(),
+        Slot::Version => tls.version = value.into_text(),
+        Slot::Cipher => tls.cipher = value.into_text(),
+        Slot::ServerName => tls.server_name = value.into_text(),
+        Slot::Established => tls.established = value.flag()?,
+        Slot::Resumed => tls.resumed = value.flag()?,
+        Slot::Ja3 => tls.ja3 = value.into_text(),
+        Slot::Subject => tls.subject = value.into_text(),
+        Slot::Issuer => tls.issuer = value.into_text(),
+        _ => tls.validation = value.into_text(),
     }
     Ok(())
 }
@@ -318,31 +327,31 @@ fn tls_field(t: &mut Tls, slot: Slot, value: Value) -> Result<(), Error> {
 /// Assigns a field of the ssh, notice, files or weird log.
 fn other_field(draft: &mut EventDraft, slot: Slot, name: &str, value: Value) -> Result<(), Error> {
     match (&mut draft.body, slot) {
-        (Body::Authentication(a), Slot::AuthSuccess) => {
-            a.outcome = match value.flag()? {
+        (Body::Authentication(auth), Slot::AuthSuccess) => {
+            auth.outcome = match value.flag()? {
                 Some(true) => AuthOutcome::Success,
                 Some(false) => AuthOutcome::Failure,
                 None => AuthOutcome::Unknown,
             };
         }
-        (Body::Authentication(a), Slot::AuthAttempts) => match value.count()? {
-            Some(n) if n > 0 => a.attempts = u32::try_from(n).unwrap_or(u32::MAX),
+        (Body::Authentication(auth), Slot::AuthAttempts) => match value.count()? {
+            Some(count) if count > 0 => auth.attempts = u32::try_from(count).unwrap_or(u32::MAX),
             // Zeek saw no attempts, but the record still represents one connection.
             _ => draft.add_extra(name, value),
         },
-        (Body::Authentication(a), Slot::Client) => a.client = value.into_text(),
-        (Body::Authentication(a), Slot::Server) => a.server = value.into_text(),
-        (Body::Finding(f), Slot::Note) => f.name = value.text().unwrap_or_default(),
-        (Body::Finding(f), Slot::Message) => f.message = value.into_text(),
-        (Body::File(f), Slot::FileMime) => f.mime = value.into_text(),
-        (Body::File(f), Slot::FileName) => f.name = value.into_text(),
-        (Body::File(f), Slot::SeenBytes) => f.bytes = value.count()?,
-        (Body::File(f), Slot::Carrier) => f.source = value.into_text(),
-        (Body::File(f), Slot::Md5) => f.md5 = value.into_text(),
-        (Body::File(f), Slot::Sha1) => f.sha1 = value.into_text(),
-        (Body::File(f), Slot::Sha256) => f.sha256 = value.into_text(),
-        (Body::Anomaly(a), Slot::Name) => a.name = value.text().unwrap_or_default(),
-        (Body::Anomaly(a), Slot::Detail) => a.detail = value.into_text(),
+        (Body::Authentication(auth), Slot::Client) => auth.client = value.into_text(),
+        (Body::Authentication(auth), Slot::Server) => auth.server = value.into_text(),
+        (Body::Finding(notice), Slot::Note) => notice.name = value.text().unwrap_or_default(),
+        (Body::Finding(notice), Slot::Message) => notice.message = value.into_text(),
+        (Body::File(file), Slot::FileMime) => file.mime = value.into_text(),
+        (Body::File(file), Slot::FileName) => file.name = value.into_text(),
+        (Body::File(file), Slot::SeenBytes) => file.bytes = value.count()?,
+        (Body::File(file), Slot::Carrier) => file.source = value.into_text(),
+        (Body::File(file), Slot::Md5) => file.md5 = value.into_text(),
+        (Body::File(file), Slot::Sha1) => file.sha1 = value.into_text(),
+        (Body::File(file), Slot::Sha256) => file.sha256 = value.into_text(),
+        (Body::Anomaly(weird), Slot::Name) => weird.name = value.text().unwrap_or_default(),
+        (Body::Anomaly(weird), Slot::Detail) => weird.detail = value.into_text(),
         (_, Slot::NoticeSrc | Slot::NoticeDst | Slot::NoticePort) => {
             // A notice's own address or port is used if the connection has none.
             let fits = match slot {
@@ -374,12 +383,13 @@ fn set_or_match<T: PartialEq>(slot: &mut Option<T>, found: Option<T>) -> bool {
 fn assign_set(draft: &mut EventDraft, slot: Slot, name: &str, value: Value) {
     let all = value.texts();
     let first = all.first();
-    let used = match slot {
+    let is_used = match slot {
         Slot::ConnUids => set_or_match(&mut draft.uid, first.cloned()),
-        Slot::TxHosts => set_or_match(&mut draft.src_host, first.map(|t| Host::parse(t))),
-        _ => set_or_match(&mut draft.dst_host, first.map(|t| Host::parse(t))),
+        Slot::TxHosts => set_or_match(&mut draft.src_host, first.map(|host| Host::parse(host))),
+        _ => set_or_match(&mut draft.dst_host, first.map(|host| Host::parse(host))),
     };
-    if !used || all.len() > 1 {
+
+    if !is_used || all.len() > 1 {
         draft.add_extra(name, value);
     }
 }

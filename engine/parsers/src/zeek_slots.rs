@@ -71,6 +71,7 @@ pub(crate) fn field_slot(log: ZeekLog, name: &str) -> Slot {
     if let Some(slot) = endpoint_slot(name) {
         return slot;
     }
+
     match log {
         ZeekLog::Conn => conn_slot(name),
         ZeekLog::Dns => match name {

@@ -6,30 +6,16 @@ use domain::event::{AuthActivity, AuthOutcome};
 
 pub(super) fn parse(program: &str, message: &str) -> Option<AuthMessage> {
     match program {
-        "dovecot" => dovecot(message.split_once("-login: ")?.1),
+        "dovecot" => dovecot(after(message, "-login: ")?),
         // Dovecot's own log file names only the process.
         "imap-login" | "pop3-login" | "submission-login" | "managesieve-login" => {
             Some(AuthMessage { service: non_empty("dovecot"), ..dovecot(message)? })
         }
         "dropbear" => dropbear(message),
         _ if program.ends_with("smtpd") => postfix(message),
-        "klogind" | "rlogind" => {
-            let auth = || AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() };
-            match message.strip_prefix("Authentication failed from ") {
-                Some(rest) => auth().with_peer(&format!(" from {rest}")),
-                None => message.starts_with("Kerberos authentication failed").then(auth),
-            }
-        }
-        "ftpd" => {
-            let rest = message.strip_prefix("ANONYMOUS FTP LOGIN FROM ")?;
-            let auth = AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success);
-            Some(auth.with_peer(&format!(" from {rest}"))?.with_user("anonymous"))
-        }
-        "login" => {
-            let rest = message.strip_prefix("FAILED LOGIN ")?;
-            let user = rest.split_once(" FOR ")?.1.split(',').next()?;
-            Some(AuthMessage::failure().with_user(user.trim_matches('\'')))
-        }
+        "klogind" | "rlogind" => klogind(message),
+        "ftpd" => ftpd(message),
+        "login" => login(message),
         _ => None,
     }
 }
@@ -38,24 +24,52 @@ fn success() -> AuthMessage {
     AuthMessage::new(AuthActivity::Logon, AuthOutcome::Success)
 }
 
+/// Returns the text after the first `marker`.
+fn after<'a>(message: &'a str, marker: &str) -> Option<&'a str> {
+    message.split_once(marker).map(|(_, rest)| rest)
+}
+
 /// Returns the text up to the next comma after the last `key`.
 fn value<'a>(message: &'a str, key: &str) -> Option<&'a str> {
-    message.rsplit_once(key)?.1.split(',').next()
+    let (_, rest) = message.rsplit_once(key)?;
+    rest.split(',').next()
+}
+
+fn klogind(message: &str) -> Option<AuthMessage> {
+    let auth = || AuthMessage { method: non_empty("kerberos"), ..AuthMessage::failure() };
+    match message.strip_prefix("Authentication failed from ") {
+        Some(peer) => auth().with_peer(&format!(" from {peer}")),
+        None => message.starts_with("Kerberos authentication failed").then(auth),
+    }
+}
+
+fn ftpd(message: &str) -> Option<AuthMessage> {
+    let peer = message.strip_prefix("ANONYMOUS FTP LOGIN FROM ")?;
+    Some(success().with_peer(&format!(" from {peer}"))?.with_user("anonymous"))
+}
+
+fn login(message: &str) -> Option<AuthMessage> {
+    let rest = message.strip_prefix("FAILED LOGIN ")?;
+    let user = after(rest, " FOR ")?.split(',').next()?;
+    Some(AuthMessage::failure().with_user(user.trim_matches('\'')))
 }
 
 /// Parses `RESULT: user=<NAME>, method=PLAIN, rip=ADDRESS, ..`.
 fn dovecot(message: &str) -> Option<AuthMessage> {
     let (result, fields) = message.split_once(": user=<")?;
     let (user, fields) = fields.rsplit_once(">, method=")?;
+
     let auth = match result.split_once("(auth failed, ") {
         Some((_, rest)) => {
-            let attempts = rest.split(' ').next()?.parse().ok().filter(|n| *n > 0)?;
+            let attempts = rest.split(' ').next()?.parse().ok().filter(|count| *count > 0)?;
             AuthMessage { attempts, ..AuthMessage::failure() }
         }
         None if result.ends_with("Login") || result.ends_with("Logged in") => success(),
         None => return None,
     };
-    let (method, host) = (fields.split(',').next()?, value(fields, ", rip=").map(Host::parse));
+
+    let method = fields.split(',').next()?;
+    let host = value(fields, ", rip=").map(Host::parse);
     Some(AuthMessage { method: non_empty(method), host, ..auth.with_user(user) })
 }
 
@@ -65,16 +79,17 @@ fn postfix(message: &str) -> Option<AuthMessage> {
     let (prefix, rest) = message.split_once('[')?;
     let (address, rest) = rest.split_once(']')?;
     let (rest, user) = rest.split_once(", sasl_username=").unwrap_or((rest, ""));
+
     let (auth, method) = if prefix.contains(": client=") {
         (success(), value(rest, ", sasl_method=")?)
     } else {
-        let (method, reason) =
-            rest.split_once(": SASL ")?.1.split_once(" authentication failed")?;
+        let (method, reason) = after(rest, ": SASL ")?.split_once(" authentication failed")?;
         if reason.contains("Connection lost to authentication server") {
             return None;
         }
         (AuthMessage::failure(), method)
     };
+
     let user = user.split(", sasl_sender=").next().filter(|name| *name != "(unavailable)");
     Some(AuthMessage {
         service: non_empty("postfix"),
@@ -99,6 +114,7 @@ fn dropbear(message: &str) -> Option<AuthMessage> {
     } else {
         return None;
     };
+
     let (address, port) = peer.rsplit_once(':')?;
     let user = result.split_once('\'').and_then(|(_, rest)| rest.rsplit_once('\''));
     Some(AuthMessage {

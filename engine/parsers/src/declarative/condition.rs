@@ -28,21 +28,24 @@ impl TryFrom<Yaml> for Conditions {
     type Error = String;
 
     fn try_from(value: Yaml) -> Result<Self, String> {
-        let test = |(path, value): (&Yaml, &Yaml)| {
-            let patterns = one_or_many(value).iter().filter(|it| !it.is_null());
-            Ok(FieldTest {
-                path: yaml_text(path)?.into(),
-                patterns: patterns.map(Wildcard::from_yaml).collect::<Result<_, _>>()?,
-                may_be_missing: one_or_many(value).iter().any(Yaml::is_null),
-            })
+        let alternatives = one_or_many(&value).iter().map(Alternative::from_yaml);
+        alternatives.collect::<Result<_, _>>().map(Self)
+    }
+}
+
+impl Alternative {
+    fn from_yaml(value: &Yaml) -> Result<Self, String> {
+        let Some(map) = value.as_mapping().filter(|map| !map.is_empty()) else {
+            return Err("expected fields and their patterns, such as {event: login}".into());
         };
-        let alternative = |value: &Yaml| {
-            let map = value.as_mapping().filter(|map| !map.is_empty());
-            let map = map.ok_or("expected fields and their patterns, such as {event: login}")?;
-            let tests: Vec<FieldTest> = map.iter().map(test).collect::<Result<_, String>>()?;
-            Ok(Alternative { required: NameFilter::new(required_paths(&tests)), tests })
-        };
-        one_or_many(&value).iter().map(alternative).collect::<Result<_, _>>().map(Self)
+
+        let tests = map.iter().map(|(path, patterns)| FieldTest::from_yaml(path, patterns));
+        let tests: Vec<FieldTest> = tests.collect::<Result<_, _>>()?;
+        Ok(Self { required: NameFilter::new(required_paths(&tests)), tests })
+    }
+
+    fn holds(&self, record: &PathValues<'_>) -> bool {
+        self.tests.iter().all(|test| test.holds(record))
     }
 }
 
@@ -51,13 +54,25 @@ fn required_paths(tests: &[FieldTest]) -> impl Iterator<Item = &str> {
 }
 
 impl FieldTest {
+    fn from_yaml(path: &Yaml, patterns: &Yaml) -> Result<Self, String> {
+        let patterns = one_or_many(patterns);
+        let wildcards = patterns.iter().filter(|pattern| !pattern.is_null());
+        Ok(Self {
+            path: yaml_text(path)?.into(),
+            patterns: wildcards.map(Wildcard::from_yaml).collect::<Result<_, _>>()?,
+            may_be_missing: patterns.iter().any(Yaml::is_null),
+        })
+    }
+
     fn holds(&self, record: &PathValues<'_>) -> bool {
         let is_present = || self.path.values(record).any(|value| !matches!(value, Value::Null));
         if self.patterns.iter().any(Wildcard::is_any) {
             return self.may_be_missing || is_present();
         }
+
         let matches = |value| {
-            path::scalar(value).is_some_and(|it| self.patterns.iter().any(|p| p.matches(&it)))
+            path::scalar(value)
+                .is_some_and(|text| self.patterns.iter().any(|pattern| pattern.matches(&text)))
         };
         self.path.elements(record).any(matches) || (self.may_be_missing && !is_present())
     }
@@ -66,7 +81,9 @@ impl FieldTest {
 impl Conditions {
     /// Adds the fields to `table`, which must then resolve the records to test.
     pub(super) fn bind(&mut self, table: &mut PathTable) {
-        self.0.iter_mut().flat_map(|it| &mut it.tests).for_each(|test| test.path.bind(table));
+        for test in self.0.iter_mut().flat_map(|alternative| &mut alternative.tests) {
+            test.path.bind(table);
+        }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -74,24 +91,28 @@ impl Conditions {
     }
 
     pub(super) fn hold(&self, record: &PathValues<'_>) -> bool {
-        self.is_empty() || self.0.iter().any(|it| it.tests.iter().all(|test| test.holds(record)))
+        self.is_empty() || self.0.iter().any(|alternative| alternative.holds(record))
     }
 
     /// Returns `false` if a record with these names lacks a field of every alternative.
     pub(super) fn may_hold(&self, names: NameFilter) -> bool {
-        self.0.iter().any(|it| names.includes(it.required))
+        self.0.iter().any(|alternative| names.includes(alternative.required))
     }
 
     /// Returns whether a table with these columns has all fields that an alternative requires.
     pub(super) fn fit_columns(&self, columns: &[domain::Text]) -> bool {
         let has = |path| columns.iter().any(|name| name.eq_ignore_ascii_case(path));
         let fits = |tests| required_paths(tests).next().is_some() && required_paths(tests).all(has);
-        self.0.iter().any(|it| fits(&it.tests))
+        self.0.iter().any(|alternative| fits(&alternative.tests))
     }
 
     /// Returns the field that fails in the alternative with the fewest failures.
     pub(super) fn failed_field(&self, record: &PathValues<'_>) -> Option<&str> {
-        let failures = self.0.iter().map(|it| it.tests.iter().filter(|test| !test.holds(record)));
-        failures.min_by_key(|it| it.clone().count())?.next().map(|test| &*test.path.name)
+        let failures = self
+            .0
+            .iter()
+            .map(|alternative| alternative.tests.iter().filter(|test| !test.holds(record)));
+        let mut fewest = failures.min_by_key(|failed| failed.clone().count())?;
+        fewest.next().map(|test| &*test.path.name)
     }
 }

@@ -201,10 +201,10 @@ impl Definition {
 
     /// Takes the meaning of the fields from `base`. This parser's own entries take precedence.
     fn inherit(&mut self, base: Self) {
-        self.drop.0.extend(base.drop.0);
+        self.drop.extend(base.drop);
         self.mask.extend(base.mask);
-        self.absent.0.extend(base.absent.0);
-        self.decode.0.extend(base.decode.0);
+        self.absent.extend(base.absent);
+        self.decode.extend(base.decode);
         self.events.extend(base.events);
 
         for (own, inherited) in [(&mut self.map, base.map), (&mut self.add, base.add)] {
@@ -216,30 +216,32 @@ impl Definition {
 
     pub(super) fn validate(&self) -> Result<(), String> {
         require(is_name(&self.name, b"-"), "`name` must be 1 to 64 of a-z, 0-9 and `-`")?;
-        let LogSource { product, service } = &self.logsource;
-        require(
-            product.is_some() && service.is_some(),
-            "`logsource` needs `product` and `service`",
-        )?;
-        let sources = self.events.iter().map(|it| &it.logsource).chain([&self.logsource]);
-        let mut names = sources.flat_map(|it| it.product.iter().chain(&it.service));
-        let problem = "the names in `logsource` must be 1 to 64 of a-z, 0-9, `.`, `_` and `-`";
-        require(names.all(|name| is_name(name, b"._-")), problem)?;
+        self.validate_log_sources()?;
+
         let problem = "each entry of `pairs` needs two names, as in {Parameters: [Name, Value]}";
         require(self.pairs.values().all(|keys| keys.len() > 1), problem)?;
+
         self.validate_hidden_pairs()?;
         self.validate_reader()?;
         self.validate_mapping()?;
         self.validate_patterns()
     }
 
+    fn validate_log_sources(&self) -> Result<(), String> {
+        let LogSource { product, service } = &self.logsource;
+        let is_complete = product.is_some() && service.is_some();
+        require(is_complete, "`logsource` needs `product` and `service`")?;
+
+        let sources = self.events.iter().map(|kind| &kind.logsource).chain([&self.logsource]);
+        let mut names = sources.flat_map(|source| source.product.iter().chain(&source.service));
+        let problem = "the names in `logsource` must be 1 to 64 of a-z, 0-9, `.`, `_` and `-`";
+        require(names.all(|name| is_name(name, b"._-")), problem)
+    }
+
     /// Returns the patterns of `extract`, and all others.
     fn all_patterns(&self) -> (Vec<&LazyRegex>, Vec<&LazyRegex>) {
-        let maps = self.events.iter().flat_map(|it| [&it.map, &it.add]).chain([
-            &self.map,
-            &self.add,
-            &self.derive,
-        ]);
+        let maps_of_kinds = self.events.iter().flat_map(|kind| [&kind.map, &kind.add]);
+        let maps = maps_of_kinds.chain([&self.map, &self.add, &self.derive]);
         let values = maps.flat_map(ValueMap::values);
         let extractions: Vec<&LazyRegex> = values.clone().flat_map(Expressions::patterns).collect();
 
@@ -276,11 +278,13 @@ impl Definition {
     /// Checks that a pair is not hidden while its list still holds the value.
     fn validate_hidden_pairs(&self) -> Result<(), String> {
         let masks = self.events.iter().flat_map(|kind| &kind.mask).chain(&self.mask);
-        let hidden = masks.map(Mask::field).chain(self.drop.0.iter().map(String::as_str));
+        let hidden = masks.map(Mask::field).chain(self.drop.iter().map(String::as_str));
         for (list, keys) in &self.pairs {
-            let members: Vec<_> = hidden.clone().filter_map(|it| path_after(it, list)).collect();
-            let is_source =
-                |it: &&str| it.is_empty() || keys[1..].iter().any(|k| k.eq_ignore_ascii_case(it));
+            let members: Vec<_> =
+                hidden.clone().filter_map(|path| path_after(path, list)).collect();
+            let is_source = |member: &&str| {
+                member.is_empty() || keys[1..].iter().any(|key| key.eq_ignore_ascii_case(member))
+            };
             let problem =
                 format!("hiding a pair of `{list}` leaves its source: also drop `{list}`");
             require(members.is_empty() || members.iter().any(is_source), &problem)?;
@@ -290,19 +294,28 @@ impl Definition {
 
     fn validate_reader(&self) -> Result<(), String> {
         let is = |reader| self.reader == reader;
-        let has_text_tests = !self.contains.0.is_empty() || !self.program.0.is_empty();
+        let has_text_tests = !self.contains.is_empty() || !self.program.is_empty();
         let has_columns = !self.layouts.is_empty() || self.separator.is_some();
+
         require(
             !is(Reader::Json) || !has_text_tests,
             "`contains` and `program` need a text reader",
         )?;
-        require(is(Reader::Kv) || self.flags.0.is_empty(), "`flags` needs the reader `kv`")?;
-        require(is(Reader::Kv) || self.unique.0.is_empty(), "`unique` needs the reader `kv`")?;
+        require(is(Reader::Kv) || self.flags.is_empty(), "`flags` needs the reader `kv`")?;
+        require(is(Reader::Kv) || self.unique.is_empty(), "`unique` needs the reader `kv`")?;
         require(is(Reader::Columns) || !has_columns, "`layouts` and `separator` need `columns`")?;
         let problem = "the reader `regex` needs `patterns`, and no other reader has them";
         require(is(Reader::Regex) != self.patterns.is_empty(), problem)?;
-        require(self.separator.is_none_or(|it| it.is_ascii()), "`separator` must be ASCII")?;
-        require(self.contains.0.iter().all(|it| !it.is_empty()), "`contains` has an empty string")?;
+
+        require(
+            self.separator.is_none_or(|separator| separator.is_ascii()),
+            "`separator` must be ASCII",
+        )?;
+        require(
+            self.contains.iter().all(|text| !text.is_empty()),
+            "`contains` has an empty string",
+        )?;
+
         let needs_match =
             is(Reader::Json) || is(Reader::Kv) || (is(Reader::Columns) && self.layouts.is_empty());
         let problem = "`match` is required: name fields that identify the log, as in {app: portal}";
@@ -310,8 +323,10 @@ impl Definition {
     }
 
     fn validate_mapping(&self) -> Result<(), String> {
-        let classes = || self.events.iter().map(|it| it.class).chain([Class::Generic]);
-        validate_map("map", &self.map, &classes().collect::<Vec<_>>())?;
+        let classes: Vec<Class> =
+            self.events.iter().map(|kind| kind.class).chain([Class::Generic]).collect();
+        validate_map("map", &self.map, &classes)?;
+
         for (index, kind) in self.events.iter().enumerate() {
             validate_map(&format!("events[{index}].map"), &kind.map, &[kind.class])?;
             if let Some(name) = kind.class.required_slot()
@@ -320,6 +335,7 @@ impl Definition {
             {
                 return Err(format!("events[{index}].map: this class requires `{name}`"));
             }
+
             let problem =
                 format!("events[{index}] has no `when`, so the later entries never apply");
             require(!kind.when.is_empty() || index + 1 == self.events.len(), &problem)?;
@@ -332,9 +348,9 @@ impl Definition {
 fn validate_map(place: &str, map: &ValueMap, classes: &[Class]) -> Result<(), String> {
     let slots = || classes.iter().flat_map(|class| class.slots().map(move |slot| (*class, slot)));
     for (name, value) in map.iter().filter(|(name, _)| !SPECIAL_FIELDS.contains(&name.as_str())) {
-        let Some((class, slot)) = slots().find(|(_, slot)| slot.0 == name) else {
+        let Some((class, slot)) = slots().find(|(_, slot)| slot.name == name) else {
             let mut known: Vec<&str> =
-                slots().map(|(_, slot)| slot.0).chain(SPECIAL_FIELDS).collect();
+                slots().map(|(_, slot)| slot.name).chain(SPECIAL_FIELDS).collect();
             known.sort_unstable();
             known.dedup();
             return Err(format!(
@@ -343,6 +359,7 @@ fn validate_map(place: &str, map: &ValueMap, classes: &[Class]) -> Result<(), St
                 known.join(", ")
             ));
         };
+
         for constant in value.constants() {
             Draft::new(class, 0)
                 .set(slot, constant)

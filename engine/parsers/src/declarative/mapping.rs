@@ -88,13 +88,16 @@ fn join_list(value: Value) -> Option<Text> {
 impl Mapping {
     /// Takes `map`, `add` and `events` out of a valid definition.
     pub(super) fn take_from(definition: &mut Definition) -> Self {
-        let (mut paths, mut sources) = (PathTable::default(), Vec::new());
+        let mut paths = PathTable::default();
+        let mut sources = Vec::new();
         let common = register(take(&mut definition.map), &mut sources);
         let shared = register(take(&mut definition.add), &mut sources);
+
         let defaults = &definition.logsource;
         let mut compile = |EventKind { mut when, class, logsource, mask, map, add }| {
             when.bind(&mut paths);
-            let (own, added) = (register(map, &mut sources), register(add, &mut sources));
+            let own = register(map, &mut sources);
+            let added = register(add, &mut sources);
             let source = |name| own.get(name).or(common.get(name)).copied();
             let LogSource { product, service } = logsource;
             Kind {
@@ -106,14 +109,17 @@ impl Mapping {
                 time: source(TIME),
                 forwarded_for: source(FORWARDED_FOR),
                 record_id: source(RECORD_ID),
-                typed: class.slots().filter_map(|slot| Some((slot, source(slot.0)?))).collect(),
+                typed: class.slots().filter_map(|slot| Some((slot, source(slot.name)?))).collect(),
                 replaced: added.keys().filter_map(|name| shared.get(name)).copied().collect(),
                 added: added.into_iter().collect(),
             }
         };
+
         let kinds = take(&mut definition.events).into_iter().map(&mut compile).collect();
         let fallback = compile(EventKind::default());
-        sources.iter_mut().for_each(|source| source.bind(&mut paths));
+        for source in &mut sources {
+            source.bind(&mut paths);
+        }
         Self { paths, sources, shared: shared.into_iter().collect(), kinds, fallback }
     }
 
@@ -127,9 +133,11 @@ impl Mapping {
         is_masked: &mut bool,
     ) -> Result<Mapped<'_>, Error> {
         let mut values = self.paths.resolve(fields);
-        let kind = self.kinds.iter().find(|it| it.when.hold(&values)).unwrap_or(&self.fallback);
+        let kind = self.kinds.iter().find(|kind| kind.when.hold(&values)).unwrap_or(&self.fallback);
         if !kind.masks.is_empty() {
-            kind.masks.iter().for_each(|mask| *is_masked |= mask.apply(fields));
+            for mask in &kind.masks {
+                *is_masked |= mask.apply(fields);
+            }
             values = self.paths.resolve(fields);
         }
 
@@ -141,36 +149,56 @@ impl Mapping {
         Ok(Mapped { kind, event, hops: hops.and_then(join_list), record_id })
     }
 
+    /// Returns the time in the record, or else that of its header.
+    fn time(
+        &self,
+        kind: &Kind,
+        values: &PathValues<'_>,
+        header_time: Option<Timestamp>,
+        defaults: TimeDefaults,
+    ) -> Result<Option<Timestamp>, Error> {
+        let Some(source) = kind.time.map(|source| &self.sources[source]) else {
+            return Ok(header_time);
+        };
+        if let Some(value) = source.scalar(values, defaults) {
+            return value.time(defaults.utc_offset_seconds).map(Some);
+        }
+
+        match source.input(values) {
+            Some(unconverted) if header_time.is_none() => {
+                Err(Error::Time(abbreviate(&unconverted)))
+            }
+            _ => Ok(header_time),
+        }
+    }
+
+    /// Builds the typed fields of an event, and then those of `add`.
     fn fill(
         &self,
         kind: &Kind,
         values: &PathValues<'_>,
-        HeaderValues { host, time }: HeaderValues<'_>,
+        header: HeaderValues<'_>,
         defaults: TimeDefaults,
     ) -> Result<EventDraft, Error> {
         let mut draft = Draft::new(kind.class, defaults.utc_offset_seconds);
-        let time_source = kind.time.map(|source| &self.sources[source]);
-        draft.event.time = match time_source.and_then(|it| it.scalar(values, defaults)) {
-            Some(value) => Some(value.time(defaults.utc_offset_seconds)?),
-            None => match time_source.and_then(|it| it.input(values)) {
-                Some(text) if time.is_none() => return Err(Error::Time(abbreviate(&text))),
-                _ => time,
-            },
-        };
+        draft.event.time = self.time(kind, values, header.time, defaults)?;
         for &(slot, source) in &kind.typed {
             match self.sources[source].scalar(values, defaults) {
                 Some(value) => draft.set(slot, &value)?,
-                None if kind.class.required_slot() == Some(slot.0) => {
-                    return Err(Error::Missing(slot.0));
+                None if kind.class.required_slot() == Some(slot.name) => {
+                    return Err(Error::Missing(slot.name));
                 }
                 None => {}
             }
         }
+
         let mut event = draft.finish();
         if kind.class != Class::Flow && event.dst_host.is_none() {
-            event.dst_host = host.map(Host::parse);
+            event.dst_host = header.host.map(Host::parse);
         }
-        let shared = self.shared.iter().filter(|it| kind.replaced.binary_search(&it.1).is_err());
+
+        let is_replaced = |source| kind.replaced.binary_search(source).is_ok();
+        let shared = self.shared.iter().filter(|(_, source)| !is_replaced(source));
         for (name, source) in shared.chain(&kind.added) {
             if let Some(value) = self.sources[*source].whole(values, defaults) {
                 event.add_extra(name, value);

@@ -21,6 +21,7 @@ impl ParserSet {
     pub(super) fn indexes(mut self) -> impl Iterator<Item = usize> {
         std::iter::from_fn(move || {
             let index = self.0.trailing_zeros() as usize;
+            // Clears the lowest bit, and ends once there is none.
             self.0 = self.0.checked_sub(1)? & self.0;
             Some(index)
         })
@@ -47,6 +48,7 @@ impl Markers {
             let prefixes = owners.iter().filter(|(marker, _)| found.starts_with(**marker));
             ParserSet(prefixes.fold(0, |all, (_, parsers)| all | parsers))
         };
+
         let strings: Vec<&str> = owners.keys().copied().collect();
         let searchers = strings.chunks(MAX_SEARCHED_STRINGS).filter_map(|chunk| {
             // Building fails only for gigabytes of strings.
@@ -65,6 +67,7 @@ impl Markers {
                 let mut start = 0;
                 while let Some(found) = searcher.find(Input::new(text).range(start..)) {
                     selected |= parsers[found.pattern().as_usize()].0;
+                    // Another string may overlap this one.
                     start = found.start() + 1;
                 }
             }

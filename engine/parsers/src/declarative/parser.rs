@@ -39,8 +39,10 @@ pub struct Parser {
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Line<'a> {
     pub(crate) whole: &'a str,
-    /// The text after a syslog header, without and with the tag.
-    pub(crate) messages: [Option<&'a str>; 2],
+    /// The text after a syslog header and its tag.
+    pub(crate) message: Option<&'a str>,
+    /// The same text including the tag, which may be the first word of the message.
+    pub(crate) tagged_message: Option<&'a str>,
     /// The time of a header without a tag, and all text after it. What looks like the host of such
     /// a header may be the start of the message.
     pub(crate) after_time: Option<(Timestamp, &'a str)>,
@@ -49,6 +51,23 @@ pub(crate) struct Line<'a> {
     pub(crate) time: Option<Timestamp>,
     /// Whether the time is that of an envelope, which must not replace a time in the record.
     pub(crate) is_enveloped: bool,
+}
+
+impl Line<'_> {
+    /// Adds the data of the header to the fields that a parser can read.
+    fn add_header_fields(&self, fields: &mut Fields) {
+        if let Some(host) = self.host {
+            fields.push(("syslog.host".into(), host.into()));
+        }
+        if let Some(program) = self.program {
+            fields.push(("syslog.program".into(), program.into()));
+        }
+        if let Some(time) = self.time
+            && !self.is_enveloped
+        {
+            fields.push(("syslog.time".into(), Value::Int(time.micros())));
+        }
+    }
 }
 
 /// The fields of a recognized record, with what its header or envelope adds.
@@ -106,7 +125,8 @@ impl Parser {
     fn new(mut definition: Definition) -> Self {
         let mut match_paths = PathTable::default();
         definition.conditions.bind(&mut match_paths);
-        let finders = definition.contains.0.iter().map(|it| Finder::new(it).into_owned()).collect();
+        let finders =
+            definition.contains.iter().map(|text| Finder::new(text).into_owned()).collect();
         let derivation = Derivation::take_from(&mut definition);
         let mapping = Mapping::take_from(&mut definition).into();
         Self { definition, finders, match_paths, derivation, mapping, built_in_yaml: "", digest: 0 }
@@ -161,10 +181,10 @@ impl Parser {
     pub(super) fn markers(&self) -> Vec<&str> {
         let Definition { contains, program, reader, .. } = &self.definition;
         match reader {
-            _ if !contains.0.is_empty() => contains.0.iter().map(String::as_str).collect(),
+            _ if !contains.is_empty() => contains.iter().map(String::as_str).collect(),
             Reader::Cef => vec!["CEF:"],
             Reader::Leef => vec!["LEEF:"],
-            _ => program.0.iter().map(String::as_str).collect(),
+            _ => program.iter().map(String::as_str).collect(),
         }
     }
 
@@ -193,6 +213,7 @@ impl Parser {
             _ => "=",
         };
         let before = message.split(marker).next().unwrap_or_default().trim_start();
+
         match program {
             None => !before.contains(['\t', '<', '=', '"', '\'']),
             Some(_) if marker == "=" => !before.contains(char::is_whitespace),
@@ -212,45 +233,61 @@ impl Parser {
 
     pub(crate) fn check_fields(&self, fields: &Fields) -> Result<(), Mismatch<'_>> {
         let failed = self.definition.conditions.failed_field(&self.match_paths.resolve(fields));
-        failed.map(Mismatch::Conditions).map_or(Ok(()), Err)
+        match failed {
+            Some(field) => Err(Mismatch::Conditions(field)),
+            None => Ok(()),
+        }
     }
 
-    pub(crate) fn read_line<'a>(&'a self, line: &Line<'a>) -> Result<Record<'a>, Mismatch<'a>> {
-        let (program, bytes) = (&self.definition.program, line.whole.as_bytes());
-        if !self.finders.is_empty() && self.finders.iter().all(|it| it.find(bytes).is_none()) {
+    /// Applies the tests that need no fields.
+    #[inline]
+    fn check_line(&self, line: &Line<'_>) -> Result<(), Mismatch<'static>> {
+        let is_found = |finder: &Finder<'_>| finder.find(line.whole.as_bytes()).is_some();
+        if !self.finders.is_empty() && !self.finders.iter().any(is_found) {
             return Err(Mismatch::Contains);
         }
-        let is_own = |name: &str| program.0.iter().any(|it| it == name);
-        if !program.0.is_empty() && !line.program.is_some_and(is_own) {
+
+        let programs = &self.definition.program;
+        let is_own = |name: &str| programs.iter().any(|program| program == name);
+        if !programs.is_empty() && !line.program.is_some_and(is_own) {
             return Err(Mismatch::Program);
         }
-        // The other readers skip a header themselves, whose end may have been misjudged.
-        let is_anchored = !self.searches_line();
-        // They must not find their format in what an attacker made another program log.
-        let message = line.messages[0].unwrap_or(line.whole);
-        if !is_anchored && program.0.is_empty() && !self.starts_message(line.program, message) {
+
+        // A reader must not find its format in what an attacker made another program log.
+        let message = line.message.unwrap_or(line.whole);
+        if self.searches_line()
+            && programs.is_empty()
+            && !self.starts_message(line.program, message)
+        {
             return Err(Mismatch::Prefix);
         }
+        Ok(())
+    }
 
-        let messages = line.messages.into_iter().flatten().map(|message| (message, *line));
+    /// Reads the first of the line's possible messages whose fields meet `match`.
+    pub(crate) fn read_line<'a>(&'a self, line: &Line<'a>) -> Result<Record<'a>, Mismatch<'a>> {
+        self.check_line(line)?;
+
+        // The other readers skip a header themselves, whose end may have been misjudged.
+        let is_anchored = !self.searches_line();
+        let messages = [line.message, line.tagged_message].into_iter().flatten();
+        let messages = messages.map(|message| (message, *line));
         let hostless = line
             .after_time
             .map(|(time, message)| (message, Line { time: Some(time), ..Line::default() }));
         // A pattern that matches the whole line has read what only looked like a header.
-        let has_header = !is_anchored || line.messages[0].is_none();
+        let has_header = !is_anchored || line.message.is_none();
         let whole = (line.whole, if has_header { *line } else { Line::default() });
         let readings = messages.chain(hostless).filter(|_| is_anchored).chain([whole]);
 
         let mut mismatch = Mismatch::Reader;
-        for (text, Line { host, program, time, is_enveloped, .. }) in readings {
+        for (text, reading) in readings {
             let Some(mut fields) = self.split(text) else { continue };
-            let named = [("syslog.host", host), ("syslog.program", program)].into_iter();
-            fields.extend(named.filter_map(|(name, it)| Some((name.into(), Value::from(it?)))));
-            let header_time = time.filter(|_| !is_enveloped);
-            fields
-                .extend(header_time.map(|time| ("syslog.time".into(), Value::Int(time.micros()))));
+            reading.add_header_fields(&mut fields);
+
+            let header = HeaderValues { host: reading.host, time: reading.time };
             match self.check_fields(&fields) {
-                Ok(()) => return Ok(Record { fields, header: HeaderValues { host, time } }),
+                Ok(()) => return Ok(Record { fields, header }),
                 Err(reason) => mismatch = reason,
             }
         }
@@ -262,8 +299,8 @@ impl Parser {
         match self.definition.reader {
             Reader::Json => None,
             Reader::Kv => {
-                let mut fields = readers::key_values(text, &flags.0)?;
-                readers::remove_repeated(&mut fields, &unique.0);
+                let mut fields = readers::key_values(text, flags)?;
+                readers::remove_repeated(&mut fields, unique);
                 Some(fields)
             }
             Reader::Cef => readers::cef(text),
@@ -276,15 +313,29 @@ impl Parser {
     /// Applies the steps before the mapping. Returns whether anything was dropped or masked.
     fn transform(&self, fields: &mut Fields) -> bool {
         let Definition { lift, decode, pairs, drop, mask, absent, .. } = &self.definition;
-        lift.0.iter().for_each(|name| transform::lift(fields, name));
-        decode.0.iter().for_each(|name| transform::decode(fields, name));
-        pairs.iter().for_each(|(name, keys)| transform::add_pairs(fields, name, keys));
-        let dropped = drop.0.iter().filter(|name| transform::remove(fields, name)).count();
-        let masked = mask.iter().filter(|mask| mask.apply(fields)).count();
-        if !absent.0.is_empty() {
-            fields.retain(|(_, it)| it.as_str().is_none_or(|it| absent.0.iter().all(|a| a != it)));
+        for name in lift.iter() {
+            transform::lift(fields, name);
         }
-        dropped + masked > 0
+        for name in decode.iter() {
+            transform::decode(fields, name);
+        }
+        for (name, keys) in pairs {
+            transform::add_pairs(fields, name, keys);
+        }
+
+        let mut is_redacted = false;
+        for name in drop.iter() {
+            is_redacted |= transform::remove(fields, name);
+        }
+        for mask in mask {
+            is_redacted |= mask.apply(fields);
+        }
+
+        if !absent.is_empty() {
+            let means_absent = |text: &str| absent.iter().any(|placeholder| placeholder == text);
+            fields.retain(|(_, value)| !value.as_str().is_some_and(means_absent));
+        }
+        is_redacted
     }
 
     /// Applies the masks' patterns to an unstructured record, and cuts it after the first name of a
@@ -292,23 +343,19 @@ impl Parser {
     pub(super) fn redact_text(&self, record: &mut Vec<u8>) {
         let masks =
             self.mapping().kinds.iter().flat_map(|kind| &kind.masks).chain(&self.definition.mask);
-        let (parts, whole): (Vec<&Mask>, Vec<&Mask>) = masks.partition(|it| it.pattern().is_some());
+        let (parts, whole): (Vec<&Mask>, Vec<&Mask>) =
+            masks.partition(|mask| mask.pattern().is_some());
         for pattern in parts.iter().filter_map(|mask| mask.pattern()?.get().ok()) {
             let text = String::from_utf8_lossy(record);
             if pattern.is_match(&text) {
                 *record = pattern.replace_all(&text, MASK).into_owned().into();
             }
         }
-        let hidden = whole.into_iter().map(Mask::field);
+
+        let dropped = self.definition.drop.iter().map(String::as_str);
+        let hidden = whole.into_iter().map(Mask::field).chain(dropped);
         let lowercase = record.to_ascii_lowercase();
-        let ends =
-            hidden.chain(self.definition.drop.0.iter().map(String::as_str)).filter_map(|path| {
-                let name = path.rsplit('.').next()?.to_ascii_lowercase();
-                let mut ends =
-                    memchr::memmem::find_iter(&lowercase, &name).map(|at| at + name.len());
-                ends.find(|end| matches!(lowercase.get(*end), Some(b'"' | b'\\' | b'=' | b':')))
-            });
-        if let Some(end) = ends.min() {
+        if let Some(end) = hidden.filter_map(|path| end_of_key(&lowercase, path)).min() {
             record.truncate(end + 1);
             record.extend(MASK.as_bytes());
         }
@@ -335,10 +382,18 @@ impl Parser {
             event.add_extra(VENDOR_ID, id.as_str().into());
         }
         event.add_missing_extras(fields);
+
         let mut parsed = event.finish(&kind.product, &kind.service)?;
         if let (Parsed::Event(event, _), Some(hops)) = (&mut parsed, hops) {
             forwarding::attach(event, &hops);
         }
         Ok(parsed)
     }
+}
+
+/// Returns the offset after the first use of the last segment of `path` as a key.
+fn end_of_key(lowercase_record: &[u8], path: &str) -> Option<usize> {
+    let name = path.rsplit('.').next()?.to_ascii_lowercase();
+    let mut ends = memchr::memmem::find_iter(lowercase_record, &name).map(|at| at + name.len());
+    ends.find(|end| matches!(lowercase_record.get(*end), Some(b'"' | b'\\' | b'=' | b':')))
 }

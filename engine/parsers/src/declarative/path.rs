@@ -49,10 +49,11 @@ pub(super) fn retain(
 ) {
     // Nearly all names are ruled out by their length, which needs no access to their text.
     let may_end_at =
-        |length| path.as_bytes().get(length).map_or(length == path.len(), |it| *it == b'.');
+        |length| path.as_bytes().get(length).map_or(length == path.len(), |byte| *byte == b'.');
     if !fields.iter().any(|(name, _)| may_end_at(name.len()) && path_after(path, name).is_some()) {
         return;
     }
+
     fields.retain_mut(|(name, value)| match path_after(path, name) {
         None => true,
         Some("") => keep(value, depth + 1),
@@ -72,7 +73,9 @@ fn retain_within(
     match value {
         Value::Map(members) => retain(members, path, depth, keep),
         Value::List(items) => {
-            items.iter_mut().for_each(|it| retain_within(it, path, depth + 1, keep))
+            for item in items {
+                retain_within(item, path, depth + 1, keep);
+            }
         }
         _ => {}
     }
@@ -92,10 +95,13 @@ pub(crate) struct NameFilter(u128);
 
 impl NameFilter {
     pub(crate) fn new<'n>(names: impl Iterator<Item = &'n str>) -> Self {
+        const LOWERCASE_BIT: u8 = 0x20;
+
         // Only the first bytes count, because this runs for every field of every JSON record.
         let bit = |name: &str| {
             let start = name.bytes().take(3).take_while(|byte| *byte != b'.');
-            start.fold(0, |hash: u32, byte| hash * 37 + u32::from(byte | 0x20)) % u128::BITS
+            start.fold(0, |hash: u32, byte| hash * 37 + u32::from(byte | LOWERCASE_BIT))
+                % u128::BITS
         };
         Self(names.fold(0, |all, name| all | 1 << bit(name)))
     }

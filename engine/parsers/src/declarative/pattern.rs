@@ -2,6 +2,7 @@
 
 use regex::Regex;
 use serde::Deserialize;
+use std::ops::Deref;
 use std::sync::OnceLock;
 use yaml_serde::Value as Yaml;
 
@@ -25,6 +26,20 @@ pub(super) fn one_or_many(value: &Yaml) -> &[Yaml] {
 #[serde(try_from = "Yaml")]
 pub(super) struct Texts(pub(super) Vec<String>);
 
+impl Texts {
+    pub(super) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+}
+
+impl Deref for Texts {
+    type Target = [String];
+
+    fn deref(&self) -> &[String] {
+        &self.0
+    }
+}
+
 impl TryFrom<Yaml> for Texts {
     type Error = String;
 
@@ -35,32 +50,44 @@ impl TryFrom<Yaml> for Texts {
 
 /// A pattern in which `*` stands for any text. It ignores ASCII case.
 #[derive(Debug)]
-pub(super) struct Wildcard(Vec<String>);
+pub(super) struct Wildcard {
+    /// The lowercase text around each `*`.
+    parts: Vec<String>,
+}
 
 impl Wildcard {
     pub(super) fn from_yaml(value: &Yaml) -> Result<Self, String> {
-        Ok(Self(yaml_text(value)?.to_ascii_lowercase().split('*').map(Into::into).collect()))
+        let pattern = yaml_text(value)?.to_ascii_lowercase();
+        Ok(Self { parts: pattern.split('*').map(Into::into).collect() })
     }
 
     pub(super) fn is_any(&self) -> bool {
-        self.0.len() > 1 && self.0.iter().all(String::is_empty)
+        self.parts.len() > 1 && self.parts.iter().all(String::is_empty)
     }
 
     pub(super) fn matches(&self, text: &str) -> bool {
-        let [first, middle @ .., last] = self.0.as_slice() else {
-            return self.0.iter().any(|whole| whole.eq_ignore_ascii_case(text));
+        let [first, middle @ .., last] = self.parts.as_slice() else {
+            return self.parts.iter().any(|whole| whole.eq_ignore_ascii_case(text));
         };
+
         let end = text.len().saturating_sub(last.len());
-        let is = |range, part: &str| {
-            text.get(range).is_some_and(|it: &str| it.eq_ignore_ascii_case(part))
+        let has_at = |range, part: &str| {
+            text.get(range).is_some_and(|found: &str| found.eq_ignore_ascii_case(part))
         };
-        if end < first.len() || !is(0..first.len(), first) || !is(end..text.len(), last) {
+        if end < first.len() || !has_at(0..first.len(), first) || !has_at(end..text.len(), last) {
             return false;
         }
-        middle.is_empty() || {
-            let inner = text[first.len()..end].to_ascii_lowercase();
-            middle.iter().try_fold(&*inner, |rest, part| Some(rest.split_once(part)?.1)).is_some()
+        if middle.is_empty() {
+            return true;
         }
+
+        let inner = text[first.len()..end].to_ascii_lowercase();
+        let mut rest = inner.as_str();
+        for part in middle {
+            let Some((_, after)) = rest.split_once(part) else { return false };
+            rest = after;
+        }
+        true
     }
 }
 

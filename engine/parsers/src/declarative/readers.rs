@@ -26,7 +26,8 @@ const fn is_key_byte(byte: u8) -> bool {
 
 /// Returns the key at the end of `text`, which may be empty.
 fn trailing_key(text: &str) -> &str {
-    &text[text.len() - text.bytes().rev().take_while(|byte| is_key_byte(*byte)).count()..]
+    let length = text.bytes().rev().take_while(|byte| is_key_byte(*byte)).count();
+    &text[text.len() - length..]
 }
 
 /// Returns the position of the first `target` that no backslash escapes.
@@ -46,7 +47,9 @@ fn unescape(text: &str, escaped: &str) -> Value {
     if !text.contains('\\') {
         return Value::from(text);
     }
-    let (mut plain, mut chars) = (String::with_capacity(text.len()), text.chars().peekable());
+
+    let mut plain = String::with_capacity(text.len());
+    let mut chars = text.chars().peekable();
     while let Some(c) = chars.next() {
         plain.push(match chars.next_if(|next| c == '\\' && escaped.contains(*next)) {
             Some('n') => '\n',
@@ -61,27 +64,34 @@ fn within_limit(fields: Fields) -> Option<Fields> {
     (1..=MAX_JSON_MEMBERS).contains(&fields.len()).then_some(fields)
 }
 
+/// Splits the value, which may be quoted, off the text after an `=`.
+fn split_value(text: &str) -> (Value, &str) {
+    if let Some(quoted) = text.strip_prefix('"') {
+        // A truncated line may lack the closing quote.
+        let end = find_unescaped(quoted, b'"').unwrap_or(quoted.len());
+        (unescape(&quoted[..end], "\"\\"), quoted.get(end + 1..).unwrap_or_default())
+    } else {
+        let end = text.find(|c: char| c.is_ascii_whitespace()).unwrap_or(text.len());
+        (Value::from(&text[..end]), &text[end..])
+    }
+}
+
+/// Reads `key=value` pairs, and the bare words that are among `flags`.
 pub(super) fn key_values(line: &str, flags: &[String]) -> Option<Fields> {
-    let (mut fields, mut rest) = (Fields::new(), line.trim_ascii());
+    let mut fields = Fields::new();
+    let mut rest = line.trim_ascii();
     while !rest.is_empty() && fields.len() <= MAX_JSON_MEMBERS {
         let end = rest.find(|c: char| c == '=' || c.is_ascii_whitespace()).unwrap_or(rest.len());
         let word = &rest[..end];
         rest = &rest[end..];
+
         if let Some(text) = rest.strip_prefix('=') {
-            let value;
-            (value, rest) = match text.strip_prefix('"') {
-                // A truncated line may lack the closing quote.
-                Some(quoted) => {
-                    let end = find_unescaped(quoted, b'"').unwrap_or(quoted.len());
-                    (unescape(&quoted[..end], "\"\\"), quoted.get(end + 1..).unwrap_or_default())
-                }
-                None => {
-                    let end = text.find(|c: char| c.is_ascii_whitespace()).unwrap_or(text.len());
-                    (Value::from(&text[..end]), &text[end..])
-                }
-            };
-            let key = Some(trailing_key(word)).filter(|key| !key.is_empty());
-            fields.extend(key.map(|key| (key.into(), value)));
+            let (value, after) = split_value(text);
+            rest = after;
+            let key = trailing_key(word);
+            if !key.is_empty() {
+                fields.push((key.into(), value));
+            }
         } else if flags.iter().any(|flag| flag == word) {
             fields.push((word.into(), Value::Bool(true)));
         }
@@ -102,7 +112,8 @@ pub(super) fn remove_repeated(fields: &mut Fields, keys: &[String]) {
 
 /// Reads the fields between bars that follow `marker`, and returns them with the remaining text.
 fn header<'a>(line: &'a str, marker: &str, names: &[&'static str]) -> Option<(Fields, &'a str)> {
-    let (mut fields, mut rest) = (Fields::new(), line.split_once(marker)?.1);
+    let (_, mut rest) = line.split_once(marker)?;
+    let mut fields = Fields::new();
     for name in names {
         let end = find_unescaped(rest, b'|')?;
         fields.push(((*name).into(), unescape(rest[..end].trim(), "|\\")));
@@ -114,20 +125,30 @@ fn header<'a>(line: &'a str, marker: &str, names: &[&'static str]) -> Option<(Fi
 /// Reads pairs whose values may contain spaces: a value ends before the next key.
 fn spaced_pairs(text: &str, fields: &mut Fields) {
     const ESCAPED: &str = "=\\nr";
-    let (mut key, mut start, mut at) = (None::<&str>, 0, 0);
+
+    let mut key: Option<&str> = None;
+    let mut value_start = 0;
+    let mut at = 0;
     while fields.len() <= MAX_JSON_MEMBERS
         && let Some(found) = find_unescaped(&text[at..], b'=')
     {
-        let next = trailing_key(&text[at..at + found]);
-        let before = &text[start..at + found - next.len()];
+        let next_key = trailing_key(&text[at..at + found]);
+        let before = &text[value_start..at + found - next_key.len()];
         at += found + 1;
+
         // Many products do not escape the `=` in a URL.
-        if !next.is_empty() && (key.is_none() || before.ends_with([' ', '\t'])) {
-            fields.extend(key.map(|key| (key.into(), unescape(before.trim_end(), ESCAPED))));
-            (key, start) = (Some(next), at);
+        if !next_key.is_empty() && (key.is_none() || before.ends_with([' ', '\t'])) {
+            if let Some(key) = key {
+                fields.push((key.into(), unescape(before.trim_end(), ESCAPED)));
+            }
+            key = Some(next_key);
+            value_start = at;
         }
     }
-    fields.extend(key.map(|key| (key.into(), unescape(text[start..].trim_end(), ESCAPED))));
+
+    if let Some(key) = key {
+        fields.push((key.into(), unescape(text[value_start..].trim_end(), ESCAPED)));
+    }
 }
 
 pub(super) fn cef(line: &str) -> Option<Fields> {
@@ -147,13 +168,20 @@ fn leef_delimiter(text: &str) -> Option<char> {
 
 pub(super) fn leef(line: &str) -> Option<Fields> {
     let (mut fields, rest) = header(line, "LEEF:", &LEEF_HEADER)?;
-    let is_second_version = fields[0].1.as_str().is_some_and(|it| it.starts_with('2'));
-    let named = rest.split_once('|').filter(|_| is_second_version);
-    let named = named.and_then(|(name, rest)| Some((leef_delimiter(name)?, rest)));
-    let (delimiter, attributes) = named.unwrap_or(('\t', rest));
+    let (_, version) = &fields[0];
+    let is_second_version = version.as_str().is_some_and(|version| version.starts_with('2'));
+    let (delimiter, attributes) = if is_second_version
+        && let Some((name, attributes)) = rest.split_once('|')
+        && let Some(delimiter) = leef_delimiter(name)
+    {
+        (delimiter, attributes)
+    } else {
+        ('\t', rest)
+    };
+
     // By default, rsyslog writes a tab as `#011`.
-    let delimiter = [&delimiter.to_string(), "#011"].map(str::to_owned);
-    match delimiter.iter().find(|it| attributes.contains(*it)) {
+    let spellings = [&delimiter.to_string(), "#011"].map(str::to_owned);
+    match spellings.iter().find(|spelling| attributes.contains(*spelling)) {
         Some(delimiter) => {
             let pairs = attributes.split(delimiter).filter_map(|pair| pair.split_once('='));
             let pairs = pairs.map(|(key, value)| (key.trim().into(), Value::from(value)));
@@ -164,6 +192,21 @@ pub(super) fn leef(line: &str) -> Option<Fields> {
     within_limit(fields)
 }
 
+/// Returns whether a row has the value of each `name=value` column in a layout. A layout without
+/// such columns only needs enough cells.
+fn fits_layout(cells: &[Cow<'_, str>], layout: &[String]) -> bool {
+    let mut has_fixed_value = false;
+    for (at, column) in layout.iter().enumerate() {
+        let Some((_, value)) = column.split_once('=') else { continue };
+        if !cells.get(at).is_some_and(|cell| cell.eq_ignore_ascii_case(value)) {
+            return false;
+        }
+        has_fixed_value = true;
+    }
+    has_fixed_value || cells.len() >= layout.len()
+}
+
+/// Names the cells of a line by the first layout that fits.
 pub(super) fn columns<'a>(
     line: &'a str,
     separator: u8,
@@ -172,30 +215,23 @@ pub(super) fn columns<'a>(
     let widest = layouts.iter().map(Vec::len).max()?;
     let cells = Cells::new(line, separator).filter(|cell| separator != b' ' || !cell.is_empty());
     let cells: Vec<Cow<'a, str>> = cells.take(widest).collect();
-    let fits = |layout: &&Vec<String>| {
-        let required =
-            layout.iter().enumerate().filter_map(|(at, it)| Some((at, it.split_once('=')?.1)));
-        let mut required = required.peekable();
-        (required.peek().is_some() || cells.len() >= layout.len())
-            && required
-                .all(|(at, value)| cells.get(at).is_some_and(|it| it.eq_ignore_ascii_case(value)))
-    };
-    let names =
-        layouts.iter().find(fits)?.iter().map(|it| it.split_once('=').map_or(&**it, |it| it.0));
+
+    let layout = layouts.iter().find(|layout| fits_layout(&cells, layout))?;
+    let names = layout
+        .iter()
+        .map(|column| column.split_once('=').map_or(column.as_str(), |(name, _)| name));
     let named = names.zip(cells).filter(|(name, cell)| *name != "_" && !cell.is_empty());
     Some(named.map(|(name, cell)| (name.into(), Value::Text(cell.into()))).collect())
 }
 
+/// Reads the named groups of the first pattern that matches.
 pub(super) fn groups<'a>(line: &'a str, patterns: &'a [LazyRegex]) -> Option<Fields> {
     patterns.iter().find_map(|pattern| {
         let pattern = pattern.get().ok()?;
         let groups = pattern.captures(line)?;
         let named = pattern.capture_names().zip(groups.iter());
-        Some(
-            named
-                .filter_map(|(name, it)| Some((name?.into(), Value::from(it?.as_str()))))
-                .collect(),
-        )
+        let fields = named.filter_map(|(name, group)| Some((name?.into(), group?.as_str().into())));
+        Some(fields.collect())
     })
 }
 

@@ -37,7 +37,15 @@ pub(super) struct Draft {
 pub(super) type Setter = fn(&mut Draft, &Value) -> Option<()>;
 
 /// A typed field with its name.
-pub(super) type Slot = (&'static str, Setter);
+#[derive(Debug)]
+pub(super) struct Slot {
+    pub(super) name: &'static str,
+    setter: Setter,
+}
+
+const fn slot(name: &'static str, setter: Setter) -> Slot {
+    Slot { name, setter }
+}
 
 /// Defines the setter of a field in a class's body.
 macro_rules! body {
@@ -54,7 +62,7 @@ macro_rules! body {
 /// Defines a field of an API call. These are untyped fields with fixed names.
 macro_rules! api {
     ($name:expr, $parse:expr) => {
-        ($name, |draft, value| {
+        slot($name, |draft, value| {
             let text: Text = $parse(value)?;
             draft.event.extra.push(($name.into(), Value::Text(text.into())));
             Some(())
@@ -63,71 +71,89 @@ macro_rules! api {
 }
 
 const COMMON: &[Slot] = &[
-    ("src_ip", |it, value| set_host(&mut it.event.src_host, &mut it.event.src_port, value)),
-    ("dst_ip", |it, value| set_host(&mut it.event.dst_host, &mut it.event.dst_port, value)),
-    ("src_port", |it, value| number(value).map(|port| it.event.src_port = port)),
-    ("dst_port", |it, value| number(value).map(|port| it.event.dst_port = port)),
-    ("user", |it, value| text(value).map(|user| it.event.user = user)),
-    ("uid", |it, value| text(value).map(|uid| it.event.uid = uid)),
+    slot("src_ip", |draft, value| {
+        set_host(&mut draft.event.src_host, &mut draft.event.src_port, value)
+    }),
+    slot("dst_ip", |draft, value| {
+        set_host(&mut draft.event.dst_host, &mut draft.event.dst_port, value)
+    }),
+    slot("src_port", |draft, value| {
+        draft.event.src_port = number(value)?;
+        Some(())
+    }),
+    slot("dst_port", |draft, value| {
+        draft.event.dst_port = number(value)?;
+        Some(())
+    }),
+    slot("user", |draft, value| {
+        draft.event.user = text(value)?;
+        Some(())
+    }),
+    slot("uid", |draft, value| {
+        draft.event.uid = text(value)?;
+        Some(())
+    }),
 ];
 
 const AUTHENTICATION: &[Slot] = &[
-    ("status", body!(Authentication.outcome = outcome)),
-    ("activity", body!(Authentication.activity = activity)),
-    ("service", body!(Authentication.service = text)),
-    ("auth_method", body!(Authentication.method = text)),
-    ("invalid_user", body!(Authentication.invalid_user = |it: &Value| it.flag().ok()?)),
-    ("client", body!(Authentication.client = text)),
+    slot("status", body!(Authentication.outcome = outcome)),
+    slot("activity", body!(Authentication.activity = activity)),
+    slot("service", body!(Authentication.service = text)),
+    slot("auth_method", body!(Authentication.method = text)),
+    slot("invalid_user", body!(Authentication.invalid_user = |value: &Value| value.flag().ok()?)),
+    slot("client", body!(Authentication.client = text)),
 ];
 
 const FLOW: &[Slot] = &[
-    ("proto", body!(Flow.protocol = |it: &Value| Some(Protocol::parse(&it.text()?)))),
-    ("service", body!(Flow.service = text)),
-    ("duration", body!(Flow.duration = seconds)),
-    ("end", |draft, value| {
-        let (start, end) = (draft.event.time, value.time(draft.utc_offset_seconds).ok()?);
+    slot("proto", body!(Flow.protocol = |value: &Value| Some(Protocol::parse(&value.text()?)))),
+    slot("service", body!(Flow.service = text)),
+    slot("duration", body!(Flow.duration = seconds)),
+    slot("end", |draft, value| {
+        let end = value.time(draft.utc_offset_seconds).ok()?;
+        let elapsed = draft.event.time.map(|start| end.since(start)).filter(|secs| *secs >= 0.0);
         if let Body::Flow(flow) = &mut draft.event.body {
-            flow.duration = flow.duration.or(start.map(|it| end.since(it)).filter(|it| *it >= 0.0));
+            flow.duration = flow.duration.or(elapsed);
         }
         Some(())
     }),
-    ("orig_pkts", body!(Flow.orig_packets = number)),
-    ("resp_pkts", body!(Flow.resp_packets = number)),
-    ("orig_bytes", body!(Flow.orig_bytes = number)),
-    ("resp_bytes", body!(Flow.resp_bytes = number)),
-    ("orig_ip_bytes", body!(Flow.orig_ip_bytes = number)),
-    ("resp_ip_bytes", body!(Flow.resp_ip_bytes = number)),
-    ("conn_state", |draft, value| {
+    slot("orig_pkts", body!(Flow.orig_packets = number)),
+    slot("resp_pkts", body!(Flow.resp_packets = number)),
+    slot("orig_bytes", body!(Flow.orig_bytes = number)),
+    slot("resp_bytes", body!(Flow.resp_bytes = number)),
+    slot("orig_ip_bytes", body!(Flow.orig_ip_bytes = number)),
+    slot("resp_ip_bytes", body!(Flow.resp_ip_bytes = number)),
+    slot("conn_state", |draft, value| {
         draft.has_state = true;
-        let set: Setter = body!(Flow.state = |it: &Value| state::parse(&it.text()?));
+        let set: Setter = body!(Flow.state = |value: &Value| state::parse(&value.text()?));
         set(draft, value)
     }),
-    ("action", |draft, value| {
-        (draft.hints.denial, draft.has_action) = (state::parse_denial(&value.text()?), true);
+    slot("action", |draft, value| {
+        draft.hints.denial = state::parse_denial(&value.text()?);
+        draft.has_action = true;
         Some(())
     }),
-    ("tcp_flags", |draft, value| {
+    slot("tcp_flags", |draft, value| {
         draft.hints.flags = state::parse_flags(&value.text()?);
         Some(())
     }),
 ];
 
 const HTTP: &[Slot] = &[
-    ("method", body!(Http.method = text)),
-    ("host", body!(Http.host = text)),
-    ("uri", body!(Http.uri = text)),
-    ("referrer", body!(Http.referrer = text)),
-    ("user_agent", body!(Http.user_agent = text)),
-    ("status_code", body!(Http.status = number)),
-    ("request_body_len", body!(Http.request_bytes = number)),
-    ("response_body_len", body!(Http.response_bytes = number)),
-    ("mime_type", body!(Http.mime = text)),
+    slot("method", body!(Http.method = text)),
+    slot("host", body!(Http.host = text)),
+    slot("uri", body!(Http.uri = text)),
+    slot("referrer", body!(Http.referrer = text)),
+    slot("user_agent", body!(Http.user_agent = text)),
+    slot("status_code", body!(Http.status = number)),
+    slot("request_body_len", body!(Http.request_bytes = number)),
+    slot("response_body_len", body!(Http.response_bytes = number)),
+    slot("mime_type", body!(Http.mime = text)),
 ];
 
 const DNS: &[Slot] = &[
-    ("query", body!(Dns.query = text)),
-    ("qtype_name", body!(Dns.qtype = text)),
-    ("rcode_name", body!(Dns.rcode = text)),
+    slot("query", body!(Dns.query = text)),
+    slot("qtype_name", body!(Dns.qtype = text)),
+    slot("rcode_name", body!(Dns.rcode = text)),
 ];
 
 /// The operation comes first, because its position marks an event as an API call.
@@ -136,23 +162,24 @@ const API: &[Slot] = &[
     api!("api.service", Value::text),
     api!("api.region", Value::text),
     api!("api.resource", Value::text),
-    api!("api.status", |it| one_of(it, ["success", "failure", "denied"], |it| it).map(Text::from)),
+    api!("api.status", api_status),
     api!("user_agent", Value::text),
 ];
 
 const FINDING: &[Slot] = &[
-    ("signature", body!(Finding.name = Value::text)),
-    ("signature_id", body!(Finding.rule_id = text)),
-    ("classification", body!(Finding.category = text)),
-    ("severity", body!(Finding.severity = |it: &Value| Severity::parse(&it.text()?))),
-    ("message", body!(Finding.message = text)),
-    ("action", body!(Finding.action = text)),
+    slot("signature", body!(Finding.name = Value::text)),
+    slot("signature_id", body!(Finding.rule_id = text)),
+    slot("classification", body!(Finding.category = text)),
+    slot("severity", body!(Finding.severity = |value: &Value| Severity::parse(&value.text()?))),
+    slot("message", body!(Finding.message = text)),
+    slot("action", body!(Finding.action = text)),
 ];
 
 fn is_dash(value: &Value) -> bool {
     value.as_str() == Some("-")
 }
 
+/// Converts an optional field. Like the next two, it returns `Some(None)` for a dash.
 fn text(value: &Value) -> Option<Option<Text>> {
     Some(value.text().filter(|_| !is_dash(value)))
 }
@@ -166,8 +193,12 @@ fn seconds(value: &Value) -> Option<Option<f64>> {
 }
 
 fn one_of<T: Copy>(value: &Value, all: [T; 3], name: fn(T) -> &'static str) -> Option<T> {
-    all.into_iter()
-        .find(|it| value.as_str().is_some_and(|text| text.eq_ignore_ascii_case(name(*it))))
+    let text = value.as_str()?;
+    all.into_iter().find(|choice| text.eq_ignore_ascii_case(name(*choice)))
+}
+
+fn api_status(value: &Value) -> Option<Text> {
+    one_of(value, ["success", "failure", "denied"], |name| name).map(Text::from)
 }
 
 fn outcome(value: &Value) -> Option<AuthOutcome> {
@@ -180,16 +211,22 @@ fn activity(value: &Value) -> Option<AuthActivity> {
     one_of(value, [Logon, Logoff, Switch], AuthActivity::name)
 }
 
+/// Sets a host, and also the port if the value is `host:port` or `[address]:port`.
 fn set_host(host: &mut Option<Host>, port: &mut Option<u16>, value: &Value) -> Option<()> {
     let text = value.text()?;
-    let (mut name, is_bracketed) = (text.trim(), text.starts_with('['));
+    let mut name = text.trim();
     if let Some((before, after)) = name.rsplit_once(':')
         && (before.ends_with(']') || !before.contains(':'))
         && let Ok(number) = after.parse()
     {
-        (name, *port) = (before, Some(number));
+        name = before;
+        *port = Some(number);
     }
-    *host = Value::from(if is_bracketed { name.trim_matches(['[', ']']) } else { name }).host();
+    if text.starts_with('[') {
+        name = name.trim_matches(['[', ']']);
+    }
+
+    *host = Value::from(name).host();
     Some(())
 }
 
@@ -222,8 +259,8 @@ impl Class {
 
     pub(super) const fn required_slot(self) -> Option<&'static str> {
         match self {
-            Self::Api => Some(API[0].0),
-            Self::Finding => Some(FINDING[0].0),
+            Self::Api => Some(API[0].name),
+            Self::Finding => Some(FINDING[0].name),
             _ => None,
         }
     }
@@ -241,15 +278,21 @@ impl Draft {
             Class::Finding => Body::Finding(Box::default()),
             Class::Api | Class::Generic => Body::Generic,
         };
-        let (event, hints) = (EventDraft::new(body), StateHints::default());
-        Self { event, utc_offset_seconds, hints, has_state: false, has_action: false }
+        Self {
+            event: EventDraft::new(body),
+            utc_offset_seconds,
+            hints: StateHints::default(),
+            has_state: false,
+            has_action: false,
+        }
     }
 
-    pub(super) fn set(&mut self, &(field, set): &Slot, value: &Value) -> Result<(), Error> {
+    pub(super) fn set(&mut self, slot: &Slot, value: &Value) -> Result<(), Error> {
         self.event.typed += 1;
-        let invalid =
-            || Error::Value { field, value: abbreviate(&value.text().unwrap_or_default()) };
-        set(self, value).ok_or_else(invalid)
+        (slot.setter)(self, value).ok_or_else(|| Error::Value {
+            field: slot.name,
+            value: abbreviate(&value.text().unwrap_or_default()),
+        })
     }
 
     /// Derives the state of a flow that names none, and takes no reply for a failed attempt.
@@ -259,7 +302,8 @@ impl Draft {
         if !self.has_state {
             // A firewall logs the first packet of a connection that it allows, and not the reply.
             let is_first_packet = flow.orig_packets.is_none() && flow.resp_packets.is_none();
-            if !(self.has_action && self.hints.denial.is_none() && is_first_packet) {
+            let is_allowed = self.has_action && self.hints.denial.is_none();
+            if !(is_allowed && is_first_packet) {
                 self.hints.apply(flow);
             }
         }

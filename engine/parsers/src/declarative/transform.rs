@@ -5,6 +5,7 @@ use super::pattern::LazyRegex;
 use crate::json::{self, Fields};
 use domain::event::Value;
 use serde::Deserialize;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) const MASK: &str = "***";
@@ -23,6 +24,7 @@ fn decode_value(value: &mut Value, depth: usize) {
     }
 }
 
+/// Parses the JSON in the text of a field.
 pub(super) fn decode(fields: &mut Fields, name: &str) {
     path::retain(fields, name, 0, &mut |value, depth| {
         decode_value(value, depth);
@@ -30,6 +32,7 @@ pub(super) fn decode(fields: &mut Fields, name: &str) {
     });
 }
 
+/// Moves the members of an object to the top level, where they replace fields of the same name.
 pub(super) fn lift(fields: &mut Fields, name: &str) {
     let mut lifted = Fields::new();
     path::retain(fields, name, 0, &mut |value, depth| {
@@ -38,17 +41,18 @@ pub(super) fn lift(fields: &mut Fields, name: &str) {
         lifted.append(members);
         false
     });
+
     if !lifted.is_empty() {
         // Few names occur on both levels, and sorting all of them would take longer than parsing.
         let outer = NameFilter::new(fields.iter().map(|(name, _)| &**name));
         let clashing = lifted.iter().filter(|(name, _)| outer.may_contain(name));
-        let names: BTreeSet<_> = clashing.map(|(name, _)| unicase(name)).collect();
-        fields.retain(|(name, _)| !names.contains(&unicase(name)));
+        let names: BTreeSet<_> = clashing.map(|(name, _)| lowercase(name)).collect();
+        fields.retain(|(name, _)| !names.contains(&lowercase(name)));
         fields.append(&mut lifted);
     }
 }
 
-fn unicase(name: &str) -> domain::Text {
+fn lowercase(name: &str) -> domain::Text {
     domain::Text::from(name).to_ascii_lowercase()
 }
 
@@ -56,29 +60,30 @@ fn unicase(name: &str) -> domain::Text {
 /// and those that may hold its value. A repeated name gives a list.
 pub(super) fn add_pairs(fields: &mut Fields, name: &str, keys: &[String]) {
     let mut pairs = BTreeMap::<String, Vec<Value>>::new();
-    let mut add = |pair: &Value| {
-        let Value::Map(members) = pair else { return };
-        let member = |key: &String| {
-            let is_it = |(name, value): &&(domain::Text, Value)| {
-                name.eq_ignore_ascii_case(key) && *value != Value::Null
-            };
-            members.iter().find(is_it).map(|(_, value)| value)
-        };
-        if let [key, values @ ..] = keys
-            && let Some(key) = member(key).and_then(path::scalar)
-            && let Some(value) = values.iter().find_map(member)
-        {
+    path::retain(fields, name, 0, &mut |list, _| {
+        for (key, value) in path::elements(list).iter().filter_map(|pair| read_pair(pair, keys)) {
             pairs.entry(format!("{name}.{key}")).or_default().push(value.clone());
         }
-    };
-    path::retain(fields, name, 0, &mut |list, _| {
-        path::elements(list).iter().for_each(&mut add);
         true
     });
+
     for (name, mut values) in pairs {
         let value = if values.len() == 1 { values.remove(0) } else { Value::List(values) };
         fields.push((name.into(), value));
     }
+}
+
+/// Returns the name and the value in one object of a list of pairs.
+fn read_pair<'f>(pair: &'f Value, keys: &[String]) -> Option<(Cow<'f, str>, &'f Value)> {
+    let Value::Map(members) = pair else { return None };
+    let member = |key: &String| {
+        let named = members.iter().filter(|(name, _)| name.eq_ignore_ascii_case(key));
+        named.map(|(_, value)| value).find(|value| **value != Value::Null)
+    };
+
+    let (name_key, value_keys) = keys.split_first()?;
+    let name = path::scalar(member(name_key)?)?;
+    Some((name, value_keys.iter().find_map(member)?))
 }
 
 /// Removes a field, and returns whether it was present.
@@ -102,14 +107,20 @@ impl Mask {
         is_changed
     }
 
+    fn mask_all<'v>(&self, values: impl Iterator<Item = &'v mut Value>) -> bool {
+        let mut is_changed = false;
+        for value in values {
+            is_changed |= self.mask(value);
+        }
+        is_changed
+    }
+
     fn mask(&self, value: &mut Value) -> bool {
         let masked = match (self.pattern().map(LazyRegex::get), &mut *value) {
             (_, Value::Null) => return false,
-            (Some(_), Value::List(items)) => {
-                return items.iter_mut().fold(false, |any, it| self.mask(it) | any);
-            }
+            (Some(_), Value::List(items)) => return self.mask_all(items.iter_mut()),
             (Some(_), Value::Map(members)) => {
-                return members.iter_mut().fold(false, |any, (_, it)| self.mask(it) | any);
+                return self.mask_all(members.iter_mut().map(|(_, member)| member));
             }
             (Some(Ok(pattern)), value) => match path::scalar(value) {
                 Some(text) if pattern.is_match(&text) => pattern.replace_all(&text, MASK).into(),

@@ -71,20 +71,7 @@ impl TryFrom<Yaml> for Expressions {
     type Error = String;
 
     fn try_from(value: Yaml) -> Result<Self, String> {
-        let expression = |value: &Yaml| {
-            let spec = match value {
-                Yaml::String(name) => ExpressionSpec {
-                    from: Some(Texts(vec![name.clone()])),
-                    ..ExpressionSpec::default()
-                },
-                Yaml::Mapping(_) => {
-                    yaml_serde::from_value(value.clone()).map_err(|e| e.to_string())?
-                }
-                _ => return Err("expected a field name; write a constant as {value: 1}".into()),
-            };
-            Expression::new(spec)
-        };
-        one_or_many(&value).iter().map(expression).collect::<Result<_, _>>().map(Self)
+        one_or_many(&value).iter().map(Expression::from_yaml).collect::<Result<_, _>>().map(Self)
     }
 }
 
@@ -101,12 +88,27 @@ fn parse_template(template: &str) -> Result<Source, String> {
     if braces.chunks(2).any(|pair| pair != ["{", "}"]) {
         return Err(format!("the braces of the template `{template}` do not match"));
     }
+
     let mut parts = template.split(['{', '}']).map(String::from);
     let pairs = std::iter::from_fn(|| Some((parts.next()?, parts.next().map(Path::from))));
     Ok(Source::Template(pairs.collect()))
 }
 
 impl Expression {
+    fn from_yaml(value: &Yaml) -> Result<Self, String> {
+        let spec = match value {
+            Yaml::String(name) => ExpressionSpec {
+                from: Some(Texts(vec![name.clone()])),
+                ..ExpressionSpec::default()
+            },
+            Yaml::Mapping(_) => {
+                yaml_serde::from_value(value.clone()).map_err(|error| error.to_string())?
+            }
+            _ => return Err("expected a field name; write a constant as {value: 1}".into()),
+        };
+        Self::new(spec)
+    }
+
     fn new(spec: ExpressionSpec) -> Result<Self, String> {
         let source = match (spec.from, spec.value, spec.template) {
             (Some(Texts(names)), None, None) => {
@@ -116,11 +118,12 @@ impl Expression {
             (None, None, Some(template)) => parse_template(&template)?,
             _ => return Err("expected exactly one of `from`, `value` and `template`".into()),
         };
-        let entry = |(pattern, result): (&Yaml, &Yaml)| {
-            let result = Some(result).filter(|it| !it.is_null()).map(constant).transpose()?;
-            Ok((Wildcard::from_yaml(pattern)?, result))
-        };
-        let values = spec.values.iter().map(entry).collect::<Result<_, String>>()?;
+
+        let mut values = Vec::new();
+        for (pattern, result) in &spec.values {
+            let result = if result.is_null() { None } else { Some(constant(result)?) };
+            values.push((Wildcard::from_yaml(pattern)?, result));
+        }
 
         // A longer text could multiply the size of a record.
         if spec.replace.as_ref().is_some_and(|(_, text)| text.chars().count() > 1) {
@@ -129,6 +132,15 @@ impl Expression {
 
         let ExpressionSpec { replace, url_decode, extract, lowercase, scale, format, .. } = spec;
         Ok(Self { source, replace, url_decode, extract, values, lowercase, scale, format })
+    }
+
+    /// Returns the first value of the source that passes all conversions.
+    fn evaluate<'f>(
+        &'f self,
+        record: &PathValues<'f>,
+        defaults: TimeDefaults,
+    ) -> Option<Cow<'f, Value>> {
+        self.find(record, |value| self.convert(value, defaults))
     }
 
     /// Returns the first result of `convert` for the values of the source.
@@ -162,9 +174,10 @@ impl Expression {
             let text = path::scalar(&value)?;
             let groups = pattern.get().ok()?.captures(&text)?;
             // With alternatives, the first group that took part counts.
-            let group = groups.iter().skip(1).flatten().next().filter(|it| !it.is_empty())?;
+            let group = groups.iter().skip(1).flatten().next().filter(|group| !group.is_empty())?;
             value = owned_text(group.as_str());
         }
+
         if !self.values.is_empty() {
             let text = path::scalar(&value)?;
             let (_, result) = self.values.iter().find(|(pattern, _)| pattern.matches(&text))?;
@@ -173,15 +186,25 @@ impl Expression {
         if self.lowercase {
             value = owned_text(path::scalar(&value)?.to_lowercase());
         }
+
         if let Some(scale) = self.scale {
-            value =
-                Cow::Owned(Value::Float(path::scalar(&value)?.trim().parse::<f64>().ok()? * scale));
+            let number: f64 = path::scalar(&value)?.trim().parse().ok()?;
+            value = Cow::Owned(Value::Float(number * scale));
         }
         if let Some(format) = &self.format {
             let time = parse_time(&path::scalar(&value)?, format, defaults)?;
             value = owned_text(time.to_string());
         }
         Some(value)
+    }
+
+    /// Returns the results that are written in the parser.
+    fn constants(&self) -> impl Iterator<Item = &Value> {
+        let own = match &self.source {
+            Source::Constant(value) if self.values.is_empty() => Some(value),
+            _ => None,
+        };
+        self.values.iter().filter_map(|(_, result)| result.as_ref()).chain(own)
     }
 
     /// Returns the fields if they are taken as they are.
@@ -216,7 +239,8 @@ fn fill_template(parts: &[(String, Option<Path>)], record: &PathValues<'_>) -> O
     for (literal, field) in parts {
         text += literal;
         if let Some(path) = field {
-            text += &path.elements(record).filter_map(path::scalar).find(|it| !it.is_empty())?;
+            text +=
+                &path.elements(record).filter_map(path::scalar).find(|value| !value.is_empty())?;
         }
     }
     Some(text)
@@ -230,6 +254,8 @@ fn parse_time(text: &str, format: &str, defaults: TimeDefaults) -> Option<jiff::
     if parts.year().is_some() || parts.timestamp().is_some() {
         return parts.to_timestamp().ok();
     }
+
+    // A date without a year is from the previous one if it would otherwise lie ahead.
     let is_past = |time: &jiff::Timestamp| {
         defaults.not_after.is_none_or(|limit| time.as_microsecond() <= limit.micros())
     };
@@ -244,9 +270,15 @@ impl Expressions {
     pub(super) fn bind(&mut self, table: &mut PathTable) {
         for expression in &mut self.0 {
             match &mut expression.source {
-                Source::Fields(paths) => paths.iter_mut().for_each(|path| path.bind(table)),
+                Source::Fields(paths) => {
+                    for path in paths {
+                        path.bind(table);
+                    }
+                }
                 Source::Template(parts) => {
-                    parts.iter_mut().flat_map(|it| &mut it.1).for_each(|path| path.bind(table));
+                    for path in parts.iter_mut().filter_map(|(_, field)| field.as_mut()) {
+                        path.bind(table);
+                    }
                 }
                 Source::Constant(_) => {}
             }
@@ -259,45 +291,45 @@ impl Expressions {
         record: &PathValues<'f>,
         defaults: TimeDefaults,
     ) -> Option<Cow<'f, Value>> {
-        self.0.iter().find_map(|it| it.find(record, |value| it.convert(value, defaults)))
+        self.0.iter().find_map(|expression| expression.evaluate(record, defaults))
     }
 
     /// Like [`Self::scalar`], but copies all values of a plain field, objects included.
     pub(super) fn whole(&self, record: &PathValues<'_>, defaults: TimeDefaults) -> Option<Value> {
         let copy = |path: &Path| {
-            let is_present = |it: &&Value| !matches!(it, Value::Null) && it.as_str() != Some("");
+            let is_present =
+                |value: &&Value| !matches!(value, Value::Null) && value.as_str() != Some("");
             let mut all: Vec<_> = path.values(record).filter(is_present).cloned().collect();
             if all.len() > 1 { Some(Value::List(all)) } else { all.pop() }
         };
-        self.0.iter().find_map(|it| match it.plain_fields() {
+
+        self.0.iter().find_map(|expression| match expression.plain_fields() {
             Some(paths) => paths.iter().find_map(copy),
-            None => it.find(record, |value| it.convert(value, defaults)).map(Cow::into_owned),
+            None => expression.evaluate(record, defaults).map(Cow::into_owned),
         })
     }
 
     /// Returns the first text that a conversion starts from, for an error message.
     pub(super) fn input(&self, record: &PathValues<'_>) -> Option<domain::Text> {
-        self.0.iter().find_map(|it| it.find(record, |value| value.text()))
+        self.0.iter().find_map(|expression| expression.find(record, |value| value.text()))
     }
 
     /// Returns the results that the parser spells out, so that they can be validated in advance.
     pub(super) fn constants(&self) -> impl Iterator<Item = &Value> {
-        self.0.iter().filter(|it| it.scale.is_none() && it.format.is_none()).flat_map(|it| {
-            let own = match &it.source {
-                Source::Constant(value) if it.values.is_empty() => Some(value),
-                _ => None,
-            };
-            it.values.iter().filter_map(|(_, result)| result.as_ref()).chain(own)
-        })
+        self.0
+            .iter()
+            .filter(|expression| expression.scale.is_none() && expression.format.is_none())
+            .flat_map(Expression::constants)
     }
 
     /// Returns the patterns of `extract`.
     pub(super) fn patterns(&self) -> impl Iterator<Item = &LazyRegex> {
-        self.0.iter().filter_map(|it| it.extract.as_ref())
+        self.0.iter().filter_map(|expression| expression.extract.as_ref())
     }
 
     /// Returns the patterns of `replace`.
     pub(super) fn replaced_patterns(&self) -> impl Iterator<Item = &LazyRegex> {
-        self.0.iter().filter_map(|expression| Some(&expression.replace.as_ref()?.0))
+        let replacements = self.0.iter().filter_map(|expression| expression.replace.as_ref());
+        replacements.map(|(pattern, _)| pattern)
     }
 }

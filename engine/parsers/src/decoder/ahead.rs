@@ -79,6 +79,7 @@ impl Predecoder {
         let Some(start) = memchr::memchr(b'\n', &bytes).map(|end| end + 1) else {
             return bytes.into();
         };
+
         let mut framer = Framer::new(start as u64, 0, self.options.max_record_bytes);
         framer.push(&bytes[start..]);
         let records = self.prepare(framer);
@@ -86,30 +87,39 @@ impl Predecoder {
     }
 
     fn prepare(&self, mut framer: Framer) -> VecDeque<PreparedRecord> {
-        let (mut headers, mut layouts) = (self.headers.clone(), self.layouts.clone());
-        let (mut format, mut state) = (self.format, ParserState::default());
-        let (mut records, mut size, mut misses) = (VecDeque::new(), 0, 0);
+        let mut headers = self.headers.clone();
+        let mut layouts = self.layouts.clone();
+        let mut format = self.format;
+        let mut state = ParserState::default();
+
+        let mut records = VecDeque::new();
+        let mut size = 0;
+        let mut misses = 0;
+
         while misses < MAX_MISSES
             && let Some((position, frame)) = framer.next()
         {
             misses += 1;
             let Frame::Record { start, end } = frame else { continue };
-            let (record, previous) = (trim_record(&framer.bytes()[start..end], position), format);
+            let record = trim_record(&framer.bytes()[start..end], position);
+            let previous_format = format;
             let mut ctx =
                 ParseContext::new(&mut headers, layouts.as_mut(), &mut state, &self.options);
             let parsed = read(record, &mut format, &mut ctx);
+
             if let Ok(Parsed::Event(event, _)) = &parsed {
                 size += size_of::<Event>() + crate::weight(event);
             }
             if size > MAX_BYTES || !self.has_headers(&headers, layouts.as_ref()) {
                 break;
             }
+
             let parser = state.parser.take();
             let details = take(&mut state.details);
             let has_broken_json = take(&mut state.has_broken_json);
             if let Some(history) = take(&mut state.history).into_update()
                 && let Ok(parsed @ Parsed::Event(..)) = parsed
-                && format == previous
+                && format == previous_format
             {
                 misses = 0;
                 records.push_back(PreparedRecord {
@@ -131,19 +141,32 @@ impl Predecoder {
         self.headers.is_same(headers)
             && self.layouts.iter().zip(layouts).all(|(own, other)| own.is_same(other))
     }
+
+    fn has_time_settings(&self, options: &DecoderOptions) -> bool {
+        self.options.utc_offset_seconds == options.utc_offset_seconds
+            && self.options.reference_year == options.reference_year
+            && self.options.not_after == options.not_after
+    }
 }
 
 impl Decoder {
     /// Returns a parser for a later chunk.
     pub fn predecoder(&self) -> Predecoder {
-        let (headers, layouts) = (self.headers.clone(), self.layouts.clone());
-        Predecoder { format: self.format, headers, layouts, options: self.options.clone() }
+        Predecoder {
+            format: self.format,
+            headers: self.headers.clone(),
+            layouts: self.layouts.clone(),
+            options: self.options.clone(),
+        }
     }
 
     /// Like [`Self::push`], for a chunk from a [`Predecoder`] of this decoder.
     pub fn push_decoded(&mut self, chunk: DecodedChunk) {
-        let prepared = chunk.prepared.filter(|it| !it.records.is_empty());
-        self.prepared.extend(prepared.map(|it| PreparedRecords { start: self.pushed, ..it }));
+        if let Some(prepared) = chunk.prepared
+            && !prepared.records.is_empty()
+        {
+            self.prepared.push_back(PreparedRecords { start: self.pushed, ..prepared });
+        }
         self.push(&chunk.bytes);
     }
 
@@ -154,20 +177,23 @@ impl Decoder {
         position: Position,
         range: Range<usize>,
     ) -> Option<Parsed> {
+        // Discard the chunks and the records that the decoder has passed.
         while self.prepared.get(1).is_some_and(|next| next.start <= position.offset) {
             self.prepared.pop_front();
         }
         let PreparedRecords { assumed, start, records } = self.prepared.front_mut()?;
         let offset = position.offset.checked_sub(*start)?;
         while records.pop_front_if(|record| record.offset < offset).is_some() {}
-        let record = records.pop_front_if(|it| (it.offset, it.length) == (offset, range.len()))?;
-        let times = |it: &DecoderOptions| (it.utc_offset_seconds, it.reference_year, it.not_after);
+
+        let record = records
+            .pop_front_if(|record| record.offset == offset && record.length == range.len())?;
         if record.format != self.format
             || !assumed.has_headers(&self.headers, self.layouts.as_ref())
-            || times(&assumed.options) != times(&self.options)
+            || !assumed.has_time_settings(&self.options)
         {
             return None;
         }
+
         self.predecoded += 1;
         let state = &mut self.declared;
         state.parser = record.parser;

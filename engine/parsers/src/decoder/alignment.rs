@@ -34,7 +34,9 @@ impl TimeSettings {
     /// Returns a position in the batch, or at its start, with the date order of the batch.
     pub fn position(&self, at: &Checkpoint) -> Checkpoint {
         let mut at = at.clone();
-        if let Some((header, order)) = at.headers.csv.as_mut().zip(self.date_order) {
+        if let Some(header) = &mut at.headers.csv
+            && let Some(order) = self.date_order
+        {
             Arc::make_mut(header).set_date_order(order);
         }
         at
@@ -81,21 +83,25 @@ impl Decoder {
 
     /// Returns whether the last event has another year or offset than the open batch.
     pub(super) fn has_clock_changed(&self) -> bool {
-        let current = (self.options.reference_year, self.options.utc_offset_seconds);
-        self.alignment
-            .as_ref()
-            .is_some_and(|it| (it.open.year, it.open.utc_offset_seconds) != current)
+        let Some(Alignment { open, .. }) = &self.alignment else { return false };
+        open.year != self.options.reference_year
+            || open.utc_offset_seconds != self.options.utc_offset_seconds
     }
 
     /// Records that a table's date order has just been resolved. Returns whether the open batch
     /// must end before the table's rows.
     pub(super) fn start_table(&mut self) -> bool {
+        let Some(alignment) = &mut self.alignment else { return false };
         let order = self.headers.csv.as_ref().and_then(|header| header.date_order());
-        let Some((alignment, _)) = self.alignment.as_mut().zip(order) else { return false };
+        if order.is_none() {
+            return false;
+        }
+
         alignment.tables += 1;
         let has_records = self.framer.position().offset != self.checkpoint.offset;
         if !has_records {
-            (alignment.open.table, alignment.open.date_order) = (alignment.tables, order);
+            alignment.open.table = alignment.tables;
+            alignment.open.date_order = order;
         }
         has_records
     }

@@ -53,21 +53,29 @@ impl RecordNotes {
     /// Returns the schema of the event at `offset`, if its raw record suffices for a [`Reparser`].
     pub fn schema(&self, offset: u64) -> Option<&Arc<str>> {
         let after = self.schemas.partition_point(|(start, _)| *start <= offset);
-        self.schemas[..after].last()?.1.as_ref()
+        let (_, schema) = self.schemas[..after].last()?;
+        schema.as_ref()
     }
 
     /// Returns the header line of the table that precedes `offset`, which a later parser needs.
     pub fn table_header(&self, offset: u64) -> Option<&str> {
         let after = self.tables.partition_point(|(start, _)| *start <= offset);
-        Some(&self.tables[..after].last()?.1)
+        let (_, header) = self.tables[..after].last()?;
+        Some(header)
     }
 
     /// Moves the notes to a source that starts at `base`.
     #[must_use]
     pub fn shifted(mut self, base: u64) -> Self {
-        self.rejected.iter_mut().for_each(|record| record.offset += base);
-        self.schemas.iter_mut().for_each(|(offset, _)| *offset += base);
-        self.tables.iter_mut().for_each(|(offset, _)| *offset += base);
+        for record in &mut self.rejected {
+            record.offset += base;
+        }
+        for (offset, _) in &mut self.schemas {
+            *offset += base;
+        }
+        for (offset, _) in &mut self.tables {
+            *offset += base;
+        }
         self
     }
 }
@@ -94,9 +102,13 @@ impl NoteTaker {
         let is_next = std::mem::replace(&mut self.rejected_until, range.end) == range.start;
         let rejected = &mut self.notes.rejected;
         let may_join = is_next && rejected.len() >= MAX_SEPARATE_REJECTIONS;
-        match rejected.last_mut().filter(|last| may_join && last.raw.len() < MAX_JOINED_BYTES) {
-            Some(last) => last.raw.extend([b'\n'].into_iter().chain(raw)),
-            None => rejected.push(RejectedRecord {
+
+        match rejected.last_mut() {
+            Some(last) if may_join && last.raw.len() < MAX_JOINED_BYTES => {
+                last.raw.push(b'\n');
+                last.raw.extend(raw);
+            }
+            _ => rejected.push(RejectedRecord {
                 offset: range.start,
                 reason: reason.to_string(),
                 raw,
@@ -114,8 +126,9 @@ impl NoteTaker {
         });
     }
 
+    /// Returns the JSON of a schema. It is cached, so an unchanged schema has the same pointer.
     fn text(&mut self, schema: Schema) -> Option<&Arc<str>> {
-        let key = |it: &Schema| (it.format, it.header.as_ref().map(Arc::as_ptr));
+        let key = |schema: &Schema| (schema.format, schema.header.as_ref().map(Arc::as_ptr));
         let known = self.cache.iter().position(|(other, _)| key(other) == key(&schema));
         if known.is_none() {
             if self.cache.len() == MAX_CACHED_SCHEMAS {
@@ -124,7 +137,9 @@ impl NoteTaker {
             let text = serde_json::to_string(&schema).ok()?;
             self.cache.push((schema, text.into()));
         }
-        Some(&self.cache[known.unwrap_or(self.cache.len() - 1)].1)
+
+        let (_, text) = &self.cache[known.unwrap_or(self.cache.len() - 1)];
+        Some(text)
     }
 }
 
@@ -139,6 +154,7 @@ impl Decoder {
         let Some(NoteTaker { notes, .. }) = &mut self.notes else { return RecordNotes::default() };
         let end = self.checkpoint.offset;
         let rejected = notes.rejected.extract_if(.., |record| record.offset < end).collect();
+
         let schemas = notes.schemas.clone();
         // A deferred event may still need the last two.
         notes.schemas.drain(..schemas.len().saturating_sub(2));
@@ -162,11 +178,16 @@ impl Decoder {
 
     /// Notes the schema of the event that was just added to the batch.
     pub(super) fn note_last_event(&mut self) {
-        let Some(event) = self.batch.events.last().filter(|_| self.notes.is_some()) else { return };
-        let (offset, schema) = (event.position.offset, self.schema(event));
+        if self.notes.is_none() {
+            return;
+        }
+        let Some(event) = self.batch.events.last() else { return };
+        let offset = event.position.offset;
+        let schema = self.schema(event);
         self.note_table(offset);
+
         let Some(taker) = &mut self.notes else { return };
-        let last = taker.notes.schemas.last().and_then(|it| it.1.as_ref()).map(Arc::as_ptr);
+        let last = taker.notes.schemas.last().and_then(|(_, text)| text.as_ref()).map(Arc::as_ptr);
         let text = schema.and_then(|schema| taker.text(schema));
         if text.map(Arc::as_ptr) != last {
             let change = (offset, text.cloned());
@@ -174,13 +195,17 @@ impl Decoder {
         }
     }
 
+    /// Returns the schema of the last event, unless its raw record cannot be parsed on its own.
     fn schema(&self, event: &Event) -> Option<Schema> {
-        let (raw, format) = (self.batch.raw(event), self.format?);
+        let raw = self.batch.raw(event);
+        let format = self.format?;
         let parser = self.declared.parser.as_deref();
-        let is_added = self.options.parsers.added().iter().any(|it| Some(it.name()) == parser);
+        let is_added =
+            self.options.parsers.added().iter().any(|added| Some(added.name()) == parser);
         if is_added || self.declared.details.redacted.is_some() {
             return None;
         }
+
         let header = match (format, raw.first()?) {
             (Format::ZeekTsv, first) if parser.is_none() && first.is_ascii_graphic() => {
                 Some(match &self.layouts {

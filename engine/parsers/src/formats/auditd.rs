@@ -27,6 +27,9 @@ pub(crate) use beat::{claims, read as read_members};
 /// The line that `ausearch` prints between events.
 const SEPARATOR: &str = "----";
 
+/// The start of a record that is searched for the ID of its event.
+const SNIFFED_BYTES: usize = 512;
+
 /// Record types, which the kernel prints as numbers if no audit daemon is running.
 const TYPES: [(&str, &str); 26] = [
     ("1006", "LOGIN"),
@@ -59,9 +62,11 @@ const TYPES: [(&str, &str); 26] = [
 
 /// Returns whether `record` starts with `type=`, optionally after `node=`, or is a separator.
 pub(crate) fn sniff(record: &[u8]) -> bool {
-    let starts_with = |start: &[u8]| record.starts_with(start);
-    let id = || memchr::memmem::find(&record[..record.len().min(512)], b" msg=audit(").is_some();
-    record == SEPARATOR.as_bytes() || ((starts_with(b"type=") || starts_with(b"node=")) && id())
+    if !record.starts_with(b"type=") && !record.starts_with(b"node=") {
+        return record == SEPARATOR.as_bytes();
+    }
+    let start = &record[..record.len().min(SNIFFED_BYTES)];
+    memchr::memmem::find(start, b" msg=audit(").is_some()
 }
 
 pub(crate) fn read(record: &[u8], ctx: &ParseContext<'_>) -> Result<Parsed, Error> {
@@ -71,6 +76,7 @@ pub(crate) fn read(record: &[u8], ctx: &ParseContext<'_>) -> Result<Parsed, Erro
     if !sniff(record) {
         return Err(Error::Foreign("an audit record"));
     }
+
     let text = String::from_utf8_lossy(record);
     let mut builder = AuditEventBuilder::default();
     for line in text.lines() {
@@ -94,28 +100,17 @@ pub(crate) struct PendingSyscall {
 pub(super) fn read_message(
     program: &str,
     message: &str,
-    (host, time): (&str, Option<Timestamp>),
+    host: &str,
+    time: Option<Timestamp>,
     ctx: &mut ParseContext<'_>,
 ) -> Option<Result<Parsed, Error>> {
-    let text = message.trim_start();
-    let header = if program == "kernel" {
-        // `[   18.757848] audit: type=1300 audit(1767600000.123:45): ..`
-        let text = text.strip_prefix('[').and_then(|t| t.split_once("] ")).map_or(text, |t| t.1);
-        RecordHeader::parse(text.strip_prefix("audit: ")?, ctx.options)?
-    } else if text.starts_with("type=") || text.starts_with("node=") {
-        RecordHeader::parse(text, ctx.options)?
-    } else if program == "audit" {
-        // The journal has only the type: `SERVICE_START pid=1 ..`
-        let (kind, rest) = text.split_once(' ')?;
-        let is_type = kind.bytes().all(|b| b.is_ascii_uppercase() || b == b'_');
-        let header = RecordHeader { kind, time, rest, ..RecordHeader::default() };
-        is_type.then_some(header)?
-    } else {
-        return None;
-    };
+    let header = RecordHeader::from_message(program, message.trim_start(), time, ctx.options)?;
+    let kind = header.kind;
+    let event = format!("{host} {} {}", header.node, header.id);
+
     let mut builder = AuditEventBuilder::default();
-    let (kind, event) = (header.kind, format!("{host} {} {}", header.node, header.id));
     builder.add_record(header);
+
     let last = ctx.declared.history.syscall();
     if kind == "SYSCALL" {
         *last = Some(PendingSyscall { event, fields: builder.syscall_fields() });
@@ -124,7 +119,10 @@ pub(super) fn read_message(
             builder.add_field(name.clone(), Cow::Owned(value.clone()));
         }
     }
-    builder.host = builder.host.or_else(|| (!matches!(host, "" | "-")).then(|| Text::from(host)));
+
+    if builder.host.is_none() && !matches!(host, "" | "-") {
+        builder.host = Some(Text::from(host));
+    }
     builder.time = builder.time.or(time);
     Some(builder.build(&ctx.envelope))
 }
@@ -142,6 +140,31 @@ struct RecordHeader<'a> {
 }
 
 impl<'a> RecordHeader<'a> {
+    /// Finds the record in a message that `program` logged at `time`.
+    #[inline]
+    fn from_message(
+        program: &str,
+        text: &'a str,
+        time: Option<Timestamp>,
+        options: &DecoderOptions,
+    ) -> Option<Self> {
+        if program == "kernel" {
+            // `[   18.757848] audit: type=1300 audit(1767600000.123:45): ..`
+            let uptime = text.strip_prefix('[').and_then(|rest| rest.split_once("] "));
+            let text = uptime.map_or(text, |(_, rest)| rest);
+            Self::parse(text.strip_prefix("audit: ")?, options)
+        } else if text.starts_with("type=") || text.starts_with("node=") {
+            Self::parse(text, options)
+        } else if program == "audit" {
+            // The journal has only the type: `SERVICE_START pid=1 ..`
+            let (kind, rest) = text.split_once(' ')?;
+            let is_type = kind.bytes().all(|b| b.is_ascii_uppercase() || b == b'_');
+            is_type.then_some(Self { kind, time, rest, ..Self::default() })
+        } else {
+            None
+        }
+    }
+
     fn parse(line: &'a str, options: &DecoderOptions) -> Option<Self> {
         let (node, rest) = match line.strip_prefix("node=") {
             Some(rest) => rest.split_once(' ')?,
@@ -151,6 +174,7 @@ impl<'a> RecordHeader<'a> {
         let rest = rest.strip_prefix("msg=").unwrap_or(rest);
         let (id, rest) = rest.strip_prefix("audit(")?.split_once(')')?;
         let (timestamp, _) = id.rsplit_once(':')?;
+
         let time = time::decimal(timestamp).or_else(|| parse_ausearch_time(timestamp, options));
         let interpreted = rest.starts_with(" :");
         let rest = rest.trim_start_matches([' ', ':']);
@@ -179,13 +203,15 @@ impl<'a> AuditEventBuilder<'a> {
             self.host = Some(node.into());
         }
         self.add_kind(kind);
+
         let (raw_fields, names) = fields::split_enriched(rest, interpreted);
         let is_execve = kind == "EXECVE";
         let mut path = AuditPath::default();
         for (name, value) in fields(raw_fields, interpreted, is_execve) {
-            let value = match interpreted {
-                true => Cow::Borrowed(value),
-                false => decode_value(value, is_execve || fields::is_text(name)),
+            let value = if interpreted {
+                Cow::Borrowed(value)
+            } else {
+                decode_value(value, is_execve || fields::is_text(name))
             };
             match name {
                 _ if matches!(value.as_ref(), "" | "?" | "(null)" | "(none)") && !is_execve => {}
@@ -200,6 +226,7 @@ impl<'a> AuditEventBuilder<'a> {
         if !path.name.is_empty() {
             self.paths.push(path);
         }
+
         // Enriched logs append the resolved names of numeric fields after a separator.
         for (name, value) in fields(names, false, false) {
             if matches!(name, "AUID" | "UID" | "EUID" | "SYSCALL" | "ID") && kind != "PATH" {

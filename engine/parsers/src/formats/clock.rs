@@ -77,6 +77,7 @@ impl LocalClock {
             }
             self.previous_syslog = Some(time.secs());
         }
+
         let current = options.utc_offset_seconds;
         let local = time.secs() + i64::from(current);
         let offset = match &options.zone {
@@ -89,17 +90,20 @@ impl LocalClock {
                 Some(new) => time = new,
                 // The record has its own offset, so it is no evidence of a change.
                 None if options.zone.is_none() => {
-                    (options.utc_offset_seconds, self.repeated_hour) = (self.offset, None);
+                    options.utc_offset_seconds = self.offset;
+                    self.repeated_hour = None;
                 }
                 None => {}
             }
         }
+
         self.previous = Some(time.secs());
     }
 
     /// Returns the year of a date without one, if it differs from the previous line's `year`.
     fn next_year(&self, time: i64, year: i16) -> Option<i16> {
         match (time - self.previous_syslog?) / DAY {
+            // A step back of half a year or more is the turn of the year.
             -366..=-183 => year.checked_add(1),
             // A late line from December.
             334..=366 if year > self.year => Some(year - 1),
@@ -113,16 +117,19 @@ impl LocalClock {
             AmbiguousOffset::Unambiguous { offset } => offset,
             AmbiguousOffset::Gap { before, .. } => before,
             AmbiguousOffset::Fold { before, after } => {
-                let earliest = self.previous.map_or(zone.now.secs() - HOUR / 2, |t| t - JITTER);
-                let step_back = earliest - (local - i64::from(before.seconds()));
-                if (1..DAY).contains(&step_back) && (self.previous.is_some() || step_back < HOUR) {
-                    after
-                } else {
-                    before
-                }
+                let first_pass = local - i64::from(before.seconds());
+                if self.is_second_pass(first_pass, zone.now) { after } else { before }
             }
         };
         Some(offset.seconds())
+    }
+
+    /// Returns whether a time in a repeated hour would be too early as part of its first pass.
+    fn is_second_pass(&self, first_pass: i64, now: Timestamp) -> bool {
+        match self.previous {
+            Some(previous) => (1..DAY).contains(&(previous - JITTER - first_pass)),
+            None => (1..HOUR).contains(&(now.secs() - HOUR / 2 - first_pass)),
+        }
     }
 
     /// Returns the offset of a record in an unknown zone. `time` is by the configured offset.
@@ -137,6 +144,7 @@ impl LocalClock {
             }
             self.repeated_hour = self.find_repeated_hour(previous, time);
         }
+
         match self.repeated_hour {
             // A late line from the first pass.
             Some(start) if (start..start + HOUR).contains(&time) && step_back <= JITTER => {}
@@ -145,7 +153,10 @@ impl LocalClock {
             }
             // After a pause of an hour, times are in order without the shift.
             _ if step_back <= 0 => self.repeated_hour = None,
-            _ => (self.repeated_hour, self.unsorted) = (None, UNSORTED_RECORDS),
+            _ => {
+                self.repeated_hour = None;
+                self.unsorted = UNSORTED_RECORDS;
+            }
         }
         self.offset
     }
@@ -158,6 +169,7 @@ impl LocalClock {
         if self.unsorted > 0 || previous - time < MIN_STEP_BACK || previous > start + HOUR {
             return None;
         }
+
         let end = civil(local + HOUR)?;
         let is_season = matches!((end.month(), end.day()), (10, 25..) | (4 | 11, ..=8));
         (is_season && end.weekday() == Weekday::Sunday && end.hour() <= 4).then_some(start)

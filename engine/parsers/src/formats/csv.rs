@@ -14,6 +14,7 @@ use crate::zeek_slots::{Slot, ZeekLog};
 use crate::{DecoderOptions, zeek};
 use domain::event::{Body, Flow, Protocol, Value};
 use domain::{Host, Timestamp};
+use std::borrow::Cow;
 use std::sync::Arc;
 
 /// The line that nfdump writes after its rows, before a small table of totals.
@@ -25,7 +26,7 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
         return false;
     }
     let text = text(line);
-    header.is_some_and(|h| matches!(h.table.row(&text), Ok(Some(_))))
+    header.is_some_and(|header| matches!(header.table.row(&text), Ok(Some(_))))
         || Header::from_line(&text).is_some()
         || (header.is_none() && (is_preamble(&text) || Header::lacks_time(&text)))
 }
@@ -45,11 +46,13 @@ pub(crate) fn read(
         None if is_preamble(&text) => return Ok(Parsed::Comment),
         None => Error::Header("no timestamp column"),
     };
+
     // A header in the middle of the source starts a new table.
     if let Some(other) = Header::from_line(&text) {
         *state = Some(Arc::new(other));
         return Ok(Parsed::Comment);
     }
+
     match state {
         Some(header) if text == SUMMARY => {
             *state = Some(Arc::new(header.after_end()));
@@ -57,7 +60,10 @@ pub(crate) fn read(
         }
         Some(header) if is_totals_line(&text, header) => Ok(Parsed::Comment),
         // Invalid UTF-8 is a more useful reason than an error about the decoded text.
-        _ => Err(std::str::from_utf8(line).err().map_or(error, |e| Error::Utf8(e.valid_up_to()))),
+        _ => match std::str::from_utf8(line) {
+            Ok(_) => Err(error),
+            Err(invalid) => Err(Error::Utf8(invalid.valid_up_to())),
+        },
     }
 }
 
@@ -80,21 +86,21 @@ pub(crate) fn resolve_date_order(
 
 /// Returns whether `line` is Excel's `sep=` line, or a title followed by empty cells.
 fn is_preamble(line: &str) -> bool {
-    let title = |separator: char| {
+    let is_title = |separator: char| {
         let mut cells = line.split(separator);
-        cells.next().is_some_and(|c| !c.starts_with(['{', '[', '<', '#']))
+        cells.next().is_some_and(|title| !title.starts_with(['{', '[', '<', '#']))
             && line.matches(separator).count() > 1
             && cells.all(str::is_empty)
     };
     let names_separator = line.len() == 5 && line.to_ascii_lowercase().starts_with("sep=");
-    names_separator || [',', ';', '|'].into_iter().any(title)
+    names_separator || [',', ';', '|'].into_iter().any(is_title)
 }
 
 /// Returns whether `line` belongs to the totals after a table has ended.
 fn is_totals_line(line: &str, header: &Header) -> bool {
-    let numbers = line.bytes().all(|b| b.is_ascii_digit() || matches!(b, b',' | b'.'));
-    let names = line.bytes().all(|b| b.is_ascii_lowercase() || matches!(b, b',' | b'_'));
-    header.table.names.is_empty() && line.contains(',') && (numbers || names)
+    let has_only_numbers = line.bytes().all(|b| b.is_ascii_digit() || matches!(b, b',' | b'.'));
+    let has_only_names = line.bytes().all(|b| b.is_ascii_lowercase() || matches!(b, b',' | b'_'));
+    header.table.names.is_empty() && line.contains(',') && (has_only_numbers || has_only_names)
 }
 
 fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Parsed, Error> {
@@ -103,6 +109,7 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
         return Err(Error::Columns { found: 1, expected: table.names.len() });
     }
     let Some(cells) = table.row(text)? else { return Ok(Parsed::Comment) };
+
     let mut draft =
         if header.has_flows { ZeekLog::Conn.draft() } else { EventDraft::new(Body::Generic) };
     let mut hints = FlowHints::default();
@@ -119,10 +126,7 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
                 if !matches!(slot, Slot::ConnState | Slot::Duration)
                     && zeek::assign_fast(&mut draft, slot, cell) => {}
             ColumnKind::Slot(Slot::Time) => {
-                let is_clock = cell.find(':').is_some_and(|at| at < 3)
-                    || (table.has_day_numbers && cell.starts_with('0'));
-                let day = header.date_column.filter(|_| is_clock);
-                let date_time = day.map(|day| format!("{} {cell}", cells[day]));
+                let date_time = with_date(cell, &cells, header);
                 draft.time = Some(time(date_time.as_deref().unwrap_or(cell))?);
                 draft.typed += 1;
             }
@@ -142,25 +146,50 @@ fn parse_row(text: &str, header: &Header, options: &DecoderOptions) -> Result<Pa
             _ => draft.add_extra(name, infer_value(cell)),
         }
     }
-    for (column, slot) in &header.fallbacks {
-        let cell = cells[*column].as_ref();
-        match slot {
-            _ if is_absent(cell) => {}
-            Slot::Time if draft.time.is_none() => draft.time = Some(time(cell)?),
-            Slot::SrcHost if draft.src_host.is_none() => draft.src_host = Some(Host::parse(cell)),
-            Slot::DstHost if draft.dst_host.is_none() => draft.dst_host = Some(Host::parse(cell)),
-            _ => {}
-        }
-    }
+
+    apply_fallbacks(&mut draft, &cells, header, options)?;
     if let Body::Flow(flow) = &mut draft.body {
-        let protocol =
-            || header.columns.iter().position(|c| *c == ColumnKind::Slot(Slot::Protocol));
-        if flow.protocol == Protocol::Other && protocol().is_none_or(|c| is_absent(&cells[c])) {
+        if flow.protocol == Protocol::Other && !has_protocol(&cells, header) {
             hints.infer_protocol(flow, draft.dst_port);
         }
         hints.apply(flow, draft.time, header.is_netflow)?;
     }
     if header.has_flows { draft.finish("csv", "flow") } else { draft.finish_untyped("csv") }
+}
+
+/// Puts the row's date in front of a cell that holds only a time of day.
+fn with_date(cell: &str, cells: &[Cow<'_, str>], header: &Header) -> Option<String> {
+    let date_column = header.date_column?;
+    let is_clock = cell.find(':').is_some_and(|at| at < 3)
+        || (header.table.has_day_numbers && cell.starts_with('0'));
+    is_clock.then(|| format!("{} {cell}", cells[date_column]))
+}
+
+/// Takes the time and the hosts from other columns if the preferred ones were empty.
+fn apply_fallbacks(
+    draft: &mut EventDraft,
+    cells: &[Cow<'_, str>],
+    header: &Header,
+    options: &DecoderOptions,
+) -> Result<(), Error> {
+    for (column, slot) in &header.fallbacks {
+        let cell = cells[*column].as_ref();
+        match slot {
+            _ if is_absent(cell) => {}
+            Slot::Time if draft.time.is_none() => {
+                draft.time = Some(header.table.time(cell, options.utc_offset_seconds)?);
+            }
+            Slot::SrcHost if draft.src_host.is_none() => draft.src_host = Some(Host::parse(cell)),
+            Slot::DstHost if draft.dst_host.is_none() => draft.dst_host = Some(Host::parse(cell)),
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+fn has_protocol(cells: &[Cow<'_, str>], header: &Header) -> bool {
+    let column = header.columns.iter().position(|kind| *kind == ColumnKind::Slot(Slot::Protocol));
+    column.is_some_and(|column| !is_absent(&cells[column]))
 }
 
 /// Connection details that do not map directly to a field and are resolved at the end of a row.
@@ -187,8 +216,9 @@ impl FlowHints {
             }
             ColumnKind::Duration(units_per_second) => {
                 // Exporters write -1 for an unknown duration.
-                let time = cell.parse().ok().filter(|n: &f64| n.is_finite() && *n >= 0.0);
-                flow.duration = time.map(|n| n / f64::from(units_per_second));
+                let time =
+                    cell.parse().ok().filter(|units: &f64| units.is_finite() && *units >= 0.0);
+                flow.duration = time.map(|units| units / f64::from(units_per_second));
                 return time.is_some();
             }
             ColumnKind::Flags => {
@@ -214,23 +244,29 @@ impl FlowHints {
 
     /// Derives the flow fields that depend on several cells.
     fn apply(self, flow: &mut Flow, start: Option<Timestamp>, netflow: bool) -> Result<(), Error> {
-        if let Some(error) =
-            self.port_error.filter(|_| matches!(flow.protocol, Protocol::Tcp | Protocol::Udp))
+        if let Some(error) = self.port_error
+            && matches!(flow.protocol, Protocol::Tcp | Protocol::Udp)
         {
             return Err(error);
         }
+
         if let (None, Some(start), Some(end)) = (flow.duration, start, self.end) {
-            flow.duration = Some(end.since(start)).filter(|s| *s >= 0.0);
+            flow.duration = Some(end.since(start)).filter(|secs| *secs >= 0.0);
         }
         match (self.state.bytes, flow.orig_ip_bytes) {
-            (Some(0), None) => (flow.orig_bytes, flow.resp_bytes) = (Some(0), Some(0)),
+            (Some(0), None) => {
+                flow.orig_bytes = Some(0);
+                flow.resp_bytes = Some(0);
+            }
             (Some(all), Some(sent)) if flow.resp_ip_bytes.is_none() => {
                 flow.resp_ip_bytes = all.checked_sub(sent);
             }
             _ => {}
         }
+
         if netflow && flow.resp_packets == Some(0) {
-            (flow.resp_packets, flow.resp_ip_bytes) = (None, None);
+            flow.resp_packets = None;
+            flow.resp_ip_bytes = None;
         }
         if !self.has_state {
             self.state.apply(flow);
@@ -241,17 +277,18 @@ impl FlowHints {
 
 /// Parses a cell as a number if possible. `80,443` stays text, regardless of the separator.
 fn infer_value(cell: &str) -> Value {
-    let number = cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '.');
+    let is_numeric = cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '.');
     // Leading zeros indicate an identifier or postal code rather than a number.
-    let padded = cell.len() > 1 && cell.starts_with('0') && !cell.starts_with("0.");
-    if !number || padded {
+    let is_padded = cell.len() > 1 && cell.starts_with('0') && !cell.starts_with("0.");
+    if !is_numeric || is_padded {
         return Value::from(cell);
     }
-    if let Ok(n) = cell.parse() {
-        return Value::Int(n);
+
+    if let Ok(integer) = cell.parse() {
+        return Value::Int(integer);
     }
-    cell.parse()
-        .ok()
-        .filter(|n: &f64| n.is_finite())
-        .map_or_else(|| Value::from(cell), Value::Float)
+    match cell.parse::<f64>() {
+        Ok(float) if float.is_finite() => Value::Float(float),
+        _ => Value::from(cell),
+    }
 }

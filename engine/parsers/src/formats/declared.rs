@@ -36,6 +36,21 @@ pub(crate) struct ParserState {
     pub(crate) generic_names: crate::common::ResolvedNames,
 }
 
+impl ParserState {
+    /// Returns whether any parser reads a table, which is looked up once per header.
+    fn is_table_read(&mut self, header: &Arc<Header>, parsers: &Parsers) -> bool {
+        if let Some((known, is_read)) = &self.table
+            && Arc::ptr_eq(known, header)
+        {
+            return *is_read;
+        }
+
+        let is_read = parsers.reads_table(&header.table.names);
+        self.table = Some((Arc::clone(header), is_read));
+        is_read
+    }
+}
+
 fn build(parser: &Parser, record: Record<'_>, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
     let DecoderOptions { utc_offset_seconds, reference_year: year, not_after, .. } = *ctx.options;
     ctx.declared.parser = Some(parser.name().into());
@@ -58,21 +73,22 @@ fn split<'a>(text: &'a str, options: &DecoderOptions) -> Line<'a> {
     let whole = syslog::priority(text).map_or(text, |(_, rest)| rest);
     let Ok(header) = syslog::split(text, options) else { return Line { whole, ..Line::default() } };
 
-    let program = header.program.rsplit('/').next().filter(|it| !matches!(*it, "" | "-"));
-    let after_time = program.is_none().then(|| syslog::split_time(whole, options)).flatten();
-    let before = text.strip_suffix(header.message).filter(|_| program.is_some());
-    let tagged = before.and_then(|it| it.rfind(header.program)).map(|at| &text[at..]);
+    let program = header.program.rsplit('/').next().filter(|name| !matches!(*name, "" | "-"));
+    let after_time = if program.is_none() { syslog::split_time(whole, options) } else { None };
+    let tag_start = program.and_then(|_| text.strip_suffix(header.message)?.rfind(header.program));
+    let tagged_message = tag_start.map(|at| &text[at..]);
+
     let is_host = |name: &&str| {
         !matches!(*name, "" | "-")
             && !name.contains(['=', '|', ',', '%'])
             && !syslog::is_log_level(name)
     };
-    let (messages, host) = ([Some(header.message), tagged], Some(header.host).filter(is_host));
     Line {
         whole,
-        messages,
+        message: Some(header.message),
+        tagged_message,
         after_time,
-        host,
+        host: Some(header.host).filter(is_host),
         program,
         time: header.time,
         is_enveloped: header.is_envelope,
@@ -100,13 +116,22 @@ pub(crate) fn read_line(text: &str, ctx: &mut ParseContext<'_>) -> Option<Result
     line.host = line.host.or(envelope.host.as_deref());
     line.program = line.program.or(envelope.program.as_deref());
     line.time = line.time.or(envelope.time);
-    let repeated = line.messages[0].and_then(|it| auth_message::repeated(it.trim()));
+
+    let repeated = line.message.and_then(|message| auth_message::repeated(message.trim()));
     if let Some((_, message)) = repeated {
-        line = Line { whole: message, messages: [Some(message), None], after_time: None, ..line };
+        line = Line {
+            whole: message,
+            message: Some(message),
+            tagged_message: None,
+            after_time: None,
+            ..line
+        };
     }
+
     let (parser, record) = options.parsers.read_line(&line, candidates)?;
     let mut parsed = build(parser, record, ctx);
-    if let (Some((times, _)), Ok(Parsed::Event(event, _))) = (repeated, &mut parsed)
+    if let Some((times, _)) = repeated
+        && let Ok(Parsed::Event(event, _)) = &mut parsed
         && let Body::Authentication(logon) = &mut event.body
     {
         logon.attempts = logon.attempts.saturating_mul(times.max(1));
@@ -135,27 +160,31 @@ fn parse_header(line: &[u8], parsers: &Parsers) -> Option<Table> {
     if matches!(line, [b'#' | b'{' | b'[' | b'<', ..]) || has_json() {
         return None;
     }
+
     let line = &text(line);
     let fits = |names: &[Text]| parsers.reads_table(names);
     Table::from_header(line, fits).or_else(|| Table::from_words(line, fits))
 }
 
 pub(crate) fn read_row(record: &[u8], ctx: &mut ParseContext<'_>) -> Option<Result<Parsed, Error>> {
-    let (header, parsers) = (ctx.headers.csv.as_ref()?, &ctx.options.parsers);
-    if ctx.declared.table.as_ref().is_none_or(|(known, _)| !Arc::ptr_eq(known, header)) {
-        ctx.declared.table = Some((Arc::clone(header), parsers.reads_table(&header.table.names)));
+    let header = ctx.headers.csv.as_ref()?;
+    let parsers = &ctx.options.parsers;
+    if !ctx.declared.is_table_read(header, parsers) {
+        return None;
     }
-    let header = Arc::clone(&ctx.declared.table.as_ref().filter(|(_, is_read)| *is_read)?.0);
     if record.starts_with(b"#") {
         // A comment or the next header, even if it has as many words as a row.
         return Some(Err(Error::Unknown));
     }
-    let (line, names) = (text(record), &header.table.names);
+
+    let line = text(record);
+    let names = &header.table.names;
     let cells = header.table.row(&line).ok()??;
     // Concatenated exports repeat the header.
     if names.iter().zip(&cells).all(|(name, cell)| name == &**cell) {
         return Some(Ok(Parsed::Comment));
     }
+
     let named = names.iter().zip(cells).filter(|(_, cell)| !cell.is_empty());
     let fields = named.map(|(name, cell)| row_field(name, &cell, ctx.options)).collect();
     Some(read(parsers.for_row(names, &fields)?, fields, ctx))
@@ -180,5 +209,5 @@ pub fn explain_mismatch(parser: &Parser, record: &str, options: &DecoderOptions)
         Ok(fields) if parser.is_json() => parser.check_fields(&fields).err(),
         _ => parser.read_line(&split(record, options)).err(),
     };
-    mismatch.map(|it| it.to_string())
+    mismatch.map(|reason| reason.to_string())
 }

@@ -121,7 +121,7 @@ impl Format {
     }
 
     pub fn parse(name: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|f| f.name() == name)
+        Self::ALL.into_iter().find(|format| format.name() == name)
     }
 
     /// Returns whether `record` looks like this format, without parsing it into an event.
@@ -150,7 +150,7 @@ impl Format {
             Self::Ocsf => ocsf::claims(fields),
             Self::Windows => windows::claims(fields),
             Self::Auditd => auditd::claims(fields),
-            Self::Ndjson => !JSON_FORMATS.into_iter().any(|f| f.claims(fields)),
+            Self::Ndjson => !JSON_FORMATS.into_iter().any(|format| format.claims(fields)),
             Self::ZeekTsv | Self::Syslog | Self::Csv => false,
         }
     }
@@ -188,13 +188,17 @@ impl Format {
     fn parse_flattened(self, record: &[u8]) -> Option<Fields> {
         let text = str::from_utf8(record).ok()?;
         let has_extension = self == Self::Ocsf && text.contains(crate::emit::EXTENSION_KEY);
-        (!has_extension).then(|| json::parse_flattened(text).ok())?.filter(|it| self.claims(it))
+        if has_extension {
+            return None;
+        }
+        json::parse_flattened(text).ok().filter(|fields| self.claims(fields))
     }
 
     fn read_zeek_json(self, record: &[u8], ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
         if let Some(parsed) = ctx.declared.zeek_layout.read(record) {
             return Ok(parsed);
         }
+
         let fields = parse_members(record)?;
         if !ctx.has_added_json_parser() {
             ctx.declared.zeek_layout.learn(&fields);
@@ -208,6 +212,7 @@ impl Format {
         if let Some(parser) = ctx.options.parsers.added_for_json(&fields) {
             return declared::read(parser, fields, ctx);
         }
+
         match self {
             Self::ZeekJson => zeek_json::read(fields),
             Self::SuricataEve => eve::read(fields),
@@ -231,12 +236,13 @@ pub(crate) fn is_known_json(fields: &Fields, parsers: &Parsers) -> bool {
 
 /// Parses the members of a JSON record in the format that claims them.
 pub(crate) fn read_members(fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed, Error> {
-    let format = JSON_FORMATS.into_iter().find(|f| f.claims(&fields)).unwrap_or(Format::Ndjson);
+    let format =
+        JSON_FORMATS.into_iter().find(|format| format.claims(&fields)).unwrap_or(Format::Ndjson);
     format.read_members(fields, ctx)
 }
 
 /// Parses a JSON record into its members.
 fn parse_members(record: &[u8]) -> Result<Fields, Error> {
-    let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
+    let text = std::str::from_utf8(record).map_err(|error| Error::Utf8(error.valid_up_to()))?;
     json::parse(text)
 }

@@ -18,6 +18,7 @@ pub(crate) fn read(fields: Fields, ctx: &mut ParseContext<'_>) -> Result<Parsed,
     if let Some(parsed) = wrapper::read_enveloped(&fields, ctx) {
         return parsed;
     }
+
     let mut fields = json::flatten(fields);
     let mut draft = EventDraft::new(Body::Generic);
     common::fill(

@@ -67,8 +67,14 @@ pub(crate) fn claims(fields: &Fields) -> bool {
 
 /// Recognizes a Windows event by its members, in one pass because other JSON comes here too.
 fn shape(fields: &Fields) -> Option<Shape> {
-    let (mut by_id, mut has_marker, mut has_log, mut has_time) = (None, false, false, false);
-    let (mut has_strings, mut has_title) = (false, false);
+    // The spelling of the event's ID suggests a shape, which other members must confirm.
+    let mut by_id = None;
+    let mut has_marker = false;
+    let mut has_log = false;
+    let mut has_time = false;
+    let mut has_strings = false;
+    let mut has_title = false;
+
     for (at, (name, value)) in fields.iter().enumerate() {
         let has = |member| value.member(member).is_some();
         match name.as_str() {
@@ -92,7 +98,10 @@ fn shape(fields: &Fields) -> Option<Shape> {
             "Id" => by_id = by_id.or(Some(Shape::PowerShell)),
             "event_id" if value.count().is_ok() => by_id = by_id.or(Some(Shape::SnakeCase)),
             "LogName" => has_log = true,
-            "ProviderName" => (has_marker, has_log) = (true, true),
+            "ProviderName" => {
+                has_marker = true;
+                has_log = true;
+            }
             "Channel" | "Provider_Name" | "Provider" | "SourceName" | "Computer" => {
                 has_marker = true;
             }
@@ -102,19 +111,20 @@ fn shape(fields: &Fields) -> Option<Shape> {
             _ => {}
         }
     }
+
     let has_any = |names: [&str; 2]| names.iter().any(|name| json::has(fields, name));
-    match by_id? {
-        Shape::SnakeCase => (has_any(["channel", "log_name"])
-            && has_any(["computer", "computer_name"]))
-        .then_some(Shape::SnakeCase),
-        Shape::Native if has_title && has_marker => Some(Shape::Hayabusa),
-        Shape::Native if has_strings => Some(Shape::PowerShell),
-        Shape::Native => has_marker.then_some(Shape::Native),
-        Shape::EvtxECmd => (has_marker && has_time).then_some(Shape::EvtxECmd),
-        shape => {
-            (has_log && (has_time || has_marker && json::has(fields, "LogName"))).then_some(shape)
+    let shape = by_id?;
+    let is_confirmed = match shape {
+        Shape::Native if has_title && has_marker => return Some(Shape::Hayabusa),
+        Shape::Native if has_strings => return Some(Shape::PowerShell),
+        Shape::Native => has_marker,
+        Shape::SnakeCase => {
+            has_any(["channel", "log_name"]) && has_any(["computer", "computer_name"])
         }
-    }
+        Shape::EvtxECmd => has_marker && has_time,
+        _ => has_log && (has_time || (has_marker && json::has(fields, "LogName"))),
+    };
+    is_confirmed.then_some(shape)
 }
 
 fn is_event_xml(text: &str) -> bool {
@@ -148,7 +158,10 @@ pub(crate) fn read(mut fields: Fields, utc_offset: i32) -> Result<Parsed, Error>
         }
         Shape::EvtxECmd => names::rename_evtxecmd(&mut fields),
         Shape::Hayabusa => naming = names::rename_hayabusa(&mut fields),
-        Shape::Xml(at) => return read_xml(fields[at].1.as_str().unwrap_or_default().as_bytes()),
+        Shape::Xml(at) => {
+            let (_, xml) = &fields[at];
+            return read_xml(xml.as_str().unwrap_or_default().as_bytes());
+        }
         Shape::Chainsaw => {
             let event = json::get(&fields, "document").and_then(chainsaw_event).cloned();
             fields = event.into_iter().map(|event| ("Event".into(), event)).collect();
@@ -166,12 +179,10 @@ fn flatten_native(mut fields: Fields, shape: Shape) -> Result<Fields, Error> {
     };
     // Most exports are flat already, and keep their list.
     if !fields.iter().any(needs_work) {
-        let first = fields.iter().position(|(name, _)| name == PROVIDER || is_provider(name));
-        if let Some(at) = first.filter(|at| fields[*at].0 != PROVIDER) {
-            fields.insert(at, (Text::const_new(PROVIDER), fields[at].1.clone()));
-        }
+        add_provider(&mut fields);
         return Ok(fields);
     }
+
     let mut flat = room_for(&fields);
     for (name, value) in fields {
         match (name.as_str(), value) {
@@ -197,12 +208,25 @@ fn flatten_native(mut fields: Fields, shape: Shape) -> Result<Fields, Error> {
     Ok(flat)
 }
 
+/// Copies the first field that names the provider to [`PROVIDER`], unless it has that name.
+fn add_provider(fields: &mut Fields) {
+    let Some(at) = fields.iter().position(|(name, _)| name == PROVIDER || is_provider(name)) else {
+        return;
+    };
+    let (name, provider) = &fields[at];
+    if name != PROVIDER {
+        fields.insert(at, (Text::const_new(PROVIDER), provider.clone()));
+    }
+}
+
 /// Returns an empty list with room for the flattened `fields` and for [`PROVIDER`].
 fn room_for(fields: &Fields) -> Fields {
     fn count(fields: &Fields) -> usize {
-        let leaves = |it: &Value| if let Value::Map(members) = it { count(members) } else { 1 };
+        let leaves =
+            |value: &Value| if let Value::Map(members) = value { count(members) } else { 1 };
         fields.iter().map(|(_, value)| leaves(value)).sum()
     }
+
     Fields::with_capacity(count(fields) + 1)
 }
 
@@ -215,23 +239,26 @@ fn read_shipped(mut fields: Fields, shape: Shape) -> Result<Parsed, Error> {
     {
         return Ok(parsed);
     }
+
     let mut flat = room_for(&fields);
     let times = ["@timestamp", "timestamp"]
         .map(|name| json::remove(&mut fields, name).map(|time| (name.into(), time)));
     if shape == Shape::Elastic {
         ecs::flatten(fields, &mut flat);
-    } else {
-        let win =
-            json::remove(&mut fields, "win").or_else(|| match json::remove(&mut fields, "data")? {
-                Value::Map(mut data) => json::remove(&mut data, "win"),
-                _ => None,
-            });
-        if let Some(Value::Map(parts)) = win {
-            wazuh::flatten(parts, &mut flat);
-        }
+    } else if let Some(Value::Map(parts)) = take_wazuh_event(&mut fields) {
+        wazuh::flatten(parts, &mut flat);
     }
     flat.extend(times.into_iter().flatten());
     build_event(flat, Naming::Named, 0)
+}
+
+/// Removes `win`, which is at the top level or inside `data`.
+fn take_wazuh_event(fields: &mut Fields) -> Option<Value> {
+    if let Some(event) = json::remove(fields, "win") {
+        return Some(event);
+    }
+    let Value::Map(mut data) = json::remove(fields, "data")? else { return None };
+    json::remove(&mut data, "win")
 }
 
 /// Parses event data that an exporter stored as JSON or XML text, into the parts of an event.
@@ -300,11 +327,12 @@ fn flatten_system_field(name: Text, value: Value, flat: &mut Fields) {
         }
         return;
     };
+
     // `evtx_dump --separate-json-attributes` stores attributes in a sibling member.
     let name = name.strip_suffix("_attributes").unwrap_or(&name);
     for (inner, value) in members {
         match (inner.as_str(), value) {
-            (a, Value::Map(attributes)) if ATTRIBUTES.contains(&a) => {
+            (key, Value::Map(attributes)) if ATTRIBUTES.contains(&key) => {
                 for (attribute, value) in attributes {
                     flat.push((attribute_name(name, &attribute), value));
                 }
@@ -331,7 +359,7 @@ fn attribute_name(element: &str, attribute: &str) -> Text {
 fn flatten_data(members: Fields, flat: &mut Fields) {
     for (name, value) in members {
         match (name.as_str(), value) {
-            (a, _) if ATTRIBUTES.contains(&a) => {}
+            (key, _) if ATTRIBUTES.contains(&key) => {}
             ("Data", Value::List(items)) => {
                 let mut unnamed = Vec::new();
                 for item in items {
@@ -373,17 +401,18 @@ fn named_data(item: Value) -> Result<(Text, Value), Value> {
     let mut text = Value::from("");
     for (key, value) in members {
         match (key.as_str(), value) {
-            ("@Name" | "Name", Value::Text(n)) => name = Some(n),
+            ("@Name" | "Name", Value::Text(own)) => name = Some(own),
             ("#text" | "Value" | "content", value) => text = value,
-            (a, Value::Map(attributes)) if ATTRIBUTES.contains(&a) => {
-                name = attributes.into_iter().find_map(|(k, v)| match v {
-                    Value::Text(n) if k == "Name" => Some(n),
+            (key, Value::Map(attributes)) if ATTRIBUTES.contains(&key) => {
+                name = attributes.into_iter().find_map(|(attribute, value)| match value {
+                    Value::Text(own) if attribute == "Name" => Some(own),
                     _ => None,
                 });
             }
             _ => {}
         }
     }
+
     match name {
         Some(name) => Ok((name.into_text(), text)),
         None => Err(text),

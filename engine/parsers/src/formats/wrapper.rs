@@ -31,6 +31,21 @@ pub(crate) struct Envelope {
 }
 
 impl Envelope {
+    /// Reads the metadata of a JSON envelope, and nests it in the current one.
+    fn from_fields(fields: &Fields, ctx: &ParseContext<'_>) -> Option<Self> {
+        let first_text =
+            |names: &[&str]| names.iter().find_map(|name| lookup(fields, name)?.text());
+        let offset = ctx.options.utc_offset_seconds;
+        let envelope = Self {
+            depth: 0,
+            time: TIMES.iter().find_map(|name| lookup(fields, name)?.time(offset).ok()),
+            host: first_text(&HOSTS),
+            program: first_text(&PROGRAMS),
+            pid: first_text(&PIDS),
+        };
+        envelope.within(&ctx.envelope)
+    }
+
     /// Nests this envelope in `outer`, inheriting any missing metadata. Returns `None` beyond
     /// [`MAX_DEPTH`].
     pub(crate) fn within(self, outer: &Self) -> Option<Self> {
@@ -57,11 +72,13 @@ impl Envelope {
             "TimeGenerated",
             "EventTime",
         ];
+
         if let Some(time) = self.time
             && !TIME_KEYS.iter().any(|name| json::has(fields, name))
         {
             fields.push(("@timestamp".into(), Value::Float(time.micros() as f64 / 1e6)));
         }
+
         let host_keys = ["host", "host.name", "Computer", "Event", "id.orig_h", "event_type"];
         if let Some(host) = &self.host
             && !host_keys.iter().any(|name| json::has(fields, name))
@@ -131,42 +148,38 @@ pub(crate) fn read_enveloped(
     fields: &Fields,
     ctx: &mut ParseContext<'_>,
 ) -> Option<Result<Parsed, Error>> {
-    let first_text = |names: &[&str]| names.iter().find_map(|name| lookup(fields, name)?.text());
-    let offset = ctx.options.utc_offset_seconds;
-    let envelope = || Envelope {
-        depth: 0,
-        time: TIMES.iter().find_map(|name| lookup(fields, name)?.time(offset).ok()),
-        host: first_text(&HOSTS),
-        program: first_text(&PROGRAMS),
-        pid: first_text(&PIDS),
-    };
-    for (name, sibling) in OBJECT_KEYS {
-        if let Some(inner) = json::get_map(fields, name)
-            && json::has(fields, sibling)
-        {
-            let envelope = envelope().within(&ctx.envelope)?;
-            return read_object(inner.clone(), envelope, ctx);
-        }
-    }
-    // These names are common in other logs, so the content must be known to count as a record.
-    let parsers = &ctx.options.parsers;
-    if let Some(inner) = forwarded_object(fields).filter(|inner| is_known_json(inner, parsers)) {
-        let envelope = envelope().within(&ctx.envelope)?;
+    if let Some(inner) = inner_object(fields, ctx) {
+        let envelope = Envelope::from_fields(fields, ctx)?;
         return read_object(inner.clone(), envelope, ctx);
     }
+
     for name in TEXT_KEYS {
         let text = match lookup(fields, name) {
             Some(Value::Text(text)) => Cow::Borrowed(text.as_ref()),
             // The journal writes non-UTF-8 messages as byte arrays.
-            Some(Value::List(bytes)) if name == "MESSAGE" => Cow::Owned(lossy(bytes)),
+            Some(Value::List(bytes)) if name == "MESSAGE" => Cow::Owned(text_from_bytes(bytes)),
             _ => continue,
         };
-        let envelope = envelope().within(&ctx.envelope)?;
+        let envelope = Envelope::from_fields(fields, ctx)?;
         if let Some(parsed) = read_text(&text, envelope, ctx) {
             return Some(parsed);
         }
     }
     None
+}
+
+/// Returns the record that an envelope holds as an object.
+fn inner_object<'f>(fields: &'f Fields, ctx: &ParseContext<'_>) -> Option<&'f Fields> {
+    for (name, sibling) in OBJECT_KEYS {
+        if let Some(inner) = json::get_map(fields, name)
+            && json::has(fields, sibling)
+        {
+            return Some(inner);
+        }
+    }
+
+    // These names are common in other logs, so the content must be known to count as a record.
+    forwarded_object(fields).filter(|inner| is_known_json(inner, &ctx.options.parsers))
 }
 
 /// Replaces a row in an export of Splunk or CloudWatch Logs with the record in its cell.
@@ -202,8 +215,8 @@ fn forwarded_object(fields: &Fields) -> Option<&Fields> {
     module.and_then(|name| json::get_map(module_output, name)).or(decoded)
 }
 
-fn lossy(bytes: &[Value]) -> String {
-    let byte = |b: &Value| b.count().ok().flatten().and_then(|b| u8::try_from(b).ok());
+fn text_from_bytes(bytes: &[Value]) -> String {
+    let byte = |value: &Value| u8::try_from(value.count().ok().flatten()?).ok();
     String::from_utf8_lossy(&bytes.iter().filter_map(byte).collect::<Vec<u8>>()).into_owned()
 }
 
@@ -232,9 +245,13 @@ fn read_text(
     let text = strip_colors(text.trim_end());
     let json = text.strip_prefix("@cee:").unwrap_or(&text).trim_start();
     if json.starts_with('{') {
-        let fields = json::parse(json).inspect_err(|_| ctx.declared.has_broken_json = true);
-        return read_object(fields.ok()?, envelope, ctx);
+        let Ok(fields) = json::parse(json) else {
+            ctx.declared.has_broken_json = true;
+            return None;
+        };
+        return read_object(fields, envelope, ctx);
     }
+
     let outer = std::mem::replace(&mut ctx.envelope, envelope);
     let detected = [Format::ZeekTsv, Format::Windows, Format::Auditd]
         .into_iter()
@@ -244,6 +261,7 @@ fn read_text(
         None => declared::read_line(&text, ctx).unwrap_or_else(|| syslog::read_wrapped(&text, ctx)),
     };
     ctx.envelope = outer;
+
     keep_error(parsed, detected == Some(Format::Windows) && text.contains("EventID"), ctx)
 }
 
@@ -266,6 +284,7 @@ fn read_object(
 ) -> Option<Result<Parsed, Error>> {
     let is_windows = windows::claims(&fields);
     envelope.fill_missing(&mut fields);
+
     let outer = std::mem::replace(&mut ctx.envelope, envelope);
     let parsed = read_members(fields, ctx);
     ctx.envelope = outer;
@@ -277,6 +296,7 @@ pub(crate) fn strip_colors(text: &str) -> Cow<'_, str> {
     if memchr::memchr(0x1b, text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
+
     let mut parts = text.split("\x1b[");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {

@@ -15,6 +15,7 @@ use domain::event::Value;
 
 /// The most names in a [`Layout`]. Zeek's widest logs have about forty.
 const MAX_LAYOUT_NAMES: usize = u64::BITS as usize;
+const MAX_LAYOUT_NAME_BYTES: usize = 256;
 
 fn path_by_keys(fields: &Fields) -> &'static str {
     zeek::path_by_keys(|key| json::has(fields, key))
@@ -40,11 +41,13 @@ pub(crate) fn read(fields: Fields) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Zeek log"));
     }
+
     let fields = json::flatten(fields);
     let path = Text::from(path(&fields));
     if path == SCRIPTS_PATH || is_script(&fields) {
         return Ok(Parsed::Comment);
     }
+
     let log = ZeekLog::from_path(&path);
     let mut draft = log.draft();
     for (name, value) in fields {
@@ -77,9 +80,14 @@ impl Layout {
             // Where logs alternate, any layout would be learned in vain.
             return self.names.clear();
         }
-        let is_plain = |name: &str| name.len() <= 256 && !json::needs_escapes(name);
+        if log == ZeekLog::Other {
+            return;
+        }
+
+        let is_plain =
+            |name: &str| name.len() <= MAX_LAYOUT_NAME_BYTES && !json::needs_escapes(name);
         let mut next = 0;
-        for (name, _) in fields.iter().filter(|_| log != ZeekLog::Other) {
+        for (name, _) in fields {
             match self.names[next..].iter().position(|(known, _)| **known == **name) {
                 Some(skipped) => next += skipped,
                 None if self.names.len() < MAX_LAYOUT_NAMES && is_plain(name) => {
@@ -95,39 +103,53 @@ impl Layout {
     /// afterwards. Returns `None` for a record that does not have this layout.
     pub(crate) fn read(&self, record: &[u8]) -> Option<Parsed> {
         let log = self.log.filter(|_| !self.names.is_empty())?;
-        let text = std::str::from_utf8(record).ok().filter(|it| it.len() <= MAX_JSON_NAME_BYTES)?;
-        let (mut object, mut draft) = (Reader::new(text), log.draft());
-        let (mut present, mut declared) = (0u64, None);
+        let text =
+            std::str::from_utf8(record).ok().filter(|text| text.len() <= MAX_JSON_NAME_BYTES)?;
+        let mut object = Reader::new(text);
+        let mut draft = log.draft();
+
+        // One bit for each of the layout's names that the record has.
+        let mut present = 0u64;
+        let mut declared_path = None;
         for (index, &(ref name, slot)) in self.names.iter().enumerate() {
             if !object.accept_name(name) {
                 continue;
             }
             present |= 1 << index;
+
             if slot.is_integer()
-                && let Some(n) = object.integer()
+                && let Some(number) = object.integer()
             {
-                zeek::assign_integer(&mut draft, slot, n).then_some(())?;
+                if !zeek::assign_integer(&mut draft, slot, number) {
+                    return None;
+                }
                 continue;
             }
+
             let value = match object.string() {
                 Some(cell) if zeek::assign_fast(&mut draft, slot, cell) => continue,
                 Some(text) => Value::from(text),
                 None => object.flat_value()?,
             };
             if &**name == "_path" {
-                declared.get_or_insert(value);
+                declared_path.get_or_insert(value);
             } else if !matches!(value, Value::Null) {
                 zeek::assign(&mut draft, slot, name, value).ok()?;
             }
         }
+
         let has = |key: &str| {
-            self.names.iter().enumerate().any(|(at, it)| *it.0 == *key && present >> at & 1 == 1)
+            let mut names = self.names.iter().enumerate();
+            names.any(|(index, (name, _))| **name == *key && (present >> index) & 1 == 1)
         };
-        let path = declared.as_ref().and_then(Value::as_str).filter(|path| !path.is_empty());
+        let path = declared_path.as_ref().and_then(Value::as_str).filter(|path| !path.is_empty());
         let path = path.unwrap_or_else(|| zeek::path_by_keys(has));
+
         // With its time, a record of a typed log is one that this format claims.
-        let is_expected = ZeekLog::from_path(path) == log && object.is_complete();
-        is_expected.then(|| draft.finish("zeek", path).ok())?
+        if ZeekLog::from_path(path) != log || !object.is_complete() {
+            return None;
+        }
+        draft.finish("zeek", path).ok()
     }
 }
 

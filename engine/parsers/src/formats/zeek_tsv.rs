@@ -4,6 +4,7 @@
 //! parsed if they have the shape of the classic conn log and are quarantined otherwise. `zeek` maps
 //! the fields. Escapes (`\xHH`, `\\`) are decoded if the result is valid UTF-8.
 
+mod byte_positions;
 mod layouts;
 
 pub(crate) use layouts::Layouts;
@@ -12,6 +13,7 @@ use crate::error::Error;
 use crate::record::{EventDraft, Parsed};
 use crate::zeek::{self, SCRIPTS_PATH};
 use crate::zeek_slots::{CLASSIC_CONN, Slot, ZeekLog, field_slot};
+use byte_positions::BytePositions;
 use domain::Text;
 use domain::event::{ConnState, Protocol, Value};
 use memchr::{memchr, memchr_iter};
@@ -118,26 +120,36 @@ impl PartialEq for Header {
 
 impl Header {
     fn table(&self) -> &ColumnTable {
-        self.table.get_or_init(|| {
-            let log = ZeekLog::from_path(&self.declared.path);
-            let column = |(i, name): (usize, &Text)| {
-                let declared_text = self.declared.types.get(i).map_or("string", Text::as_str);
-                let inner = declared_text.split_once('[').map(|(_, t)| t.trim_end_matches(']'));
-                let name = name.split(LABEL_GAP).next().unwrap_or_default();
-                Column {
-                    name: name.into(),
-                    slot: field_slot(log, name),
-                    is_set: inner.is_some(),
-                    kind: ValueType::from_zeek_type(inner.unwrap_or(declared_text)),
-                }
-            };
-            let columns: Vec<Column> = self.declared.names.iter().enumerate().map(column).collect();
-            let extra = columns.iter().filter(|c| c.slot == Slot::Extra).count();
-            let last = self.declared.names.last().map_or("", Text::as_str);
-            let trailing =
-                last.split(LABEL_GAP).skip(1).map(|n| (n.into(), field_slot(log, n))).collect();
-            ColumnTable { log, columns, trailing, extra }
-        })
+        self.table.get_or_init(|| ColumnTable::new(&self.declared))
+    }
+}
+
+impl ColumnTable {
+    fn new(declared: &Declarations) -> Self {
+        let log = ZeekLog::from_path(&declared.path);
+        let types = declared.types.iter().map(Text::as_str).chain(std::iter::repeat("string"));
+        let typed_names = declared.names.iter().zip(types);
+        let columns: Vec<Column> =
+            typed_names.map(|(name, zeek_type)| Column::new(log, name, zeek_type)).collect();
+        let extra = columns.iter().filter(|column| column.slot == Slot::Extra).count();
+
+        let last_name = declared.names.last().map_or("", Text::as_str);
+        let labels = last_name.split(LABEL_GAP).skip(1);
+        let trailing = labels.map(|name| (name.into(), field_slot(log, name))).collect();
+        Self { log, columns, trailing, extra }
+    }
+}
+
+impl Column {
+    fn new(log: ZeekLog, name: &str, zeek_type: &str) -> Self {
+        let item_type = zeek_type.split_once('[').map(|(_, rest)| rest.trim_end_matches(']'));
+        let name = name.split(LABEL_GAP).next().unwrap_or_default();
+        Self {
+            name: name.into(),
+            slot: field_slot(log, name),
+            is_set: item_type.is_some(),
+            kind: ValueType::from_zeek_type(item_type.unwrap_or(zeek_type)),
+        }
     }
 }
 
@@ -160,9 +172,10 @@ fn directive(line: &[u8]) -> Option<&[u8]> {
         b"#fields",
         b"#types",
     ];
-    KNOWN.into_iter().find(|k| {
-        line.starts_with(k)
-            && line.get(k.len()).is_none_or(|b| !b.is_ascii_alphanumeric() && *b != b'_')
+
+    KNOWN.into_iter().find(|word| {
+        line.starts_with(word)
+            && line.get(word.len()).is_none_or(|b| !b.is_ascii_alphanumeric() && *b != b'_')
     })
 }
 
@@ -172,6 +185,7 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
     if line.first() == Some(&b'#') {
         return directive(line).is_some();
     }
+
     if let Some(header) = header {
         let row = line.strip_suffix(&[header.declared.separator]).unwrap_or(line);
         let cells = memchr_iter(header.declared.separator, row).count() + 1;
@@ -180,6 +194,7 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
             return true;
         }
     }
+
     let Some(tab) = memchr(b'\t', line) else { return false };
     let first = std::str::from_utf8(&line[..tab]).unwrap_or_default();
     first.contains('.') && crate::time::decimal(first).is_some()
@@ -187,11 +202,12 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
 
 /// Parses a header line or a row.
 pub(crate) fn read(line: &[u8], state: &mut Option<Arc<Header>>) -> Result<Parsed, Error> {
-    let text = std::str::from_utf8(line).map_err(|e| Error::Utf8(e.valid_up_to()))?;
+    let text = std::str::from_utf8(line).map_err(|error| Error::Utf8(error.valid_up_to()))?;
     if let Some(word) = directive(line) {
         apply_directive(word, text, state)?;
         return Ok(Parsed::Comment);
     }
+
     match state {
         Some(header) if header.declared.path == SCRIPTS_PATH => Ok(Parsed::Comment),
         Some(header) if !header.declared.names.is_empty() => parse_row(text, header),
@@ -204,8 +220,8 @@ fn assumed_header(text: &str) -> Result<Arc<Header>, Error> {
     let columns = classic_conn(text).ok_or_else(|| Error::HeaderLost(text.split('\t').count()))?;
     Ok(Arc::new(Header::from(Declarations {
         path: "conn".into(),
-        names: columns.iter().map(|c| c.0.into()).collect(),
-        types: columns.iter().map(|c| c.1.into()).collect(),
+        names: columns.iter().map(|&(name, _)| name.into()).collect(),
+        types: columns.iter().map(|&(_, zeek_type)| zeek_type.into()).collect(),
         assumed: true,
         ..Declarations::default()
     })))
@@ -214,18 +230,29 @@ fn assumed_header(text: &str) -> Result<Arc<Header>, Error> {
 /// Returns the classic conn columns if the row has their width and a valid time, protocol and
 /// state.
 fn classic_conn(text: &str) -> Option<&'static [(&'static str, &'static str)]> {
+    const TIME: usize = 0;
+    const PROTOCOL: usize = 6;
+    const STATE: usize = 11;
+
     let cells: Vec<&str> = text.split('\t').take(CLASSIC_CONN.len() + 1).collect();
-    let columns = CLASSIC_CONN.get(..cells.len()).filter(|c| c.len() + 1 >= CLASSIC_CONN.len())?;
-    let fits = crate::time::decimal(cells[0]).is_some()
-        && (Protocol::parse(cells[6]) != Protocol::Other || cells[6] == Protocol::Other.name())
-        && ConnState::parse(cells[11]).is_some();
+    let columns = CLASSIC_CONN.get(..cells.len())?;
+    // Only the last column may be missing.
+    if columns.len() + 1 < CLASSIC_CONN.len() {
+        return None;
+    }
+
+    let protocol = cells[PROTOCOL];
+    let fits = crate::time::decimal(cells[TIME]).is_some()
+        && (Protocol::parse(protocol) != Protocol::Other || protocol == Protocol::Other.name())
+        && ConnState::parse(cells[STATE]).is_some();
     fits.then_some(columns)
 }
 
 /// Removes the spaces or empty cells that editors and spreadsheets leave after a directive's value.
 /// A value that is itself a space or a tab remains.
 fn strip_padding(value: &str) -> &str {
-    Some(value.trim_end_matches([' ', '\t'])).filter(|it| !it.is_empty()).unwrap_or(value)
+    let trimmed = value.trim_end_matches([' ', '\t']);
+    if trimmed.is_empty() { value } else { trimmed }
 }
 
 /// Applies a header line. `#separator` starts a new header, and `#fields` replaces the columns.
@@ -233,21 +260,18 @@ fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> 
     if text.len() > MAX_HEADER_BYTES {
         return Err(Error::Header("line exceeds 64 KiB"));
     }
+
     let rest = strip_padding(&text[word.len()..]);
     if word == b"#separator" {
-        let declared_text = unescape(rest.strip_prefix(' ').unwrap_or(rest));
-        let separator = match declared_text.as_ref() {
-            "\\t" => b'\t',
-            one if one.len() == 1 => one.as_bytes()[0],
-            _ => return Err(Error::Header("#separator must be a single byte")),
-        };
-        *state =
-            Some(Arc::new(Header::from(Declarations { separator, ..Declarations::default() })));
+        let declared =
+            Declarations { separator: parse_separator(rest)?, ..Declarations::default() };
+        *state = Some(Arc::new(Header::from(declared)));
         return Ok(());
     }
     if matches!(word, b"#open" | b"#close") {
         return Ok(());
     }
+
     let default_header = || Arc::new(Header::from(Declarations::default()));
     if state.as_ref().is_none_or(|header| header.declared.assumed) {
         *state = None;
@@ -255,9 +279,22 @@ fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> 
     // Copy on write: the header is cloned only if a checkpoint shares it.
     let header = Arc::make_mut(state.get_or_insert_with(default_header));
     header.table.take();
-    let declared = &mut header.declared;
+    declare(&mut header.declared, word, rest)
+}
+
+fn parse_separator(text: &str) -> Result<u8, Error> {
+    match unescape(text.strip_prefix(' ').unwrap_or(text)).as_bytes() {
+        b"\\t" => Ok(b'\t'),
+        [separator] => Ok(*separator),
+        _ => Err(Error::Header("#separator must be a single byte")),
+    }
+}
+
+/// Stores the value of the directive `word`, which is in the `rest` of its line.
+fn declare(declared: &mut Declarations, word: &[u8], rest: &str) -> Result<(), Error> {
     let separator = char::from(declared.separator);
     let rest = rest.strip_prefix([separator, '\t', ' ']).unwrap_or(rest);
+
     match word {
         b"#set_separator" => declared.set_separator = rest.into(),
         b"#empty_field" => declared.empty = rest.into(),
@@ -272,7 +309,8 @@ fn apply_directive(word: &[u8], text: &str, state: &mut Option<Arc<Header>>) -> 
             if names.len() > MAX_COLUMNS {
                 return Err(Error::Header("#fields lists more than 1,024 columns"));
             }
-            (declared.names, declared.types) = (names, Vec::new());
+            declared.names = names;
+            declared.types = Vec::new();
         }
     }
     Ok(())
@@ -287,15 +325,19 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
     {
         return Err(error);
     }
+
     let ColumnTable { log, columns, trailing, extra } = header.table();
     let width = columns.len();
     let declared = &header.declared;
-    let (unset, empty) = (declared.unset.as_str(), declared.empty.as_str());
-    let escaped = memchr(b'\\', line).is_some();
+    let unset = declared.unset.as_str();
+    let empty = declared.empty.as_str();
+    let has_escapes = memchr(b'\\', line).is_some();
+
     let mut draft = log.draft();
     let text = if declared.separator == b' ' { text } else { text.trim_end_matches(' ') };
     let text = take_labels(text, trailing, unset, &mut draft)?;
     let line = text.as_bytes();
+
     let mut start = 0;
     let mut found = 0;
     let ends = BytePositions::new(declared.separator, line).chain(std::iter::once(line.len()));
@@ -309,17 +351,19 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
         let Some(cell) = text.get(start..end) else { return Err(Error::Utf8(start)) };
         start = end + 1;
         found += 1;
+
         if is_same(cell, unset) {
             continue;
         }
-        if !escaped
+        if !has_escapes
             && !column.is_set
             && !is_same(cell, empty)
             && zeek::assign_fast(&mut draft, column.slot, cell)
         {
             continue;
         }
-        let value = parse_cell(cell, column, declared, escaped);
+
+        let value = parse_cell(cell, column, declared, has_escapes);
         if column.slot == Slot::Extra {
             // Not earlier, because most connections have no untyped field.
             draft.extra.reserve_exact(extra.saturating_sub(draft.extra.len()));
@@ -331,6 +375,7 @@ fn parse_row(text: &str, header: &Header) -> Result<Parsed, Error> {
             return Err(width_error(line, header).unwrap_or(error));
         }
     }
+
     if found != width {
         return Err(width_error(line, header).unwrap_or(Error::Columns { found, expected: width }));
     }
@@ -361,52 +406,6 @@ fn take_labels<'a>(
     Ok(text)
 }
 
-/// An iterator over the positions of a byte, which scans eight bytes at a time (SWAR). Cells are so
-/// short that one `memchr` call per cell would cost more than the search.
-struct BytePositions<'a> {
-    line: &'a [u8],
-    pattern: u64,
-    /// The matches among the eight bytes before `next`, as the high bit of each byte.
-    matches: u64,
-    next: usize,
-}
-
-impl<'a> BytePositions<'a> {
-    fn new(byte: u8, line: &'a [u8]) -> Self {
-        Self { line, pattern: u64::from(byte) * LOW_BITS, matches: 0, next: 0 }
-    }
-}
-
-/// The lowest bit of each of eight bytes.
-const LOW_BITS: u64 = 0x0101_0101_0101_0101;
-
-impl Iterator for BytePositions<'_> {
-    type Item = usize;
-
-    #[inline(always)]
-    fn next(&mut self) -> Option<usize> {
-        while self.matches == 0 {
-            let rest = self.line.get(self.next..).filter(|rest| !rest.is_empty())?;
-            let word = match rest.first_chunk::<8>() {
-                Some(eight) => u64::from_le_bytes(*eight) ^ self.pattern,
-                None => {
-                    let mut eight = [0; 8];
-                    eight[..rest.len()].copy_from_slice(rest);
-                    // Mask the padding, so that it cannot match any byte.
-                    (u64::from_le_bytes(eight) ^ self.pattern) | u64::MAX << (8 * rest.len())
-                }
-            };
-            // An exact zero-byte test: no carry crosses a byte boundary.
-            let low = LOW_BITS * 0x7f;
-            self.matches = !(((word & low) + low) | word | low);
-            self.next += 8;
-        }
-        let at = self.next - 8 + self.matches.trailing_zeros() as usize / 8;
-        self.matches &= self.matches - 1;
-        Some(at)
-    }
-}
-
 /// Returns an error if the row's width differs from the header's.
 fn width_error(line: &[u8], header: &Header) -> Option<Error> {
     let separator = header.declared.separator;
@@ -421,44 +420,52 @@ fn width_error(line: &[u8], header: &Header) -> Option<Error> {
 
 /// Converts a cell according to its column: a list for sets and vectors, and a number or boolean
 /// for untyped columns.
-fn parse_cell(cell: &str, column: &Column, declared: &Declarations, escaped: bool) -> Value {
+fn parse_cell(cell: &str, column: &Column, declared: &Declarations, has_escapes: bool) -> Value {
     if column.is_set {
-        return parse_set(cell, column, declared, escaped);
+        return parse_set(cell, column, declared, has_escapes);
     }
     if cell == declared.empty {
         return Value::from("");
     }
+
     // These slots may fall back to an untyped field, so retain the declared type.
     let is_untyped =
         matches!(column.slot, Slot::Extra | Slot::Status | Slot::AuthAttempts | Slot::NoticePort);
-    scalar(cell, if is_untyped { column.kind } else { ValueType::Text }, escaped)
+    scalar(cell, if is_untyped { column.kind } else { ValueType::Text }, has_escapes)
 }
 
-fn parse_set(cell: &str, column: &Column, declared: &Declarations, escaped: bool) -> Value {
+fn parse_set(cell: &str, column: &Column, declared: &Declarations, has_escapes: bool) -> Value {
     if cell == declared.empty || declared.set_separator.is_empty() {
         return Value::List(Vec::new());
     }
-    let present = |item: &&str| *item != declared.unset;
-    let read = |item| scalar(item, column.kind, escaped);
+
+    let is_present = |item: &&str| *item != declared.unset;
+    let read = |item| scalar(item, column.kind, has_escapes);
     Value::List(match declared.set_separator.as_bytes() {
-        [one] if one.is_ascii() => cell.split(char::from(*one)).filter(present).map(read).collect(),
-        _ => cell.split(declared.set_separator.as_str()).filter(present).map(read).collect(),
+        [one] if one.is_ascii() => {
+            cell.split(char::from(*one)).filter(is_present).map(read).collect()
+        }
+        _ => cell.split(declared.set_separator.as_str()).filter(is_present).map(read).collect(),
     })
 }
 
 /// Parses a value of the declared type, falling back to text.
-fn scalar(cell: &str, kind: ValueType, escaped: bool) -> Value {
+fn scalar(cell: &str, kind: ValueType, has_escapes: bool) -> Value {
     let typed = match kind {
         ValueType::Text => None,
         ValueType::Integer => cell.parse().ok().map(Value::Int),
-        ValueType::Float => cell.parse().ok().filter(|n: &f64| n.is_finite()).map(Value::Float),
+        ValueType::Float => {
+            cell.parse().ok().filter(|float: &f64| float.is_finite()).map(Value::Float)
+        }
         ValueType::Bool => match cell {
             "T" => Some(Value::Bool(true)),
             "F" => Some(Value::Bool(false)),
             _ => None,
         },
     };
-    typed.unwrap_or_else(|| if escaped { Value::Text(unescape(cell).into()) } else { cell.into() })
+    typed.unwrap_or_else(
+        || if has_escapes { Value::Text(unescape(cell).into()) } else { cell.into() },
+    )
 }
 
 /// Decodes Zeek's `\xHH` and `\\` escapes. Returns `cell` unchanged if the result is not valid
@@ -467,12 +474,13 @@ fn unescape(cell: &str) -> Cow<'_, str> {
     if !cell.contains('\\') {
         return Cow::Borrowed(cell);
     }
+
     let mut rest = cell.as_bytes();
     let mut out = Vec::with_capacity(rest.len());
     while let Some(&first) = rest.first() {
         let (byte, length) = match rest {
-            [b'\\', b'x', a, b, ..] if a.is_ascii_hexdigit() && b.is_ascii_hexdigit() => {
-                (hex(*a) * 16 + hex(*b), 4)
+            [b'\\', b'x', high, low, ..] if high.is_ascii_hexdigit() && low.is_ascii_hexdigit() => {
+                (hex(*high) * 16 + hex(*low), 4)
             }
             [b'\\', b'\\', ..] => (b'\\', 2),
             _ => (first, 1),

@@ -99,19 +99,18 @@ impl<'a> Tokens<'a> {
             if STATUS_KEYS.contains(&key) || matches!(key, b"response" | b"authlogs") {
                 return self.api_response(key);
             }
+
             let is_container = CONTAINER_KEYS.contains(&key);
             if !(is_container || is_wrapper_key(key)) || !self.accept(b':')? {
                 break;
             }
             if is_container {
-                let is_array = self.accept(b'[')?;
-                let ends_line = || Some(matches!(self.bytes.get(self.at)?, b'\n' | b'\r'));
                 let is_known = is_page || DISTINCT_KEYS.contains(&key);
                 return Some(
-                    is_array
-                        && (is_known || at_start && (!COMMON_KEYS.contains(&key) || ends_line()?)),
+                    self.accept(b'[')? && (is_known || (at_start && self.starts_records(key)?)),
                 );
             }
+
             if !self.skip_value()? {
                 break;
             }
@@ -119,6 +118,11 @@ impl<'a> Tokens<'a> {
             at_start &= is_page;
         }
         Some(false)
+    }
+
+    /// Returns whether the array just opened under `key`, in a source's first record, has records.
+    fn starts_records(&self, key: &[u8]) -> Option<bool> {
+        Some(!COMMON_KEYS.contains(&key) || matches!(self.bytes.get(self.at)?, b'\n' | b'\r'))
     }
 
     /// Consumes a response of CrowdStrike's or Duo's API, from its first `key` up to the bracket of
@@ -144,6 +148,7 @@ impl<'a> Tokens<'a> {
                 }
                 _ => false,
             };
+
             if !is_skipped || !self.accept(b'"')? {
                 break;
             }
@@ -162,32 +167,55 @@ impl<'a> Tokens<'a> {
         let is_list = self.accept(b'[')?;
         Some((!is_list || reaches(self, b']')?) && reaches(self, b',')?)
     }
+
+    /// Classifies the start of a record. See [`opening`].
+    fn opening(&mut self, at_start: bool) -> Option<Opening> {
+        let is_plain_array = self.accept(b'[')?;
+        let is_wrapper = !is_plain_array && self.accept(b'{')? && self.wrapper(at_start)?;
+        if !is_plain_array && !is_wrapper {
+            return Some(Opening::Other);
+        }
+
+        let rest = &self.bytes[self.at..];
+        let gap = rest.iter().position(|b| *b == b'\n' || !b.is_ascii_whitespace())?;
+        Some(match rest[gap] {
+            b'{' => Opening::Array(self.at + gap),
+            b'\n' if is_wrapper => {
+                let line = self.at + gap + 1;
+                if self.peek()? == b'{' { Opening::Lines(line) } else { Opening::Other }
+            }
+            _ => Opening::Other,
+        })
+    }
+
+    /// Consumes the part of a wrapper before or after its records.
+    fn wrapper_part(&mut self) -> Option<bool> {
+        if self.accept(b'{')? {
+            let is_wrapper = self.wrapper(true).unwrap_or(self.bytes.ends_with(b"["));
+            let rest = self.bytes[self.at..].iter().filter(|b| !b.is_ascii_whitespace());
+            // A wrapper may be empty.
+            return Some(is_wrapper && (rest.clone().eq(b"]}") || rest.count() == 0));
+        }
+
+        if self.accept(b']')? {
+            self.accept(b',')?;
+        }
+        Some(self.accept(b'"')? && is_trailing_key(self.until(b'"')?))
+    }
 }
 
 /// Checks whether `bytes` start with `[{`, or with a wrapper such as `{"Records":[{`. More
 /// wrappers are recognized `at_start` of the source.
 pub(super) fn opening(bytes: &[u8], at_start: bool) -> Opening {
+    // Skip a byte order mark, or as much of it as has arrived.
     let at = bytes.iter().zip(b"\xef\xbb\xbf").take_while(|(byte, mark)| byte == mark).count();
     let mut tokens = Tokens { bytes: &bytes[..bytes.len().min(MAX_OPENING_BYTES)], at };
-    let mut classify = || {
-        let is_plain = tokens.accept(b'[')?;
-        if !(is_plain || tokens.accept(b'{')? && tokens.wrapper(at_start)?) {
-            return Some(Opening::Other);
-        }
-        let rest = &tokens.bytes[tokens.at..];
-        let gap = rest.iter().position(|b| *b == b'\n' || !b.is_ascii_whitespace())?;
-        Some(match rest[gap] {
-            b'{' => Opening::Array(tokens.at + gap),
-            b'\n' if !is_plain => {
-                let line = tokens.at + gap + 1;
-                if tokens.peek()? == b'{' { Opening::Lines(line) } else { Opening::Other }
-            }
-            _ => Opening::Other,
-        })
-    };
-    let undecided =
-        if bytes.len() < MAX_OPENING_BYTES { Opening::Incomplete } else { Opening::Other };
-    classify().unwrap_or(undecided)
+
+    match tokens.opening(at_start) {
+        Some(opening) => opening,
+        None if bytes.len() < MAX_OPENING_BYTES => Opening::Incomplete,
+        None => Opening::Other,
+    }
 }
 
 /// Returns the length of the end of an array or wrapper, if another one follows on the same line.
@@ -197,39 +225,37 @@ pub(super) fn closing(bytes: &[u8]) -> Option<usize> {
     line.windows(2).position(|pair| matches!(pair, [b']' | b'}', b'[' | b'{'])).map(|at| at + 1)
 }
 
-/// Returns the length of the `metadata` that follows the records in an indented page of Duo's API,
-/// if `bytes` start with it. Returns `Some(None)` if its end has not arrived.
-pub(super) fn trailing_metadata(bytes: &[u8]) -> Option<Option<usize>> {
+/// The `metadata` that follows the records in an indented page of Duo's API.
+pub(super) enum Metadata {
+    Found {
+        length: usize,
+    },
+    /// Its end has not arrived.
+    Incomplete,
+    Absent,
+}
+
+/// Looks for [`Metadata`] at the start of `bytes`.
+pub(super) fn trailing_metadata(bytes: &[u8]) -> Metadata {
     const START: &[u8] = b"\"metadata\": {";
 
     let indent = bytes.iter().take_while(|byte| **byte == b' ').count();
     if !bytes[indent..].starts_with(START) {
-        return None;
+        return Metadata::Absent;
     }
 
     let visible = &bytes[..bytes.len().min(MAX_OPENING_BYTES)];
+    let has_cursor = |object| memchr::memmem::find(object, b"\"next_offset\"").is_some();
     match ElementScanner::default().find(visible, true) {
-        Some(object) => {
-            memchr::memmem::find(&bytes[..object.end], b"\"next_offset\"").map(|_| Some(object.end))
-        }
-        None => (bytes.len() < MAX_OPENING_BYTES).then_some(None),
+        Some(object) if has_cursor(&bytes[..object.end]) => Metadata::Found { length: object.end },
+        None if bytes.len() < MAX_OPENING_BYTES => Metadata::Incomplete,
+        _ => Metadata::Absent,
     }
 }
 
 /// Returns whether `text` is the part of a wrapper before or after its records.
 pub(crate) fn is_wrapper_part(text: &[u8]) -> bool {
-    let mut tokens = Tokens { bytes: text, at: 0 };
-    let mut check = || {
-        if tokens.accept(b'{')? {
-            let is_wrapper = tokens.wrapper(true).unwrap_or(text.ends_with(b"["));
-            let rest = text[tokens.at..].iter().filter(|b| !b.is_ascii_whitespace());
-            // A wrapper may be empty.
-            return Some(is_wrapper && (rest.clone().eq(b"]}") || rest.count() == 0));
-        }
-        let _ = tokens.accept(b']')? && tokens.accept(b',')?;
-        Some(tokens.accept(b'"')? && is_trailing_key(tokens.until(b'"')?))
-    };
-    check().unwrap_or(false)
+    Tokens { bytes: text, at: 0 }.wrapper_part().unwrap_or(false)
 }
 
 /// The resumable state of scanning one element, so that no byte is scanned twice.
@@ -266,6 +292,12 @@ impl ElementScanner {
     /// Continues scanning `bytes`, which start with the element. `at_end` means that no more input
     /// will arrive.
     pub(super) fn find(&mut self, bytes: &[u8], at_end: bool) -> Option<Element> {
+        let end = self.scan_to_end(bytes)?;
+        self.scan_to_next(bytes, end, at_end)
+    }
+
+    /// Returns the offset after the closing brace, once that has arrived.
+    fn scan_to_end(&mut self, bytes: &[u8]) -> Option<usize> {
         while self.end.is_none() {
             let byte = *bytes.get(self.at)?;
             self.at += 1;
@@ -284,14 +316,18 @@ impl ElementScanner {
                 _ => {}
             }
         }
-        let end = self.end?;
+        self.end
+    }
+
+    /// Skips the white space and the comma after the element.
+    fn scan_to_next(&mut self, bytes: &[u8], end: usize, at_end: bool) -> Option<Element> {
         while let Some(byte) = bytes.get(self.at) {
             match byte {
                 b' ' | b'\t' | b'\r' | b'\n' => {}
                 b',' if !self.comma => self.comma = true,
                 _ => {
-                    let (has_next, closes) =
-                        (self.comma && *byte == b'{', !self.comma && *byte == b']');
+                    let has_next = self.comma && *byte == b'{';
+                    let closes = !self.comma && *byte == b']';
                     return Some(Element { end, next: self.at, has_next, closes });
                 }
             }

@@ -26,6 +26,9 @@ const MAX_DEPTH: usize = 12;
 /// The commas in a tuple of the first version.
 const MIN_COMMAS: usize = 7;
 
+/// The index of the value that says whether a flow is inbound or outbound.
+const DIRECTION_INDEX: usize = 6;
+
 /// The digits of a tuple's time in seconds.
 const MIN_TIME_DIGITS: usize = 10;
 
@@ -67,7 +70,8 @@ const fn require(condition: bool) -> Result<(), NoPart> {
 }
 
 fn is_tuple(text: &[u8]) -> bool {
-    let has_direction = || matches!(text.split(|byte| *byte == b',').nth(6), Some(b"I" | b"O"));
+    let has_direction =
+        || matches!(text.split(|byte| *byte == b',').nth(DIRECTION_INDEX), Some(b"I" | b"O"));
 
     text.iter().take_while(|byte| byte.is_ascii_digit()).count() >= MIN_TIME_DIGITS
         && memchr::memchr_iter(b',', text).count() >= MIN_COMMAS
@@ -148,30 +152,38 @@ impl<'a> Scanner<'a> {
         }
     }
 
+    /// Consumes one member, closing bracket, comma or space.
+    fn skip_closing_token(&mut self) -> Result<(), NoPart> {
+        let byte = self.peek()?;
+        if byte == b'"' {
+            let name = self.string()?;
+            return self.skip_member(name);
+        }
+        self.at += 1;
+        require(matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace())
+    }
+
     /// Consumes the JSON up to the next tuple or object, or up to the end of a line of JSON.
     fn skip_closing(&mut self) -> Result<(), NoPart> {
         let mut is_indented = false;
         loop {
             let start = self.at;
-            let step = self.peek().and_then(|byte| match byte {
-                b'"' => self.string().and_then(|name| self.skip_member(name)),
-                _ => {
-                    self.at += 1;
-                    require(matches!(byte, b',' | b']' | b'}') || byte.is_ascii_whitespace())
+            match self.skip_closing_token() {
+                Ok(()) => {}
+                Err(NoPart::Incomplete) => return Err(NoPart::Incomplete),
+                Err(NoPart::OtherText) => {
+                    self.at = start;
+                    return Ok(());
                 }
-            });
-            if let Err(NoPart::OtherText) = step {
-                self.at = start;
-                return Ok(());
             }
-            step?;
 
             // In a followed file, the last tuple must not wait for the next record.
-            if self.bytes[start] == b'\n' && !std::mem::replace(&mut is_indented, true) {
+            if self.bytes[start] == b'\n' && !is_indented {
                 let line = self.bytes[..start].trim_ascii_end();
                 if line.ends_with(b"}}") || line.ends_with(b"]}") {
                     return Ok(());
                 }
+                is_indented = true;
             }
         }
     }

@@ -49,15 +49,18 @@ fn tag(bytes: &[u8]) -> Tag {
         [b'<', first, ..] if first.is_ascii_alphabetic() => 1,
         _ => return Tag::Other,
     };
+
     let window = &bytes[start..bytes.len().min(MAX_NAME_BYTES)];
     let is_name = |b: &u8| b.is_ascii_alphanumeric() || matches!(b, b':' | b'_' | b'-');
     let Some(length) = window.iter().position(|b| !is_name(b)) else {
         return if bytes.len() < MAX_NAME_BYTES { Tag::Incomplete } else { Tag::Other };
     };
+
     let local_name = window[..length].rsplit(|b| *b == b':').next().unwrap_or_default();
-    match (local_name, start, window[length]) {
-        (b"Event", 1, b'>' | b' ' | b'\t' | b'\r' | b'\n') => Tag::EventStart,
-        (b"Event", 2, b'>') => Tag::EventEnd(start + length + 1),
+    let is_closing = bytes[1] == b'/';
+    match (local_name, window[length]) {
+        (b"Event", b'>' | b' ' | b'\t' | b'\r' | b'\n') if !is_closing => Tag::EventStart,
+        (b"Event", b'>') => Tag::EventEnd(start + length + 1),
         _ if ROOTS.iter().any(|root| root.eq_ignore_ascii_case(local_name)) => Tag::Filler,
         _ => Tag::Other,
     }
@@ -89,6 +92,7 @@ pub(super) fn boundary(bytes: &[u8], scanned: &mut usize, limit: usize, at_end: 
     if BOM.starts_with(window) {
         return undecided(limit);
     }
+
     let content = without_bom(window);
     let indent = content.iter().take(MAX_NAME_BYTES).take_while(|b| matches!(b, b' ' | b'\t'));
     let start = window.len() - content.len() + indent.count();
@@ -102,6 +106,7 @@ pub(super) fn boundary(bytes: &[u8], scanned: &mut usize, limit: usize, at_end: 
         }
         Tag::EventStart => {}
     }
+
     let from = (*scanned).max(start + 1);
     for at in memchr_iter(b'<', &window[from..]).map(|at| from + at) {
         *scanned = at;
@@ -114,6 +119,7 @@ pub(super) fn boundary(bytes: &[u8], scanned: &mut usize, limit: usize, at_end: 
             Tag::Filler | Tag::Other => {}
         }
     }
+
     *scanned = window.len();
     undecided(limit)
 }

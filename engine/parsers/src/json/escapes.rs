@@ -2,6 +2,9 @@
 
 use domain::Text;
 
+/// The length of an escape such as `\u00e4`.
+const UNICODE_ESCAPE_BYTES: usize = 6;
+
 /// Returns the character and the length of the escape sequence that `bytes` start with.
 #[inline(always)]
 pub(super) fn parse(bytes: &[u8]) -> Option<(char, usize)> {
@@ -20,12 +23,17 @@ pub(super) fn parse(bytes: &[u8]) -> Option<(char, usize)> {
 
 /// Parses an escape such as `\u00e4`, or two of them that form a surrogate pair.
 fn parse_unicode(bytes: &[u8]) -> Option<(char, usize)> {
-    let unit = |at: usize| {
-        let digits = bytes.get(at..at + 6)?.strip_prefix(b"\\u")?;
-        digits.iter().try_fold(0, |code, it| Some(code * 16 + char::from(*it).to_digit(16)? as u16))
-    };
-    let character = char::decode_utf16([0, 6].into_iter().map_while(unit)).next()?.ok()?;
-    Some((character, 6 * character.len_utf16()))
+    let units = bytes.chunks_exact(UNICODE_ESCAPE_BYTES).take(2).map_while(parse_code_unit);
+    let character = char::decode_utf16(units).next()?.ok()?;
+    Some((character, UNICODE_ESCAPE_BYTES * character.len_utf16()))
+}
+
+fn parse_code_unit(escape: &[u8]) -> Option<u16> {
+    let mut unit = 0;
+    for &digit in escape.strip_prefix(b"\\u")? {
+        unit = unit * 16 + char::from(digit).to_digit(16)? as u16;
+    }
+    Some(unit)
 }
 
 /// Decodes the content of a string whose escape sequences are all valid.

@@ -14,6 +14,9 @@ use domain::event::{FieldText, Value};
 /// The most fields for which room is reserved. Commas inside values inflate the estimate.
 const MAX_RESERVED_FIELDS: usize = 64;
 
+/// The room that is reserved for the dotted names of a flattened object.
+const RESERVED_PREFIX_BYTES: usize = 64;
+
 /// The treatment of nested objects.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Nesting {
@@ -37,8 +40,15 @@ pub(crate) struct Reader<'a> {
 impl<'a> Reader<'a> {
     #[inline]
     pub(crate) fn new(text: &'a str) -> Self {
-        let (record, stack, prefix) = (RawRecord::new(text), Vec::new(), String::new());
-        Self { record, at: 0, stack, prefix, members: 0, name_bytes: 0, exceeded_limit: None }
+        Self {
+            record: RawRecord::new(text),
+            at: 0,
+            stack: Vec::new(),
+            prefix: String::new(),
+            members: 0,
+            name_bytes: 0,
+            exceeded_limit: None,
+        }
     }
 
     /// Reads the whole text as an object. The error is the exceeded limit, or `None` if the text is
@@ -47,6 +57,7 @@ impl<'a> Reader<'a> {
         // Formats may add a field.
         let estimate = memchr::memchr_iter(b',', self.rest()).count() + 2;
         self.stack.reserve_exact(estimate.min(MAX_RESERVED_FIELDS));
+
         match self.push_members(0, 0, nesting) {
             Some(()) if self.peek().is_none() => Ok(self.stack),
             _ => Err(self.exceeded_limit),
@@ -67,8 +78,9 @@ impl<'a> Reader<'a> {
         if depth >= MAX_JSON_DEPTH {
             return self.exceed(Error::Depth);
         }
+
         loop {
-            self.peek();
+            self.peek(); // Skips whitespace.
             match self.string() {
                 Some(name) => self.push_member(name, depth, prefix_len, nesting)?,
                 None => self.push_escaped_member(depth, prefix_len, nesting)?,
@@ -79,6 +91,7 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Reads a member whose name has escapes.
     #[cold]
     fn push_escaped_member(
         &mut self,
@@ -90,6 +103,7 @@ impl<'a> Reader<'a> {
         self.push_member(&name, depth, prefix_len, nesting)
     }
 
+    /// Reads the colon and the value that follow `name`.
     #[inline(always)]
     fn push_member(
         &mut self,
@@ -106,41 +120,51 @@ impl<'a> Reader<'a> {
         } else if self.name_bytes > MAX_JSON_NAME_BYTES {
             return self.exceed(Error::Names);
         }
+
         self.expect(b':')?;
         if nesting == Nesting::Flatten && self.peek()? == b'{' {
             return self.push_flattened(name, depth + 1, name_bytes);
         }
+
         let value = self.value(depth + 1, name_bytes)?;
         let name = if nesting == Nesting::Keep { name.into() } else { self.dotted(name) };
         self.stack.push((name, value));
         Some(())
     }
 
+    /// Reads the members of the object `name` onto the stack, under dotted names.
     fn push_flattened(&mut self, name: &str, depth: usize, prefix_len: usize) -> Option<()> {
-        let (outer, before) = (self.prefix.len(), self.stack.len());
-        self.prefix.reserve(64);
+        let outer_len = self.prefix.len();
+        let field_count = self.stack.len();
+
+        self.prefix.reserve(RESERVED_PREFIX_BYTES);
         self.prefix.extend([name, "."]);
         self.push_members(depth, prefix_len, Nesting::Flatten)?;
-        self.prefix.truncate(outer);
-        if self.stack.len() == before {
+        self.prefix.truncate(outer_len);
+
+        // An empty object would otherwise leave no field.
+        if self.stack.len() == field_count {
             let name = self.dotted(name);
             self.stack.push((name, Value::Map(Vec::new())));
         }
         Some(())
     }
 
+    /// Returns `name` behind the names of the open objects.
     #[inline(always)]
     fn dotted(&mut self, name: &str) -> Text {
-        let outer = self.prefix.len();
-        if outer == 0 {
+        let outer_len = self.prefix.len();
+        if outer_len == 0 {
             return name.into();
         }
+
         self.prefix.push_str(name);
         let dotted = self.prefix.as_str().into();
-        self.prefix.truncate(outer);
+        self.prefix.truncate(outer_len);
         dotted
     }
 
+    /// Notes the limit that was exceeded, and fails.
     #[cold]
     fn exceed<T>(&mut self, limit: Error) -> Option<T> {
         self.exceeded_limit = Some(limit);
@@ -165,11 +189,13 @@ impl<'a> Reader<'a> {
         if depth >= MAX_JSON_DEPTH {
             return self.exceed(Error::Depth);
         }
+
         self.expect(b'[')?;
         let mut items = Vec::new();
         if self.expect(b']').is_some() {
             return Some(items);
         }
+
         loop {
             items.push(self.value(depth + 1, 0)?);
             if self.expect(b',').is_none() {
@@ -178,12 +204,16 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Reads a string, and validates its escapes.
     #[inline(always)]
     fn field_text(&mut self) -> Option<FieldText> {
         self.expect(b'"')?;
-        let (bytes, start) = (self.record.text.as_bytes(), self.at);
-        // `saved` is the number of bytes by which unescaping shortens the string.
-        let (mut end, mut saved) = (start, 0);
+        let bytes = self.record.text.as_bytes();
+        let start = self.at;
+
+        let mut end = start;
+        // The number of bytes by which unescaping shortens the string.
+        let mut saved = 0;
         loop {
             end += find_special(bytes.get(end..)?)?;
             let (character, length) = match bytes[end] {
@@ -194,6 +224,7 @@ impl<'a> Reader<'a> {
             end += length;
             saved += length - character.len_utf8();
         }
+
         self.at = end + 1;
         match saved {
             0 => self.record.verbatim(start..end),
@@ -209,8 +240,12 @@ impl<'a> Reader<'a> {
             [b'f', b'a', b'l', b's', b'e', ..] => (Value::Bool(false), 5),
             [b'n', b'u', b'l', b'l', ..] => (Value::Null, 4),
             _ => match self.decimal() {
-                Some(it) if it.decimals == 0 => (Value::Int(it.mantissa as i64), it.length),
-                Some(it) if let Some(n) = it.to_f64() => (Value::Float(n), it.length),
+                Some(number) if number.decimals == 0 => {
+                    (Value::Int(number.mantissa as i64), number.length)
+                }
+                Some(number) if let Some(float) = number.to_f64() => {
+                    (Value::Float(float), number.length)
+                }
                 _ => self.other_number()?,
             },
         };
@@ -218,10 +253,11 @@ impl<'a> Reader<'a> {
         Some(value)
     }
 
+    /// Returns the number at this position without advancing, unless it has a sign or an exponent.
     #[inline(always)]
     fn decimal(&self) -> Option<Decimal> {
         let rest = self.rest();
-        Decimal::read(rest).filter(|it| !matches!(rest.get(it.length), Some(b'e' | b'E')))
+        Decimal::read(rest).filter(|number| !matches!(rest.get(number.length), Some(b'e' | b'E')))
     }
 
     /// Returns a signed, long or exponential number and its length. An integer above `i64::MAX`
@@ -231,8 +267,9 @@ impl<'a> Reader<'a> {
         let is_part = |byte: &&u8| matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
         let length = self.rest().iter().take_while(is_part).count();
         let number: serde_json::Number = serde_json::from_slice(&self.rest()[..length]).ok()?;
+
         let value = match number.as_i64() {
-            Some(n) => Value::Int(n),
+            Some(integer) => Value::Int(integer),
             None if number.is_u64() => Value::Text(number.to_string().into()),
             None => Value::Float(number.as_f64()?),
         };
@@ -250,11 +287,16 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// Consumes `byte` if it is the next one after any whitespace.
     #[inline(always)]
     fn expect(&mut self, byte: u8) -> Option<()> {
         let is_next =
             self.record.text.as_bytes().get(self.at) == Some(&byte) || self.peek()? == byte;
-        is_next.then(|| self.at += 1)
+        if !is_next {
+            return None;
+        }
+        self.at += 1;
+        Some(())
     }
 
     #[inline(always)]
@@ -275,11 +317,15 @@ impl<'a> Reader<'a> {
     #[inline(always)]
     pub(crate) fn accept_name(&mut self, name: &str) -> bool {
         let separator = if self.at == 0 { b'{' } else { b',' };
-        let Some([first, b'"', found @ .., b'"', b':']) = self.rest().get(..name.len() + 4) else {
+        let length = name.len() + ",\"\":".len();
+        let Some([first, b'"', found @ .., b'"', b':']) = self.rest().get(..length) else {
             return false;
         };
+
         let is_next = *first == separator && found == name.as_bytes();
-        self.at += if is_next { name.len() + 4 } else { 0 };
+        if is_next {
+            self.at += length;
+        }
         is_next
     }
 
@@ -315,17 +361,23 @@ pub(crate) fn needs_escapes(text: &str) -> bool {
 #[inline(always)]
 pub(super) fn find_special(bytes: &[u8]) -> Option<usize> {
     let splat = |byte| u64::from_le_bytes([byte; 8]);
+    // Sets the high bit of each byte below `limit`. A borrow can mark a byte wrongly only after one
+    // that is marked rightly.
+    let mark_below = |word: u64, limit| word.wrapping_sub(splat(limit)) & !word;
+
     let (words, tail) = bytes.as_chunks::<8>();
     for (index, word) in words.iter().enumerate() {
         let word = u64::from_le_bytes(*word);
-        // A borrow can mark a byte wrongly only after one that is marked rightly.
-        let below = |word: u64, limit| word.wrapping_sub(splat(limit)) & !word;
-        let marks =
-            below(word ^ splat(b'"'), 1) | below(word ^ splat(b'\\'), 1) | below(word, b' ');
-        if marks & splat(0x80) != 0 {
-            return Some(8 * index + (marks & splat(0x80)).trailing_zeros() as usize / 8);
+        let quotes = mark_below(word ^ splat(b'"'), 1);
+        let backslashes = mark_below(word ^ splat(b'\\'), 1);
+        let controls = mark_below(word, b' ');
+
+        let marks = (quotes | backslashes | controls) & splat(0x80);
+        if marks != 0 {
+            return Some(8 * index + marks.trailing_zeros() as usize / 8);
         }
     }
+
     let in_tail = tail.iter().position(|byte| matches!(byte, b'"' | b'\\' | ..b' '))?;
     Some(8 * words.len() + in_tail)
 }

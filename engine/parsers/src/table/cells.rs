@@ -13,11 +13,11 @@ const WINDOWS_1252_HIGH: [char; 32] = [
 
 /// Decodes a line as UTF-8, falling back to Windows-1252, which spreadsheets write.
 pub fn text(line: &[u8]) -> Cow<'_, str> {
-    let wide = |b: &u8| match b {
-        0x80..=0x9f => WINDOWS_1252_HIGH[usize::from(b - 0x80)],
-        _ => char::from(*b),
+    let decode = |byte: &u8| match byte {
+        0x80..=0x9f => WINDOWS_1252_HIGH[usize::from(byte - 0x80)],
+        _ => char::from(*byte),
     };
-    std::str::from_utf8(line).map_or_else(|_| line.iter().map(wide).collect(), Cow::Borrowed)
+    std::str::from_utf8(line).map_or_else(|_| line.iter().map(decode).collect(), Cow::Borrowed)
 }
 
 /// An iterator over the cells of a line, trimmed and unquoted. An unclosed quote consumes the rest
@@ -49,6 +49,7 @@ impl<'a> Iterator for Cells<'a> {
             self.rest = rest.find(self.separator).map(|end| &rest[end + 1..]);
             return Some(cell);
         }
+
         let end = rest.bytes().position(|b| b == self.separator as u8);
         self.rest = end.map(|end| &rest[end + 1..]);
         let cell = &rest[..end.unwrap_or(rest.len())];
@@ -64,11 +65,11 @@ pub(crate) fn has_open_quote(line: &str) -> bool {
 /// Returns a quoted cell's content, with doubled quotes unescaped, and the remaining text.
 fn unquote(text: &str) -> (Cow<'_, str>, &str) {
     let mut from = 0;
-    while let Some(end) = text[from..].find('"').map(|i| from + i) {
+    while let Some(end) = text[from..].find('"').map(|at| from + at) {
         if !text[end + 1..].starts_with('"') {
             let cell = &text[..end];
-            let doubled = from > 0;
-            let cell = if doubled { cell.replace("\"\"", "\"").into() } else { cell.into() };
+            let has_escapes = from > 0;
+            let cell = if has_escapes { cell.replace("\"\"", "\"").into() } else { cell.into() };
             return (cell, &text[end + 1..]);
         }
         from = end + 2;
@@ -96,6 +97,7 @@ pub fn is_absent(cell: &str) -> bool {
         "-infinity",
         "\\n",
     ];
+
     match cell.as_bytes() {
         [] | b"-" | b"?" | b"--" => true,
         // Few real cells are this short and start with one of these bytes.
@@ -108,13 +110,14 @@ pub fn is_absent(cell: &str) -> bool {
 
 /// Converts a decimal comma to a point, unless the comma is the cell separator.
 pub(crate) fn normalize_decimal(cell: &str, separator: u8) -> Cow<'_, str> {
-    let digits =
-        |t: &str| t.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'-' | b'+' | b'e' | b'E'));
+    let is_numeric = |part: &str| {
+        part.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'-' | b'+' | b'e' | b'E'))
+    };
     match cell.split_once(',') {
-        Some((integer, fraction)) if separator != b',' && digits(fraction) => {
+        Some((integer, fraction)) if separator != b',' && is_numeric(fraction) => {
             // In `1.234,5`, the points separate thousands.
             let integer = integer.replace('.', "");
-            if digits(&integer) { format!("{integer}.{fraction}").into() } else { cell.into() }
+            if is_numeric(&integer) { format!("{integer}.{fraction}").into() } else { cell.into() }
         }
         _ => cell.into(),
     }
@@ -129,10 +132,11 @@ pub(crate) fn strip_grouping(cell: &str, separator: u8) -> Option<String> {
         mark @ ('.' | ',' | ' ' | '\u{a0}' | '\u{202f}' | '\'' | '’') => mark,
         _ => return None,
     };
+
     let mut groups = cell.split(mark);
     let first = groups.next().filter(|group| (1..=3).contains(&group.len()))?;
-    let digits = |group: &str| group.bytes().all(|b| b.is_ascii_digit());
-    let is_grouped = digits(first) && groups.all(|group| group.len() == 3 && digits(group));
+    let is_numeric = |group: &str| group.bytes().all(|b| b.is_ascii_digit());
+    let is_grouped = is_numeric(first) && groups.all(|group| group.len() == 3 && is_numeric(group));
     is_grouped.then(|| cell.replace(mark, ""))
 }
 

@@ -6,6 +6,7 @@ use crate::zeek_slots::Slot;
 use domain::Text;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
+use std::mem;
 
 /// The maximum size of a column name. A longer cell is not a name.
 const MAX_NAME_BYTES: usize = 64;
@@ -37,12 +38,18 @@ pub(crate) struct Header {
 }
 
 impl From<(u8, Vec<Text>)> for Header {
-    fn from((separator, mut names): (u8, Vec<Text>)) -> Self {
-        let marker =
-            DATE_ORDER_MARKERS.iter().find(|(_, mark)| names.last().is_some_and(|n| n == mark));
-        names.truncate(names.len() - usize::from(marker.is_some()));
-        let usual = || is_cicflowmeter(&names).then_some(DateOrder::DayFirst);
-        let order = marker.map_or_else(usual, |(order, _)| *order);
+    fn from(stored: (u8, Vec<Text>)) -> Self {
+        let (separator, mut names) = stored;
+        let is_last = |mark: &str| names.last().is_some_and(|name| name == mark);
+        let marker = DATE_ORDER_MARKERS.iter().find(|(_, mark)| is_last(mark));
+        if marker.is_some() {
+            names.pop();
+        }
+
+        let order = match marker {
+            Some((order, _)) => *order,
+            None => is_cicflowmeter(&names).then_some(DateOrder::DayFirst),
+        };
         let table = Table { separator, names, order, has_day_numbers: false };
         Self { is_resolved: marker.is_some(), ..Self::new(table) }
     }
@@ -53,39 +60,63 @@ impl From<Header> for (u8, Vec<Text>) {
         let Table { separator, mut names, order, has_day_numbers } = header.table;
         // Day numbers have no marker, so they are detected again from the next row after a resume.
         let is_resolved = header.is_resolved && !has_day_numbers;
-        let mark = DATE_ORDER_MARKERS.iter().find(|(o, _)| is_resolved && *o == order);
-        names.extend(mark.map(|(_, mark)| Text::from(*mark)));
+        if is_resolved
+            && let Some((_, mark)) = DATE_ORDER_MARKERS.iter().find(|(marked, _)| *marked == order)
+        {
+            names.push(Text::from(*mark));
+        }
         (separator, names)
     }
 }
 
-/// The best column of each kind, as `(kind, rank, column)`.
-struct BestColumns(Vec<(ColumnKind, usize, usize)>);
+/// A column whose name is known.
+struct KnownColumn {
+    index: usize,
+    kind: ColumnKind,
+    /// Among the columns of one kind, the lowest rank wins.
+    rank: usize,
+}
 
-impl BestColumns {
-    fn new(names: &[Text]) -> (Self, Vec<(usize, ColumnKind)>) {
-        let mut best: Vec<(ColumnKind, usize, usize)> = Vec::new();
+/// The known columns of a table.
+struct RankedColumns {
+    /// The best column of each kind.
+    best: Vec<KnownColumn>,
+    others: Vec<KnownColumn>,
+}
+
+impl RankedColumns {
+    fn new(names: &[Text]) -> Self {
+        let mut best: Vec<KnownColumn> = Vec::new();
         let mut others = Vec::new();
-        for (column, name) in names.iter().enumerate() {
+        for (index, name) in names.iter().enumerate() {
             let Some((kind, rank)) = classify(name) else { continue };
-            match best.iter_mut().find(|b| b.0 == kind) {
-                Some(current) if rank < current.1 => {
-                    others.push((current.2, kind));
-                    *current = (kind, rank, column);
-                }
-                Some(_) => others.push((column, kind)),
-                None => best.push((kind, rank, column)),
+            let column = KnownColumn { index, kind, rank };
+            match best.iter_mut().find(|current| current.kind == kind) {
+                Some(current) if rank < current.rank => others.push(mem::replace(current, column)),
+                Some(_) => others.push(column),
+                None => best.push(column),
             }
         }
-        (Self(best), others)
+        Self { best, others }
     }
 
-    fn column(&self, kind: ColumnKind) -> Option<usize> {
-        self.0.iter().find(|b| b.0 == kind).map(|b| b.2)
+    /// Returns the value of [`Header::fallbacks`].
+    fn fallbacks(&self) -> Vec<(usize, Slot)> {
+        let fallback = |column: &KnownColumn| match column.kind {
+            ColumnKind::Slot(slot @ (Slot::Time | Slot::SrcHost | Slot::DstHost)) => {
+                Some((column.index, slot))
+            }
+            _ => None,
+        };
+        self.others.iter().filter_map(fallback).collect()
+    }
+
+    fn has_kind(&self, kind: ColumnKind) -> bool {
+        self.best.iter().any(|column| column.kind == kind)
     }
 
     fn has(&self, slot: Slot) -> bool {
-        self.column(ColumnKind::Slot(slot)).is_some()
+        self.has_kind(ColumnKind::Slot(slot))
     }
 
     /// Returns whether `slot` applies to events of any class. A port applies only if its host is
@@ -107,57 +138,52 @@ impl BestColumns {
         let mut flow_columns = slots.into_iter().chain(sent).map(ColumnKind::Slot).chain(totals);
         self.has(Slot::SrcHost)
             && self.has(Slot::DstHost)
-            && flow_columns.any(|kind| self.column(kind).is_some())
+            && flow_columns.any(|kind| self.has_kind(kind))
     }
 }
 
 impl Header {
     pub(crate) fn new(table: Table) -> Self {
-        let (best, others) = BestColumns::new(&table.names);
-        let has_flows = best.is_flows();
-        let normalized: Vec<Text> = table.names.iter().map(|n| normalize(n)).collect();
-        let slot = |name: &str| normalized.iter().position(|n| n == name);
-        let any = |names: &[&str]| names.iter().any(|n| slot(n).is_some());
-        let is_netflow = any(&["opkt"]) || (any(&["srcaddr"]) && any(&["bytes"]));
-        let cicflowmeter = is_cicflowmeter(&table.names);
+        let normalized: Vec<Text> = table.names.iter().map(|name| normalize(name)).collect();
+        let position = |wanted: &str| normalized.iter().position(|name| name == wanted);
+        let has = |name: &str| position(name).is_some();
+        let is_netflow = has("opkt") || (has("srcaddr") && has("bytes"));
+        let counts_micros = is_cicflowmeter(&table.names);
+
+        let ranked = RankedColumns::new(&table.names);
+        let has_flows = ranked.is_flows();
         let mut columns = vec![ColumnKind::Slot(Slot::Extra); table.names.len()];
-        for (kind, _, column) in &best.0 {
-            columns[*column] = match kind {
-                ColumnKind::Slot(slot) if !has_flows && !best.is_generic_slot(*slot) => continue,
-                ColumnKind::Slot(_) => *kind,
+        for column in &ranked.best {
+            columns[column.index] = match column.kind {
+                ColumnKind::Slot(slot) if has_flows || ranked.is_generic_slot(slot) => column.kind,
                 _ if !has_flows => continue,
-                ColumnKind::Duration(1) if cicflowmeter => ColumnKind::Duration(1_000_000),
+                ColumnKind::Duration(1) if counts_micros => ColumnKind::Duration(1_000_000),
                 ColumnKind::Bytes if is_netflow => ColumnKind::Slot(Slot::OrigIpBytes),
                 ColumnKind::Bytes => ColumnKind::TotalBytes,
                 ColumnKind::Packets if is_netflow => ColumnKind::Slot(Slot::OrigPackets),
                 ColumnKind::Row => continue,
-                other => *other,
+                other => other,
             };
         }
-        let fallbacks = |(column, kind): (usize, ColumnKind)| match kind {
-            ColumnKind::Slot(slot @ (Slot::Time | Slot::SrcHost | Slot::DstHost)) => {
-                Some((column, slot))
-            }
-            _ => None,
-        };
-        let fallbacks = others.into_iter().filter_map(fallbacks).collect();
-        let date_column = slot("date").filter(|_| any(&["time"]));
+
+        let fallbacks = ranked.fallbacks();
+        let date_column = if has("time") { position("date") } else { None };
         Self { table, columns, has_flows, is_netflow, fallbacks, date_column, is_resolved: false }
     }
 
     /// Parses `line` as a header, which must consist of names and include a time column.
     pub(crate) fn from_line(line: &str) -> Option<Self> {
-        let table = parse_names(line, |names, best| {
+        let table = parse_names(line, |names, columns| {
             // Some tools repeat a column, so allow duplicates in a recognized flow table.
             let distinct = || names.iter().collect::<BTreeSet<_>>().len() == names.len();
-            best.has(Slot::Time) && (best.is_flows() || distinct())
+            columns.has(Slot::Time) && (columns.is_flows() || distinct())
         })?;
         Some(Self::new(table))
     }
 
     /// Returns whether `line` would be a flow table's header if it had a time column.
     pub(crate) fn lacks_time(line: &str) -> bool {
-        parse_names(line, |_, best| best.is_flows() && !best.has(Slot::Time)).is_some()
+        parse_names(line, |_, columns| columns.is_flows() && !columns.has(Slot::Time)).is_some()
     }
 
     /// Returns the header that applies after this table has ended, which matches no rows.
@@ -178,11 +204,12 @@ impl Header {
         if at_end && ahead.len() <= MAX_BLANK_BYTES && !ahead.iter().any(u8::is_ascii_digit) {
             return true;
         }
-        let time = self.columns.iter().position(|m| *m == ColumnKind::Slot(Slot::Time));
+
+        let time = self.columns.iter().position(|kind| *kind == ColumnKind::Slot(Slot::Time));
         let column = self.date_column.or(time);
         let needs_order = self.table.order.is_none();
-        self.is_resolved =
-            column.is_none_or(|c| self.table.inspect_dates(c, ahead, at_end, needs_order));
+        self.is_resolved = column
+            .is_none_or(|column| self.table.inspect_dates(column, ahead, at_end, needs_order));
         self.is_resolved
     }
 
@@ -192,7 +219,8 @@ impl Header {
     }
 
     pub(crate) const fn set_date_order(&mut self, order: DateOrder) {
-        (self.table.order, self.is_resolved) = (Some(order), true);
+        self.table.order = Some(order);
+        self.is_resolved = true;
     }
 
     pub(crate) const fn is_resolved(&self) -> bool {
@@ -201,18 +229,20 @@ impl Header {
 }
 
 /// Parses a line that consists only of names that satisfy `is_header`.
-fn parse_names(line: &str, is_header: impl Fn(&[Text], &BestColumns) -> bool) -> Option<Table> {
+fn parse_names(line: &str, is_header: impl Fn(&[Text], &RankedColumns) -> bool) -> Option<Table> {
     if line.starts_with(['{', '[', '<', '#']) {
         return None;
     }
-    let is_name = |n: &Text| {
-        n.len() <= MAX_NAME_BYTES && n.starts_with(|c: char| c.is_alphabetic() || "_@".contains(c))
+
+    let is_name = |name: &Text| {
+        name.len() <= MAX_NAME_BYTES
+            && name.starts_with(|c: char| c.is_alphabetic() || "_@".contains(c))
     };
     Table::from_header(line, |names| {
-        let present = names.iter().filter(|n| !n.is_empty());
+        let present = names.iter().filter(|name| !name.is_empty());
         present.clone().all(is_name)
             && present.count() > 1
-            && is_header(names, &BestColumns::new(names).0)
+            && is_header(names, &RankedColumns::new(names))
     })
 }
 

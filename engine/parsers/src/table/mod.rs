@@ -43,6 +43,7 @@ pub enum ColumnRole {
 /// a column that may be a feature.
 pub fn role(name: &str) -> Option<(ColumnRole, usize)> {
     use crate::zeek_slots::Slot;
+
     let (kind, rank) = classify(name)?;
     let role = match kind {
         ColumnKind::Slot(Slot::Time) | ColumnKind::End => ColumnRole::Time,
@@ -75,36 +76,33 @@ impl Table {
         if has_open_quote(line) {
             return None;
         }
-        let count = |s: u8| memchr::memchr_iter(s, line.as_bytes()).count();
-        let mut separators = SEPARATORS.map(|s| (count(s), s));
+
+        let count = |separator: u8| memchr::memchr_iter(separator, line.as_bytes()).count();
+        let mut separators = SEPARATORS.map(|separator| (count(separator), separator));
         separators.sort_by_key(|(count, _)| std::cmp::Reverse(*count));
-        let candidates = separators.into_iter();
-        let mut candidates = candidates.take_while(|(count, _)| (1..MAX_COLUMNS).contains(count));
-        candidates.find_map(|(_, separator)| {
-            let mut names: Vec<Text> = Cells::new(line, separator).map(Text::from).collect();
-            // A trailing separator does not start a column.
-            while names.pop_if(|name| name.is_empty()).is_some() {}
-            // Programs that number their rows leave that column unnamed.
-            if let Some(first) = names.first_mut().filter(|n| n.is_empty()) {
-                *first = "row".into();
+
+        for (count, separator) in separators {
+            if !(1..MAX_COLUMNS).contains(&count) {
+                break;
             }
-            is_header(&names).then(|| {
+            let names = split_names(line, separator);
+            if is_header(&names) {
                 let order = names::is_cicflowmeter(&names).then_some(DateOrder::DayFirst);
-                Self { separator, names: make_unique(names), order, has_day_numbers: false }
-            })
-        })
+                let names = make_unique(names);
+                return Some(Self { separator, names, order, has_day_numbers: false });
+            }
+        }
+        None
     }
 
     /// Like [`Self::from_header`], for names that are separated by single spaces.
     pub(crate) fn from_words(line: &str, is_header: impl Fn(&[Text]) -> bool) -> Option<Self> {
         let names: Vec<Text> = line.split(' ').take(MAX_COLUMNS).map(Text::from).collect();
         let is_name = |name: &Text| name.starts_with(char::is_alphabetic);
-        (names.iter().all(is_name) && is_header(&names)).then(|| Self {
-            separator: b' ',
-            names,
-            order: None,
-            has_day_numbers: false,
-        })
+        if !names.iter().all(is_name) || !is_header(&names) {
+            return None;
+        }
+        Some(Self { separator: b' ', names, order: None, has_day_numbers: false })
     }
 
     /// Finds a header with the `required` columns in `prefix`, and returns the table and the offset
@@ -114,26 +112,29 @@ impl Table {
     /// Returns [`Error::Column`] with a column missing from the widest candidate header, or
     /// [`Error::Header`] if there is no candidate.
     pub fn find(prefix: &[u8], required: &[&str]) -> Result<(Self, usize), Error> {
+        let find_missing =
+            |names: &[Text]| required.iter().find(|name| column_index(names, name).is_none());
+
         let mut at = 0;
-        let mut nearest: Option<(usize, Error)> = None;
+        let mut widest = 0;
+        let mut error = Error::Header("no line has at least two columns");
         for line in prefix.split_inclusive(|b| *b == b'\n').take(MAX_HEADER_LINES) {
             at += line.len();
             let text = self::line(line);
-            let find_missing =
-                |names: &[Text]| required.iter().find(|w| column_index(names, w).is_none());
             if let Some(table) = Self::from_header(&text, |names| find_missing(names).is_none()) {
                 return Ok((table, at));
             }
+
             if let Some(table) = Self::from_header(&text, |names| names.len() > 1)
-                && nearest.as_ref().is_none_or(|(width, _)| *width < table.names.len())
+                && table.names.len() > widest
                 && let Some(missing) = find_missing(&table.names)
             {
                 let available = table.names.join(", ");
-                let error = Error::Column { required: (*missing).to_owned(), available };
-                nearest = Some((table.names.len(), error));
+                error = Error::Column { required: (*missing).to_owned(), available };
+                widest = table.names.len();
             }
         }
-        Err(nearest.map_or(Error::Header("no line has at least two columns"), |(_, error)| error))
+        Err(error)
     }
 
     pub fn names(&self) -> &[Text] {
@@ -143,9 +144,12 @@ impl Table {
     /// Returns a header line from which this table would be detected again.
     pub(crate) fn header_line(&self) -> String {
         let separator = char::from(self.separator);
-        let cell = |name: &Text| match name.contains([separator, '"']) {
-            true => format!("\"{}\"", name.replace('"', "\"\"")),
-            false => name.to_string(),
+        let cell = |name: &Text| {
+            if name.contains([separator, '"']) {
+                format!("\"{}\"", name.replace('"', "\"\""))
+            } else {
+                name.to_string()
+            }
         };
         let cells: Vec<String> = self.names.iter().map(cell).collect();
         cells.join(&separator.to_string())
@@ -169,17 +173,18 @@ impl Table {
             _ if has_open_quote(line) => return Err(Error::Quote),
             separator => cells.extend(Cells::new(line, separator)),
         }
-        if cells.len() != expected {
-            let found = cells.len();
-            if cells.iter().all(|c| is_blank_or_unit(c)) {
-                return Ok(None);
-            }
-            if found < expected || cells[expected..].iter().any(|c| !c.is_empty()) {
-                return Err(Error::Columns { found, expected });
-            }
-            cells.truncate(expected);
+
+        if cells.iter().all(|cell| is_blank_or_unit(cell)) {
+            return Ok(None);
         }
-        Ok((!cells.iter().all(|c| is_blank_or_unit(c))).then_some(cells))
+
+        // Surplus cells are allowed if they are empty.
+        let found = cells.len();
+        if found < expected || cells[expected..].iter().any(|cell| !cell.is_empty()) {
+            return Err(Error::Columns { found, expected });
+        }
+        cells.truncate(expected);
+        Ok(Some(cells))
     }
 
     /// Parses a number, or returns `None` for an absent value.
@@ -190,8 +195,10 @@ impl Table {
         if is_absent(cell) {
             return Ok(None);
         }
-        let number = self.normalize_decimal(cell).parse::<f64>().ok().filter(|n| n.is_finite());
-        number.map(Some).ok_or_else(|| Error::Number(abbreviate(cell)))
+        match self.normalize_decimal(cell).parse::<f64>() {
+            Ok(number) if number.is_finite() => Ok(Some(number)),
+            _ => Err(Error::Number(abbreviate(cell))),
+        }
     }
 
     pub(crate) fn normalize_decimal<'a>(&self, cell: &'a str) -> Cow<'a, str> {
@@ -214,10 +221,12 @@ impl Table {
         {
             return Ok(time);
         }
+
         let standard = || crate::time::standard(&self.normalize_decimal(cell), offset);
         if let Some(time) = parse_compact(cell, offset).or_else(standard) {
             return Ok(time);
         }
+
         match date(cell, offset, self.order) {
             Some(ParsedDate::At(time)) => Ok(time),
             Some(ParsedDate::Ambiguous) => Err(Error::DateOrder(abbreviate(cell))),
@@ -242,13 +251,15 @@ impl Table {
         needs_order: bool,
     ) -> bool {
         let seen = &rows[..rows.len().min(DATE_LOOKAHEAD_BYTES)];
-        for line in seen.split_inclusive(|b| *b == b'\n').filter(|l| at_end || l.ends_with(b"\n")) {
+        let lines = seen.split_inclusive(|byte| *byte == b'\n');
+        for line in lines.filter(|line| at_end || line.ends_with(b"\n")) {
             let text = self::line(line);
             let cell = Cells::new(&text, self.separator).nth(column).unwrap_or_default();
             // Skip missing times and unit names.
             if !cell.contains(|c: char| c.is_ascii_digit()) {
                 continue;
             }
+
             self.has_day_numbers = dates::is_day_number(&self.normalize_decimal(&cell));
             match order_hint(&cell) {
                 _ if !needs_order => {}
@@ -284,6 +295,20 @@ fn is_blank_or_unit(cell: &str) -> bool {
     }
 }
 
+fn split_names(line: &str, separator: u8) -> Vec<Text> {
+    let mut names: Vec<Text> = Cells::new(line, separator).map(Text::from).collect();
+    // A trailing separator does not start a column.
+    while names.pop_if(|name| name.is_empty()).is_some() {}
+
+    // Programs that number their rows leave that column unnamed.
+    if let Some(first) = names.first_mut()
+        && first.is_empty()
+    {
+        *first = "row".into();
+    }
+    names
+}
+
 /// Makes column names unique and non-empty, because exporters repeat some and omit others.
 fn make_unique(mut names: Vec<Text>) -> Vec<Text> {
     let mut seen = BTreeSet::new();
@@ -300,12 +325,15 @@ fn make_unique(mut names: Vec<Text>) -> Vec<Text> {
 
 /// Returns the index of `name`, by exact match or else by a unique normalized match.
 fn column_index(names: &[Text], name: &str) -> Option<usize> {
-    let by_normalized_name = || {
-        let normalized = normalize(name);
-        let mut same = names.iter().enumerate().filter(|(_, n)| normalize(n) == normalized);
-        same.next()
-            .map(|(index, _)| index)
-            .filter(|_| !normalized.is_empty() && same.next().is_none())
-    };
-    names.iter().position(|n| n == name).or_else(by_normalized_name)
+    if let Some(index) = names.iter().position(|column| column == name) {
+        return Some(index);
+    }
+
+    let normalized = normalize(name);
+    if normalized.is_empty() {
+        return None;
+    }
+    let mut similar = (0..names.len()).filter(|&index| normalize(&names[index]) == normalized);
+    let index = similar.next()?;
+    similar.next().is_none().then_some(index)
 }

@@ -4,7 +4,7 @@
 
 use crate::zeek_slots::Slot;
 use domain::Text;
-use std::sync::OnceLock;
+use std::sync::LazyLock;
 
 /// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -117,6 +117,22 @@ const NAMES: &[(ColumnKind, &[&str])] = &[
     (ColumnKind::Row, &["row", "rownumber", "rowid", "id", "index", "no", "nr"]),
 ];
 
+struct KnownName {
+    name: &'static str,
+    kind: ColumnKind,
+    rank: usize,
+}
+
+/// The entries of [`NAMES`], sorted by name.
+static SORTED_NAMES: LazyLock<Vec<KnownName>> = LazyLock::new(|| {
+    let mut all = Vec::new();
+    for &(kind, names) in NAMES {
+        all.extend(names.iter().enumerate().map(|(rank, &name)| KnownName { name, kind, rank }));
+    }
+    all.sort_unstable_by_key(|known| known.name);
+    all
+});
+
 /// An upper bound on the length of any name in [`NAMES`].
 const MAX_NAME_BYTES: usize = 64;
 
@@ -128,32 +144,25 @@ pub(crate) fn normalize(name: &str) -> Text {
 
 /// Returns the kind of a column and the rank of its name, where lower is better.
 pub(crate) fn classify(name: &str) -> Option<(ColumnKind, usize)> {
-    static SORTED: OnceLock<Vec<(&str, (ColumnKind, usize))>> = OnceLock::new();
-    let sorted = SORTED.get_or_init(|| {
-        let entries = |(kind, names): &(ColumnKind, &'static [&'static str])| {
-            let kind = *kind;
-            names.iter().enumerate().map(move |(rank, name)| (*name, (kind, rank)))
-        };
-        let mut all: Vec<_> = NAMES.iter().flat_map(entries).collect();
-        all.sort_unstable_by_key(|(name, _)| *name);
-        all
-    });
     if name.len() > MAX_NAME_BYTES {
         return None;
     }
+
     let name = normalize(name);
     // Google Cloud flow logs nest their fields in `jsonPayload`.
     let name = name.strip_prefix("jsonpayload").unwrap_or(&name);
-    let index = sorted.binary_search_by_key(&name, |(name, _)| name).ok()?;
-    Some(sorted[index].1)
+    let index = SORTED_NAMES.binary_search_by_key(&name, |known| known.name).ok()?;
+    let KnownName { kind, rank, .. } = SORTED_NAMES[index];
+    Some((kind, rank))
 }
 
 /// Returns whether the columns are from CICFlowMeter, which writes the day first and durations in
 /// microseconds.
 pub(crate) fn is_cicflowmeter(names: &[Text]) -> bool {
-    let any =
-        |candidates: &[&str]| names.iter().any(|n| candidates.contains(&normalize(n).as_str()));
-    any(&["flowduration"]) && any(&["totalfwdpackets", "totalfwdpacket", "totfwdpkts"])
+    let has_any = |candidates: &[&str]| {
+        names.iter().any(|name| candidates.contains(&normalize(name).as_str()))
+    };
+    has_any(&["flowduration"]) && has_any(&["totalfwdpackets", "totalfwdpacket", "totfwdpkts"])
 }
 
 #[cfg(test)]

@@ -41,25 +41,32 @@ impl StateHints {
     pub(crate) fn apply(&self, flow: &mut Flow) {
         let flags = self.flags.filter(|_| flow.protocol == Protocol::Tcp);
         let flags = flags.map(|flags| flags & (FIN | SYN | RST | ACK));
-        let totals = has_payload(self.packets, None, self.bytes);
-        let is_short = |most| totals != Some(true) && self.packets.is_some_and(|n| n <= most);
+        let has_data = has_payload(self.packets, None, self.bytes);
+        let is_short =
+            |most| has_data != Some(true) && self.packets.is_some_and(|packets| packets <= most);
         let lacks_directions = flow.orig_packets.is_none() && flow.resp_packets.is_none();
+
         // Any answer would have added a flag or a packet.
         let is_unanswered = match flags {
-            Some(SYN) => is_short(MAX_ATTEMPT_PACKETS) || totals == Some(false),
+            Some(SYN) => is_short(MAX_ATTEMPT_PACKETS) || has_data == Some(false),
             Some(0 | FIN | ACK) => is_short(1),
             None if flow.protocol == Protocol::Icmp => self.packets == Some(1),
             _ => false,
         };
         if lacks_directions && is_unanswered {
-            (flow.orig_packets, flow.resp_packets) = (self.packets, Some(0));
+            flow.orig_packets = self.packets;
+            flow.resp_packets = Some(0);
             flow.orig_ip_bytes = flow.orig_ip_bytes.or(self.bytes);
         }
+
+        // A lone flow is a few packets without data, and without any reply.
         let sent_data = has_payload(flow.orig_packets, flow.orig_bytes, flow.orig_ip_bytes);
-        let is_bare = sent_data != Some(true) && totals != Some(true);
+        let is_bare = sent_data != Some(true) && has_data != Some(true);
+        let sent_packets = flow.orig_packets.or(self.packets);
         let is_lone = is_bare
-            && flow.resp_packets.is_none_or(|n| n == 0)
-            && flow.orig_packets.or(self.packets).is_none_or(|n| n <= MAX_ATTEMPT_PACKETS);
+            && flow.resp_packets.is_none_or(|packets| packets == 0)
+            && sent_packets.is_none_or(|packets| packets <= MAX_ATTEMPT_PACKETS);
+
         flow.state = match (flags, self.denial) {
             (Some(ACK), _) if is_lone && flow.orig_packets.is_some() => {
                 flow.history.get_or_insert_with(|| "A".into());
@@ -73,7 +80,7 @@ impl StateHints {
             }
             (None, _) if self.is_empty_datagram(flow) => ConnState::S0,
             (Some(SYN), _) if is_lone => ConnState::S0,
-            (Some(f), _) if f & !ACK == SYN | RST && lacks_directions && is_short(2) => {
+            (Some(flags), _) if flags & !ACK == SYN | RST && lacks_directions && is_short(2) => {
                 ConnState::REJ
             }
             _ => infer(flow, self.flags),
@@ -93,6 +100,7 @@ impl StateHints {
         if !flow.state.is_failed() || dst_port < FIRST_CLIENT_PORT {
             return false;
         }
+
         let lacks_flags = self.flags.is_none();
         match (flow.protocol, self.denial) {
             (Protocol::Udp, Some(_)) => {
@@ -116,7 +124,9 @@ impl StateHints {
         let counts = flow.orig_packets.zip(flow.orig_ip_bytes).or(self.packets.zip(self.bytes));
         flow.protocol == Protocol::Udp
             && flow.resp_packets.is_none()
-            && counts.is_some_and(|(n, bytes)| n > 0 && bytes == n.saturating_mul(UDP_HEADER_BYTES))
+            && counts.is_some_and(|(packets, bytes)| {
+                packets > 0 && bytes == packets.saturating_mul(UDP_HEADER_BYTES)
+            })
     }
 }
 
@@ -124,6 +134,7 @@ impl StateHints {
 pub(crate) fn infer_protocol(state: ConnState, flags: Option<u8>, port: u16) -> Protocol {
     const UDP_PORTS: [u16; 14] =
         [53, 67, 68, 69, 123, 137, 138, 161, 162, 500, 514, 1900, 4500, 5353];
+
     let fits_udp = matches!(state, ConnState::S0 | ConnState::SF | ConnState::OTH);
     if fits_udp && flags.is_none_or(|flags| flags == 0) && UDP_PORTS.contains(&port) {
         Protocol::Udp
@@ -138,23 +149,27 @@ pub(crate) fn parse(text: &str) -> Option<ConnState> {
     if let Some(state) = ConnState::parse(text) {
         return Some(state);
     }
+
     Some(match text.to_ascii_uppercase().as_str() {
         "CON" | "FIN" | "CLO" | "TIME_WAIT" => SF,
         "INT" | "REQ" | "SYN_SENT" | "UNREPLIED" => S0,
         "ACC" | "ESTABLISHED" => S1,
         "URP" => REJ,
         "ECO" | "ECR" | "URH" | "URN" | "TXD" => OTH,
-        pair => return argus(pair.split_once('_')?),
+        pair => {
+            let (source, target) = pair.split_once('_')?;
+            return argus(source, target);
+        }
     })
 }
 
 /// Parses the per-side flags of Argus. For example, `S_RA` is a SYN answered by a reset.
-fn argus((source, target): (&str, &str)) -> Option<ConnState> {
-    let known = |side: &str| side.bytes().all(|b| b"FSRPAUEC".contains(&b));
-    if !known(source) || !known(target) {
+fn argus(source: &str, target: &str) -> Option<ConnState> {
+    let is_flags = |side: &str| side.bytes().all(|b| b"FSRPAUEC".contains(&b));
+    if !is_flags(source) || !is_flags(target) {
         return None;
     }
-    let fins = (source.contains('F'), target.contains('F'));
+
     Some(match (source.contains('S'), target) {
         (false, _) => ConnState::OTH,
         (_, "") if source.contains('F') => ConnState::SH,
@@ -162,7 +177,7 @@ fn argus((source, target): (&str, &str)) -> Option<ConnState> {
         _ if !target.contains('S') && target.contains('R') => ConnState::REJ,
         _ if source.contains('R') => ConnState::RSTO,
         _ if target.contains('R') => ConnState::RSTR,
-        _ => match fins {
+        _ => match (source.contains('F'), target.contains('F')) {
             (true, true) => ConnState::SF,
             (true, false) => ConnState::S2,
             (false, true) => ConnState::S3,
@@ -175,6 +190,7 @@ fn argus((source, target): (&str, &str)) -> Option<ConnState> {
 pub(crate) fn parse_denial(action: &str) -> Option<ConnState> {
     const WORDS: [&str; 9] =
         ["deny", "denied", "drop", "dropped", "reject", "rejected", "block", "blocked", "refused"];
+
     // Actions may be qualified, as in `reset-both`.
     let verb = action.split(['-', '_', ' ']).next().unwrap_or(action);
     if verb.eq_ignore_ascii_case("reset") {
@@ -190,26 +206,42 @@ pub(crate) fn parse_flags(text: &str) -> Option<u8> {
         Some(hex) => u16::from_str_radix(hex, 16).ok(),
         None => text.parse().ok(),
     };
-    let letter = |flags: u8, b: u8| match b {
-        b'F' => Some(flags | FIN),
-        b'S' => Some(flags | SYN),
-        b'R' => Some(flags | RST),
-        b'A' => Some(flags | ACK),
-        b'.' | b'P' | b'U' | b'E' | b'C' | b'N' => Some(flags),
-        _ => None,
-    };
-    let name = |flags: u8, word: &str| {
-        const NAMES: [&str; 8] = ["FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR"];
-        Some(flags | 1 << NAMES.iter().position(|name| name.eq_ignore_ascii_case(word))?)
-    };
-    let names = || text.split([',', '|', ' ', '+', '-']).filter(|word| !word.is_empty());
-    let number = number.map(|n| n as u8);
-    number.or_else(|| text.bytes().try_fold(0, letter)).or_else(|| names().try_fold(0, name))
+    match number {
+        Some(number) => Some(number as u8),
+        None => parse_flag_letters(text).or_else(|| parse_flag_names(text)),
+    }
+}
+
+fn parse_flag_letters(text: &str) -> Option<u8> {
+    let mut flags = 0;
+    for letter in text.bytes() {
+        flags |= match letter {
+            b'F' => FIN,
+            b'S' => SYN,
+            b'R' => RST,
+            b'A' => ACK,
+            b'.' | b'P' | b'U' | b'E' | b'C' | b'N' => 0,
+            _ => return None,
+        };
+    }
+    Some(flags)
+}
+
+fn parse_flag_names(text: &str) -> Option<u8> {
+    /// In the order of their bits.
+    const NAMES: [&str; 8] = ["FIN", "SYN", "RST", "PSH", "ACK", "URG", "ECE", "CWR"];
+
+    let mut flags = 0;
+    for word in text.split([',', '|', ' ', '+', '-']).filter(|word| !word.is_empty()) {
+        flags |= 1 << NAMES.iter().position(|name| name.eq_ignore_ascii_case(word))?;
+    }
+    Some(flags)
 }
 
 /// Infers the state from the packet and byte counts and the flags that the source sent.
 fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
-    let (sent, received) = (flow.orig_packets, flow.resp_packets);
+    let sent = flow.orig_packets;
+    let received = flow.resp_packets;
     if flow.protocol == Protocol::Udp {
         return match (sent, received) {
             (Some(1..), Some(1..)) => ConnState::SF,
@@ -220,22 +252,27 @@ fn infer(flow: &Flow, flags: Option<u8>) -> ConnState {
     if flow.protocol != Protocol::Tcp {
         return ConnState::OTH;
     }
+
     let sent_data = has_payload(sent, flow.orig_bytes, flow.orig_ip_bytes);
     let received_data = has_payload(received, flow.resp_bytes, flow.resp_ip_bytes);
-    let got = received.is_some_and(|n| n > 0);
+    let is_answered = received.is_some_and(|packets| packets > 0);
+
     // A completed handshake takes two packets from the source, the second with an ACK.
-    let attempt = match flags {
-        Some(f) => f & SYN != 0 && (f & ACK == 0 || (sent == Some(1) && got)),
+    let is_attempt = match flags {
+        Some(flags) => flags & SYN != 0 && (flags & ACK == 0 || (sent == Some(1) && is_answered)),
         None if received.is_some() => sent == Some(1) || received == Some(0),
-        None => sent == Some(1) && flow.orig_ip_bytes.is_some_and(|n| n > BARE_HEADER_BYTES),
+        None => {
+            sent == Some(1) && flow.orig_ip_bytes.is_some_and(|bytes| bytes > BARE_HEADER_BYTES)
+        }
     };
-    if attempt && sent_data == Some(false) && received_data != Some(true) {
-        return if got { ConnState::REJ } else { ConnState::S0 };
+    if is_attempt && sent_data == Some(false) && received_data != Some(true) {
+        return if is_answered { ConnState::REJ } else { ConnState::S0 };
     }
+
     match flags {
-        Some(f) if f & SYN == 0 => ConnState::OTH,
-        Some(f) if f & RST != 0 => ConnState::RSTO,
-        Some(f) if f & FIN != 0 => ConnState::SF,
+        Some(flags) if flags & SYN == 0 => ConnState::OTH,
+        Some(flags) if flags & RST != 0 => ConnState::RSTO,
+        Some(flags) if flags & FIN != 0 => ConnState::SF,
         Some(_) => ConnState::S1,
         // Data in both directions implies an established connection.
         None if sent_data == Some(true) && received_data == Some(true) => ConnState::SF,

@@ -4,7 +4,7 @@
 //! `01/02/2026` may be in January or February. The parser never guesses: the caller either passes a
 //! [`DateOrder`] or learns that one is needed.
 
-use super::{civil, fraction, months, zone};
+use super::{Date, TimeOfDay, civil, fraction, months, zone};
 use domain::Timestamp;
 
 /// The order of day and month in a numeric date.
@@ -45,30 +45,30 @@ impl ParsedDate {
 /// east of UTC.
 pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<ParsedDate> {
     let text = text.trim();
-    if let Some(inner) = text.strip_prefix("/Date(").and_then(|t| t.strip_suffix(")/")) {
-        // A sign after the first character starts a zone suffix, which does not affect the instant.
-        let end = inner.char_indices().skip(1).find(|(_, c)| matches!(c, '+' | '-'));
-        let millis: i64 = inner[..end.map_or(inner.len(), |(i, _)| i)].parse().ok()?;
-        return Some(ParsedDate::At(Timestamp::from_micros(millis.checked_mul(1_000)?)));
+    if let Some(inner) = text.strip_prefix("/Date(").and_then(|rest| rest.strip_suffix(")/")) {
+        return parse_dotnet(inner).map(ParsedDate::At);
     }
+
     let (first, rest) = split_token(text);
-    let weekday = !first.is_empty() && month(first).is_none() && first.parse::<i16>().is_err();
-    let (first, rest) = if weekday { split_token(split_separator(rest).1) } else { (first, rest) };
-    let (mark, rest) = split_separator(rest);
-    let (second, rest) = split_token(rest);
-    let (third, rest) = split_token(split_separator(rest).1);
+    let is_weekday = !first.is_empty() && month(first).is_none() && first.parse::<i16>().is_err();
+    let (first, rest) = if is_weekday { split_next_token(rest) } else { (first, rest) };
+    let has_dots = rest.starts_with('.');
+    let (second, rest) = split_next_token(rest);
+    let (third, rest) = split_next_token(rest);
+
     let number = |text: &str| text.parse::<i16>().ok();
     let (year, month, day) = match (month(first), month(second)) {
         (Some(month), _) => (third, month, number(second)?),
         (None, Some(month)) => (third, month, number(first)?),
         _ if first.len() == 4 => (first, number(second)?, number(third)?),
         _ => {
-            let (a, b) = (number(first)?, number(second)?);
+            let first = number(first)?;
+            let second = number(second)?;
             // Locales that use dots put the day first.
-            let order = if mark == '.' { Some(DateOrder::DayFirst) } else { order };
-            match order.or(infer_order(a, b)) {
-                Some(DateOrder::DayFirst) => (third, b, a),
-                Some(DateOrder::MonthFirst) => (third, a, b),
+            let order = if has_dots { Some(DateOrder::DayFirst) } else { order };
+            match order.or(infer_order(first, second)) {
+                Some(DateOrder::DayFirst) => (third, second, first),
+                Some(DateOrder::MonthFirst) => (third, first, second),
                 None if third.len() == 4 => return Some(ParsedDate::Ambiguous),
                 None => return None,
             }
@@ -77,21 +77,34 @@ pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<
     if year.len() != 4 {
         return None;
     }
-    let date = (number(year)?, i8::try_from(month).ok()?, i8::try_from(day).ok()?);
+
+    let date =
+        Date { year: number(year)?, month: month.try_into().ok()?, day: day.try_into().ok()? };
     parse_clock(date, rest, offset).map(ParsedDate::At)
+}
+
+/// Parses the epoch milliseconds inside the `/Date(…)/` of .NET.
+fn parse_dotnet(text: &str) -> Option<Timestamp> {
+    // A sign after the first character starts a zone suffix, which does not affect the instant.
+    let sign = text.char_indices().skip(1).find(|(_, c)| matches!(c, '+' | '-'));
+    let end = sign.map_or(text.len(), |(at, _)| at);
+    let millis: i64 = text[..end].parse().ok()?;
+    Some(Timestamp::from_micros(millis.checked_mul(1_000)?))
 }
 
 /// Parses a compact date such as `20261214`, optionally followed by `0900` or `090000`. Such
 /// numbers are implausible as epoch times.
 pub(crate) fn parse_compact(text: &str, offset: i32) -> Option<Timestamp> {
-    let digits = text.bytes().all(|b| b.is_ascii_digit());
+    let is_numeric = text.bytes().all(|b| b.is_ascii_digit());
     let has_century = text.starts_with("19") || text.starts_with("20");
-    if !(matches!(text.len(), 8 | 12 | 14) && digits && has_century) {
+    if !(matches!(text.len(), 8 | 12 | 14) && is_numeric && has_century) {
         return None;
     }
-    let two = |at: usize| text.get(at..at + 2).map_or(Ok(0), str::parse::<i8>).ok();
-    let clock = [two(8)?, two(10)?, two(12)?];
-    civil(text[..4].parse().ok()?, two(4)?, two(6)?, clock, 0, offset)
+
+    let pair = |at: usize| text.get(at..at + 2).map_or(Ok(0), str::parse::<i8>).ok();
+    let date = Date { year: text[..4].parse().ok()?, month: pair(4)?, day: pair(6)? };
+    let time = TimeOfDay { hour: pair(8)?, minute: pair(10)?, second: pair(12)?, nanos: 0 };
+    civil(date, time, offset)
 }
 
 /// Returns whether `text` is a spreadsheet's day number for the years 2000 to 2049.
@@ -102,16 +115,18 @@ pub(crate) fn is_day_number(text: &str) -> bool {
 /// Parses a spreadsheet's day number, whose fraction is the time of day. The time may also follow
 /// after a space, as a fraction or as `hh:mm:ss`.
 pub(crate) fn parse_day_number(text: &str, offset: i32) -> Option<Timestamp> {
-    /// The day number of 1970-01-01.
-    const EPOCH: f64 = 25_569.0;
+    const EPOCH: Date = Date { year: 1970, month: 1, day: 1 };
+    const EPOCH_DAY_NUMBER: f64 = 25_569.0;
+
     let number = |text: &str| text.parse().ok().filter(|days: &f64| (0.0..1e5).contains(days));
     let (days, clock) = text.split_once(' ').unwrap_or((text, "0"));
     let (days, base) = match number(clock) {
-        Some(part) => (number(days)? + part, parse_clock((1970, 1, 1), "", offset)?),
-        None => (number(days)?.floor(), parse_clock((1970, 1, 1), clock, offset)?),
+        Some(part) => (number(days)? + part, civil(EPOCH, TimeOfDay::MIDNIGHT, offset)?),
+        None => (number(days)?.floor(), parse_clock(EPOCH, clock, offset)?),
     };
+
     // Spreadsheets resolve milliseconds, so further digits are rounding errors.
-    let millis = ((days - EPOCH) * 86_400_000.0).round() as i64;
+    let millis = ((days - EPOCH_DAY_NUMBER) * 86_400_000.0).round() as i64;
     Some(Timestamp::from_micros(base.micros() + millis * 1_000))
 }
 
@@ -135,57 +150,59 @@ pub(crate) enum OrderHint {
 }
 
 pub(crate) fn order_hint(text: &str) -> OrderHint {
+    let fails_in = |order| read(text, 0, Some(order)).is_none();
     match read(text, 0, None) {
         Some(ParsedDate::Ambiguous) => OrderHint::Ambiguous,
-        Some(_) => match read(text, 0, Some(DateOrder::DayFirst)) {
-            None => OrderHint::Order(DateOrder::MonthFirst),
-            _ if read(text, 0, Some(DateOrder::MonthFirst)).is_none() => {
-                OrderHint::Order(DateOrder::DayFirst)
-            }
-            _ => OrderHint::None,
-        },
-        None => OrderHint::None,
+        Some(_) if fails_in(DateOrder::DayFirst) => OrderHint::Order(DateOrder::MonthFirst),
+        Some(_) if fails_in(DateOrder::MonthFirst) => OrderHint::Order(DateOrder::DayFirst),
+        _ => OrderHint::None,
     }
 }
 
 /// Splits off the leading run of letters or digits.
 fn split_token(text: &str) -> (&str, &str) {
-    let digits = text.starts_with(|c: char| c.is_ascii_digit());
-    let is_same_kind = |c: char| if digits { c.is_ascii_digit() } else { c.is_alphabetic() };
+    let is_number = text.starts_with(|c: char| c.is_ascii_digit());
+    let is_same_kind = |c: char| if is_number { c.is_ascii_digit() } else { c.is_alphabetic() };
     text.split_at(text.find(|c| !is_same_kind(c)).unwrap_or(text.len()))
 }
 
-/// Returns the separator at the start of `text`, and the text after it.
-fn split_separator(text: &str) -> (char, &str) {
-    let rest = text.trim_start_matches(['/', '-', '.', ',', ' ']);
-    (text.chars().next().filter(|_| rest.len() < text.len()).unwrap_or(' '), rest)
+/// Like [`split_token`], after skipping any separators.
+fn split_next_token(text: &str) -> (&str, &str) {
+    split_token(text.trim_start_matches(['/', '-', '.', ',', ' ']))
 }
 
 /// Returns the number of a month from its full or abbreviated name.
 fn month(text: &str) -> Option<i16> {
-    text.starts_with(char::is_alphabetic).then(|| months::parse(text))?.map(i16::from)
+    if !text.starts_with(char::is_alphabetic) {
+        return None;
+    }
+    months::parse(text).map(i16::from)
 }
 
 /// Parses the time of day that follows a date. An empty string is midnight.
-fn parse_clock((year, month, day): (i16, i8, i8), text: &str, offset: i32) -> Option<Timestamp> {
+fn parse_clock(date: Date, text: &str, offset: i32) -> Option<Timestamp> {
     let text = text.trim_start_matches(['T', 't', ':', ',', '@']).trim_start_matches(['@', ' ']);
     if text.is_empty() {
-        return civil(year, month, day, [0; 3], 0, offset);
+        return civil(date, TimeOfDay::MIDNIGHT, offset);
     }
+
     let (hour, rest) = split_token(text);
     let (minute, rest) = split_token(rest.strip_prefix(':')?);
     let (second, rest) = rest.strip_prefix(':').map_or(("0", rest), split_token);
     let (nanos, left) = fraction(rest.as_bytes())?;
     let rest = rest[rest.len() - left.len()..].trim_start();
-    let has_suffix = |name: &str| rest.get(..2).is_some_and(|t| t.eq_ignore_ascii_case(name));
+
+    let has_suffix = |name: &str| rest.get(..2).is_some_and(|word| word.eq_ignore_ascii_case(name));
     let number = |text: &str| text.parse::<i8>().ok();
     let (hour, rest) = match (has_suffix("am"), has_suffix("pm")) {
         (true, _) => (number(hour)? % 12, &rest[2..]),
         (_, true) => (number(hour)? % 12 + 12, &rest[2..]),
         _ => (number(hour)?, rest),
     };
+
     let offset = zone(rest.as_bytes(), offset)?;
-    civil(year, month, day, [hour, number(minute)?, number(second)?], nanos, offset)
+    let time = TimeOfDay { hour, minute: number(minute)?, second: number(second)?, nanos };
+    civil(date, time, offset)
 }
 
 #[cfg(test)]

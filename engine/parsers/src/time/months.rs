@@ -1,5 +1,8 @@
 //! Month names in common locales, which `journalctl` and spreadsheets use.
 
+pub(super) const ENGLISH: [&str; 12] =
+    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
 /// The months of each language, in order. `/` separates the forms of one month. Croatian is absent
 /// because it uses Czech and Polish names for other months.
 const LANGUAGES: [&str; 19] = [
@@ -38,8 +41,6 @@ const LANGUAGES: [&str; 19] = [
 /// Returns the number of a month from its full or abbreviated name.
 pub(crate) fn parse(name: &str) -> Option<i8> {
     // Every line of a web server's log has one of these.
-    const ENGLISH: [&str; 12] =
-        ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
     if let Some((month, _)) = (1..=12).zip(ENGLISH).find(|(_, english)| *english == name) {
         return Some(month);
     }
@@ -49,12 +50,14 @@ pub(crate) fn parse(name: &str) -> Option<i8> {
     if let Some(number) = name.strip_suffix(['月', '월']) {
         return number.parse().ok().filter(|month| (1..=12).contains(month));
     }
-    // Shorter abbreviations are ambiguous.
+
+    // Abbreviations of fewer than three letters are ambiguous.
     name.chars().nth(2)?;
     // Czech for June is a prefix of July.
     if name == "červen" {
         return Some(6);
     }
+
     LANGUAGES.iter().find_map(|language| {
         let mut months = (1..=12)
             .zip(language.split(' '))

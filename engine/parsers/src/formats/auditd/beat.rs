@@ -39,6 +39,7 @@ pub(crate) fn claims(fields: &Fields) -> bool {
     if json::has(fields, "@timestamp") && json::get_map(fields, "auditd").is_some() {
         return true;
     }
+
     let os = nested("host", "os");
     let is_linux = ["type", "family", "platform"]
         .iter()
@@ -51,56 +52,85 @@ pub(crate) fn read(fields: Fields, ctx: &ParseContext<'_>) -> Result<Parsed, Err
     if !claims(&fields) {
         return Err(Error::Foreign("an Auditbeat event"));
     }
+
     let flat = json::flatten(fields);
-    let text = |name: &str| json::get(&flat, name).and_then(Value::text);
-    let contains = |name: &str, expected: &str| {
-        json::get(&flat, name).is_some_and(|value| value.texts().iter().any(|t| t == expected))
-    };
+    let text = |name: &str| single_text(&flat, name);
+
     let mut builder = AuditEventBuilder::default();
     let time = json::get(&flat, "@timestamp").ok_or(Error::NoTime)?;
     builder.time = Some(time.time(ctx.options.utc_offset_seconds)?);
-    builder.host = ["host.name", "host.hostname", "agent.hostname"].iter().find_map(|n| text(n));
-    let kind = text("auditd.message_type").map(|kind| kind.to_ascii_uppercase());
-    for (name, value) in &flat {
-        if let (Some(audit_name), Some(value)) = (name.strip_prefix("auditd.data."), value.text()) {
-            builder.add_field(audit_name.to_owned(), Cow::Owned(value.into()));
-        }
+    builder.host = ["host.name", "host.hostname", "agent.hostname"].into_iter().find_map(text);
+    add_fields(&flat, &mut builder);
+
+    if let Some(kind) = text("auditd.message_type") {
+        builder.add_kind(kind.to_ascii_uppercase());
     }
-    for (name, audit_name) in NAMES {
-        // Each tag is the key of an audit rule.
-        for value in json::get(&flat, name).map(Value::texts).unwrap_or_default() {
-            builder.add_field(audit_name, Cow::Owned(value.into()));
-        }
-    }
-    kind.into_iter().for_each(|kind| builder.add_kind(kind));
-    let started = ["executed", "process_started", "exec"]
-        .iter()
-        .any(|action| contains("event.action", action))
-        || contains("event.type", "start")
-        || text("auditd.data.syscall").is_some_and(|call| call.starts_with("execve"));
-    if started {
+    if is_process_start(&flat) {
         add_arguments(&flat, &mut builder);
     }
+
     let address = text("destination.ip").and_then(|ip| ip.parse().ok());
     let port = text("destination.port").and_then(|port| port.parse().ok());
     builder.peer = address.zip(port);
+
     builder.paths = paths(&flat);
-    let changed = ["creation", "change"].iter().any(|action| contains("event.type", action));
-    if let (Some(path), true) = (text("file.path"), changed && builder.paths.is_empty()) {
+    if builder.paths.is_empty()
+        && has_any(&flat, "event.type", &["creation", "change"])
+        && let Some(path) = text("file.path")
+    {
         builder.add_kind("PATH");
         builder.paths.push(AuditPath { name: Cow::Owned(path.into()), kind: "CREATE".into() });
     }
     builder.build(&ctx.envelope)
 }
 
-fn add_arguments(flat: &Fields, builder: &mut AuditEventBuilder<'_>) {
-    let get = |name| json::get(flat, name).map(Value::texts).unwrap_or_default();
-    let mut arguments: Vec<Text> = get("process.args");
-    if arguments.is_empty() {
-        arguments = get("process.command_line");
+fn single_text(flat: &Fields, name: &str) -> Option<Text> {
+    json::get(flat, name).and_then(Value::text)
+}
+
+/// Returns the values of a field that may be a list.
+fn all_texts(flat: &Fields, name: &str) -> Vec<Text> {
+    json::get(flat, name).map(Value::texts).unwrap_or_default()
+}
+
+fn has_any(flat: &Fields, name: &str, expected: &[&str]) -> bool {
+    all_texts(flat, name).iter().any(|text| expected.contains(&text.as_str()))
+}
+
+fn is_process_start(flat: &Fields) -> bool {
+    has_any(flat, "event.action", &["executed", "process_started", "exec"])
+        || has_any(flat, "event.type", &["start"])
+        || single_text(flat, "auditd.data.syscall").is_some_and(|call| call.starts_with("execve"))
+}
+
+/// Adds the fields under the audit daemon's names.
+fn add_fields(flat: &Fields, builder: &mut AuditEventBuilder<'_>) {
+    for (name, value) in flat {
+        if let Some(audit_name) = name.strip_prefix("auditd.data.")
+            && let Some(value) = value.text()
+        {
+            builder.add_field(audit_name.to_owned(), Cow::Owned(value.into()));
+        }
     }
+
+    for (name, audit_name) in NAMES {
+        // Each tag is the key of an audit rule.
+        for value in all_texts(flat, name) {
+            builder.add_field(audit_name, Cow::Owned(value.into()));
+        }
+    }
+}
+
+fn add_arguments(flat: &Fields, builder: &mut AuditEventBuilder<'_>) {
+    let mut arguments = all_texts(flat, "process.args");
+    if arguments.is_empty() {
+        arguments = all_texts(flat, "process.command_line");
+    }
+
     builder.add_kind("EXECVE");
-    arguments.iter().for_each(|argument| builder.add_argument("", argument));
+    for argument in &arguments {
+        builder.add_argument("", argument);
+    }
 }
 
 fn paths(flat: &Fields) -> Vec<AuditPath<'static>> {

@@ -15,6 +15,14 @@ const MAX_ARGUMENT_FIELDS: usize = 24;
 /// The placeholders that login services record for an account that does not exist.
 const UNKNOWN_ACCOUNTS: [&str; 3] = ["(unknown)", "(unknown user)", "(invalid user)"];
 
+// The flags of `open` that allow writing.
+const O_WRONLY: u64 = 1;
+const O_RDWR: u64 = 2;
+
+/// Sysmon's names for fields of the audit daemon.
+const SYSMON_NAMES: [(&str, &str); 3] =
+    [("CurrentDirectory", "cwd"), ("ProcessId", "pid"), ("ParentProcessId", "ppid")];
+
 /// A path that a system call accessed.
 #[derive(Debug, Default)]
 pub(super) struct AuditPath<'a> {
@@ -70,22 +78,17 @@ impl<'a> AuditEventBuilder<'a> {
 
     /// Sets the peer from a socket address, either in hex or as printed by `ausearch`.
     pub(super) fn set_peer(&mut self, value: &str) {
-        let parse_printed = || {
-            let inner = value.strip_prefix('{')?.strip_suffix('}')?;
-            let find = |key| fields::fields(inner, true, false).find(|(n, _)| *n == key);
-            Some((find("laddr")?.1.parse().ok()?, find("lport")?.1.trim().parse().ok()?))
-        };
         self.peer = fields::decode_hex(value)
             .and_then(|bytes| parse_sockaddr(&bytes))
-            .or_else(parse_printed);
+            .or_else(|| parse_printed_sockaddr(value));
     }
 
     fn get(&self, name: &str) -> Option<&str> {
-        self.fields.iter().find(|(n, _)| n == name).map(|(_, value)| value.as_ref())
+        self.fields.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_ref())
     }
 
     fn has_kind(&self, kind: &str) -> bool {
-        self.kinds.iter().any(|k| k == kind)
+        self.kinds.iter().any(|known| known == kind)
     }
 
     /// Returns an account's name, falling back to its number.
@@ -114,13 +117,12 @@ impl<'a> AuditEventBuilder<'a> {
         let invoked = self.arguments.first().map_or("", String::as_str);
         let file = |path: &str| path.rsplit('/').next().map(str::to_owned);
         let executed = self.paths.iter().find(|path| file(&path.name) == file(invoked));
+
         match (executed, self.get("exe")) {
             (Some(path), _) if !invoked.is_empty() => Some(self.absolute_path(&path.name)),
             (_, Some(exe)) => Some(exe.to_owned()),
             _ if invoked.is_empty() => None,
-            _ if invoked.contains('/') => Some(invoked.to_owned()),
-            // Rules match the name with a leading slash.
-            _ => Some(format!("/{invoked}")),
+            _ => Some(as_path(invoked)),
         }
     }
 
@@ -133,24 +135,26 @@ impl<'a> AuditEventBuilder<'a> {
             _ => None,
         };
         let Some(flags) = flags else { return false };
-        // O_WRONLY or O_RDWR, which `ausearch` prints by name.
-        let bits = u64::from_str_radix(flags, 16).is_ok_and(|bits| bits & 3 != 0);
-        bits || flags.contains("O_WRONLY") || flags.contains("O_RDWR")
+
+        // `ausearch` prints the flags by name.
+        let has_bit =
+            u64::from_str_radix(flags, 16).is_ok_and(|bits| bits & (O_WRONLY | O_RDWR) != 0);
+        has_bit || flags.contains("O_WRONLY") || flags.contains("O_RDWR")
     }
 
     /// Returns the files created or written. The result is empty if the program is unknown, because
     /// rules need it to exclude package managers and the like.
     fn written_files(&self) -> Vec<String> {
+        if self.get("success") == Some("no") || self.get("exe").is_none() {
+            return Vec::new();
+        }
+
         let find = |kind: &str| -> Vec<String> {
             let found = self.paths.iter().filter(|path| path.kind == kind);
             found.map(|path| self.absolute_path(&path.name)).collect()
         };
-        match find("CREATE") {
-            _ if self.get("success") == Some("no") || self.get("exe").is_none() => Vec::new(),
-            created if !created.is_empty() => created,
-            _ if self.opens_for_writing() => find("NORMAL"),
-            _ => Vec::new(),
-        }
+        let created = find("CREATE");
+        if created.is_empty() && self.opens_for_writing() { find("NORMAL") } else { created }
     }
 
     /// Returns the logon, if PAM or a login service rejected one, or a session was opened.
@@ -168,6 +172,7 @@ impl<'a> AuditEventBuilder<'a> {
             "su" | "sudo" if outcome == AuthOutcome::Failure => AuthActivity::Switch,
             _ => return None,
         };
+
         // sshd logs each key and each password itself, beside PAM.
         let method = match self.get("op") {
             _ if is_login => None,
@@ -175,23 +180,33 @@ impl<'a> AuditEventBuilder<'a> {
             Some("password") => Some("password"),
             _ => Some("pam"),
         };
-        let (service, method) = (Some(service.into()), method.map(Text::from));
-        let logon = Authentication { activity, outcome, attempts: 1, ..Authentication::default() };
-        let invalid_user = self.get("acct").is_some_and(|name| UNKNOWN_ACCOUNTS.contains(&name));
-        Some(Authentication { service, method, invalid_user, ..logon })
+
+        Some(Authentication {
+            activity,
+            outcome,
+            service: Some(service.into()),
+            method: method.map(Text::from),
+            invalid_user: self.get("acct").is_some_and(|name| UNKNOWN_ACCOUNTS.contains(&name)),
+            attempts: 1,
+            ..Authentication::default()
+        })
+    }
+
+    /// Returns the name of the system call, which may have been logged as a number.
+    fn syscall_name(&self) -> Option<&str> {
+        let call = self.get("syscall")?;
+        match self.get("arch") {
+            Some(arch) if call.bytes().all(|b| b.is_ascii_digit()) => syscalls::name(arch, call),
+            _ => Some(call),
+        }
     }
 
     /// Builds the event. The envelope supplies the time and host if no record has them.
     pub(super) fn build(mut self, envelope: &Envelope) -> Result<Parsed, Error> {
-        let call = self.get("syscall").and_then(|number| match self.get("arch") {
-            Some(arch) if number.bytes().all(|b| b.is_ascii_digit()) => {
-                syscalls::name(arch, number).map(str::to_owned)
-            }
-            _ => Some(number.to_owned()),
-        });
-        if let Some(call) = call {
+        if let Some(call) = self.syscall_name().map(str::to_owned) {
             self.add_field("SYSCALL", Cow::Owned(call));
         }
+
         let logon = self.logon();
         let user = self.account("UID", "uid").map(Text::from);
         let mut draft = EventDraft::new(Body::Generic);
@@ -199,57 +214,70 @@ impl<'a> AuditEventBuilder<'a> {
         draft.dst_host =
             self.host.as_ref().or(envelope.host.as_ref()).map(|host| Host::parse(host.as_str()));
         draft.user = self.account("AUID", "auid").map(Text::from).or_else(|| user.clone());
+
         if let Some(logon) = logon {
             let account = self.get("acct").filter(|name| !name.is_empty() && !logon.invalid_user);
             draft.user = account.map(Text::from);
             draft.src_host = self.get("addr").map(Host::parse);
             draft.body = Body::Authentication(Box::new(logon));
         }
+
         draft.typed = 1 + u32::from(draft.dst_host.is_some()) + u32::from(draft.user.is_some());
-        self.add_extra_fields(&mut draft, user);
+        self.add_sysmon_fields(&mut draft, user);
+        self.add_audit_fields(&mut draft);
         draft.finish("linux", "auditd")
     }
 
-    /// Adds the untyped fields, starting with those under Sysmon's names.
-    fn add_extra_fields(self, draft: &mut EventDraft, user: Option<Text>) {
-        let mut text = |name: &str, value: &str| draft.add_extra(name, Value::from(value));
-        let is_exec = !self.arguments.is_empty();
-        let command = match (is_exec, self.get("cmd")) {
-            (true, _) => Some(self.arguments.join(" ")),
+    /// Adds the untyped fields that have Sysmon's names.
+    fn add_sysmon_fields(&self, draft: &mut EventDraft, user: Option<Text>) {
+        let (image, command) = if !self.arguments.is_empty() {
+            (self.image(), Some(self.arguments.join(" ")))
+        } else if self.has_kind("USER_CMD")
+            && let Some(command) = self.get("cmd")
+        {
             // A command passed to sudo.
-            (false, Some(command)) if self.has_kind("USER_CMD") => Some(command.to_owned()),
-            _ => None,
+            let invoked = command.split(' ').next().unwrap_or_default();
+            (Some(as_path(invoked)), Some(command.to_owned()))
+        } else {
+            (self.image(), None)
         };
-        let invoked = command.as_deref().and_then(|c| c.split(' ').next()).unwrap_or_default();
-        let image = match is_exec || command.is_none() {
-            true => self.image(),
-            false if invoked.contains('/') => Some(invoked.to_owned()),
-            false => Some(format!("/{invoked}")),
-        };
-        let files = self.written_files();
-        for (name, value) in [("Image", &image), ("CommandLine", &command)] {
-            value.iter().for_each(|value| text(name, value));
+
+        let mut add = |name: &str, value: &str| draft.add_extra(name, Value::from(value));
+        if let Some(image) = image {
+            add("Image", &image);
         }
-        user.iter().for_each(|user| text("User", user));
-        const NAMES: [(&str, &str); 3] =
-            [("CurrentDirectory", "cwd"), ("ProcessId", "pid"), ("ParentProcessId", "ppid")];
-        for (name, audit_name) in NAMES {
-            self.get(audit_name).iter().for_each(|value| text(name, value));
+        if let Some(command) = command {
+            add("CommandLine", &command);
+        }
+        if let Some(user) = user {
+            add("User", &user);
+        }
+        for (name, audit_name) in SYSMON_NAMES {
+            if let Some(value) = self.get(audit_name) {
+                add(name, value);
+            }
         }
         if let Some((address, port)) = self.peer {
-            text("DestinationIp", &address.to_string());
-            text("DestinationPort", &port.to_string());
+            add("DestinationIp", &address.to_string());
+            add("DestinationPort", &port.to_string());
         }
+        add_values(draft, "TargetFilename", self.written_files());
+    }
+
+    /// Adds the untyped fields that have the audit daemon's names.
+    fn add_audit_fields(self, draft: &mut EventDraft) {
         let names = self.paths.iter().filter(|path| path.kind != "PARENT");
         let (names, kinds): (Vec<_>, Vec<_>) =
             names.map(|path| (self.absolute_path(&path.name), path.kind.to_string())).unzip();
-        add_values(draft, "TargetFilename", files);
         add_values(draft, "type", self.kinds.into_iter().map(Cow::into_owned).collect());
         add_values(draft, "name", names);
         add_values(draft, "nametype", kinds);
+
         for (at, argument) in self.arguments.iter().take(MAX_ARGUMENT_FIELDS).enumerate() {
             draft.add_extra(&format!("a{at}"), argument.as_str().into());
         }
+
+        let is_exec = !self.arguments.is_empty();
         for (name, value) in self.fields {
             // In the `SYSCALL` record of a program start, these are only memory addresses.
             let replaced = is_exec && fields::is_argument(&name);
@@ -264,6 +292,11 @@ impl<'a> AuditEventBuilder<'a> {
 const OMITTED_FIELDS: [&str; 9] =
     ["arch", "egid", "fsgid", "fsuid", "gid", "items", "sgid", "subj", "suid"];
 
+/// Gives the bare name of a program the leading slash with which rules match it.
+fn as_path(invoked: &str) -> String {
+    if invoked.contains('/') { invoked.to_owned() } else { format!("/{invoked}") }
+}
+
 /// Adds one value as a scalar, or several as a list.
 fn add_values(draft: &mut EventDraft, name: &str, mut values: Vec<String>) {
     let one = |value: String| Value::Text(value.into());
@@ -274,11 +307,21 @@ fn add_values(draft: &mut EventDraft, name: &str, mut values: Vec<String>) {
     }
 }
 
+/// Parses a socket address as `ausearch` prints it: `{ fam=inet laddr=10.0.0.1 lport=22 }`.
+fn parse_printed_sockaddr(text: &str) -> Option<(IpAddr, u16)> {
+    let inner = text.strip_prefix('{')?.strip_suffix('}')?;
+    let find = |key| fields::fields(inner, true, false).find(|(name, _)| *name == key);
+    let (_, address) = find("laddr")?;
+    let (_, port) = find("lport")?;
+    Some((address.parse().ok()?, port.trim().parse().ok()?))
+}
+
 /// Parses an IPv4 or IPv6 `sockaddr`: the family in host byte order, then the port and address in
 /// network byte order.
 fn parse_sockaddr(bytes: &[u8]) -> Option<(IpAddr, u16)> {
     const INET: u8 = 2;
     const INET6: u8 = 10;
+
     let port = u16::from_be_bytes([*bytes.get(2)?, *bytes.get(3)?]);
     let address = match *bytes.first()? {
         INET => IpAddr::from(Ipv4Addr::from(<[u8; 4]>::try_from(bytes.get(4..8)?).ok()?)),

@@ -30,7 +30,8 @@ impl History {
     }
 
     pub(crate) fn set_logon(&mut self, logon: Option<LastLogon>) {
-        (self.logon, self.is_logon_set) = (logon.map(Box::new), true);
+        self.logon = logon.map(Box::new);
+        self.is_logon_set = true;
     }
 
     /// Returns the last system call, whose remaining records may follow.

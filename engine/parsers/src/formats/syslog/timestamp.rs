@@ -1,9 +1,9 @@
 //! The time at the start of a syslog line, as written by syslog daemons, `journalctl`, OpenWrt's
 //! `logread` and BusyBox.
 
-use super::is_tag_with_pid;
+use super::header::is_tag_with_pid;
 use crate::DecoderOptions;
-use crate::time::{self, months};
+use crate::time::{self, Date, TimeOfDay, months};
 use domain::Timestamp;
 
 /// A time, which is `None` if the date does not exist, and the rest of the line.
@@ -27,14 +27,20 @@ pub(super) fn split<'a>(text: &'a str, options: &DecoderOptions) -> Option<Split
     if let Some(split) = with_recent_year(options, |year| time::yearless(text, year, offset)) {
         return Some(split);
     }
+
     let (word, rest) = text.split_once(' ')?;
-    if let Some(time) = time::iso(word, offset).filter(|_| word.len() > 10) {
+    if word.len() > "2026-12-14".len()
+        && let Some(time) = time::iso(word, offset)
+    {
         return Some((Some(time), rest));
     }
+
     // Application logs start with such times too, so these forms also need a syslog tag.
-    let (time, rest) = epoch(word)
-        .map(|time| (Some(time), rest))
-        .or_else(|| with_recent_year(options, |year| calendar(text, year, offset)))?;
+    let (time, rest) = match epoch(word) {
+        Some(time) => (Some(time), rest),
+        None => with_recent_year(options, |year| calendar(text, year, offset))?,
+    };
+
     // `logread -t` adds the exact time in brackets.
     let exact = rest.strip_prefix('[').and_then(|rest| rest.split_once("] "));
     let exact = exact.and_then(|(word, rest)| Some((Some(epoch(word)?), rest)));
@@ -49,10 +55,11 @@ pub(super) fn diagnose(text: &str) -> Option<&'static str> {
         return (is_uptime && uptime.contains('.') && has_pid(rest))
             .then_some("the time counts from boot; export with journalctl -o short-iso");
     }
+
     let (month, rest) = next_word(text)?;
     let (day, rest) = next_word(rest)?;
     let (clock, rest) = next_word(rest)?;
-    let is_date = parse_day(day).is_some() && parse_clock(clock).is_some();
+    let is_date = parse_day(day).is_some() && TimeOfDay::split(clock.as_bytes()).is_some();
     (is_date && has_pid(rest) && months::parse(month).is_none())
         .then_some("unknown month name; export with LC_ALL=C or journalctl -o short-iso")
 }
@@ -73,7 +80,7 @@ fn with_recent_year<'a>(
 /// Parses an epoch time in any unit. Shorter numbers are more likely counters.
 fn epoch(word: &str) -> Option<Timestamp> {
     let digits = word.bytes().take_while(u8::is_ascii_digit).count();
-    matches!(digits, 10 | 13 | 16 | 19).then(|| time::decimal(word))?
+    if matches!(digits, 10 | 13 | 16 | 19) { time::decimal(word) } else { None }
 }
 
 /// Parses an optional weekday, a date, a time of day, and an optional zone and year.
@@ -81,54 +88,64 @@ fn calendar(text: &str, year: i16, offset: i32) -> Option<Split<'_>> {
     let after_weekday = || {
         let (weekday, rest) = next_word(text)?;
         let is_name = weekday.trim_end_matches(['.', ',']).chars().all(char::is_alphabetic);
-        is_name.then(|| date(rest))?
+        if is_name { date(rest) } else { None }
     };
-    let ((explicit_year, month, day), rest) = date(text).or_else(after_weekday)?;
+
+    let (date, rest) = date(text).or_else(after_weekday)?;
     let (clock, rest) = next_word(rest)?;
-    let (clock, nanos, suffix) = parse_clock(clock)?;
+    let (clock, suffix) = TimeOfDay::split(clock.as_bytes())?;
+
     let offset = time::zone(suffix, offset)?;
     let zone = next_word(rest).and_then(|(word, rest)| Some((parse_zone(word, offset)?, rest)));
     let (offset, rest) = zone.unwrap_or((offset, rest));
-    let trailing = time::split_year(rest).filter(|_| explicit_year.is_none());
-    let (year, rest) = trailing.unwrap_or((explicit_year.unwrap_or(year), rest));
-    Some((time::civil(year, month, day, clock, nanos, offset), rest))
+
+    let (year, rest) = match date.year {
+        Some(year) => (year, rest),
+        None => time::split_year(rest).unwrap_or((year, rest)),
+    };
+    Some((time::civil(Date { year, month: date.month, day: date.day }, clock, offset), rest))
 }
 
-/// The year, if present, the month and the day.
-type Date = (Option<i16>, i8, i8);
+struct LoggedDate {
+    year: Option<i16>,
+    month: i8,
+    day: i8,
+}
+
+fn split_optional_year(text: &str) -> (Option<i16>, &str) {
+    time::split_year(text).map_or((None, text), |(year, rest)| (Some(year), rest))
+}
 
 /// Parses `2026-12-14`, or a month name and a day in either order with a year before or after.
-fn date(text: &str) -> Option<(Date, &str)> {
-    let (leading, text) = time::split_year(text).map_or((None, text), |(y, rest)| (Some(y), rest));
+fn date(text: &str) -> Option<(LoggedDate, &str)> {
+    let (leading_year, text) = split_optional_year(text);
     let (first, rest) = next_word(text)?;
     if let [_, _, _, _, b'-' | b'/', _, _, b'-' | b'/', _, _] = first.as_bytes() {
         let number = |at: usize| first.get(at..at + 2)?.parse().ok();
-        return Some(((Some(first.get(..4)?.parse().ok()?), number(5)?, number(8)?), rest));
+        let year = first.get(..4)?.parse().ok()?;
+        return Some((LoggedDate { year: Some(year), month: number(5)?, day: number(8)? }, rest));
     }
+
     let (second, rest) = next_word(rest)?;
     let (month, day) = match parse_day(second) {
         Some(day) => (first, day),
         None => (second, parse_day(first)?),
     };
-    let (year, rest) = time::split_year(rest).map_or((leading, rest), |(y, rest)| (Some(y), rest));
-    Some(((year, months::parse(month)?, day), rest))
+    let (trailing_year, rest) = split_optional_year(rest);
+    Some((
+        LoggedDate { year: trailing_year.or(leading_year), month: months::parse(month)?, day },
+        rest,
+    ))
 }
 
 fn parse_day(word: &str) -> Option<i8> {
     word.trim_end_matches(['.', ',']).parse().ok().filter(|day| (1..=31).contains(day))
 }
 
-/// Parses `hh:mm:ss` and a fraction, and returns the remaining bytes too.
-fn parse_clock(word: &str) -> Option<([i8; 3], i32, &[u8])> {
-    let (clock, rest) = word.as_bytes().split_first_chunk::<8>()?;
-    let number = |at: usize| time::two_digits(&clock[at..at + 2]);
-    let (nanos, rest) = time::fraction(rest).filter(|_| clock[2] == b':' && clock[5] == b':')?;
-    Some(([number(0)?, number(3)?, number(6)?], nanos, rest))
-}
-
 /// Parses an offset or a zone abbreviation. `configured` selects among the meanings of a name.
 fn parse_zone(word: &str, configured: i32) -> Option<i32> {
-    let meanings = || ZONES.iter().filter(|zone| zone.0 == word).map(|zone| zone.1 * 60);
+    let meanings =
+        || ZONES.iter().filter(|(name, _)| *name == word).map(|(_, minutes)| minutes * 60);
     time::zone(word.as_bytes(), configured)
         .or_else(|| meanings().find(|offset| *offset == configured))
         .or_else(|| meanings().next())

@@ -40,6 +40,7 @@ pub(super) fn normalize(fields: &mut [(Text, Value)], provider: Provider, event_
     // Process IDs are decimal in Sysmon and in the events of the filtering platform.
     let has_hex_pids =
         provider == Provider::Security && !matches!(event_id, 5150..=5159 | 5440..=5450);
+
     for (name, value) in fields {
         let Some(bits) = width(name) else { continue };
         let code = match value {
@@ -50,9 +51,9 @@ pub(super) fn normalize(fields: &mut [(Text, Value)], provider: Provider, event_
                 Some(code)
             }
             Value::Text(text) => irregular_code(text),
-            Value::Int(n) if has_codes(provider) && (has_hex_pids || !is_process_id(name)) => {
+            Value::Int(number) if has_codes(provider) && (has_hex_pids || !is_process_id(name)) => {
                 // .NET reads an NTSTATUS as a negative 32-bit number.
-                Some(*n as u64 & (u64::MAX >> (64 - bits)))
+                Some(*number as u64 & (u64::MAX >> (64 - bits)))
             }
             _ => None,
         };
@@ -64,7 +65,12 @@ pub(super) fn normalize(fields: &mut [(Text, Value)], provider: Provider, event_
 
 /// Parses an integer above `i64::MAX`, which a [`Value`] holds as text.
 fn large_decimal(text: &str) -> Option<u64> {
-    (text.len() >= 19).then(|| text.parse().ok())?.filter(|code| i64::try_from(*code).is_err())
+    const MIN_DIGITS: usize = 19;
+
+    if text.len() < MIN_DIGITS {
+        return None;
+    }
+    text.parse().ok().filter(|code| i64::try_from(*code).is_err())
 }
 
 /// Parses a code that is padded or in upper case.

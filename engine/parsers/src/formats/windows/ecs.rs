@@ -115,6 +115,10 @@ const SECURITY: &[Mapping] = &[
     ("service.name", "ServiceName", &[4697, 4769]),
 ];
 
+/// PowerShell's classic log has lower event IDs than this, and its operational log higher ones.
+const FIRST_OPERATIONAL_ID: u64 = 4_000;
+const MODULE_LOGGING_ID: u64 = 4103;
+
 const POWERSHELL: &[Mapping] = &[
     ("powershell.file.script_block_text", "ScriptBlockText", &[]),
     ("powershell.file.script_block_id", "ScriptBlockId", &[]),
@@ -151,10 +155,12 @@ pub(super) fn flatten(mut document: Fields, flat: &mut Fields) {
         }
         names::flatten_shipped(winlog, flat);
     }
+
     let mut fields = Restorer { document: &document, flat };
     fields.copy("event.code", "EventID");
     fields.copy("event.provider", "Provider_Name");
     fields.copy("host.name", "Computer");
+
     let Some(id) = event_id(fields.flat) else { return };
     match Provider::from_fields(fields.flat, id) {
         Provider::Sysmon => fields.restore_sysmon(id),
@@ -170,7 +176,8 @@ fn members_under(fields: &Fields, prefix: &str) -> Fields {
 }
 
 fn applies(mapping: &Mapping, id: u64) -> bool {
-    mapping.2.is_empty() || mapping.2.contains(&id)
+    let (.., event_ids) = mapping;
+    event_ids.is_empty() || event_ids.contains(&id)
 }
 
 /// Adds the missing fields of an event from its ECS document.
@@ -199,18 +206,25 @@ impl Restorer<'_> {
     }
 
     fn set(&mut self, name: &'static str, value: Option<String>) {
-        if let Some(value) = value.filter(|v| !v.is_empty() && !json::has(self.flat, name)) {
+        if let Some(value) = value
+            && !value.is_empty()
+            && !json::has(self.flat, name)
+        {
             self.flat.push((name.into(), Value::Text(value.into())));
         }
     }
 
     fn account(&self) -> Option<String> {
         let name = self.text("user.name")?;
-        Some(self.text("user.domain").map_or_else(|| name.to_string(), |d| format!("{d}\\{name}")))
+        Some(match self.text("user.domain") {
+            Some(domain) => format!("{domain}\\{name}"),
+            None => name.to_string(),
+        })
     }
 
     fn restore_security(&mut self, id: u64) {
         self.join_codes();
+
         let mut last_path = "";
         for (path, name, _) in SECURITY.iter().filter(|mapping| applies(mapping, id)) {
             if std::mem::replace(&mut last_path, path) != *path {
@@ -227,6 +241,7 @@ impl Restorer<'_> {
                 ("AccessMask" | "PrivilegeList", Value::List(_)) => "",
                 _ => continue,
             };
+
             let words = value.texts().into_iter().map(|word| {
                 let is_code = word.bytes().all(|b| b.is_ascii_digit());
                 format!("{}{word}", if is_code { prefix } else { "" })
@@ -238,37 +253,42 @@ impl Restorer<'_> {
     fn restore_sysmon(&mut self, id: u64) {
         self.copy_all(SYSMON, id);
         self.set("User", self.account());
+
         match id {
             1 | 23 | 24 | 25 => self.set("Hashes", self.hashes(&["process", "file"])),
             6 | 7 | 26..=29 => self.set("Hashes", self.hashes(&["file", "dll", "process"])),
             15 => self.set("Hash", self.hashes(&["file"])),
             13 => self.set("Details", self.registry_details()),
-            3 => {
-                let direction = self.text("network.direction");
-                let initiated = direction.and_then(|direction| match direction.as_str() {
-                    "egress" | "outbound" => Some(true),
-                    "ingress" | "inbound" => Some(false),
-                    _ => None,
-                });
-                self.set("Initiated", initiated.map(|flag| flag.to_string()));
-                let is_ipv6 = self.text("network.type").map(|kind| (kind == "ipv6").to_string());
-                self.set("SourceIsIpv6", is_ipv6.clone());
-                self.set("DestinationIsIpv6", is_ipv6);
-            }
-            22 => {
-                let answers = self.list("dns.answers").iter();
-                let data = answers.filter_map(|answer| answer.member("data")?.as_str());
-                self.set("QueryResults", Some(data.flat_map(|data| [data, ";"]).collect()));
-                let status = self.text("sysmon.dns.status");
-                let code = status.and_then(|status| match status.as_str() {
-                    "SUCCESS" => Some("0"),
-                    "DNS_ERROR_RCODE_NAME_ERROR" => Some("9003"),
-                    _ => None,
-                });
-                self.set("QueryStatus", code.map(str::to_owned));
-            }
+            3 => self.restore_connection(),
+            22 => self.restore_dns_query(),
             _ => {}
         }
+    }
+
+    fn restore_connection(&mut self) {
+        let is_initiated = match self.text("network.direction").as_deref() {
+            Some("egress" | "outbound") => Some(true),
+            Some("ingress" | "inbound") => Some(false),
+            _ => None,
+        };
+        self.set("Initiated", is_initiated.map(|flag| flag.to_string()));
+
+        let is_ipv6 = self.text("network.type").map(|kind| (kind == "ipv6").to_string());
+        self.set("SourceIsIpv6", is_ipv6.clone());
+        self.set("DestinationIsIpv6", is_ipv6);
+    }
+
+    fn restore_dns_query(&mut self) {
+        let answers = self.list("dns.answers").iter();
+        let data = answers.filter_map(|answer| answer.member("data")?.as_str());
+        self.set("QueryResults", Some(data.flat_map(|data| [data, ";"]).collect()));
+
+        let code = match self.text("sysmon.dns.status").as_deref() {
+            Some("SUCCESS") => Some("0"),
+            Some("DNS_ERROR_RCODE_NAME_ERROR") => Some("9003"),
+            _ => None,
+        };
+        self.set("QueryStatus", code.map(str::to_owned));
     }
 
     fn list(&self, path: &str) -> &[Value] {
@@ -283,6 +303,7 @@ impl Restorer<'_> {
             ("SHA256", "hash.sha256"),
             ("IMPHASH", "pe.imphash"),
         ];
+
         owners.iter().find_map(|owner| {
             let hashes = KINDS.iter().filter_map(|(kind, path)| {
                 let hash = self.text(&format!("{owner}.{path}"))?;
@@ -297,11 +318,15 @@ impl Restorer<'_> {
     fn registry_details(&self) -> Option<String> {
         let data = lookup(self.document, "registry.data.strings")?.texts().join(" ");
         let kind = self.text("registry.data.type").unwrap_or_default();
-        let hex = data.strip_prefix("0x");
-        Some(match hex.map_or_else(|| data.parse(), |digits| u64::from_str_radix(digits, 16)) {
-            Ok(n) if kind.ends_with("DWORD") => format!("DWORD ({n:#010x})"),
-            Ok(n) if kind.ends_with("QWORD") => {
-                format!("QWORD ({:#010x}-{:#010x})", n >> 32, n as u32)
+        let number = match data.strip_prefix("0x") {
+            Some(digits) => u64::from_str_radix(digits, 16),
+            None => data.parse(),
+        };
+
+        Some(match number {
+            Ok(number) if kind.ends_with("DWORD") => format!("DWORD ({number:#010x})"),
+            Ok(number) if kind.ends_with("QWORD") => {
+                format!("QWORD ({:#010x}-{:#010x})", number >> 32, number as u32)
             }
             _ => data,
         })
@@ -309,10 +334,12 @@ impl Restorer<'_> {
 
     fn restore_powershell(&mut self, id: u64) {
         self.copy_all(POWERSHELL, id);
-        let is_classic = id < 4_000;
-        if !is_classic && id != 4103 {
+
+        let is_classic = id < FIRST_OPERATIONAL_ID;
+        if !is_classic && id != MODULE_LOGGING_ID {
             return;
         }
+
         let lines = CONTEXT.iter().filter_map(|(path, label, classic)| {
             let value = self.text(path)?;
             Some(if is_classic {
@@ -324,6 +351,7 @@ impl Restorer<'_> {
         let context: Vec<String> = lines.collect();
         let details = self.list("powershell.command.invocation_details").iter();
         let payload: Vec<String> = details.filter_map(invocation_line).collect();
+
         if !is_classic {
             self.set("ContextInfo", Some(context.join("\n")));
             self.set("Payload", Some(payload.join("\n")));
@@ -339,11 +367,12 @@ impl Restorer<'_> {
 fn invocation_line(detail: &Value) -> Option<String> {
     let part = |name| detail.member(name).and_then(Value::as_str);
     let value = part("value")?;
-    Some(match (part("type").zip(part("related_command")), part("name")) {
-        (Some((kind, command)), Some(name)) => {
-            format!("{kind}({command}): name={name}; value={value}")
-        }
-        (Some((kind, command)), None) => format!("{kind}({command}): {value}"),
-        (None, _) => value.to_owned(),
+    let (Some(kind), Some(command)) = (part("type"), part("related_command")) else {
+        return Some(value.to_owned());
+    };
+
+    Some(match part("name") {
+        Some(name) => format!("{kind}({command}): name={name}; value={value}"),
+        None => format!("{kind}({command}): {value}"),
     })
 }

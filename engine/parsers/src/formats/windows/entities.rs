@@ -5,13 +5,19 @@ use domain::event::Value;
 
 /// Decodes the entities that an exporter left in the values of `fields`, at any depth.
 pub(super) fn decode_all(fields: &mut Fields) {
-    fields.iter_mut().for_each(|(_, value)| decode_value(value));
+    for (_, value) in fields {
+        decode_value(value);
+    }
 }
 
 fn decode_value(value: &mut Value) {
     match value {
         Value::Text(text) if text.contains('&') => *text = decode(text).into(),
-        Value::List(items) => items.iter_mut().for_each(decode_value),
+        Value::List(items) => {
+            for item in items {
+                decode_value(item);
+            }
+        }
         Value::Map(members) => decode_all(members),
         _ => {}
     }
@@ -29,6 +35,7 @@ pub(super) fn decode(text: &str) -> String {
     plain
 }
 
+/// Returns the character for the text between `&` and `;`.
 pub(super) fn resolve(name: &str) -> Option<char> {
     match name {
         "amp" => Some('&'),

@@ -72,6 +72,7 @@ impl Provider {
                 }
             }
         }
+
         // New versions of Security events append fields, whereas Sysmon also inserts them.
         (self == Self::Security && !names.is_empty() && count > names.len()).then_some(names)
     }

@@ -20,6 +20,7 @@ pub(super) fn fields(message: &str, provider: Provider, event_id: u64) -> Values
         (Provider::ServiceControl, 7045) => service(message),
         _ => Vec::new(),
     };
+
     let names: BTreeSet<&str> = values.iter().map(|(name, _)| name.as_ref()).collect();
     let is_unambiguous = names.len() == values.len() && values.len() <= MAX_JSON_MEMBERS;
     if is_unambiguous { values } else { Vec::new() }
@@ -32,6 +33,7 @@ fn sysmon(message: &str, event_id: u64) -> Values {
             && name.starts_with(|c: char| c.is_ascii_uppercase())
             && name.bytes().all(|b| b.is_ascii_alphanumeric())
     };
+
     let mut values = Values::new();
     for line in message.lines().skip(1) {
         // A line such as `Note: x` must not cut off the rest of a command line.
@@ -39,6 +41,7 @@ fn sysmon(message: &str, event_id: u64) -> Values {
         let is_known = |name| Provider::Sysmon.known_names(event_id).any(|known| known == name);
         let field = line.split_once(':');
         let field = field.filter(|(name, _)| is_name(name) && (!in_command || is_known(*name)));
+
         match (field, values.last_mut()) {
             (Some((name, value)), _) => values.push((name.to_owned().into(), value.trim().into())),
             (None, Some((_, value))) => value.extend(["\n", line]),
@@ -57,7 +60,8 @@ fn script_block(message: &str) -> Option<Values> {
 }
 
 fn service(message: &str) -> Values {
-    let field = |(label, value): (&str, &str)| {
+    let field = |line: &str| {
+        let (label, value) = line.split_once(':')?;
         let name = match label {
             "Service Name" => "ServiceName",
             "Service File Name" => "ImagePath",
@@ -68,7 +72,7 @@ fn service(message: &str) -> Values {
         };
         Some((name.into(), value.trim().into()))
     };
-    message.lines().filter_map(|line| field(line.split_once(':')?)).collect()
+    message.lines().filter_map(field).collect()
 }
 
 /// Parses `Label: value` lines, which are indented under headings.
@@ -81,9 +85,13 @@ fn security(message: &str, event_id: u64) -> Values {
         1102 | 4624 | 4625 | 4634 | 4647 | 4648 | 4672 | 4688 | 4689 | 4697 | 4720 | 4722..=4726
             | 4728 | 4729 | 4732 | 4733 | 4740 | 4756 | 4757 | 4767..=4771 | 4776 | 4798 | 4799
     );
+    if !is_verbatim {
+        return Values::new();
+    }
+
     let mut values = Values::new();
     let mut heading = "";
-    for line in message.lines().filter(|_| is_verbatim) {
+    for line in message.lines() {
         let Some((label, value)) = line.split_once(':') else { continue };
         let value = value.trim();
         if value.is_empty() && !label.starts_with([' ', '\t']) {
@@ -95,7 +103,9 @@ fn security(message: &str, event_id: u64) -> Values {
     values
 }
 
+/// Returns the field for a label. The heading tells whose account a label describes.
 fn security_name(heading: &str, label: &str, event_id: u64) -> Option<&'static str> {
+    // The index in the lists below.
     let part = match label {
         "Security ID" | "User ID" => 0,
         "Account Name" | "Group Name" | "Logon Account" => 1,
@@ -103,6 +113,7 @@ fn security_name(heading: &str, label: &str, event_id: u64) -> Option<&'static s
         "Logon ID" => 3,
         _ => return detail_name(label, event_id),
     };
+
     let is_logon = matches!(event_id, 4624 | 4625 | 4634 | 4647 | 4688);
     let names: &[&str] = match heading {
         // The subject of a logoff is the account that logs off.

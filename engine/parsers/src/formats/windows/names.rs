@@ -26,7 +26,7 @@ fn shipped_name(name: &str) -> Option<&'static str> {
 
 /// Returns whether `name` is `param1` or a similar name for a value that has only a position.
 pub(super) fn is_parameter(name: &str) -> bool {
-    name.strip_prefix("param").is_some_and(|n| n.parse::<u16>().is_ok())
+    name.strip_prefix("param").is_some_and(|number| number.parse::<u16>().is_ok())
 }
 
 /// Flattens Winlogbeat's `winlog` or Wazuh's `system` object.
@@ -34,12 +34,15 @@ pub(super) fn flatten_shipped(parts: Fields, flat: &mut Fields) {
     for (name, value) in parts {
         match (name.as_str(), value) {
             ("event_data" | "user_data", Value::Map(members)) => {
-                flat.extend(unnamed_data(&members).map(|data| ("Data".into(), data)));
+                if let Some(data) = unnamed_data(&members) {
+                    flat.push(("Data".into(), data));
+                }
                 flatten_data(members, flat);
             }
             ("user", user @ Value::Map(_)) => {
-                let sid = user.member("identifier").cloned();
-                flat.extend(sid.map(|sid| ("Security_UserID".into(), sid)));
+                if let Some(sid) = user.member("identifier") {
+                    flat.push(("Security_UserID".into(), sid.clone()));
+                }
                 flat.push((name, user));
             }
             ("keywords", words @ Value::List(_)) => {
@@ -55,7 +58,8 @@ pub(super) fn flatten_shipped(parts: Fields, flat: &mut Fields) {
 /// Returns the unnamed `Data` elements, which Winlogbeat numbers from `param1`.
 fn unnamed_data(members: &Fields) -> Option<Value> {
     let mut values: Vec<_> = members.iter().filter(|(name, _)| is_parameter(name)).collect();
-    values.sort_by(|(a, _), (b, _)| (a.len(), a).cmp(&(b.len(), b)));
+    // The length puts `param10` after `param9`.
+    values.sort_by_key(|&(name, _)| (name.len(), name));
     let values: Vec<_> = values.into_iter().map(|(_, value)| value.clone()).collect();
     (!values.is_empty()).then_some(Value::List(values))
 }
@@ -67,6 +71,7 @@ pub(super) fn rename_snake_case(fields: &mut Fields) -> Naming {
     if has_data("event_data") || has_data("user_data") {
         return Naming::Named;
     }
+
     for (name, _) in fields {
         *name = Text::const_new(match name.as_str() {
             "message" => "Message",

@@ -24,43 +24,55 @@ pub(super) fn name_values(flat: &mut Fields, is_unnamed: bool) -> Result<(), Err
     }
     let Some(event_id) = event_id(flat) else { return Ok(()) };
     let provider = Provider::from_fields(flat, event_id);
+
     let list = LISTS.iter().find_map(|list| {
         flat.iter().position(|(name, value)| matches!(value, Value::List(_)) && name == list)
     });
     let lacks_names = list.is_some()
         || is_unnamed
-        || json::has(flat, "Message") && lacks_fields(flat, provider, event_id);
+        || (json::has(flat, "Message") && lacks_fields(flat, provider, event_id));
     if !lacks_names {
         return Ok(());
     }
-    let values: Vec<Value> = match list.map(|at| flat.remove(at).1) {
-        Some(Value::List(items)) if items.iter().all(|item| item.as_str() != Some(TOO_DEEP)) => {
-            items.into_iter().map(unwrap_value).collect()
-        }
-        _ => Vec::new(),
-    };
+
+    let values = list.map(|at| take_values(flat, at)).unwrap_or_default();
     if let Some(names) = provider.field_names(event_id, values.len()) {
         let fields = names.into_iter().map(Text::const_new).zip(values);
         flat.extend(fields.filter(|(_, value)| *value != Value::Null));
         return Ok(());
     }
+
     let text = json::get_str(flat, "Message").unwrap_or_default();
     let fields = message::fields(text, provider, event_id);
-    let needs_names = match provider {
-        // These events have no data, except 1102. A cleared log matters whoever cleared it.
-        Provider::Security => !matches!(event_id, 1100 | 1102 | 1104 | 4608),
-        Provider::Sysmon => true,
-        Provider::PowerShell => provider.has_layout(event_id),
-        Provider::ServiceControl | Provider::Other => false,
-    };
-    if fields.is_empty() && needs_names {
+    if fields.is_empty() && needs_names(provider, event_id) {
         return Err(Error::Unnamed(event_id));
     }
+
     flat.extend(fields.into_iter().map(|(name, value)| (name.into(), Value::Text(value.into()))));
     if !values.is_empty() {
         flat.push(("Data".into(), Value::List(values)));
     }
     Ok(())
+}
+
+/// Removes the list at this index and returns its values, or none if the exporter has lost any.
+fn take_values(flat: &mut Fields, at: usize) -> Vec<Value> {
+    let (_, Value::List(items)) = flat.remove(at) else { return Vec::new() };
+    if items.iter().any(|item| item.as_str() == Some(TOO_DEEP)) {
+        return Vec::new();
+    }
+    items.into_iter().map(unwrap_value).collect()
+}
+
+/// Returns whether an event is rejected if its values have no names.
+fn needs_names(provider: Provider, event_id: u64) -> bool {
+    match provider {
+        // These events have no data, except 1102. A cleared log matters whoever cleared it.
+        Provider::Security => !matches!(event_id, 1100 | 1102 | 1104 | 4608),
+        Provider::Sysmon => true,
+        Provider::PowerShell => provider.has_layout(event_id),
+        Provider::ServiceControl | Provider::Other => false,
+    }
 }
 
 /// Returns whether a field shows that the record has named data.

@@ -97,12 +97,13 @@ impl Record {
 
     #[inline]
     fn get(&self, key: Key) -> Option<&Value> {
-        Some(&self.fields[self.index(key)?].1)
+        let (_, value) = &self.fields[self.index(key)?];
+        Some(value)
     }
 
     #[inline]
     fn get_str(&self, key: Key) -> Option<&str> {
-        self.fields[self.index(key)?].1.as_str()
+        self.get(key)?.as_str()
     }
 
     /// Returns the text of the first of `keys` that is neither empty nor a placeholder.
@@ -122,18 +123,25 @@ impl Record {
     /// `utc_offset` applies to NXLog's `EventTime`, the only local time.
     pub(super) fn into_event(mut self, utc_offset: i32) -> Result<Parsed, Error> {
         let event_id = self.event_id();
-        if let Some((id, at)) = event_id.zip(self.index(EventId)) {
-            self.fields[at].1 = Value::Int(id as i64);
+        if let Some(id) = event_id
+            && let Some(at) = self.index(EventId)
+        {
+            let (_, logged_id) = &mut self.fields[at];
+            *logged_id = Value::Int(id as i64);
             let provider = self.provider(id);
             codes::normalize(&mut self.fields, provider, id);
         }
+
         let mut draft = EventDraft::new(self.body(event_id));
         let times = [SystemTime, TimeCreated, AtTimestamp, EventTime, TimeGenerated, Timestamp];
         let time_key = times.into_iter().find(|key| self.index(*key).is_some());
         let offset = if time_key == Some(EventTime) { utc_offset } else { 0 };
-        draft.time = self.get(time_key.unwrap_or(UtcTime)).map(|it| it.time(offset)).transpose()?;
+        draft.time =
+            self.get(time_key.unwrap_or(UtcTime)).map(|time| time.time(offset)).transpose()?;
         self.fill_user_and_endpoints(&mut draft)?;
+
         let service = self.service();
+        // This comes last, because it invalidates the indices.
         if let Some(at) = time_key.and_then(|key| self.index(key)) {
             self.fields.remove(at);
             draft.typed += 1;
@@ -142,40 +150,54 @@ impl Record {
         draft.finish("windows", &service)
     }
 
-    fn fill_user_and_endpoints(&self, draft: &mut EventDraft) -> Result<(), Error> {
-        let logon = matches!(draft.body, Body::Authentication(_));
-        let domain = self.get_str(TargetDomainName).filter(|_| logon);
-        if domain.is_none_or(|d| !LOCAL_DOMAINS.iter().any(|local| local.eq_ignore_ascii_case(d))) {
-            draft.user = match logon {
-                true => self.text(&[TargetUserName, User]),
-                false => self.text(&[User, SubjectUserName, TargetUserName, UserName]),
-            };
+    fn host(&self, keys: &[Key]) -> Option<Host> {
+        self.text(keys).map(|text| Host::parse(&text))
+    }
+
+    fn port(&self, keys: [Key; 2]) -> Result<Option<u16>, Error> {
+        let is_set = |value: &&Value| value.text().is_some_and(|text| text != "-");
+        let value = keys.into_iter().find_map(|key| self.get(key).filter(is_set));
+        value.map_or(Ok(None), Value::port)
+    }
+
+    fn user(&self, is_logon: bool) -> Option<Text> {
+        if !is_logon {
+            return self.text(&[User, SubjectUserName, TargetUserName, UserName]);
         }
-        let host = |keys: &[Key]| self.text(keys).map(|text| Host::parse(&text));
-        let port = |keys: [Key; 2]| {
-            let is_set = |value: &&Value| value.text().is_some_and(|text| text != "-");
-            let value = keys.into_iter().find_map(|key| self.get(key).filter(is_set));
-            value.map_or(Ok(None), |value| value.port())
-        };
-        draft.src_host = host(&[SourceIp, IpAddress, ClientAddress, SourceAddress]);
-        if logon && draft.src_host.as_ref().is_some_and(Host::is_loopback) {
+
+        let is_local =
+            |domain| LOCAL_DOMAINS.iter().any(|local| local.eq_ignore_ascii_case(domain));
+        if self.get_str(TargetDomainName).is_some_and(is_local) {
+            return None;
+        }
+        self.text(&[TargetUserName, User])
+    }
+
+    fn fill_user_and_endpoints(&self, draft: &mut EventDraft) -> Result<(), Error> {
+        let is_logon = matches!(draft.body, Body::Authentication(_));
+        draft.user = self.user(is_logon);
+
+        draft.src_host = self.host(&[SourceIp, IpAddress, ClientAddress, SourceAddress]);
+        if is_logon && draft.src_host.as_ref().is_some_and(Host::is_loopback) {
             // A local logon. The machine itself is set as the destination below.
             draft.src_host = None;
         }
         if draft.src_host.is_some() {
-            draft.src_port = port([SourcePort, IpPort])?.filter(|p| *p != 0);
+            draft.src_port = self.port([SourcePort, IpPort])?.filter(|port| *port != 0);
         } else if let Some(client) = self.text(&[ClientIp]) {
             // Remote Desktop appends the port to the address.
             let (address, port) = client.rsplit_once(':').unwrap_or((&client, ""));
             draft.src_host = Some(Host::parse(address.trim_matches(['[', ']'])));
             draft.src_port = port.parse().ok();
         }
-        draft.dst_host = host(&[DestinationIp, DestAddress]);
+
+        draft.dst_host = self.host(&[DestinationIp, DestAddress]);
         if draft.dst_host.is_some() {
-            draft.dst_port = port([DestinationPort, DestPort])?;
+            draft.dst_port = self.port([DestinationPort, DestPort])?;
         } else {
-            draft.dst_host = host(&[Computer, ComputerName, Hostname, EcsHostName]);
+            draft.dst_host = self.host(&[Computer, ComputerName, Hostname, EcsHostName]);
         }
+
         draft.typed += u32::from(draft.user.is_some()) + u32::from(draft.dst_host.is_some());
         Ok(())
     }
@@ -190,6 +212,7 @@ impl Record {
             Some(4648) => (AuthActivity::Switch, AuthOutcome::Unknown),
             _ => return Body::Generic,
         };
+
         // NTSTATUS STATUS_NO_SUCH_USER
         let is_no_such_user =
             |key| self.get_str(key).is_some_and(|code| code.eq_ignore_ascii_case("0xc0000064"));

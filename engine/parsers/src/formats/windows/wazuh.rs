@@ -9,9 +9,11 @@ use domain::Text;
 use domain::event::Value;
 
 pub(super) fn flatten(parts: Fields, flat: &mut Fields) {
-    let provider = json::get_map(&parts, "system").and_then(|s| json::get_str(s, "providerName"));
+    let provider =
+        json::get_map(&parts, "system").and_then(|system| json::get_str(system, "providerName"));
     // The names of BITS start in lower case in the event log too.
     let is_bits = provider == Some("Microsoft-Windows-Bits-Client");
+
     let mut data = Vec::new();
     for (part, value) in parts {
         match (part.as_str(), value) {
@@ -29,11 +31,13 @@ pub(super) fn flatten(parts: Fields, flat: &mut Fields) {
             (_, value) => flat.push((part, value)),
         }
     }
+
     // Wazuh translates the codes of an audit policy change, and moves the originals here.
     if let Some(codes) = json::remove(&mut data, "AuditPolicyChangesId") {
         json::remove(&mut data, "AuditPolicyChanges");
         data.push(("AuditPolicyChanges".into(), codes));
     }
+
     unescape_values(&mut data);
     flatten_data(data, flat);
 }
@@ -50,16 +54,29 @@ fn capitalize(mut name: Text) -> Text {
 /// Some pipelines remove the backslashes themselves, and doing so twice would corrupt `\\server`
 /// and `C:\temp`. So they are removed only if all values of the record are validly escaped.
 fn unescape_values(data: &mut Fields) {
-    let texts = || data.iter().filter_map(|(_, value)| value.as_str());
-    let is_escaped = texts().any(|text| text.contains("\\\\") || text.contains("\\\""));
-    let with_backslash = data.iter().enumerate().filter_map(|(at, (_, value))| {
-        let text = value.as_str().filter(|text| is_escaped && text.contains('\\'))?;
-        Some(unescape(text).map(|plain| (at, plain)))
-    });
-    for (at, plain) in with_backslash.collect::<Option<Vec<_>>>().unwrap_or_default() {
-        data[at].1 = Value::Text(plain.into());
+    let mut texts = data.iter().filter_map(|(_, value)| value.as_str());
+    let is_escaped = texts.any(|text| text.contains("\\\\") || text.contains("\\\""));
+    if is_escaped && let Some(replacements) = unescape_all(data) {
+        for (value, plain) in replacements {
+            *value = Value::Text(plain.into());
+        }
     }
+
     entities::decode_all(data);
+}
+
+/// Pairs each value that has a backslash with its plain text. Returns `None` if one is invalid.
+fn unescape_all(data: &mut Fields) -> Option<Vec<(&mut Value, String)>> {
+    let mut replacements = Vec::new();
+    for (_, value) in data {
+        if let Some(text) = value.as_str()
+            && text.contains('\\')
+        {
+            let plain = unescape(text)?;
+            replacements.push((value, plain));
+        }
+    }
+    Some(replacements)
 }
 
 /// Decodes the escapes of a JSON string. Returns `None` if one is invalid.

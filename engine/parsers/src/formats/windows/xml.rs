@@ -67,9 +67,11 @@ fn read_root(
 ) -> Result<Fields, Error> {
     // The reader's positions do not count a byte order mark.
     let text = replace_forbidden(text.trim_start_matches('\u{feff}'));
-    let (mut xml, mut flat) = (Cursor::new(&text), Fields::with_capacity(TYPICAL_FIELDS));
+    let mut xml = Cursor::new(&text);
+    let mut flat = Fields::with_capacity(TYPICAL_FIELDS);
     xml.child()?;
     read(&mut xml, &mut flat)?;
+
     match text[xml.position()..].trim() {
         "" => Ok(flat),
         rest => Err(invalid(format!("text follows the event: {rest}"))),
@@ -79,7 +81,8 @@ fn read_root(
 /// Reads each element's text under its own name, and its attributes under `Element_Attribute`.
 fn read_system(xml: &mut Cursor<'_>, flat: &mut Fields) -> Result<(), Error> {
     while let Some(element) = xml.child()? {
-        let (name, before) = (local_name(&element), flat.len());
+        let name = local_name(&element);
+        let field_count = flat.len();
         for attribute in element.attributes().with_checks(false) {
             let attribute = attribute.map_err(invalid)?;
             if attribute.key.as_namespace_binding().is_none() {
@@ -88,8 +91,10 @@ fn read_system(xml: &mut Cursor<'_>, flat: &mut Fields) -> Result<(), Error> {
                 flat.push((field, Value::Text(value.into())));
             }
         }
+
+        let has_attributes = flat.len() > field_count;
         match xml.text()? {
-            text if flat.len() == before => flatten_system_field(name.into(), text, flat),
+            text if !has_attributes => flatten_system_field(name.into(), text, flat),
             Value::Text(text) if text.is_empty() => {}
             text => flat.push((name.into(), text)),
         }
@@ -112,6 +117,7 @@ fn read_data(xml: &mut Cursor<'_>, flat: &mut Fields) -> Result<(), Error> {
             (None, name) => flat.push((name.into(), text)),
         }
     }
+
     if !unnamed.is_empty() {
         flat.push(("Data".into(), Value::List(unnamed)));
     }
@@ -155,9 +161,11 @@ impl<'a> Cursor<'a> {
         self.reader.buffer_position() as usize
     }
 
+    /// Reads the next token, and enforces the limits.
     fn next(&mut self) -> Result<Event<'a>, Error> {
         let event = self.reader.read_event().map_err(invalid)?;
         self.elements += usize::from(matches!(event, Event::Start(_)));
+
         match event {
             Event::Eof => Err(invalid("the event is incomplete")),
             Event::Start(tag) if tag.len() > MAX_TAG_BYTES => {
@@ -187,8 +195,12 @@ impl<'a> Cursor<'a> {
 
     /// Returns the text before the current element's first child, and leaves the element.
     fn text(&mut self) -> Result<Value, Error> {
-        let (start, mut length, mut is_plain) = (self.position(), 0, true);
-        let (end, mut depth) = loop {
+        // The text is decoded only when it is read, but its decoded length is needed now.
+        let start = self.position();
+        let mut length = 0;
+        let mut is_plain = true;
+
+        let (end, open_elements) = loop {
             let at = self.position();
             length += match self.next()? {
                 Event::Text(text) if memchr::memchr(b'\r', text.as_bytes()).is_none() => {
@@ -206,21 +218,31 @@ impl<'a> Cursor<'a> {
             };
             is_plain = false;
         };
+        self.leave(open_elements)?;
+
+        let text = if is_plain {
+            self.record.verbatim(start..end)
+        } else {
+            self.record.escaped(start..end, unescape, length)
+        };
+        text.map(Value::Text).ok_or_else(|| invalid("the event is too long"))
+    }
+
+    /// Skips the rest of this many nested elements.
+    #[inline]
+    fn leave(&mut self, mut depth: usize) -> Result<(), Error> {
         while depth > 0 {
             depth = if self.child()?.is_some() { depth + 1 } else { depth - 1 };
         }
-        let text = match is_plain {
-            true => self.record.verbatim(start..end),
-            false => self.record.escaped(start..end, unescape, length),
-        };
-        text.map(Value::Text).ok_or_else(|| invalid("the event is too long"))
+        Ok(())
     }
 }
 
 /// Decodes valid text, entities and CDATA sections.
 fn unescape(raw: &str) -> Text {
     let raw = raw.replace("\r\n", "\n").replace('\r', "\n");
-    let (mut plain, mut rest) = (String::new(), raw.as_str());
+    let mut plain = String::new();
+    let mut rest = raw.as_str();
     while let Some((before, after)) = rest.split_once(CDATA_START)
         && let Some((data, after)) = after.split_once(CDATA_END)
     {
@@ -235,11 +257,13 @@ fn replace_forbidden(text: &str) -> Cow<'_, str> {
     let is_forbidden = |letter| {
         matches!(letter, '\0'..='\x1f' | '\u{fffe}' | '\u{ffff}') && !"\t\n\r".contains(letter)
     };
+
     // Without an early exit, the loop is vectorized.
     let may_have = text.bytes().fold(false, |has, byte| has | (byte < b' ') | (byte == 0xef));
-    match may_have && text.contains(is_forbidden) {
-        true => text.replace(is_forbidden, "\u{fffd}").into(),
-        false => text.into(),
+    if may_have && text.contains(is_forbidden) {
+        text.replace(is_forbidden, "\u{fffd}").into()
+    } else {
+        text.into()
     }
 }
 

@@ -31,20 +31,24 @@ impl Layouts {
         line: &[u8],
         current: &mut Option<Arc<Header>>,
     ) -> Result<Parsed, Error> {
-        let text = std::str::from_utf8(line).map_err(|e| Error::Utf8(e.valid_up_to()))?;
+        let text = std::str::from_utf8(line).map_err(|error| Error::Utf8(error.valid_up_to()))?;
         if let Some(word) = directive(line) {
             apply_directive(word, text, current)?;
-            if let (b"#fields" | b"#types", Some(header)) = (word, current) {
+            if matches!(word, b"#fields" | b"#types")
+                && let Some(header) = current
+            {
                 self.insert(Arc::clone(header));
             }
             return Ok(Parsed::Comment);
         }
+
         if let Some(header) = self.best_match(text) {
             return parse_row(text, header);
         }
         if !sniff(line, None) {
             return Err(Error::Unknown);
         }
+
         let header = assumed_header(text)?;
         self.insert(Arc::clone(&header));
         parse_row(text, &header)
@@ -57,8 +61,10 @@ impl Layouts {
 
     /// Adds the layouts of `older` that are missing here.
     pub(crate) fn merge(&mut self, older: Self) {
-        let newer = std::mem::replace(self, older);
-        newer.0.into_iter().for_each(|header| self.insert(header));
+        let Self(newer) = std::mem::replace(self, older);
+        for header in newer {
+            self.insert(header);
+        }
     }
 
     fn insert(&mut self, header: Arc<Header>) {
@@ -68,14 +74,16 @@ impl Layouts {
             Some(index) => self.0[index] = header,
             None => self.0.push(header),
         }
+
         if self.0.len() > MAX_LAYOUTS {
             self.0.remove(0);
         }
     }
 
+    /// Returns the header with the fewest mismatches, preferring one that was really sent.
     pub(crate) fn best_match(&self, row: &str) -> Option<&Arc<Header>> {
         let scored = self.0.iter().filter_map(|header| {
-            let (matches, mismatches) = compare_types(row, &header.declared)?;
+            let TypeFit { matches, mismatches } = compare_types(row, &header.declared)?;
             let rank = (Reverse(mismatches), !header.declared.assumed, matches);
             (mismatches <= MAX_MISMATCHES).then_some((rank, header))
         });
@@ -84,16 +92,24 @@ impl Layouts {
     }
 }
 
-/// Counts the cells that match and that contradict their declared types. Returns `None` if the row
-/// has another width.
-fn compare_types(row: &str, header: &Declarations) -> Option<(usize, usize)> {
-    let (width, line) = (header.names.len(), row.as_bytes());
+/// The numbers of cells that match and that contradict their declared types.
+#[derive(Default)]
+struct TypeFit {
+    matches: usize,
+    mismatches: usize,
+}
+
+/// Compares a row with a header. Returns `None` if the row has another width.
+fn compare_types(row: &str, header: &Declarations) -> Option<TypeFit> {
+    let width = header.names.len();
+    let line = row.as_bytes();
     let cells = memchr_iter(header.separator, line).count() + 1;
     let has_trailing_separator = cells == width + 1 && line.last() == Some(&header.separator);
     if width < 2 || (cells != width && !has_trailing_separator) {
         return None;
     }
-    let (mut matches, mut mismatches) = (0, 0);
+
+    let mut fit = TypeFit::default();
     for (cell, declared) in row.split(char::from(header.separator)).zip(&header.types) {
         let is_match = match declared.as_str() {
             _ if cell == header.unset || cell == header.empty => continue,
@@ -103,7 +119,11 @@ fn compare_types(row: &str, header: &Declarations) -> Option<(usize, usize)> {
             "bool" => matches!(cell, "T" | "F"),
             _ => continue,
         };
-        *if is_match { &mut matches } else { &mut mismatches } += 1;
+        if is_match {
+            fit.matches += 1;
+        } else {
+            fit.mismatches += 1;
+        }
     }
-    Some((matches, mismatches))
+    Some(fit)
 }
