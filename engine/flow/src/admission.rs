@@ -115,6 +115,7 @@ impl Admission {
         } else {
             None
         };
+
         let counts = &mut self.tallies[priority as usize];
         match reason {
             Some(_) if policy == OverflowPolicy::Wait => {

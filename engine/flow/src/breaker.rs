@@ -156,26 +156,37 @@ impl CircuitBreaker {
         }
     }
 
+    /// Returns a permit for one call, or counts a rejection.
     pub fn allow(&mut self, now: Duration) -> Option<Permit> {
         self.advance(now);
-        let allowed = match self.state {
+        let is_allowed = match self.state {
             BreakerState::Closed => true,
             BreakerState::Open => false,
-            BreakerState::HalfOpen => {
-                let free = self.issued < self.config.probes.max(1);
-                if free && self.issued == self.succeeded {
-                    self.deadline = now + self.config.probe_timeout;
-                }
-                self.issued += u32::from(free);
-                free
-            }
+            BreakerState::HalfOpen => self.issue_probe(now),
         };
-        if !allowed {
+
+        if !is_allowed {
             self.rejected += 1;
+            return None;
         }
-        allowed.then_some(Permit(self.generation))
+        Some(Permit(self.generation))
     }
 
+    /// Counts a probe, unless all have been issued.
+    fn issue_probe(&mut self, now: Duration) -> bool {
+        if self.issued >= self.config.probes.max(1) {
+            return false;
+        }
+
+        // A probe that is still in flight keeps its earlier deadline.
+        if self.issued == self.succeeded {
+            self.deadline = now + self.config.probe_timeout;
+        }
+        self.issued += 1;
+        true
+    }
+
+    /// Records the outcome of a permitted call.
     pub fn record(
         &mut self,
         now: Duration,
@@ -187,22 +198,23 @@ impl CircuitBreaker {
         if outcome == CallOutcome::Failure {
             self.last_failure = Some(now);
         }
-        if permit.0 != self.generation {
+        if permit != Permit(self.generation) {
             return;
         }
-        let slow = elapsed > self.config.slow_call;
+
+        let is_slow = elapsed > self.config.slow_call;
         match self.state {
             BreakerState::Closed => {
                 let bucket = &mut self.buckets[(self.newest % BUCKETS as u64) as usize];
                 bucket.calls += 1;
                 bucket.failures += u64::from(outcome == CallOutcome::Failure);
-                bucket.slow += u64::from(slow);
+                bucket.slow += u64::from(is_slow);
                 bucket.time = bucket.time.saturating_add(elapsed);
                 if self.should_open() {
                     self.open(now);
                 }
             }
-            BreakerState::HalfOpen if outcome == CallOutcome::Failure || slow => self.open(now),
+            BreakerState::HalfOpen if outcome == CallOutcome::Failure || is_slow => self.open(now),
             BreakerState::HalfOpen => {
                 self.succeeded += 1;
                 // Any probes still in flight were sent later, so restart their timeout.
@@ -234,6 +246,7 @@ impl CircuitBreaker {
         self.advance(now);
         let sum = self.sum();
         let share = |part: u64| if sum.calls == 0 { 0.0 } else { part as f64 / sum.calls as f64 };
+
         BreakerMetrics {
             state: self.state,
             calls: sum.calls,
@@ -260,9 +273,11 @@ impl CircuitBreaker {
             }
         }
         self.newest = self.newest.max(bucket);
+
         match self.state {
             BreakerState::Open if now >= self.deadline && !is_live(Mutant::BreakerStaysOpen) => {
-                (self.issued, self.succeeded) = (0, 0);
+                self.issued = 0;
+                self.succeeded = 0;
                 self.transition(now, BreakerState::HalfOpen);
             }
             // Only a pending probe can time out; idle time between probes is not a failure.
@@ -275,20 +290,22 @@ impl CircuitBreaker {
     }
 
     fn sum(&self) -> Bucket {
-        self.buckets.iter().fold(Bucket::default(), |a, b| Bucket {
-            calls: a.calls + b.calls,
-            failures: a.failures + b.failures,
-            slow: a.slow + b.slow,
-            time: a.time.saturating_add(b.time),
+        self.buckets.iter().fold(Bucket::default(), |sum, bucket| Bucket {
+            calls: sum.calls + bucket.calls,
+            failures: sum.failures + bucket.failures,
+            slow: sum.slow + bucket.slow,
+            time: sum.time.saturating_add(bucket.time),
         })
     }
 
     fn should_open(&self) -> bool {
         let sum = self.sum();
-        let calls = sum.calls as f64;
-        sum.calls >= self.config.minimum_calls.max(1)
-            && (sum.failures as f64 >= self.config.failure_rate * calls && sum.failures > 0
-                || sum.slow as f64 >= self.config.slow_rate * calls && sum.slow > 0)
+        if sum.calls < self.config.minimum_calls.max(1) {
+            return false;
+        }
+
+        let reaches = |count: u64, rate: f64| count > 0 && count as f64 >= rate * sum.calls as f64;
+        reaches(sum.failures, self.config.failure_rate) || reaches(sum.slow, self.config.slow_rate)
     }
 
     fn open(&mut self, now: Duration) {

@@ -93,15 +93,22 @@ impl<K: Copy + Ord, T> Gather<K, T> {
     /// Returns the earliest time at which a voter can be late, or `None` if all are idle. A
     /// [`GatherInput::Tick`] before then has no effect.
     pub fn next_deadline(&self) -> Option<Duration> {
-        let since = |pending: &PendingBatch<K, T>| {
-            let progress = |voter| self.last_progress.get(voter).copied().unwrap_or_default();
-            Some(pending.outstanding.keys().map(progress).min()?.max(pending.submitted_at))
-        };
-        Some(self.pending.iter().filter_map(since).min()? + self.progress_timeout)
+        let earliest = self.waiting_since().map(|(_, since)| since).min()?;
+        Some(earliest + self.progress_timeout)
+    }
+
+    /// Returns the voter of each outstanding call, and since when the call has seen no progress.
+    fn waiting_since(&self) -> impl Iterator<Item = (K, Duration)> {
+        self.pending.iter().flat_map(move |batch| {
+            batch.outstanding.keys().map(move |&voter| {
+                let progress = self.last_progress.get(&voter).copied().unwrap_or_default();
+                (voter, progress.max(batch.submitted_at))
+            })
+        })
     }
 
     pub fn breakers(&mut self, now: Duration) -> BTreeMap<K, BreakerMetrics> {
-        self.breakers.iter_mut().map(|(&k, b)| (k, b.metrics(now))).collect()
+        self.breakers.iter_mut().map(|(&voter, breaker)| (voter, breaker.metrics(now))).collect()
     }
 
     pub fn step(
@@ -118,6 +125,7 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             GatherInput::Down { voter } => self.fail_pending(now, voter, Absence::Down),
             GatherInput::Tick => self.tick(now, out),
         }
+
         while let Some(done) = self.pending.pop_front_if(|batch| batch.outstanding.is_empty()) {
             out.push(GatherEffect::Completed { ticket: done.ticket, results: done.results });
         }
@@ -130,16 +138,21 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         voters: Vec<K>,
         out: &mut Vec<GatherEffect<K, T>>,
     ) {
-        let (results, outstanding) = (BTreeMap::new(), BTreeMap::new());
-        let mut pending = PendingBatch { ticket, submitted_at: now, results, outstanding };
+        let mut pending = PendingBatch {
+            ticket,
+            submitted_at: now,
+            results: BTreeMap::new(),
+            outstanding: BTreeMap::new(),
+        };
+
         for voter in voters {
-            let idle = !self.pending.iter().any(|p| p.outstanding.contains_key(&voter));
-            if idle {
+            let is_idle = !self.pending.iter().any(|batch| batch.outstanding.contains_key(&voter));
+            if is_idle {
                 self.last_progress.insert(voter, now);
             }
-            let (config, seed) = (self.config, self.seed);
-            let breaker =
-                self.breakers.entry(voter).or_insert_with(|| CircuitBreaker::new(config, seed));
+
+            let new_breaker = || CircuitBreaker::new(self.config, self.seed);
+            let breaker = self.breakers.entry(voter).or_insert_with(new_breaker);
             if let Some(permit) = breaker.allow(now) {
                 pending.outstanding.insert(voter, permit);
                 out.push(GatherEffect::Call { ticket, voter });
@@ -151,7 +164,9 @@ impl<K: Copy + Ord, T> Gather<K, T> {
     }
 
     fn on_response(&mut self, now: Duration, ticket: u64, voter: K, result: Result<T, Absence>) {
-        let Some(pending) = self.pending.iter_mut().find(|p| p.ticket == ticket) else { return };
+        let Some(pending) = self.pending.iter_mut().find(|batch| batch.ticket == ticket) else {
+            return;
+        };
         let Some(permit) = pending.outstanding.remove(&voter) else {
             if is_live(Mutant::FormerAnswerCounts) {
                 pending.results.insert(voter, result);
@@ -159,15 +174,18 @@ impl<K: Copy + Ord, T> Gather<K, T> {
             return;
         };
         self.timeouts.remove(&voter);
+
         let outcome = if result.is_ok() { CallOutcome::Success } else { CallOutcome::Failure };
-        let since =
-            self.last_progress.insert(voter, now).unwrap_or_default().max(pending.submitted_at);
+        // The time that the batch spent behind earlier ones does not make this call slow.
+        let previous_progress = self.last_progress.insert(voter, now).unwrap_or_default();
+        let since = previous_progress.max(pending.submitted_at);
         if let Some(breaker) = self.breakers.get_mut(&voter) {
             breaker.record(now, permit, outcome, now.saturating_sub(since));
         }
         pending.results.insert(voter, result);
     }
 
+    /// Fails all outstanding calls to a voter.
     fn fail_pending(&mut self, now: Duration, voter: K, reason: Absence) {
         for pending in &mut self.pending {
             if let Some(permit) = pending.outstanding.remove(&voter) {
@@ -180,22 +198,22 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         self.last_progress.insert(voter, now);
     }
 
+    /// Abandons the voters that are late.
     fn tick(&mut self, now: Duration, out: &mut Vec<GatherEffect<K, T>>) {
-        let mut late: Vec<K> = Vec::new();
         if is_live(Mutant::LateVotersWaitedFor) {
             return;
         }
-        for pending in &self.pending {
-            for &voter in pending.outstanding.keys() {
-                let progress = self.last_progress.get(&voter).copied().unwrap_or_default();
-                let waited = now.saturating_sub(progress.max(pending.submitted_at));
-                if waited > self.progress_timeout && !late.contains(&voter) {
-                    late.push(voter);
-                }
+
+        let mut late: Vec<K> = Vec::new();
+        for (voter, since) in self.waiting_since() {
+            if now.saturating_sub(since) > self.progress_timeout && !late.contains(&voter) {
+                late.push(voter);
             }
         }
+
         for voter in late {
             self.fail_pending(now, voter, Absence::Late);
+
             let times = self.timeouts.entry(voter).or_default();
             *times += 1;
             if *times >= MAX_CONSECUTIVE_TIMEOUTS

@@ -69,9 +69,11 @@ impl HeldBatch {
         Self { batch, packed: None, bytes }
     }
 
+    /// Encodes the events. Both buffers are copied, which drops their spare capacity.
     fn pack(&mut self) {
         if let Ok(packed) = codec::encode_varint(PACKED_FORMAT, &self.batch.events) {
-            (self.packed, self.batch.events) = (Some(packed[..].into()), Vec::new());
+            self.packed = Some(packed[..].into());
+            self.batch.events = Vec::new();
             self.batch.bytes = self.batch.bytes.to_vec();
         }
     }
@@ -128,6 +130,7 @@ impl ReorderBuffer {
 
     /// Returns the next batch in time order, or `None` if more input is needed.
     pub fn pop(&mut self) -> Option<EventBatch> {
+        // Nothing is emitted during the lookahead.
         self.log_order?;
         let held = self.ready.pop_front()?;
         self.buffered_bytes -= held.bytes;
@@ -139,6 +142,7 @@ impl ReorderBuffer {
         if self.log_order.is_none() {
             self.end_lookahead(true);
         }
+
         if self.ready.is_empty() && !self.records.is_empty() {
             self.emit_earliest();
         }
@@ -155,21 +159,28 @@ impl ReorderBuffer {
                     self.emit_earliest();
                 }
             }
-            None => {
-                let bytes =
-                    batch.events.iter().map(|e| RECORD_OVERHEAD_BYTES + (self.weigh)(e)).sum();
-                batch.events.iter().for_each(|event| self.evidence.add(event));
-                let held = self.ready.push_back_mut(HeldBatch::new(batch, bytes));
-                // An unordered log needs its events again right away.
-                let is_ordered = self.evidence.order(false) == LogOrder::Chronological;
-                if self.buffered_bytes > UNPACKED_BYTES && is_ordered {
-                    held.pack();
-                }
-                self.buffered_bytes += bytes;
-                if self.buffered_bytes > capacity / LOOKAHEAD_DIVISOR {
-                    self.end_lookahead(false);
-                }
-            }
+            None => self.look_ahead(batch, capacity),
+        }
+    }
+
+    /// Holds a batch while the order is unknown, and decides once the lookahead is full.
+    fn look_ahead(&mut self, batch: EventBatch, capacity: usize) {
+        let mut bytes = 0;
+        for event in &batch.events {
+            bytes += RECORD_OVERHEAD_BYTES + (self.weigh)(event);
+            self.evidence.add(event);
+        }
+        let held = self.ready.push_back_mut(HeldBatch::new(batch, bytes));
+
+        // An unordered log needs its events again right away.
+        let is_ordered = self.evidence.order(false) == LogOrder::Chronological;
+        if self.buffered_bytes > UNPACKED_BYTES && is_ordered {
+            held.pack();
+        }
+
+        self.buffered_bytes += bytes;
+        if self.buffered_bytes > capacity / LOOKAHEAD_DIVISOR {
+            self.end_lookahead(false);
         }
     }
 
@@ -177,6 +188,7 @@ impl ReorderBuffer {
     fn end_lookahead(&mut self, is_complete: bool) {
         let order = self.evidence.order(is_complete);
         self.log_order = Some(order);
+
         if order != LogOrder::Chronological {
             self.buffered_bytes = 0;
             for held in std::mem::take(&mut self.ready) {
@@ -185,35 +197,43 @@ impl ReorderBuffer {
         }
     }
 
+    /// Sorts the records of a batch into the buffer.
     fn buffer(&mut self, mut batch: EventBatch) {
         for event in std::mem::take(&mut batch.events) {
             let bytes = RECORD_OVERHEAD_BYTES + (self.weigh)(&event);
             self.buffered_bytes += bytes;
             self.pushed += 1;
+
             let tiebreak =
                 if self.log_order == Some(LogOrder::Reversed) { -self.pushed } else { self.pushed };
             let raw = batch.raw(&event).into();
             self.records
                 .insert((event.time, tiebreak), Box::new(BufferedRecord { event, raw, bytes }));
         }
+
         batch.bytes.clear();
         self.last = batch;
     }
 
+    /// Makes a batch of the earliest buffered records.
     fn emit_earliest(&mut self) {
-        let (mut batch, mut size) = (self.last.clone(), 0);
+        let mut batch = self.last.clone();
+        let mut size = 0;
         while let Some(entry) = self.records.first_entry() {
-            let first = batch.events.first().map_or(entry.key().0, |event: &Event| event.time);
-            let exceeds_span = entry.key().0.since(first) > MAX_BATCH_SPAN_SECS;
+            let &(time, _) = entry.key();
+            let start = batch.events.first().map_or(time, |event| event.time);
+            let exceeds_span = time.since(start) > MAX_BATCH_SPAN_SECS;
             if exceeds_span || size > MAX_BATCH_BYTES || batch.events.len() >= MAX_BATCH_EVENTS {
                 break;
             }
+
             let BufferedRecord { mut event, raw, bytes } = *entry.remove();
             event.raw = RawRef { start: batch.bytes.len() as u32, len: raw.len() as u32 };
             batch.bytes.extend_from_slice(&raw);
             batch.events.push(event);
             size += bytes;
         }
+
         self.buffered_bytes -= size;
         self.ready.push_back(HeldBatch::new(batch, 0));
     }
@@ -235,8 +255,11 @@ impl OrderEvidence {
         self.seen += 1;
         let is_late = |newest: Timestamp| newest.since(event.end_time()) > LATE_SECONDS;
         self.late += usize::from(self.newest.is_some_and(is_late));
-        self.forward += usize::from(self.previous.is_some_and(|it| event.time > it));
-        self.backward += usize::from(self.previous.is_some_and(|it| event.time < it));
+        if let Some(previous) = self.previous {
+            self.forward += usize::from(event.time > previous);
+            self.backward += usize::from(event.time < previous);
+        }
+
         self.newest = self.newest.max(Some(event.time));
         self.previous = Some(event.time);
     }

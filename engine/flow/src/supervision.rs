@@ -38,14 +38,14 @@ pub enum ExitReason {
 
 impl ExitReason {
     fn truncated(self) -> Self {
-        let truncate = |s: String| match s.char_indices().nth(MAX_REASON_CHARS) {
-            Some((at, _)) => format!("{}…", &s[..at]),
-            None => s,
+        let truncate = |message: String| match message.char_indices().nth(MAX_REASON_CHARS) {
+            Some((at, _)) => format!("{}…", &message[..at]),
+            None => message,
         };
         match self {
-            Self::Failed(s) => Self::Failed(truncate(s)),
-            Self::StartupFailed(s) => Self::StartupFailed(truncate(s)),
-            Self::Fatal(s) => Self::Fatal(truncate(s)),
+            Self::Failed(message) => Self::Failed(truncate(message)),
+            Self::StartupFailed(message) => Self::StartupFailed(truncate(message)),
+            Self::Fatal(message) => Self::Fatal(truncate(message)),
             other => other,
         }
     }
@@ -123,6 +123,27 @@ impl Child {
     const fn new(name: String, restart: Restart, due: Duration) -> Self {
         Self { name, restart, state: ChildState::Pending(due), consecutive_exits: 0, exits: 0 }
     }
+
+    /// Counts an exit. One after a `healthy` uptime starts a new series of consecutive exits.
+    fn record_exit(&mut self, now: Duration, healthy: Duration) {
+        let was_healthy =
+            matches!(self.state, ChildState::Up(since) if now.saturating_sub(since) >= healthy);
+        self.consecutive_exits =
+            if was_healthy { 1 } else { self.consecutive_exits.saturating_add(1) };
+        self.exits += 1;
+        self.state = ChildState::Down;
+    }
+
+    fn should_restart(&self, reason: &ExitReason) -> bool {
+        if is_live(Mutant::SecondCrashForgotten) && self.exits == 2 {
+            return false;
+        }
+        match self.restart {
+            Restart::Permanent => true,
+            Restart::Transient => *reason != ExitReason::Normal,
+            Restart::Temporary => false,
+        }
+    }
 }
 
 /// The state machine of one supervisor. Report every start and every unrequested exit to it.
@@ -166,8 +187,8 @@ impl Supervision {
     }
 
     pub fn retire(&mut self, child: usize) {
-        if let Some(c) = self.children.get_mut(child) {
-            c.state = ChildState::Down;
+        if let Some(child) = self.children.get_mut(child) {
+            child.state = ChildState::Down;
         }
     }
 
@@ -180,8 +201,8 @@ impl Supervision {
     ) {
         match input {
             SupervisionInput::ChildStarted(child) => {
-                if let Some(c) = self.children.get_mut(child) {
-                    c.state = ChildState::Up(now);
+                if let Some(child) = self.children.get_mut(child) {
+                    child.state = ChildState::Up(now);
                 }
             }
             SupervisionInput::ChildExited { child, reason } if child < self.children.len() => {
@@ -194,56 +215,57 @@ impl Supervision {
     fn on_exit(
         &mut self,
         now: Duration,
-        child: usize,
+        index: usize,
         reason: ExitReason,
         out: &mut Vec<SupervisionAction>,
     ) {
-        let c = &mut self.children[child];
-        if self.escalated || c.state == ChildState::Down {
+        let child = &mut self.children[index];
+        if self.escalated || child.state == ChildState::Down {
             return;
         }
-        let healthy = matches!(c.state, ChildState::Up(since)
-            if now.saturating_sub(since) >= self.policy.backoff.healthy);
-        c.consecutive_exits = if healthy { 1 } else { c.consecutive_exits.saturating_add(1) };
-        c.exits += 1;
-        c.state = ChildState::Down;
-        let should_restart = match c.restart {
-            Restart::Permanent => true,
-            Restart::Transient => reason != ExitReason::Normal,
-            Restart::Temporary => false,
-        };
-        let (name, consecutive_exits) = (c.name.clone(), c.consecutive_exits);
+        child.record_exit(now, self.policy.backoff.healthy);
+
+        let name = child.name.clone();
         if reason != ExitReason::Normal {
-            if self.failures.len() == MAX_RECENT_FAILURES {
-                self.failures.pop_front();
-            }
-            let failure = ChildFailure { at: now, child: name.clone(), reason: reason.clone() };
-            self.failures.push_back(failure);
+            self.record_failure(ChildFailure {
+                at: now,
+                child: name.clone(),
+                reason: reason.clone(),
+            });
         }
+
         if let ExitReason::Fatal(_) = reason {
-            self.escalated = true;
-            out.push(SupervisionAction::Escalate { reason: format!("`{name}` {reason}") });
-            return;
+            return self.escalate(format!("`{name}` {reason}"), out);
         }
-        if !should_restart
-            || (is_live(Mutant::SecondCrashForgotten) && self.children[child].exits == 2)
-        {
+        if !self.children[index].should_restart(&reason) {
             return;
         }
         if self.exceeds_intensity(now) {
-            self.escalated = true;
             let RestartIntensity { restarts, window } = self.policy.intensity;
-            out.push(SupervisionAction::Escalate {
-                reason: format!(
-                    "more than {restarts} restarts in {window:?}; last exit: `{name}` {reason}"
-                ),
-            });
-            return;
+            let cause = format!(
+                "more than {restarts} restarts in {window:?}; last exit: `{name}` {reason}"
+            );
+            return self.escalate(cause, out);
         }
+
+        let consecutive_exits = self.children[index].consecutive_exits;
         let after = self.policy.backoff.delay(consecutive_exits, &mut self.rng);
-        self.restart(now, child, after, out);
+        self.restart(now, index, after, out);
     }
 
+    fn record_failure(&mut self, failure: ChildFailure) {
+        if self.failures.len() == MAX_RECENT_FAILURES {
+            self.failures.pop_front();
+        }
+        self.failures.push_back(failure);
+    }
+
+    fn escalate(&mut self, reason: String, out: &mut Vec<SupervisionAction>) {
+        self.escalated = true;
+        out.push(SupervisionAction::Escalate { reason });
+    }
+
+    /// Counts a restart, and returns whether the window now has too many.
     fn exceeds_intensity(&mut self, now: Duration) -> bool {
         let RestartIntensity { restarts, window } = self.policy.intensity;
         while self.restarts.front().is_some_and(|&at| now.saturating_sub(at) > window) {
@@ -253,34 +275,39 @@ impl Supervision {
         self.restarts.len() > restarts as usize
     }
 
+    /// Restarts the child that has exited, and the siblings that the strategy includes.
     fn restart(
         &mut self,
         now: Duration,
-        child: usize,
+        exited: usize,
         after: Duration,
         out: &mut Vec<SupervisionAction>,
     ) {
         let affected = match self.policy.strategy {
-            Strategy::OneForOne => child..child + 1,
-            Strategy::RestForOne => child..self.children.len(),
+            Strategy::OneForOne => exited..exited + 1,
+            Strategy::RestForOne => exited..self.children.len(),
             Strategy::OneForAll => 0..self.children.len(),
         };
+
+        // They start together, and no earlier than any of them was already due.
         let mut due = now + after;
-        let (mut stop, mut start) = (Vec::new(), Vec::new());
+        let mut stop = Vec::new();
+        let mut start = Vec::new();
         for index in affected {
-            let c = &mut self.children[index];
-            match c.state {
+            let child = &mut self.children[index];
+            match child.state {
                 ChildState::Up(_) => stop.push(index),
                 ChildState::Pending(at) => due = due.max(at),
-                ChildState::Down if index != child => continue,
+                ChildState::Down if index != exited => continue,
                 ChildState::Down => {}
             }
-            if index == child || c.restart != Restart::Temporary {
+            if index == exited || child.restart != Restart::Temporary {
                 start.push(index);
             } else {
-                c.state = ChildState::Down;
+                child.state = ChildState::Down;
             }
         }
+
         for &index in &start {
             self.children[index].state = ChildState::Pending(due);
         }
@@ -296,12 +323,12 @@ impl Supervision {
     }
 
     pub fn child_state(&self, child: usize) -> Option<ChildState> {
-        self.children.get(child).map(|c| c.state)
+        self.children.get(child).map(|child| child.state)
     }
 
     /// Returns the number of unrequested exits of `child`.
     pub fn exits(&self, child: usize) -> u64 {
-        self.children.get(child).map_or(0, |c| c.exits)
+        self.children.get(child).map_or(0, |child| child.exits)
     }
 
     /// Returns the number of restarts in the window that ends at `now`.

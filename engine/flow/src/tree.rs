@@ -162,6 +162,8 @@ fn compare(declared: &TreeSpec, live: &LiveTree, path: &str, out: &mut Vec<TreeD
     if live.status != LifecycleStatus::Up && !may_finish {
         out.push(TreeDifference::NotUp { path: path.to_owned(), status: live.status.clone() });
     }
+
+    // The index in the specification of each live child.
     let mut order = Vec::new();
     for child in &live.children {
         let path = format!("{path}/{}", child.name);
@@ -173,6 +175,7 @@ fn compare(declared: &TreeSpec, live: &LiveTree, path: &str, out: &mut Vec<TreeD
             None => out.push(TreeDifference::Undeclared(path)),
         }
     }
+
     for (index, spec) in declared.children.iter().enumerate() {
         if !spec.many && spec.restart == Restart::Permanent && !order.contains(&index) {
             out.push(TreeDifference::Missing(format!("{path}/{}", spec.name)));
@@ -203,8 +206,13 @@ impl fmt::Display for TreeSpec {
                 Restart::Temporary => f.write_str(" temporary")?,
             }
             writeln!(f)?;
-            spec.children.iter().try_for_each(|child| line(f, child, depth + 1))
+
+            for child in &spec.children {
+                line(f, child, depth + 1)?;
+            }
+            Ok(())
         }
+
         line(f, self, 0)
     }
 }
@@ -218,8 +226,13 @@ impl fmt::Display for LiveTree {
                 write!(f, ", restarted {} times", live.restarts)?;
             }
             writeln!(f)?;
-            live.children.iter().try_for_each(|child| line(f, child, depth + 1))
+
+            for child in &live.children {
+                line(f, child, depth + 1)?;
+            }
+            Ok(())
         }
+
         line(f, self, 0)
     }
 }
