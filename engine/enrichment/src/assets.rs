@@ -37,6 +37,16 @@ pub struct Asset {
 }
 
 impl Asset {
+    /// Takes the values that are unknown here from another row for the same key.
+    fn fill_gaps(&mut self, other: Self) {
+        self.address = self.address.or(other.address);
+        for (own, new) in self.values.iter_mut().zip(other.values) {
+            if own.is_empty() {
+                *own = new;
+            }
+        }
+    }
+
     /// Adds the attributes that `attributes` lacks.
     fn add_to(&self, attributes: &mut Attributes) {
         for (attribute, value) in ATTRIBUTES.into_iter().zip(&self.values) {
@@ -67,12 +77,7 @@ impl Assets {
         for (key, asset) in other.rows {
             match self.rows.entry(key) {
                 Entry::Vacant(entry) => _ = entry.insert(asset),
-                Entry::Occupied(entry) => {
-                    let known = entry.into_mut();
-                    known.address = known.address.or(asset.address);
-                    let values = known.values.iter_mut().zip(asset.values);
-                    values.filter(|(own, _)| own.is_empty()).for_each(|(own, new)| *own = new);
-                }
+                Entry::Occupied(entry) => entry.into_mut().fill_gaps(asset),
             }
         }
     }
@@ -87,7 +92,7 @@ impl Assets {
                 Key::Host(name) => {
                     let Some((label, _)) = name.split_once('.') else { continue };
                     let entry = self.qualified.entry(label.into());
-                    entry.and_modify(|it| *it = None).or_insert_with(|| Some(name.clone()));
+                    entry.and_modify(|known| *known = None).or_insert_with(|| Some(name.clone()));
                 }
                 Key::Account(_) => {}
             }
@@ -108,16 +113,18 @@ impl Assets {
     /// Adds the attributes of a host name. With `is_local`, its domain may be unlisted.
     pub fn add_host(&self, name: &str, is_local: bool, attributes: &mut Attributes) {
         let name = lowercase(name.trim_end_matches('.'));
-        let other = match name.split_once('.') {
+        let other_form = match name.split_once('.') {
             Some((label, _)) => is_local.then(|| Text::from(label)),
             None => self.qualified.get(&name).cloned().flatten(),
         };
+
         let mut address = None;
-        for name in [Some(name), other].into_iter().flatten() {
+        for name in [Some(name), other_form].into_iter().flatten() {
             let Some(asset) = self.rows.get(&Key::Host(name)) else { continue };
             asset.add_to(attributes);
             address = address.or(asset.address);
         }
+
         if let Some(address) = address {
             self.add_address(address, attributes);
         }

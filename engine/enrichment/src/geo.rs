@@ -66,6 +66,7 @@ impl Record<'_> {
     fn add_to(&self, attributes: &mut Attributes) {
         let mut add = |attribute, value| _ = attributes.entry(attribute).or_insert(value);
         let Self { country, city, location, traits, .. } = self;
+
         let organization =
             self.autonomous_system_organization.or(traits.autonomous_system_organization);
         for (attribute, text) in [
@@ -78,6 +79,7 @@ impl Record<'_> {
                 add(attribute, Value::Text(text.into()));
             }
         }
+
         if let Some(number) = self.autonomous_system_number.or(traits.autonomous_system_number) {
             add(Attribute::Asn, Value::Int(number.into()));
         }
@@ -101,16 +103,21 @@ pub struct GeoDatabase(Reader<Vec<u8>>);
 impl GeoDatabase {
     /// Opens a database, and checks that its first records yield an attribute.
     pub fn open(bytes: Vec<u8>) -> Result<Self, Error> {
-        let (database, mut attributes) = (Self(Reader::from_source(bytes)?), Attributes::new());
-        for network in database.networks()?.take(SAMPLE_NETWORKS) {
+        let database = Self(Reader::from_source(bytes)?);
+        if database.has_known_layout()? { Ok(database) } else { Err(Error::Layout) }
+    }
+
+    fn has_known_layout(&self) -> Result<bool, Error> {
+        let mut attributes = Attributes::new();
+        for network in self.networks()?.take(SAMPLE_NETWORKS) {
             if let Ok(Some(record)) = network?.decode::<Record<'_>>() {
                 record.add_to(&mut attributes);
             }
             if !attributes.is_empty() {
-                break;
+                return Ok(true);
             }
         }
-        if attributes.is_empty() { Err(Error::Layout) } else { Ok(database) }
+        Ok(false)
     }
 
     /// Returns the leaves of the search tree. The limit ends the walk if the tree has a cycle.
@@ -122,6 +129,7 @@ impl GeoDatabase {
         Ok(all.take(2 * self.0.metadata().node_count as usize + 1))
     }
 
+    /// Decodes each distinct record once.
     pub fn verify(&self) -> Result<(), Error> {
         let mut seen = BTreeSet::new();
         for network in self.networks()? {
@@ -136,14 +144,18 @@ impl GeoDatabase {
     pub fn summary(&self) -> TableSummary {
         let metadata = self.0.metadata();
         let micros = i64::try_from(metadata.build_epoch).unwrap_or(0).saturating_mul(1_000_000);
-        let (database, built) = (metadata.database_type.clone(), Timestamp::from_micros(micros));
-        TableSummary::Geoip { database, built }
+        TableSummary::Geoip {
+            database: metadata.database_type.clone(),
+            built: Timestamp::from_micros(micros),
+        }
     }
 
     /// Adds the attributes of an address that `attributes` lacks. In a verified database, a lookup
     /// fails only for an IPv6 address if the database has none.
     pub fn add(&self, address: IpAddr, attributes: &mut Attributes) {
-        if let Ok(Some(record)) = self.0.lookup(address).and_then(|it| it.decode::<Record<'_>>()) {
+        if let Ok(found) = self.0.lookup(address)
+            && let Ok(Some(record)) = found.decode::<Record<'_>>()
+        {
             record.add_to(attributes);
         }
     }

@@ -14,6 +14,24 @@ const MAX_KEYS: usize = 1_000_000;
 /// A comment that is appended to the text. A quote that is never closed swallows it.
 const END: &str = "#end";
 
+/// What the rows of a table describe.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Subject {
+    Host,
+    Network,
+    Account,
+}
+
+impl Subject {
+    const fn name(self) -> &'static str {
+        match self {
+            Self::Host => "host",
+            Self::Network => "network",
+            Self::Account => "account",
+        }
+    }
+}
+
 /// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Column {
@@ -47,43 +65,49 @@ impl Column {
     }
 
     /// Returns the kind of table in which this column identifies a row.
-    const fn subject(self) -> Option<&'static str> {
+    const fn subject(self) -> Option<Subject> {
         match self {
-            Self::Host | Self::Address => Some("host"),
-            Self::Network => Some("network"),
-            Self::Account => Some("account"),
+            Self::Host | Self::Address => Some(Subject::Host),
+            Self::Network => Some(Subject::Network),
+            Self::Account => Some(Subject::Account),
             Self::Mask | Self::Value(_) | Self::Ignored => None,
         }
     }
 }
 
 /// Returns the subject of a table and the meaning of its columns.
-fn parse_header(header: &StringRecord) -> Result<(&'static str, Vec<Column>), String> {
-    let all: Vec<Column> = header.iter().map(Column::from_title).collect();
+fn parse_header(header: &StringRecord) -> Result<(Subject, Vec<Column>), String> {
+    let columns: Vec<Column> = header.iter().map(Column::from_title).collect();
     // An inventory of hosts may also list the subnet and the main user of each.
-    let subject = ["host", "network", "account"]
+    let subject = [Subject::Host, Subject::Network, Subject::Account]
         .into_iter()
-        .find(|subject| all.iter().any(|column| column.subject() == Some(*subject)))
+        .find(|subject| columns.iter().any(|column| column.subject() == Some(*subject)))
         .ok_or("the header needs a column named network, host, ip or account")?;
+
     let resolve = |column: Column| match column {
-        Column::Value(Attribute::Name) if subject == "network" => Column::Value(Attribute::Network),
-        Column::Mask if subject != "network" => Column::Ignored,
+        Column::Value(Attribute::Name) if subject == Subject::Network => {
+            Column::Value(Attribute::Network)
+        }
+        Column::Mask if subject != Subject::Network => Column::Ignored,
         _ if column.subject().is_some_and(|other| other != subject) => Column::Ignored,
         _ => column,
     };
-    let all: Vec<Column> = all.into_iter().map(resolve).collect();
-    if !all.iter().any(|column| matches!(column, Column::Value(_) | Column::Host)) {
+    let columns: Vec<Column> = columns.into_iter().map(resolve).collect();
+
+    if !columns.iter().any(|column| matches!(column, Column::Value(_) | Column::Host)) {
         return Err("the header needs a column named name, owner, zone or criticality".into());
     }
-    Ok((subject, all))
+    Ok((subject, columns))
 }
 
 /// Decodes UTF-8, UTF-16 with a byte order mark, or else Latin-1.
 fn decode(bytes: &[u8]) -> String {
     let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = rest.as_chunks::<2>().0.iter().copied().map(unit).collect();
+        let (pairs, _) = rest.as_chunks::<2>();
+        let units: Vec<u16> = pairs.iter().copied().map(unit).collect();
         String::from_utf16_lossy(&units)
     };
+
     match bytes {
         [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
         [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
@@ -99,32 +123,51 @@ fn is_preamble(line: &str) -> bool {
     line.trim().is_empty() || line.starts_with('#') || line.trim_matches('"').starts_with("sep=")
 }
 
+/// Returns the number of lines before the header, and the text from the header on.
+fn skip_preamble(text: &str) -> (u64, &str) {
+    let mut lines = 0;
+    let mut start = 0;
+    for line in text.split_inclusive('\n').take_while(|line| is_preamble(line.trim_end())) {
+        lines += 1;
+        start += line.len();
+    }
+    (lines, &text[start..])
+}
+
+/// Splits a table by the delimiter that is most frequent in its first line.
+fn read_records(text: &str) -> impl Iterator<Item = StringRecord> {
+    let first = text.lines().next().unwrap_or_default();
+    let count = |delimiter: &u8| first.bytes().filter(|byte| byte == delimiter).count();
+    let delimiter = b"\t;,".iter().copied().max_by_key(count).unwrap_or(b',');
+
+    let mut reader = ReaderBuilder::new();
+    reader.delimiter(delimiter).has_headers(false).flexible(true).trim(Trim::All);
+    // Valid text in memory cannot fail to be read.
+    reader.from_reader(text.as_bytes()).into_records().flatten()
+}
+
 /// Parses a table. An error names the first line that cannot be used.
 pub fn parse(bytes: &[u8]) -> Result<(TableSummary, Assets), Error> {
     let text = decode(bytes).replace("\r\n", "\n").replace('\r', "\n") + "\n" + END;
     if text.contains('\0') {
         return Err(Error::Binary);
     }
-    let preamble = text.split_inclusive('\n').take_while(|line| is_preamble(line.trim_end()));
-    let (skipped, start) = preamble.fold((0, 0), |(n, at), line| (n + 1, at + line.len()));
-    let text = &text[start..];
-    let first = text.lines().next().ok_or(Error::Empty)?;
-    let count = |delimiter: &u8| first.bytes().filter(|byte| byte == delimiter).count();
-    let delimiter = b"\t;,".iter().copied().max_by_key(count).unwrap_or(b',');
-    let mut reader = ReaderBuilder::new();
-    reader.delimiter(delimiter).has_headers(false).flexible(true).trim(Trim::All);
-    // Valid text in memory cannot fail to be read.
-    let mut records = reader.from_reader(text.as_bytes()).into_records().flatten().peekable();
+
+    let (skipped, text) = skip_preamble(&text);
+    let mut records = read_records(text).peekable();
     let header = records.next().ok_or(Error::Empty)?;
-    let (of, columns) =
+    let (subject, columns) =
         parse_header(&header).map_err(|reason| Error::Line { line: skipped + 1, reason })?;
-    let (mut assets, mut rows) = (Assets::default(), 0);
+
+    let mut assets = Assets::default();
+    let mut rows = 0;
     while let Some(record) = records.next() {
         let line = skipped + line_of(&record, text);
         let at_line = |reason| Error::Line { line, reason };
         if records.peek().is_none() && record.get(0) != Some(END) {
             return Err(at_line("a quote is not closed".into()));
         }
+
         let is_comment = record.get(0).is_some_and(|cell| cell.starts_with('#'));
         if !is_comment && !record.iter().all(str::is_empty) {
             add_row(&mut assets, &columns, &record, line).map_err(at_line)?;
@@ -134,9 +177,14 @@ pub fn parse(bytes: &[u8]) -> Result<(TableSummary, Assets), Error> {
     if rows == 0 {
         return Err(Error::Empty);
     }
-    let ignored = header.iter().zip(&columns).filter(|it| *it.1 == Column::Ignored);
-    let ignored_columns = ignored.map(|it| it.0.to_owned()).filter(|it| !it.is_empty()).collect();
-    Ok((TableSummary::Assets { of, rows, ignored_columns }, assets))
+
+    let ignored_columns = header
+        .iter()
+        .zip(columns)
+        .filter(|(title, column)| *column == Column::Ignored && !title.is_empty())
+        .map(|(title, _)| title.to_owned())
+        .collect();
+    Ok((TableSummary::Assets { of: subject.name(), rows, ignored_columns }, assets))
 }
 
 /// Returns a record's first line. Its position is before any blank lines that precede it.
@@ -153,13 +201,36 @@ fn add_row(
     record: &StringRecord,
     line: u64,
 ) -> Result<(), String> {
+    let (keys, asset) = parse_row(columns, record, line)?;
+    for key in keys {
+        let known = assets.rows.entry(key).or_insert_with(|| asset.clone());
+        if known.values != asset.values {
+            let earlier = known.line;
+            return Err(format!("line {earlier} has the same name or address, but other values"));
+        }
+    }
+
+    if assets.rows.len() > MAX_KEYS {
+        return Err(format!("more than {MAX_KEYS} names and addresses; split the table"));
+    }
+    Ok(())
+}
+
+/// Returns the names and addresses in a row, and the attributes that they share.
+fn parse_row(
+    columns: &[Column],
+    record: &StringRecord,
+    line: u64,
+) -> Result<(Vec<Key>, Asset), String> {
     if record.iter().skip(columns.len()).any(|cell| !cell.is_empty()) {
         return Err("more cells than the header; quote values that contain the delimiter".into());
     }
-    let (mut asset, mut keys) = (Asset { line, ..Asset::default() }, Vec::new());
-    let mut host_name = None;
     let mask = columns.iter().position(|column| *column == Column::Mask);
     let mask = mask.and_then(|index| record.get(index)).filter(|cell| !cell.is_empty());
+
+    let mut asset = Asset { line, ..Asset::default() };
+    let mut keys = Vec::new();
+    let mut host_name = None;
     for (column, cell) in columns.iter().zip(record).filter(|(_, cell)| !cell.is_empty()) {
         let items = cell.split([' ', ',', ';', '\n']).filter(|item| !item.is_empty());
         match column {
@@ -169,7 +240,9 @@ fn add_row(
             Column::Network => {
                 for item in items {
                     let mut network = parse_network(checked(item)?)?;
-                    if let Some(mask) = mask.filter(|_| !item.contains('/')) {
+                    if let Some(mask) = mask
+                        && !item.contains('/')
+                    {
                         network = apply_mask(network.addr(), checked(mask)?)?;
                     }
                     keys.push(Key::Network(network.trunc()));
@@ -188,25 +261,18 @@ fn add_row(
             }
         }
     }
-    host_name.map_or(Ok(()), |name| set_value(&mut asset, Attribute::Name, name))?;
+
+    // This comes last, so that a `name` column takes precedence.
+    if let Some(name) = host_name {
+        set_value(&mut asset, Attribute::Name, name)?;
+    }
     if keys.is_empty() {
         return Err("the row names no network, host or account".into());
     }
-    for key in keys {
-        let known = assets.rows.entry(key).or_insert_with(|| asset.clone());
-        if known.values != asset.values {
-            return Err(format!(
-                "line {} has the same name or address, but other values",
-                known.line
-            ));
-        }
-    }
-    if assets.rows.len() > MAX_KEYS {
-        return Err(format!("more than {MAX_KEYS} names and addresses; split the table"));
-    }
-    Ok(())
+    Ok((keys, asset))
 }
 
+/// Returns a cell if it is one line within the length limit.
 fn checked(cell: &str) -> Result<&str, String> {
     if cell.len() > MAX_VALUE_BYTES || cell.contains(char::is_control) {
         return Err(format!("a value must be one line of at most {MAX_VALUE_BYTES} bytes"));
@@ -218,8 +284,9 @@ fn checked(cell: &str) -> Result<&str, String> {
 fn set_value(asset: &mut Asset, attribute: Attribute, cell: &str) -> Result<(), String> {
     check_value(attribute, checked(cell)?)
         .map_err(|expected| format!("expected {expected}, not {cell:?}"))?;
+
     let mut slots = ATTRIBUTES.into_iter().zip(&mut asset.values);
-    if let Some((_, slot)) = slots.find(|(it, slot)| *it == attribute && slot.is_empty()) {
+    if let Some((_, slot)) = slots.find(|(own, slot)| *own == attribute && slot.is_empty()) {
         *slot =
             if attribute == Attribute::Criticality { lowercase(cell) } else { Text::from(cell) };
     }

@@ -37,13 +37,14 @@ pub struct Table {
 impl Table {
     /// Parses a MaxMind DB file or a CSV table, depending on the content.
     pub fn parse(bytes: Vec<u8>) -> Result<Self, Error> {
-        if bytes.starts_with(b"PK\x03\x04") || bytes.get(257..263).is_some_and(is_tar_magic) {
+        if is_archive(&bytes) {
             return Err(Error::Archive);
         }
         if geo::is_database(&bytes) {
             let database = Box::new(GeoDatabase::open(bytes)?);
             return Ok(Self { summary: database.summary(), content: Content::Geo(database) });
         }
+
         let (summary, assets) = inventory::parse(&bytes)?;
         Ok(Self { summary, content: Content::Assets(assets) })
     }
@@ -57,8 +58,10 @@ impl Table {
     }
 }
 
-fn is_tar_magic(bytes: &[u8]) -> bool {
-    matches!(bytes, b"ustar\0" | b"ustar ")
+fn is_archive(bytes: &[u8]) -> bool {
+    let is_zip = bytes.starts_with(b"PK\x03\x04");
+    let is_tar = matches!(bytes.get(257..263), Some(b"ustar\0" | b"ustar "));
+    is_zip || is_tar
 }
 
 /// All tables in use.
@@ -93,7 +96,9 @@ impl ContextTables {
         match host {
             Host::Ip(address) => {
                 self.assets.add_address(*address, &mut attributes);
-                self.databases.iter().for_each(|it| it.add(*address, &mut attributes));
+                for database in &self.databases {
+                    database.add(*address, &mut attributes);
+                }
             }
             Host::Name(name) => self.assets.add_host(name, is_local, &mut attributes),
         }
@@ -136,12 +141,16 @@ impl ContextTables {
     /// Adds the context of their source, destination and account to newly parsed events.
     pub fn enrich(&self, events: &mut [Event]) {
         // Even without tables, because a filter or an exception may outlive its table.
-        events.iter_mut().for_each(context::rename_reserved);
+        for event in events.iter_mut() {
+            context::rename_reserved(event);
+        }
         if self.is_empty() {
             return;
         }
+
         // Neighboring events share most of their hosts.
-        let (mut cache, mut fields) = (BTreeMap::new(), Vec::new());
+        let mut cache = BTreeMap::new();
+        let mut fields = Vec::new();
         for event in events {
             for (party, end) in [(Party::Source, &event.src), (Party::Destination, &event.dst)] {
                 let Some(end) = end else { continue };
@@ -160,9 +169,14 @@ impl ContextTables {
 
     /// Adds only the coordinates of its source to an event without context.
     pub fn locate(&self, event: &mut Event) {
-        let Some(src) = event.src.as_ref().filter(|_| !self.databases.is_empty()) else { return };
+        if self.databases.is_empty() {
+            return;
+        }
+        let Some(src) = &event.src else { return };
+
         let mut attributes = self.host(&src.host, false);
-        attributes.retain(|it, _| matches!(it, Attribute::Latitude | Attribute::Longitude));
+        attributes
+            .retain(|attribute, _| matches!(attribute, Attribute::Latitude | Attribute::Longitude));
         context::append(event, &mut named(&attributes, Party::Source).collect());
     }
 }
@@ -175,7 +189,9 @@ fn is_destination_local(event: &Event) -> bool {
 
 /// Returns attributes as the fields of an event.
 pub fn named(attributes: &Attributes, party: Party) -> impl Iterator<Item = (Text, Value)> {
-    attributes.iter().map(move |(it, value)| (Text::const_new(it.field(party)), value.clone()))
+    attributes
+        .iter()
+        .map(move |(attribute, value)| (Text::const_new(attribute.field(party)), value.clone()))
 }
 
 /// A handle to the current tables. Its clones see a replacement.
