@@ -27,15 +27,20 @@ const PARSED_CLASS_BYTES: usize = 16 << 10;
 pub struct TooLarge(pub usize);
 
 /// Adds up sizes, and stops as soon as they exceed [`MAX_COMPILED_BYTES`].
-pub fn total(mut sizes: impl Iterator<Item = usize>) -> Result<usize, TooLarge> {
-    sizes.try_fold(0_usize, |total, size| {
-        let total = total.saturating_add(size);
-        if total <= MAX_COMPILED_BYTES { Ok(total) } else { Err(TooLarge(MAX_COMPILED_BYTES)) }
-    })
+pub fn total(sizes: impl Iterator<Item = usize>) -> Result<usize, TooLarge> {
+    let mut total = 0_usize;
+    for size in sizes {
+        total = total.saturating_add(size);
+        if total > MAX_COMPILED_BYTES {
+            return Err(TooLarge(MAX_COMPILED_BYTES));
+        }
+    }
+    Ok(total)
 }
 
 /// Returns the approximate bytes of a compiled pattern. Syntax errors are left to the compiler.
 pub fn compiled_size(pattern: &str) -> usize {
+    // Parsing alone may take too much memory, so that is estimated first.
     let large_classes = pattern
         .as_bytes()
         .windows(2)
@@ -49,7 +54,7 @@ pub fn compiled_size(pattern: &str) -> usize {
     states.saturating_mul(STATE_BYTES).saturating_add(BASE_BYTES)
 }
 
-/// The parser limits nesting, and so this recursion.
+/// Estimates the states of a pattern's automaton. The parser limits nesting, and so this recursion.
 fn states(pattern: &Hir) -> usize {
     match pattern.kind() {
         HirKind::Empty | HirKind::Look(_) => 1,

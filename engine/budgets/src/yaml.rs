@@ -34,47 +34,74 @@ pub enum Error {
 /// are left to the loader, which stops at the same place.
 pub fn check(text: &str) -> Result<usize, Error> {
     let limit = MAX_EXPANSION_BYTES.min(BASE_EXPANSION_BYTES + EXPANSION_FACTOR * text.len());
-    let mut size = 0;
-    let mut expansion = 0_usize;
-    // The size of each anchored value, and the open collections with the size at their start.
-    let mut anchors = BTreeMap::<Anchor, usize>::new();
-    let mut open = Vec::new();
+    let mut meter = Meter { limit, ..Meter::default() };
 
     events::try_for_each(text, |event| {
+        meter.add(event)?;
+        // A `%TAG` directive repeats its prefix in every tag.
+        if meter.size > limit + 2 * VALUE_BYTES * text.len() {
+            return Err(Error::Expansion(limit));
+        }
+        Ok(())
+    })?;
+    Ok(meter.size)
+}
+
+/// Adds up the expanded size of a text.
+#[derive(Default)]
+struct Meter {
+    size: usize,
+    /// The part of `size` that aliases have added.
+    expansion: usize,
+    /// The most that aliases may add.
+    limit: usize,
+    /// The size of each anchored value.
+    anchors: BTreeMap<Anchor, usize>,
+    open: Vec<OpenCollection>,
+}
+
+struct OpenCollection {
+    anchor: Option<Anchor>,
+    size_at_start: usize,
+}
+
+impl Meter {
+    fn add(&mut self, event: Event) -> Result<(), Error> {
         match event {
             Event::Scalar { anchor, length } => {
-                size += VALUE_BYTES + length;
-                anchors.extend(anchor.map(|name| (name, VALUE_BYTES + length)));
+                self.size += VALUE_BYTES + length;
+                self.define(anchor, VALUE_BYTES + length);
             }
-            Event::Start { .. } if open.len() == MAX_DEPTH => return Err(Error::TooDeep),
+            Event::Start { .. } if self.open.len() == MAX_DEPTH => return Err(Error::TooDeep),
             Event::Start { anchor, length } => {
                 // An alias within its own target expands without end.
-                anchors.extend(anchor.clone().map(|name| (name, usize::MAX)));
-                open.push((anchor, size));
-                size += VALUE_BYTES + length;
+                self.define(anchor.clone(), usize::MAX);
+                self.open.push(OpenCollection { anchor, size_at_start: self.size });
+                self.size += VALUE_BYTES + length;
             }
             Event::End => {
-                if let Some((Some(name), start)) = open.pop() {
-                    anchors.insert(name, size - start);
+                if let Some(OpenCollection { anchor, size_at_start }) = self.open.pop() {
+                    self.define(anchor, self.size - size_at_start);
                 }
             }
             Event::Alias { anchor } => {
-                let target = anchor.and_then(|name| anchors.get(&name).copied()).unwrap_or(0);
-                expansion = expansion.saturating_add(target);
-                if expansion > limit {
-                    return Err(Error::Expansion(limit));
+                let target = anchor.and_then(|name| self.anchors.get(&name).copied()).unwrap_or(0);
+                self.expansion = self.expansion.saturating_add(target);
+                if self.expansion > self.limit {
+                    return Err(Error::Expansion(self.limit));
                 }
-                size += target;
+                self.size += target;
             }
         }
-        // A `%TAG` directive repeats its prefix in every tag.
-        if size > limit + 2 * VALUE_BYTES * text.len() {
-            Err(Error::Expansion(limit))
-        } else {
-            Ok(())
+        Ok(())
+    }
+
+    /// Remembers the size of a value, if it has an anchor.
+    fn define(&mut self, anchor: Option<Anchor>, size: usize) {
+        if let Some(name) = anchor {
+            self.anchors.insert(name, size);
         }
-    })?;
-    Ok(size)
+    }
 }
 
 #[cfg(test)]
