@@ -48,6 +48,12 @@ enum Rule {
     Keep,
 }
 
+impl Rule {
+    fn erases(self, time: Timestamp) -> bool {
+        matches!(self, Self::EraseUntil(until) if time <= until)
+    }
+}
+
 /// All erasures and holds, indexed for matching.
 #[derive(Clone, Debug, Default)]
 pub struct Erasures {
@@ -65,20 +71,30 @@ impl Erasures {
         erasures: impl IntoIterator<Item = &'a Erasure>,
         holds: impl IntoIterator<Item = &'a Hold>,
     ) -> Self {
-        let (mut all, mut hasher) = (Self::default(), blake3::Hasher::new());
-        let erasures = erasures.into_iter().map(|it| (&it.subject, Some(it.until)));
+        let erased = erasures.into_iter().map(|erasure| (&erasure.subject, Some(erasure.until)));
+        let held = holds.into_iter().map(|hold| (&hold.subject, None));
+
+        let mut all = Self::default();
+        let mut hasher = blake3::Hasher::new();
         // Holds come last, and replace the erasure of the same subject.
-        for (subject, until) in erasures.chain(holds.into_iter().map(|it| (&it.subject, None))) {
-            let rule = until.map_or(Rule::Keep, Rule::EraseUntil);
-            all.names.insert(subject.id, rule);
-            all.profiles.extend(subject.profiles.iter().map(|key| (*key, rule)));
-            all.lengths.entry(subject.length.into()).or_insert([false; 256])
-                [usize::from(subject.hint)] = true;
+        for (subject, until) in erased.chain(held) {
+            all.insert(subject, until.map_or(Rule::Keep, Rule::EraseUntil));
             all.latest = all.latest.max(until);
             hasher.update(&domain::codec::encode(1, &(subject, until)).unwrap_or_default());
         }
-        all.digest = all.latest.map_or(0, |_| subject::prefix(hasher.finalize()));
+
+        if all.latest.is_some() {
+            all.digest = subject::prefix(hasher.finalize());
+        }
         all
+    }
+
+    fn insert(&mut self, subject: &Subject, rule: Rule) {
+        self.names.insert(subject.id, rule);
+        self.profiles.extend(subject.profiles.iter().map(|key| (*key, rule)));
+
+        let hints = self.lengths.entry(subject.length.into()).or_insert([false; 256]);
+        hints[usize::from(subject.hint)] = true;
     }
 
     /// Returns a filter that covers all data of one subject, for finding it.
@@ -122,7 +138,9 @@ impl Erasures {
         if !self.reaches(time) {
             return false;
         }
-        let (mut is_erased, mut is_held) = (false, false);
+
+        let mut is_erased = false;
+        let mut is_held = false;
         for text in texts {
             self.find(text.as_ref(), |_, rule| match rule {
                 Rule::EraseUntil(until) => is_erased |= time <= until,
@@ -141,19 +159,28 @@ impl Erasures {
 
     /// Returns whether detection state under this key, or a sample of this time, must be deleted.
     pub fn covers_profile(&self, key: u64, time: Timestamp) -> bool {
-        let rule = self.reaches(time).then(|| self.profiles.get(&key_digest(key))).flatten();
-        matches!(rule, Some(Rule::EraseUntil(until)) if time <= *until)
+        self.reaches(time)
+            && self.profiles.get(&key_digest(key)).is_some_and(|rule| rule.erases(time))
     }
 
     /// Returns `text` with the erased names masked, if it is covered.
     pub fn redact(&self, text: &str, time: Timestamp) -> Option<String> {
-        let (mut redacted, mut end) = (self.covers([text], time).then(String::new)?, 0);
+        if !self.covers([text], time) {
+            return None;
+        }
+
+        let mut redacted = String::new();
+        let mut end = 0;
         self.find(text, |range, rule| {
-            if matches!(rule, Rule::EraseUntil(until) if time <= until) {
-                redacted
-                    .extend(text.get(end..range.start).into_iter().flat_map(|kept| [kept, MASK]));
-                end = end.max(range.end);
+            if !rule.erases(time) {
+                return;
             }
+            // A name that overlaps the previous one shares its mask.
+            if let Some(kept) = text.get(end..range.start) {
+                redacted.push_str(kept);
+                redacted.push_str(MASK);
+            }
+            end = end.max(range.end);
         });
         Some(redacted + &text[end..])
     }

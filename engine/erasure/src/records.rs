@@ -4,9 +4,12 @@ use crate::{Erasures, UNDATED};
 use domain::entity::Entity;
 use domain::{Example, Filing, Finding, Label, Text, Timestamp};
 
+const MICROS_PER_HOUR: i64 = 3_600_000_000;
+
+/// Returns the texts of an example that may contain a name.
 fn texts(example: &Example) -> impl Iterator<Item = &str> {
-    let fields = example.verdict.rules.iter().flat_map(|rule| &rule.fields).map(|it| &it.1);
-    let observed = example.contributions.iter().map(|it| &it.observed);
+    let fields = example.verdict.rules.iter().flat_map(|rule| &rule.fields).map(|(_, value)| value);
+    let observed = example.contributions.iter().map(|contribution| &contribution.observed);
     let details = fields.chain(observed).chain(example.context.values()).map(Text::as_str);
     [&*example.raw, &example.summary].into_iter().chain(details)
 }
@@ -15,7 +18,7 @@ impl Erasures {
     /// Returns the time that decides about a finding. All its versions must be treated alike, or
     /// replicas would not converge, so this is the start of its hour.
     pub const fn finding_time(first_seen: Timestamp) -> Timestamp {
-        Timestamp::from_micros(first_seen.hour().saturating_mul(3_600_000_000))
+        Timestamp::from_micros(first_seen.hour().saturating_mul(MICROS_PER_HOUR))
     }
 
     /// Returns whether a finding is about an erased subject, and must be deleted.
@@ -63,9 +66,12 @@ impl Erasures {
         if !self.reaches(UNDATED) {
             return;
         }
+
         filing.host_name.take_if(|(time, name)| self.covers([&*name], *time));
         filing.victim.take_if(|(_, host)| self.covers([host.to_string()], UNDATED));
-        filing.signal.take_if(|it| self.covers_finding(&it.entity, [].into_iter(), it.time));
+        filing
+            .signal
+            .take_if(|signal| self.covers_finding(&signal.entity, [].into_iter(), signal.time));
         filing.terms.retain(|text| !self.covers([text], UNDATED));
     }
 }

@@ -30,7 +30,12 @@ impl SubjectId {
 impl fmt::Display for SubjectId {
     /// Writes the short form that users and the audit log see.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0[..6].iter().try_for_each(|byte| write!(f, "{byte:02x}"))
+        const SHOWN_BYTES: usize = 6;
+
+        for byte in &self.0[..SHOWN_BYTES] {
+            write!(f, "{byte:02x}")?;
+        }
+        Ok(())
     }
 }
 
@@ -47,10 +52,10 @@ pub struct Subject {
 impl Subject {
     pub fn new(name: &str) -> Result<Self, &'static str> {
         let name = fold(name.trim());
-        let length = u8::try_from(name.len()).ok();
-        let length =
-            length.filter(|it| (MIN_NAME_BYTES..=MAX_NAME_BYTES).contains(&usize::from(*it)));
-        let length = length.ok_or("a name must have 3 to 160 bytes")?;
+        let length = match u8::try_from(name.len()) {
+            Ok(length) if (MIN_NAME_BYTES..=MAX_NAME_BYTES).contains(&name.len()) => length,
+            _ => return Err("a name must have 3 to 160 bytes"),
+        };
         if name.contains('\\') {
             return Err(
                 "give an account without its domain, since logs write that in several ways",
@@ -59,8 +64,9 @@ impl Subject {
         if !is_word_start(&name, 0) {
             return Err("a name must begin with a letter, a digit or an underscore");
         }
-        let (id, hint) = (SubjectId::of(name.as_bytes()), hint(name.as_bytes()));
-        Ok(Self { id, length, hint, profiles: BTreeSet::new() })
+
+        let name = name.as_bytes();
+        Ok(Self { id: SubjectId::of(name), length, hint: hint(name), profiles: BTreeSet::new() })
     }
 
     /// Adds the keys under which detection stores the subject's state, the likeliest first.
@@ -108,11 +114,16 @@ pub(crate) fn fold(text: &str) -> Cow<'_, str> {
         let has_upper = text.bytes().any(|byte| byte.is_ascii_uppercase());
         return if has_upper { text.to_ascii_lowercase().into() } else { text.into() };
     }
-    let lower = |c: char| {
-        let mut lower = c.to_lowercase();
-        lower.next().filter(|it| lower.len() == 0 && it.len_utf8() == c.len_utf8()).unwrap_or(c)
-    };
-    text.chars().map(lower).collect()
+    text.chars().map(fold_char).collect()
+}
+
+/// Converts a character to lower case, if that gives one character of the same length.
+fn fold_char(original: char) -> char {
+    let mut lowercase = original.to_lowercase();
+    match (lowercase.next(), lowercase.next()) {
+        (Some(lower), None) if lower.len_utf8() == original.len_utf8() => lower,
+        _ => original,
+    }
 }
 
 fn is_word(c: char) -> bool {
@@ -132,11 +143,12 @@ pub(crate) fn is_word_start(text: &str, at: usize) -> bool {
     // JSON, URLs and rsyslog escape the separator before a name.
     let follows_escape = || match before.as_bytes() {
         [.., b'\\', b't' | b'n' | b'r'] | [.., b'#', b'0', b'0'..=b'7', b'0'..=b'7'] => true,
-        [.., b'%', a, b] | [.., b'\\', b'u', b'0', b'0', a, b] => {
-            a.is_ascii_hexdigit() && b.is_ascii_hexdigit()
+        [.., b'%', high, low] | [.., b'\\', b'u', b'0', b'0', high, low] => {
+            high.is_ascii_hexdigit() && low.is_ascii_hexdigit()
         }
         _ => false,
     };
+
     rest.starts_with(is_word) && (!continues(before.chars().rev()) || follows_escape())
 }
 
