@@ -2,17 +2,17 @@
 
 use crate::node_data::{NodeData, Result, covers_sample, delivery_time};
 use cluster::replication::ReplicatedFinding;
-use detection::features::state::{StateKind, profile_keys};
-use domain::{Example, FindingId, Timestamp};
+use detection::features::state::{StateEntry, StateKind, profile_keys};
+use domain::{Example, Filing, FindingId, Timestamp};
 use erasure::{Erasures, Subject};
 use parsers::{Parser, Parsers};
-use search::format_time;
+use search::{StoredRow, format_time};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
-use store::PersonalRecord;
+use store::{EntityState, PersonalRecord};
 use tokio::sync::mpsc;
 
 /// The spellings of a name that a preview returns. More would not fit into a subject, which then
@@ -28,14 +28,17 @@ pub fn subject(
     let name = name.trim();
     let parsers = Parsers::default();
     let products = products_with_profiles(&parsers);
+
     let lower = name.to_lowercase();
     let mut letters = lower.chars();
     let capitalized =
         letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect();
     let mut spellings = vec![name.to_owned(), lower];
     spellings.extend(observed.iter().cloned().chain([name.to_uppercase(), capitalized]));
-    let common = spellings.iter().flat_map(|it| profile_keys(it, []));
-    let by_product = spellings.iter().flat_map(|it| profile_keys(it, products.iter().copied()));
+
+    let common = spellings.iter().flat_map(|spelling| profile_keys(spelling, []));
+    let by_product =
+        spellings.iter().flat_map(|spelling| profile_keys(spelling, products.iter().copied()));
     Ok(Subject::new(name)?.with_profiles(common.chain(by_product)))
 }
 
@@ -66,28 +69,124 @@ pub struct Preview {
     pub sampled: (u64, u64),
 }
 
-/// Returns whether a finding is about the subject, or `None` if it does not even mention it.
-fn relation(filter: &Erasures, it: &ReplicatedFinding) -> Option<bool> {
-    let is_about = filter.covers_finding(&it.entity, it.targets.iter(), it.first_seen);
-    (is_about || filter.covers(it.targets.iter(), it.first_seen)).then_some(is_about)
+impl Preview {
+    fn add(&mut self, filter: &Erasures, finding: &ReplicatedFinding) {
+        match relation(filter, finding) {
+            Relation::About => self.findings += 1,
+            Relation::Mentions => self.mentions += 1,
+            Relation::Unrelated => return,
+        }
+        self.latest = self.latest.max(Some(finding.last_seen));
+
+        let targets = finding.targets.iter().map(ToString::to_string);
+        for name in std::iter::once(finding.entity.to_string()).chain(targets) {
+            if filter.covers([&name], finding.first_seen)
+                && !name.contains([':', '/'])
+                && self.spellings.len() < MAX_SPELLINGS
+            {
+                self.spellings.insert(name);
+            }
+        }
+    }
 }
 
-fn finding_json(it: &ReplicatedFinding) -> Value {
+/// How a finding relates to a subject.
+#[derive(PartialEq)]
+enum Relation {
+    About,
+    Mentions,
+    Unrelated,
+}
+
+fn relation(filter: &Erasures, finding: &ReplicatedFinding) -> Relation {
+    if filter.covers_finding(&finding.entity, finding.targets.iter(), finding.first_seen) {
+        Relation::About
+    } else if filter.covers(finding.targets.iter(), finding.first_seen) {
+        Relation::Mentions
+    } else {
+        Relation::Unrelated
+    }
+}
+
+fn finding_json(finding: &ReplicatedFinding) -> Value {
     json!({
-        "kind": "finding", "id": it.id, "entity": it.entity.to_string(), "activity": it.name(),
-        "technique": it.technique, "severity": text::severity_key(it.effective_severity()),
-        "first_seen": format_time(it.first_seen), "last_seen": format_time(it.last_seen),
-        "events": it.verdicts(), "targets": Vec::from_iter(it.targets.iter()),
-        "rules": Vec::from_iter(it.rules.iter()), "status": it.status(),
-        "label": it.classification(),
+        "kind": "finding",
+        "id": finding.id,
+        "entity": finding.entity.to_string(),
+        "activity": finding.name(),
+        "technique": finding.technique,
+        "severity": text::severity_key(finding.effective_severity()),
+        "first_seen": format_time(finding.first_seen),
+        "last_seen": format_time(finding.last_seen),
+        "events": finding.verdicts(),
+        "targets": Vec::from_iter(finding.targets.iter()),
+        "rules": Vec::from_iter(finding.rules.iter()),
+        "status": finding.status(),
+        "label": finding.classification(),
     })
 }
 
-fn example_json(kind: &str, finding: FindingId, it: &Example) -> Value {
+fn example_json(kind: &str, finding: FindingId, example: &Example) -> Value {
     json!({
-        "kind": kind, "finding": finding, "time": format_time(it.time), "source": it.source,
-        "summary": it.summary, "raw": it.raw, "context": it.context,
+        "kind": kind,
+        "finding": finding,
+        "time": format_time(example.time),
+        "source": example.source,
+        "summary": example.summary,
+        "raw": example.raw,
+        "context": example.context,
     })
+}
+
+fn filing_json(id: FindingId, filing: &Filing) -> Value {
+    let terms: Vec<_> = filing.terms.iter().collect();
+    let host = filing.host_name.as_ref().map(|(_, name)| name);
+    let signal = filing.signal.as_ref().map(|signal| {
+        json!({
+            "entity": signal.entity.to_string(),
+            "time": format_time(signal.time),
+            "strength": signal.strength,
+        })
+    });
+
+    json!({
+        "kind": "search_terms",
+        "finding": id,
+        "host": host,
+        "terms": terms,
+        "weak_signal": signal,
+    })
+}
+
+fn profile_json(EntityState { kind, key, bytes, .. }: EntityState) -> Value {
+    let table = StateKind::from_u8(kind).map(|kind| format!("{kind:?}"));
+    let counters = text::hex(&bytes);
+    let entry = StateEntry { site: Default::default(), kind, key, owner: 0, bytes };
+    let account =
+        if kind == StateKind::Account as u8 { entry.account_profile().ok() } else { None };
+
+    json!({ "kind": "profile", "table": table, "account": account, "encoded": counters })
+}
+
+fn archived_json(row: StoredRow) -> Value {
+    json!({
+        "kind": "record",
+        "time": format_time(row.time),
+        "site": row.site,
+        "source": row.source,
+        "offset": row.offset,
+        "raw": row.raw,
+    })
+}
+
+/// Sends a value, if there is one, and breaks once the receiver is gone. It blocks.
+fn send_line(lines: &mpsc::Sender<String>, value: Option<Value>) -> ControlFlow<()> {
+    if let Some(value) = value
+        && platform::task::block_on(lines.send(value.to_string())).is_err()
+    {
+        return ControlFlow::Break(());
+    }
+    if lines.is_closed() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
 }
 
 fn stored_json(record: PersonalRecord) -> Vec<Value> {
@@ -99,100 +198,65 @@ fn stored_json(record: PersonalRecord) -> Vec<Value> {
             "kind": "timeline", "finding": matched.finding, "time": format_time(matched.time),
             "source": matched.log, "summary": matched.summary, "raw": matched.record,
         })],
-        PersonalRecord::Label(label) => {
-            label.examples.iter().map(|it| example_json("label", label.finding, it)).collect()
-        }
-        PersonalRecord::Filing(id, filing) => {
-            let terms: Vec<_> = filing.terms.iter().collect();
-            let host = filing.host_name.as_ref().map(|(_, name)| name);
-            let signal = filing.signal.as_ref().map(|it| {
-                json!({
-                    "entity": it.entity.to_string(), "time": format_time(it.time),
-                    "strength": it.strength,
-                })
-            });
-            vec![json!({
-                "kind": "search_terms", "finding": id, "host": host, "terms": terms,
-                "weak_signal": signal,
-            })]
-        }
-        PersonalRecord::Profile(state) => {
-            let table = StateKind::from_u8(state.kind).map(|kind| format!("{kind:?}"));
-            let (kind, key, bytes) = (state.kind, state.key, state.bytes);
-            let counters = text::hex(&bytes);
-            let entry = detection::features::state::StateEntry {
-                site: Default::default(),
-                kind,
-                key,
-                owner: 0,
-                bytes,
-            };
-            let account =
-                (kind == StateKind::Account as u8).then(|| entry.account_profile().ok()).flatten();
-            vec![json!({
-                "kind": "profile", "table": table, "account": account, "encoded": counters,
-            })]
-        }
+        PersonalRecord::Label(label) => label
+            .examples
+            .iter()
+            .map(|example| example_json("label", label.finding, example))
+            .collect(),
+        PersonalRecord::Filing(id, filing) => vec![filing_json(id, &filing)],
+        PersonalRecord::Profile(state) => vec![profile_json(state)],
     }
 }
 
 impl NodeData {
     pub(crate) async fn preview(&self, subject: &Subject) -> Result<Preview> {
-        let (filter, mut preview) = (Erasures::only(subject), Preview::default());
-        self.findings
-            .for_each(|finding| {
-                let Some(is_about) = relation(&filter, finding) else { return };
-                *(if is_about { &mut preview.findings } else { &mut preview.mentions }) += 1;
-                preview.latest = preview.latest.max(Some(finding.last_seen));
-                for name in [finding.entity.to_string()]
-                    .into_iter()
-                    .chain(finding.targets.iter().map(|it| it.to_string()))
-                {
-                    if filter.covers([&name], finding.first_seen)
-                        && !name.contains([':', '/'])
-                        && preview.spellings.len() < MAX_SPELLINGS
-                    {
-                        preview.spellings.insert(name);
-                    }
-                }
-            })
-            .await;
-        let (archive, filter) = (Arc::clone(&self.archive), Arc::new(filter));
+        let filter = Arc::new(Erasures::only(subject));
+        let mut preview = Preview::default();
+        self.findings.for_each(|finding| preview.add(&filter, finding)).await;
+
+        let archive = Arc::clone(&self.archive);
         let sampled = platform::task::spawn_blocking(move || archive.sample(&filter)).await??;
         Ok(Preview { sampled, ..preview })
     }
 
     /// Sends all data of a subject, and stops early if the receiver is dropped.
     pub(crate) async fn export(self, subject: Subject, lines: mpsc::Sender<String>) -> Result<()> {
-        let (filter, mut values, mut ids) =
-            (Arc::new(Erasures::only(&subject)), Vec::new(), BTreeSet::new());
+        let filter = Arc::new(Erasures::only(&subject));
+        let mut values = Vec::new();
+
+        let mut ids = BTreeSet::new();
         self.findings
             .for_each(|finding| {
-                if relation(&filter, finding).is_some() {
+                if relation(&filter, finding) != Relation::Unrelated {
                     values.push(finding_json(finding));
                     ids.insert(finding.id);
                 }
             })
             .await;
-        for it in &self.incidents.snapshot().await?.list.incidents {
-            let findings: Vec<FindingId> = it.findings().filter(|id| ids.contains(id)).collect();
+
+        for incident in &self.incidents.snapshot().await?.list.incidents {
+            let findings: Vec<FindingId> =
+                incident.findings().filter(|id| ids.contains(id)).collect();
             if !findings.is_empty() {
-                let (title, opened) = (&it.summary.title, format_time(it.opened_at));
+                let title = &incident.summary.title;
+                let opened = format_time(incident.opened_at);
                 values.push(json!({
-                    "kind": "incident", "id": it.id, "title": title, "opened": opened,
-                    "status": it.status, "findings": findings,
+                    "kind": "incident", "id": incident.id, "title": title, "opened": opened,
+                    "status": incident.status, "findings": findings,
                 }));
             }
         }
+
         for record in self.incidents.covered_comments(&filter) {
-            if let Some(it) = record.comment() {
-                let time = format_time(it.stamp.wall);
+            if let Some(comment) = record.comment() {
+                let time = format_time(comment.stamp.wall);
                 values.push(json!({
-                    "kind": "comment", "incident": it.incident, "time": time,
-                    "text": it.text.val,
+                    "kind": "comment", "incident": comment.incident, "time": time,
+                    "text": comment.text.val,
                 }));
             }
         }
+
         let samples = self.retraining.samples().await;
         values.extend(samples.iter().filter(|row| covers_sample(&filter, row)).map(|row| {
             json!({
@@ -200,9 +264,11 @@ impl NodeData {
                 "features": row.inputs.numeric,
             })
         }));
+
         platform::task::spawn_waiting(move || self.export_files(&filter, values, &lines)).await?
     }
 
+    /// Sends `values`, followed by the data in the store, the delivery log and the archive.
     fn export_files(
         &self,
         filter: &Arc<Erasures>,
@@ -210,30 +276,23 @@ impl NodeData {
         lines: &mpsc::Sender<String>,
     ) -> Result<()> {
         self.store.view()?.for_each_covered(filter, |record| values.extend(stored_json(record)))?;
-        self.notifier.edit_log(|it| {
-            if filter.covers([&it.summary], delivery_time(&it.at)) {
+        self.notifier.edit_log(|entry| {
+            if filter.covers([&entry.summary], delivery_time(&entry.at)) {
                 values.push(json!({
-                    "kind": "delivery", "time": it.at, "channel": it.channel,
-                    "summary": it.summary,
+                    "kind": "delivery", "time": entry.at, "channel": entry.channel,
+                    "summary": entry.summary,
                 }));
             }
             true
         })?;
-        let send_line = |value: Value| platform::task::block_on(lines.send(value.to_string()));
-        let send = |value: Option<Value>| match value.map(send_line) {
-            Some(Err(_)) => ControlFlow::Break(()),
-            _ if lines.is_closed() => ControlFlow::Break(()),
-            _ => ControlFlow::Continue(()),
-        };
-        let _ = values.into_iter().map(Some).try_for_each(send);
-        Ok(self.archive.for_each_covered(filter, |row| {
-            send(row.map(|it| {
-                json!({
-                    "kind": "record", "time": format_time(it.time), "site": it.site,
-                    "source": it.source, "offset": it.offset, "raw": it.raw,
-                })
-            }))
-        })?)
+
+        for value in values {
+            if send_line(lines, Some(value)).is_break() {
+                break;
+            }
+        }
+        self.archive.for_each_covered(filter, |row| send_line(lines, row.map(archived_json)))?;
+        Ok(())
     }
 }
 

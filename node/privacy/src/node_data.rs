@@ -37,12 +37,17 @@ pub struct NodeData {
 pub(crate) fn covers_sample(erasures: &Erasures, row: &SampleRow) -> bool {
     let mut keys = row.parties.iter().chain([&row.entity]);
     let is_party = keys.any(|key| erasures.covers_profile(key.0, row.time));
-    erasures.covers([&row.name], row.time) || is_party && !erasures.is_held(&row.name)
+    erasures.covers([&row.name], row.time) || (is_party && !erasures.is_held(&row.name))
 }
 
 /// Returns the time of a delivery, or the beginning of time if it cannot be read.
 pub(crate) fn delivery_time(text: &str) -> Timestamp {
     search::TimeRange::parse(Some(text), None, UNDATED).map_or(UNDATED, |range| range.from)
+}
+
+/// Returns the time before which data has outlived a retention of `days`, if there is one.
+fn expiry(days: Option<u32>, now: Timestamp) -> Timestamp {
+    days.map_or(UNDATED, |days| now.plus_secs(-86_400.0 * f64::from(days)))
 }
 
 impl NodeData {
@@ -59,12 +64,14 @@ impl NodeData {
         if erasures.digest() == 0 {
             return Ok(());
         }
+
         let changed = self.findings.erase().await? + self.incidents.erase().await?;
         self.retraining.retain_samples(|row| !covers_sample(&erasures, row)).await?;
         let this = self.clone();
         spawn_blocking(move || this.erase_from_files(&erasures, changed)).await?
     }
 
+    /// `changed` is the number of findings and comments from which data was just erased.
     fn erase_from_files(&self, erasures: &Erasures, changed: usize) -> Result<()> {
         self.archive.close_journals()?;
         self.notifier.edit_log(|entry| {
@@ -76,52 +83,71 @@ impl NodeData {
             }
             true
         })?;
-        let (changed, digest) = (changed + self.store.erase()?, erasures.digest().to_le_bytes());
-        if changed == 0 && self.store.view()?.checkpoint(PURGED)?.is_some_and(|it| it == digest) {
+
+        let changed = changed + self.store.erase()?;
+        let digest = erasures.digest().to_le_bytes();
+        if changed == 0
+            && self.store.view()?.checkpoint(PURGED)?.is_some_and(|purged| purged == digest)
+        {
             return Ok(());
         }
+
         let record = |digest: &[u8]| {
             let checkpoints = vec![(PURGED.into(), digest.to_vec())];
             self.store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })
         };
+        // The checkpoint is cleared first, so that an interrupted compaction is repeated.
         record(&[])?;
         self.vault.compact(&self.dir, &DATABASES)?;
-        Ok(record(&digest).map(drop)?)
+        record(&digest)?;
+        Ok(())
     }
 
     /// Deletes what has outlived its retention, other than findings and segments, which their own
     /// actors delete.
     pub(crate) async fn expire(&self, retention: RetentionConfig, now: Timestamp) -> Result<()> {
-        let limit = move |days: Option<u32>| {
-            days.map_or(UNDATED, |it| now.plus_secs(-86_400.0 * f64::from(it)))
-        };
         if retention.samples_days.is_some() {
-            self.retraining.retain_samples(|row| row.time >= limit(retention.samples_days)).await?;
+            let limit = expiry(retention.samples_days, now);
+            self.retraining.retain_samples(|row| row.time >= limit).await?;
         }
+
         let Self { findings, store, notifier, .. } = self.clone();
         spawn_blocking(move || {
             if retention.deliveries_days.is_some() {
-                notifier
-                    .edit_log(|it| delivery_time(&it.at) >= limit(retention.deliveries_days))?;
+                let limit = expiry(retention.deliveries_days, now);
+                notifier.edit_log(|entry| delivery_time(&entry.at) >= limit)?;
             }
-            let (view, mut remove_findings) = (store.view()?, Vec::new());
-            view.for_each_finding(|finding| {
-                if finding.last_seen < limit(retention.findings_days)
-                    && findings.has_expired(finding.id)
-                {
-                    remove_findings.push(finding.id);
-                }
-            })?;
-            for label in view.labels()? {
-                if label.given < limit(retention.labels_days) && !findings.contains(label.finding) {
-                    store.remove_label(label.finding)?;
-                }
-            }
-            if !remove_findings.is_empty() {
-                store.commit(&Commit { remove_findings, ..Commit::default() })?;
-            }
-            Ok(())
+            expire_evidence(&store, &findings, retention, now)
         })
         .await?
     }
+}
+
+/// Deletes the stored events and the labels of findings that the replica no longer has.
+fn expire_evidence(
+    store: &Store,
+    findings: &Replication,
+    retention: RetentionConfig,
+    now: Timestamp,
+) -> Result<()> {
+    let view = store.view()?;
+    let findings_limit = expiry(retention.findings_days, now);
+    let mut remove_findings = Vec::new();
+    view.for_each_finding(|finding| {
+        if finding.last_seen < findings_limit && findings.has_expired(finding.id) {
+            remove_findings.push(finding.id);
+        }
+    })?;
+
+    let labels_limit = expiry(retention.labels_days, now);
+    for label in view.labels()? {
+        if label.given < labels_limit && !findings.contains(label.finding) {
+            store.remove_label(label.finding)?;
+        }
+    }
+
+    if !remove_findings.is_empty() {
+        store.commit(&Commit { remove_findings, ..Commit::default() })?;
+    }
+    Ok(())
 }

@@ -15,6 +15,8 @@ pub const PAGE_SIZE: usize = 100;
 /// The findings that are listed per incident.
 const MAX_FINDINGS: usize = 20;
 
+const PSEUDONYM_DIGITS: usize = 10;
+
 /// Derives pseudonyms from a cluster's secret.
 #[derive(Clone, Copy)]
 pub struct Pseudonyms(pub [u8; 32]);
@@ -59,11 +61,22 @@ impl Pseudonyms {
     /// appears.
     pub fn of(self, name: &str) -> String {
         let hash = blake3::keyed_hash(&self.0, name.to_lowercase().as_bytes());
-        format!("p-{}", &hash.to_hex()[..10])
+        format!("p-{}", &hash.to_hex()[..PSEUDONYM_DIGITS])
     }
 
     fn of_entity(self, entity: &Entity) -> String {
         entity.with_text(|name| self.of(name))
+    }
+
+    fn finding(self, finding: &ReplicatedFinding) -> PseudonymousFinding {
+        PseudonymousFinding {
+            entity: self.of_entity(&finding.entity),
+            activity: finding.name(),
+            technique: finding.technique.as_ref().map(ToString::to_string),
+            first_seen: time(finding.first_seen),
+            events: finding.verdicts(),
+            targets: finding.targets.iter().map(|name| self.of(name)).collect(),
+        }
     }
 
     pub fn incident(
@@ -71,26 +84,14 @@ impl Pseudonyms {
         incident: &IncidentRecord,
         finding: impl Fn(FindingId) -> Option<ReplicatedFinding>,
     ) -> PseudonymousIncident {
-        let describe = |it: ReplicatedFinding| PseudonymousFinding {
-            entity: self.of_entity(&it.entity),
-            activity: it.name(),
-            technique: it.technique.as_ref().map(ToString::to_string),
-            first_seen: time(it.first_seen),
-            events: it.verdicts(),
-            targets: it.targets.iter().map(|name| self.of(name)).collect(),
-        };
+        let listed = incident.findings().filter_map(finding).take(MAX_FINDINGS);
         PseudonymousIncident {
             entity: self.of_entity(&incident.summary.entity),
             severity: incident.summary.severity,
             status: incident.status,
             opened: time(incident.opened_at),
             finding_count: incident.findings().count(),
-            findings: incident
-                .findings()
-                .filter_map(finding)
-                .take(MAX_FINDINGS)
-                .map(describe)
-                .collect(),
+            findings: listed.map(|finding| self.finding(&finding)).collect(),
         }
     }
 

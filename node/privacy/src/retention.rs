@@ -43,23 +43,18 @@ impl RetentionConfig {
     pub fn check(&self) -> Result<(), String> {
         let Self { findings_days, archive_days, labels_days, samples_days, deliveries_days } =
             *self;
-        let all = [findings_days, archive_days, labels_days, samples_days, deliveries_days];
-        match all.into_iter().flatten().find(|days| !(1..=MAX_DAYS).contains(days)) {
+        let periods = [findings_days, archive_days, labels_days, samples_days, deliveries_days];
+        match periods.into_iter().flatten().find(|days| !(1..=MAX_DAYS).contains(days)) {
             Some(days) => Err(format!("{days} days is not between 1 and {MAX_DAYS}")),
             None => Ok(()),
         }
     }
 
     pub(crate) fn table(&self) -> Vec<RetentionRule> {
-        let rule = |data: &str, days: Option<u32>, since: &str, limit: &str, erasable| {
-            let period = days
-                .map(|days| format!("{} after {since}", text::plural(days.into(), "day", "days")));
-            let parts: Vec<&str> = period.as_deref().into_iter().chain([limit]).collect();
-            RetentionRule { data: data.into(), days, kept: parts.join("; "), erasable }
-        };
-        let [findings, archive] =
-            [self.findings_days, self.archive_days].map(|it| it.or(Some(DEFAULT_DAYS)));
+        let findings = self.findings_days.or(Some(DEFAULT_DAYS));
+        let archive = self.archive_days.or(Some(DEFAULT_DAYS));
         let samples = format!("at most the latest {RETAINED_DAYS} days with events");
+
         vec![
             rule("findings", findings, "closing", "open ones stay", true),
             rule("incidents", findings, "closing", "comments and history go with them", true),
@@ -72,4 +67,15 @@ impl RetentionConfig {
             rule("audit", None, "", "without limit, as a hash chain", false),
         ]
     }
+}
+
+/// Describes data that is kept for `days` after the event `since`, subject to another `limit`.
+fn rule(data: &str, days: Option<u32>, since: &str, limit: &str, erasable: bool) -> RetentionRule {
+    let kept = match days {
+        Some(days) => {
+            format!("{} after {since}; {limit}", text::plural(days.into(), "day", "days"))
+        }
+        None => limit.to_owned(),
+    };
+    RetentionRule { data: data.into(), days, kept, erasable }
 }

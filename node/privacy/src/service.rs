@@ -121,8 +121,15 @@ impl PrivacyService {
         retention: RetentionConfig,
         clock: Arc<dyn Clock>,
     ) -> Arc<Self> {
-        let (progress, exports) = Default::default();
-        let this = Self { data, log, me, retention, clock, progress, exports };
+        let this = Self {
+            data,
+            log,
+            me,
+            retention,
+            clock,
+            progress: Mutex::default(),
+            exports: Mutex::default(),
+        };
         this.update_filters();
         Arc::new(this)
     }
@@ -141,13 +148,16 @@ impl PrivacyService {
         let mut progress = lock(&self.progress);
         // Once the log shows this node, it has every erasure that was completed without it.
         let has_joined = self.log.read(|log| log.nodes().members().contains_key(&self.me.id))?;
+
         let changed = self.log.read(|log| {
-            Some(log.privacy()).filter(|it| Some(it.version()) != progress.filtered).cloned()
+            let privacy = log.privacy();
+            (Some(privacy.version()) != progress.filtered).then(|| privacy.clone())
         });
         if let Some(privacy) = changed? {
             self.data.set_erasures(&privacy.filter().into());
             progress.filtered = Some(privacy.version());
         }
+
         self.data.archive.suspend_searches(!has_joined);
         self.data.archive.suspend_expiry(self.log.read(|log| self.may_expire(log)) != Some(true));
         progress.filtered
@@ -157,7 +167,7 @@ impl PrivacyService {
     fn may_expire(&self, log: &ControlLog) -> bool {
         let me = log.nodes().members().get(&self.me.id);
         log.privacy().holds().len() == 0
-            && me.is_some_and(|it| it.incarnation >= self.me.incarnation)
+            && me.is_some_and(|member| member.incarnation >= self.me.incarnation)
     }
 
     pub fn status(&self) -> PrivacyStatus {
@@ -168,16 +178,18 @@ impl PrivacyService {
             pseudonymous_roles: log.privacy().pseudonymous_roles().clone(),
             ..PrivacyStatus::default()
         };
-        let (status, progress) = (self.log.read(read).unwrap_or_default(), lock(&self.progress));
-        let (archive, has_erasures) = (&self.data.archive, status.erasures > 0);
+        let status = self.log.read(read).unwrap_or_default();
+
+        let progress = lock(&self.progress);
+        let archive = &self.data.archive;
+        let has_erasures = status.erasures > 0;
         let pending_segments = if has_erasures { archive.unchecked_files() } else { 0 };
+        let obstacle = || archive.erasure_obstacle().filter(|_| has_erasures);
+
         PrivacyStatus {
             complete: progress.swept == Some(status.version) && pending_segments == 0,
             pending_segments,
-            error: progress
-                .error
-                .clone()
-                .or_else(|| archive.erasure_obstacle().filter(|_| has_erasures)),
+            error: progress.error.clone().or_else(obstacle),
             retention: self.retention.table(),
             ..status
         }
@@ -193,18 +205,30 @@ impl PrivacyService {
 
     fn list(&self, after: Option<SubjectId>) -> ErasureList {
         let read = |log: &ControlLog| {
-            let rest = log.privacy().erasures().filter(|it| Some(it.subject.id) > after);
+            let rest = log.privacy().erasures().filter(|erasure| Some(erasure.subject.id) > after);
             let holds = log.privacy().holds().filter(|_| after.is_none()).cloned().collect();
             ErasureList { erasures: rest.take(PAGE_ERASURES).cloned().collect(), holds }
         };
         self.log.read(read).unwrap_or_default()
     }
 
+    /// Starts an export in the background, and returns its ID.
+    fn start_export(&self, subject: Subject) -> u64 {
+        let id = host::entropy::random();
+        let (sender, lines) = mpsc::channel(QUEUED_LINES);
+        let task = tokio::spawn(self.data.clone().export(subject, sender));
+        lock(&self.exports).insert(id, RunningExport { lines, task, read_at: self.clock.now() });
+        id
+    }
+
     async fn read_export(&self, id: u64) -> std::result::Result<PrivacyResponse, rpc::Error> {
         let export = lock(&self.exports).remove(&id);
         let mut export =
             export.ok_or_else(|| rpc::Error::rejected("the export was interrupted; repeat it"))?;
-        let (mut lines, mut bytes, deadline) = (Vec::new(), 0, Instant::now() + PAGE_TIME);
+
+        let deadline = Instant::now() + PAGE_TIME;
+        let mut lines = Vec::new();
+        let mut bytes = 0;
         while bytes < PAGE_BYTES
             && let Ok(line) = timeout_at(deadline, export.lines.recv()).await
         {
@@ -215,6 +239,7 @@ impl PrivacyService {
             bytes += line.len();
             lines.push(line);
         }
+
         lock(&self.exports).insert(id, RunningExport { read_at: self.clock.now(), ..export });
         Ok(PrivacyResponse::Lines { lines, is_last: false })
     }
@@ -222,7 +247,7 @@ impl PrivacyService {
 
 enum Message {
     Tick,
-    Swept(Option<u64>, Result<()>),
+    Swept { version: Option<u64>, result: Result<()> },
 }
 
 struct PrivacyActor {
@@ -230,6 +255,51 @@ struct PrivacyActor {
     is_sweeping: bool,
     /// The time of the next periodic sweep, or of the retry of a failed one.
     sweep_at: Duration,
+}
+
+impl PrivacyActor {
+    /// Starts a sweep if one is due or the erasures have changed.
+    fn tick(&mut self, now: Duration, cx: &mut Context<Message>) {
+        let service = Arc::clone(&self.service);
+        cx.schedule(INTERVAL, Message::Tick);
+        lock(&service.exports).retain(|_, export| now < export.read_at + ABANDONED_AFTER);
+
+        // The filters follow the log even during a sweep, so that a hold applies at once.
+        let version = service.update_filters();
+        if self.is_sweeping {
+            return;
+        }
+
+        let is_due = now >= self.sweep_at;
+        let is_behind = |progress: &Progress| progress.swept != version && progress.error.is_none();
+        if is_due {
+            self.sweep_at = now + SWEEP_INTERVAL;
+        } else if !is_behind(&lock(&service.progress)) {
+            return;
+        }
+
+        self.is_sweeping = true;
+        let inbox = cx.inbox().clone();
+        cx.spawn(async move {
+            let result = service.sweep(is_due).await;
+            let _stopping = inbox.send(Message::Swept { version, result });
+        });
+    }
+
+    fn finish_sweep(&mut self, version: Option<u64>, result: Result<()>, now: Duration) {
+        let mut progress = lock(&self.service.progress);
+        match result {
+            Ok(()) => {
+                progress.swept = version;
+                progress.error = None;
+            }
+            Err(error) => {
+                progress.error = Some(error.to_string());
+                self.sweep_at = now + RETRY_INTERVAL;
+            }
+        }
+        self.is_sweeping = false;
+    }
 }
 
 impl Behavior for PrivacyActor {
@@ -250,31 +320,10 @@ impl Behavior for PrivacyActor {
     }
 
     async fn handle(&mut self, message: Message, cx: &mut Context<Message>) -> Handled {
-        let (service, now) = (Arc::clone(&self.service), self.service.clock.now());
-        if let Message::Swept(version, result) = message {
-            let mut progress = lock(&service.progress);
-            match result {
-                Ok(()) => (progress.swept, progress.error) = (version, None),
-                Err(error) => {
-                    (progress.error, self.sweep_at) =
-                        (Some(error.to_string()), now + RETRY_INTERVAL)
-                }
-            }
-            self.is_sweeping = false;
-            return Ok(());
-        }
-        cx.schedule(INTERVAL, Message::Tick);
-        lock(&service.exports).retain(|_, export| now < export.read_at + ABANDONED_AFTER);
-        // The filters follow the log even during a sweep, so that a hold applies at once.
-        let (version, is_due) = (service.update_filters(), now >= self.sweep_at);
-        let is_behind = |progress: &Progress| progress.swept != version && progress.error.is_none();
-        if !self.is_sweeping && (is_due || is_behind(&lock(&service.progress))) {
-            (self.is_sweeping, self.sweep_at) =
-                (true, if is_due { now + SWEEP_INTERVAL } else { self.sweep_at });
-            let inbox = cx.inbox().clone();
-            cx.spawn(async move {
-                let _stopping = inbox.send(Message::Swept(version, service.sweep(is_due).await));
-            });
+        let now = self.service.clock.now();
+        match message {
+            Message::Tick => self.tick(now, cx),
+            Message::Swept { version, result } => self.finish_sweep(version, result, now),
         }
         Ok(())
     }
@@ -286,7 +335,9 @@ impl Behavior for PrivacyActor {
 
 impl Reporter for PrivacyService {
     fn warnings(&self) -> Vec<String> {
-        Vec::from_iter(self.status().error.map(|it| format!("cannot erase or expire data: {it}")))
+        Vec::from_iter(
+            self.status().error.map(|error| format!("cannot erase or expire data: {error}")),
+        )
     }
 
     fn metrics(&self, out: &mut Metrics) {
@@ -322,21 +373,18 @@ impl rpc::Service for PrivacyService {
     ) -> BoxFuture<'_, std::result::Result<PrivacyResponse, rpc::Error>> {
         Box::pin(async move {
             Ok(match request {
-                PrivacyRequest::Preview(it) | PrivacyRequest::Export(it) if !it.is_valid() => {
+                PrivacyRequest::Preview(subject) | PrivacyRequest::Export(subject)
+                    if !subject.is_valid() =>
+                {
                     return Err(rpc::Error::rejected("the subject is invalid"));
                 }
                 PrivacyRequest::Status => PrivacyResponse::Status(self.status()),
                 PrivacyRequest::List { after } => PrivacyResponse::List(self.list(after)),
-                PrivacyRequest::Preview(it) => PrivacyResponse::Preview(
-                    self.data.preview(&it).await.map_err(rpc::Error::rejected)?,
+                PrivacyRequest::Preview(subject) => PrivacyResponse::Preview(
+                    self.data.preview(&subject).await.map_err(rpc::Error::rejected)?,
                 ),
                 PrivacyRequest::Export(subject) => {
-                    let id = host::entropy::random();
-                    let (sender, lines) = mpsc::channel(QUEUED_LINES);
-                    let task = tokio::spawn(self.data.clone().export(subject, sender));
-                    lock(&self.exports)
-                        .insert(id, RunningExport { lines, task, read_at: self.clock.now() });
-                    PrivacyResponse::Started(id)
+                    PrivacyResponse::Started(self.start_export(subject))
                 }
                 PrivacyRequest::Read(id) => self.read_export(id).await?,
             })
