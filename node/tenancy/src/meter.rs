@@ -67,16 +67,19 @@ impl UsageMeter {
         self.update(now).days.clone()
     }
 
+    /// Adds the usage since the last call to the day of `now`.
     fn update(&self, now: Timestamp) -> std::sync::MutexGuard<'_, State> {
         let mut state = lock(&self.state);
         let total =
             DailyUsage { records: self.ingest.received(), searches: self.archive.searches() };
         let before = std::mem::replace(&mut state.counted, total);
+
         if total != before {
             let date = text::time(now).chars().take_while(|c| *c != 'T').collect();
-            let (records, searches) =
-                (total.records - before.records, total.searches - before.searches);
-            *state.days.entry(date).or_default() += DailyUsage { records, searches };
+            *state.days.entry(date).or_default() += DailyUsage {
+                records: total.records - before.records,
+                searches: total.searches - before.searches,
+            };
             if state.days.len() > RETAINED_DAYS {
                 state.days.pop_first();
             }

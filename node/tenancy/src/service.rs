@@ -36,7 +36,11 @@ impl Usage {
     /// Returns the sum over the days whose date starts with `prefix`, such as `2026-12`.
     pub fn total(&self, prefix: &str) -> DailyUsage {
         let mut total = DailyUsage::default();
-        self.days.iter().filter(|(date, _)| date.starts_with(prefix)).for_each(|it| total += *it.1);
+        for (date, usage) in &self.days {
+            if date.starts_with(prefix) {
+                total += *usage;
+            }
+        }
         total
     }
 }
@@ -70,7 +74,7 @@ pub struct TenantService {
 fn status(settings: &TenantSettings, log: &ControlLog) -> TenantStatus {
     let users = log.access().users().iter();
     let guests =
-        users.filter_map(|(name, it)| Some((name.strip_suffix(GUEST_SUFFIX)?.into(), it.role)));
+        users.filter_map(|(name, user)| Some((name.strip_suffix(GUEST_SUFFIX)?.into(), user.role)));
     TenantStatus { settings: settings.clone(), guests: guests.collect(), usage: Usage::default() }
 }
 
@@ -80,7 +84,7 @@ impl TenantService {
             return self.log.read(|log| {
                 let rest = log.tenants().all().iter().filter(|(name, _)| *name > after);
                 rest.take(PAGE_SIZE)
-                    .map(|(name, it)| (name.clone(), status(&it.settings, &it.log)))
+                    .map(|(name, tenant)| (name.clone(), status(&tenant.settings, &tenant.log)))
                     .collect()
             });
         };
@@ -112,6 +116,7 @@ impl rpc::Service for TenantService {
                 .page(&after)
                 .ok_or("the node is shutting down".to_owned())
                 .map_err(rpc::Error::Rejected)?;
+
             for (name, status) in &mut page {
                 let meter = lock(&self.meters).get(name).and_then(Weak::upgrade);
                 let Some(meter) = meter else { continue };
@@ -124,15 +129,15 @@ impl rpc::Service for TenantService {
 }
 
 async fn list_node(node: NodeClient) -> Result<BTreeMap<Text, TenantStatus>, admin::Error> {
-    let mut all: BTreeMap<Text, TenantStatus> = BTreeMap::new();
+    let mut tenants: BTreeMap<Text, TenantStatus> = BTreeMap::new();
     loop {
-        let after = TenantsAfter(all.keys().next_back().cloned().unwrap_or_default());
+        let after = TenantsAfter(tenants.keys().next_back().cloned().unwrap_or_default());
         let call = rpc::call::<TenantService>(&node.transport, &node.address, &after, TIMEOUT);
         let TenantPage(page) = call.await?;
         let is_last = page.len() < PAGE_SIZE;
-        all.extend(page);
+        tenants.extend(page);
         if is_last {
-            return Ok(all);
+            return Ok(tenants);
         }
     }
 }
@@ -144,15 +149,21 @@ pub async fn list(
     let (_, contacted) = cluster.first_reachable().await?;
     let mut results = cluster.broadcast(list_node).await?;
     // The contacted node has applied this client's own changes, whereas the others may lag.
-    let mut all = results.remove(&contacted.name).transpose()?.unwrap_or_default();
+    let mut tenants = results.remove(&contacted.name).transpose()?.unwrap_or_default();
+
     let mut missing = Vec::new();
     for (node, result) in results {
-        missing.extend(result.is_err().then_some(node));
-        for (name, TenantStatus { usage, .. }) in result.into_iter().flatten() {
-            let Some(TenantStatus { usage: sum, .. }) = all.get_mut(&name) else { continue };
+        let Ok(on_node) = result else {
+            missing.push(node);
+            continue;
+        };
+        for (name, TenantStatus { usage, .. }) in on_node {
+            let Some(TenantStatus { usage: sum, .. }) = tenants.get_mut(&name) else { continue };
             sum.archive_bytes += usage.archive_bytes;
-            usage.days.into_iter().for_each(|(date, it)| *sum.days.entry(date).or_default() += it);
+            for (date, daily) in usage.days {
+                *sum.days.entry(date).or_default() += daily;
+            }
         }
     }
-    Ok((all, missing))
+    Ok((tenants, missing))
 }
