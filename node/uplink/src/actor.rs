@@ -2,9 +2,9 @@
 
 use crate::ApiClient;
 use crate::mirror::Mirror;
-use crate::outbox::{self, Outbox};
+use crate::outbox::{self, Outbox, Pending};
 use crate::pacing::Pacing;
-use crate::protocol::{EdgeHealth, Manifest, Report};
+use crate::protocol::{EdgeHealth, Manifest, Receipt, Report, ReportedFinding};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::ports::Clock;
@@ -79,14 +79,42 @@ impl Uplink {
         let UplinkDeps { cluster, log, me, transport, .. } = &self.deps;
         Mirror { log, transport, me, cluster }.advance(manifest).await
     }
+
+    /// Returns the node's first warning, other than that it is offline, which is no longer true if
+    /// the report arrives.
+    fn warning_to_report(&self) -> Option<String> {
+        let offline = lock(&self.status).offline.take();
+        let warning =
+            self.deps.monitor.upgrade().and_then(|monitor| monitor.warnings().into_iter().next());
+        lock(&self.status).offline = offline;
+        warning
+    }
+
+    /// Loads the first of `pending` that fill `budget` bytes, and also returns which they are.
+    async fn load(
+        &self,
+        mut pending: Vec<Pending>,
+        budget: usize,
+    ) -> Result<(Vec<ReportedFinding>, Vec<Pending>), ractor::ActorProcessingErr> {
+        let findings = Arc::clone(&self.deps.findings);
+        let store = Arc::clone(&self.deps.store);
+        spawn_blocking(move || {
+            let (loaded, taken) = outbox::load(&pending, &findings, &store, budget)?;
+            pending.truncate(taken);
+            Ok((loaded, pending))
+        })
+        .await?
+    }
 }
 
 impl Reporter for Uplink {
     fn warnings(&self) -> Vec<String> {
         let UplinkStatus { queued, offline, outdated } = lock(&self.status).clone();
         let queued = text::plural(queued, "finding waits", "findings wait");
-        let offline = offline.map(|it| format!("cannot report to the cluster; {queued}: {it}"));
-        let outdated = outdated.map(|it| format!("cannot apply the cluster's settings: {it}"));
+        let offline =
+            offline.map(|reason| format!("cannot report to the cluster; {queued}: {reason}"));
+        let outdated =
+            outdated.map(|reason| format!("cannot apply the cluster's settings: {reason}"));
         outdated.into_iter().chain(offline).collect()
     }
 }
@@ -110,52 +138,53 @@ struct UplinkActor {
 }
 
 impl UplinkActor {
+    /// Returns whether the node uses the settings of the cluster's latest known manifest.
     fn is_current(&self) -> bool {
         let own = self.uplink.deps.log.read(Manifest::new);
         own.is_some() && own.as_ref() == self.manifest.as_deref()
     }
 
+    /// Adopts the receipt's manifest. Fails if the cluster has refused the findings.
+    fn apply_receipt(&mut self, receipt: Receipt) -> Result<(), String> {
+        if let Some(manifest) = receipt.manifest {
+            self.manifest = Some(Arc::new(manifest));
+            if self.mirror_at.is_some() {
+                self.mirror_at = Some(Duration::ZERO);
+            }
+        }
+        receipt.refusal.map_or(Ok(()), Err)
+    }
+
     /// Sends a report if one is due. Returns whether more findings are waiting.
     async fn report(&mut self) -> Result<bool, ractor::ActorProcessingErr> {
-        let UplinkDeps { cluster, findings, store, monitor, clock, .. } = &self.uplink.deps;
-        let mut pending = self.outbox.scan(findings, clock.now()).await;
+        let uplink = Arc::clone(&self.uplink);
+        let UplinkDeps { cluster, findings, clock, .. } = &uplink.deps;
+        let pending = self.outbox.scan(findings, clock.now()).await;
         let total = pending.len();
         let was_offline = {
             let mut status = lock(&self.uplink.status);
             status.queued = total as u64;
             status.offline.is_some()
         };
+
         let is_current = self.is_current();
         let has_news = !was_offline && (total > 0 || is_current != self.health.is_current);
         if !has_news && clock.now() < self.report_at {
             return Ok(false);
         }
-        let (findings, store) = (Arc::clone(findings), Arc::clone(store));
-        let budget = self.pacing.budget();
-        let (findings, sent) = spawn_blocking(move || {
-            let (loaded, taken) = outbox::load(&pending, &findings, &store, budget)?;
-            pending.truncate(taken);
-            Ok::<_, store::Error>((loaded, pending))
-        })
-        .await??;
-        // If the report arrives, the node is no longer offline.
-        let offline = lock(&self.uplink.status).offline.take();
-        let warning = monitor.upgrade().and_then(|it| it.warnings().into_iter().next());
-        lock(&self.uplink.status).offline = offline;
+
+        let (findings, sent) = uplink.load(pending, self.pacing.budget()).await?;
+        let warning = uplink.warning_to_report();
         let queued = (total - sent.len()) as u64;
         self.health = EdgeHealth { version: host::VERSION.into(), queued, is_current, warning };
-        let known_manifest = self.manifest.as_ref().map(|it| it.digest());
+        let known_manifest = self.manifest.as_ref().map(|manifest| manifest.digest());
+
         let result =
             cluster.report(Report { health: self.health.clone(), known_manifest, findings }).await;
         self.report_at = clock.now() + HEARTBEAT;
         self.pacing.record(!sent.is_empty(), result.is_ok());
-        let result = result.and_then(|receipt| {
-            if let Some(manifest) = receipt.manifest {
-                self.manifest = Some(Arc::new(manifest));
-                self.mirror_at = self.mirror_at.map(|_| Duration::ZERO);
-            }
-            receipt.refusal.map_or(Ok(()), Err)
-        });
+
+        let result = result.and_then(|receipt| self.apply_receipt(receipt));
         lock(&self.uplink.status).offline = result.as_ref().err().cloned();
         match result {
             Ok(()) => {
@@ -189,6 +218,7 @@ impl Behavior for UplinkActor {
             lock(&self.uplink.status).outdated = result.err();
             return Ok(());
         }
+
         let has_more = self.report().await?;
         if let Some(manifest) = self.manifest.clone()
             && self.mirror_at.is_some_and(|at| at <= now)

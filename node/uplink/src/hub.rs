@@ -3,7 +3,7 @@
 use crate::protocol::{EdgeHealth, Manifest, Receipt, Report, ReportedFinding};
 use crate::status::{self, EdgeStatus, LastReport, status_flag};
 use cluster::member::ControlLogReader;
-use cluster::replication::{self, Replication};
+use cluster::replication::{self, ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
 use coordination::control_log::{Command, Hash};
 use coordination::findings::TriageStatus;
@@ -54,40 +54,32 @@ impl EdgeHub {
             refusal = self.merge(edge, report.findings).await.err().map(|error| error.to_string());
         }
         self.record_health(edge, report.health, wall());
+
         let manifest = self.log.read(Manifest::new).ok_or(Error::Stopped)?;
         let is_known = report.known_manifest == Some(manifest.digest());
         Ok(Receipt { refusal, manifest: (!is_known).then_some(manifest) })
     }
 
-    async fn merge(&self, edge: &str, mut all: Vec<ReportedFinding>) -> Result<(), Error> {
+    async fn merge(&self, edge: &str, mut reported: Vec<ReportedFinding>) -> Result<(), Error> {
         let (findings, store) =
             self.findings.upgrade().zip(self.store.upgrade()).ok_or(Error::Stopped)?;
-        let (origin, mut closed, mut records) = (hash_bytes(edge.as_bytes()), vec![], vec![]);
-        for ReportedFinding { record, details, .. } in &mut all {
-            let record = record.clone().reported_by(origin);
-            if let Some(known) = findings.get(record.id) {
-                let mut merged = known.clone();
-                // The evidence of the cluster's own logs, or of another edge node, is not replaced.
-                if merged.join(&record).is_err() || merged.verdicts() > record.verdicts() {
-                    *details = None;
-                }
-                closed.extend((known.status() == TriageStatus::Closed).then_some(known));
-            }
-            records.push(record);
-        }
+        let Attributed { records, closed } = attribute(edge, &mut reported, &findings);
         let ids: Vec<_> = records.iter().map(|record| record.id).collect();
+
         // First, so that a notification about the finding has its names and evidence.
         let writer = Arc::clone(&store);
-        let stored = spawn_blocking(move || store_evidence(&writer, all)).await;
+        let stored = spawn_blocking(move || store_evidence(&writer, reported)).await;
         let (filings, mut added) = stored.map_err(|_| Error::Stopped)??;
         findings.filings().record(filings);
         let merged = findings.merge(records).await;
+
         // Retention would never delete the evidence of a record that was invalid or was folded.
         added.retain(|id| !findings.contains(*id));
         if !added.is_empty() {
             let commit = Commit { remove_findings: added, ..Commit::default() };
             spawn_blocking(move || store.commit(&commit)).await.map_err(|_| Error::Stopped)??;
         }
+
         match merged {
             // A retry would not help, and would block the findings behind them.
             Err(error @ replication::Error::NotAccepted { no_room: 0, .. }) => {
@@ -115,9 +107,10 @@ impl EdgeHub {
             let text = text::visible(text);
             text[..text.floor_char_boundary(limit)].to_owned()
         };
-        let warning = health.warning.as_deref().map(|it| clip(it, MAX_WARNING_BYTES));
+        let warning = health.warning.as_deref().map(|warning| clip(warning, MAX_WARNING_BYTES));
         let health =
             EdgeHealth { version: clip(&health.version, MAX_VERSION_BYTES), warning, ..health };
+
         let name = status_flag(edge);
         let last =
             self.log.read(|log| serde_json::from_str(log.settings().flags().get(&*name)?).ok());
@@ -126,9 +119,11 @@ impl EdgeHub {
                 if last.health == health { STATUS_INTERVAL_SECS } else { MIN_STATUS_INTERVAL_SECS };
             at.since(last.at).abs() >= interval
         });
+
         if is_due {
             let value = serde_json::to_string(&LastReport { at, health }).ok().map(Into::into);
-            let (log, command) = (self.log.clone(), Command::SetFlag { name: name.into(), value });
+            let command = Command::SetFlag { name: name.into(), value };
+            let log = self.log.clone();
             // The next report repeats a failed update.
             tokio::spawn(async move { drop(log.propose(command).await) });
         }
@@ -146,33 +141,70 @@ impl EdgeHub {
     pub fn list(&self) -> Vec<EdgeStatus> {
         let list = self.log.read(|log| {
             let flags = log.settings().flags();
-            status::list(log.access(), |name| flags.get(name).map(|it| it.as_str()), wall())
+            status::list(log.access(), |name| flags.get(name).map(|value| value.as_str()), wall())
         });
         list.unwrap_or_default()
     }
+}
+
+/// The records of a report, ready to be merged.
+struct Attributed {
+    records: Vec<ReplicatedFinding>,
+    /// The closed findings among them as they were before, which new activity may reopen.
+    closed: Vec<ReplicatedFinding>,
+}
+
+/// Marks the records as reported by `edge`, and drops the details that must not be stored.
+fn attribute(edge: &str, reported: &mut [ReportedFinding], findings: &Replication) -> Attributed {
+    let origin = hash_bytes(edge.as_bytes());
+    let mut records = Vec::new();
+    let mut closed = Vec::new();
+
+    for ReportedFinding { record, details, .. } in reported {
+        let record = record.clone().reported_by(origin);
+        if let Some(known) = findings.get(record.id) {
+            let mut merged = known.clone();
+            // The evidence of the cluster's own logs, or of another edge node, is not replaced.
+            if merged.join(&record).is_err() || merged.verdicts() > record.verdicts() {
+                *details = None;
+            }
+            if known.status() == TriageStatus::Closed {
+                closed.push(known);
+            }
+        }
+        records.push(record);
+    }
+    Attributed { records, closed }
 }
 
 /// Stores what explains and groups the findings. Returns their filings, and the IDs that had no
 /// evidence before.
 fn store_evidence(
     store: &Store,
-    all: Vec<ReportedFinding>,
+    reported: Vec<ReportedFinding>,
 ) -> store::Result<(Filings, Vec<FindingId>)> {
-    let (view, mut commit) = (store.view()?, Commit { durable: true, ..Commit::default() });
+    let view = store.view()?;
+    let mut commit = Commit { durable: true, ..Commit::default() };
     let mut added = Vec::new();
-    for ReportedFinding { record, filing, details, examples } in all {
+
+    for ReportedFinding { record, filing, details, examples } in reported {
         let id = record.id;
-        let fits = |it: &domain::Filing| it.weight() <= coordination::filings::MAX_FILING_BYTES;
+        let fits =
+            |filing: &domain::Filing| filing.weight() <= coordination::filings::MAX_FILING_BYTES;
         commit.filings.extend(filing.filter(fits).map(|filing| (id, filing)));
+
         let stored = view.finding(id)?;
-        added.extend(stored.is_none().then_some(id));
-        let Some(details) = details.filter(|it| it.id == id) else { continue };
+        if stored.is_none() {
+            added.push(id);
+        }
+        let Some(details) = details.filter(|details| details.id == id) else { continue };
         if stored.is_none_or(|stored| stored.count < details.count) {
             commit.findings.push(details);
             let examples = examples.into_iter().take(MAX_FINDING_EXAMPLES).zip(0..);
             commit.examples.extend(examples.map(|(example, index)| (id, index, example)));
         }
     }
+
     drop(view);
     store.commit(&commit)?;
     Ok((commit.filings, added))
@@ -194,9 +226,10 @@ impl Reporter for EdgeHub {
     }
 
     fn metrics(&self, out: &mut Metrics) {
-        let all = self.list();
-        let seen =
-            all.iter().filter_map(|it| Some(([("edge", &*it.name)], it.seen_at?.secs() as f64)));
+        let edges = self.list();
+        let seen = edges
+            .iter()
+            .filter_map(|edge| Some(([("edge", &*edge.name)], edge.seen_at?.secs() as f64)));
         let help = "Time of each edge node's last report.";
         out.add(("edge_last_seen_timestamp_seconds", "gauge", help), seen);
     }

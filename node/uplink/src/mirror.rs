@@ -10,6 +10,9 @@ use models::rollout::client;
 use models::rollout::signatures::Provenance;
 use std::sync::Arc;
 
+/// The reason that the edge node's log gives for each step of a rollout.
+const EVIDENCE: &str = "follows the cluster";
+
 /// A change that brings the edge node closer to the manifest.
 enum Step {
     Propose(Box<Command>),
@@ -24,10 +27,15 @@ impl From<Command> for Step {
 }
 
 fn plan(log: &ControlLog, wanted: &Manifest, region: &str) -> Vec<Step> {
-    let (own, mut steps) = (Manifest::new(log), Vec::new());
-    let version = |name: &str| log.documents().all().get(name).map(|it| it.version);
+    let own = Manifest::new(log);
+    let mut steps = Vec::new();
+
+    let version = |name: &str| log.documents().all().get(name).map(|document| document.version);
     // Parsers sort before the rules that may depend on them.
-    for (name, hash) in wanted.documents.iter().filter(|it| own.documents.get(it.0) != Some(it.1)) {
+    for (name, hash) in &wanted.documents {
+        if own.documents.get(name) == Some(hash) {
+            continue;
+        }
         steps.push(Step::PutDocument {
             name: name.to_string(),
             expected: version(name),
@@ -35,33 +43,46 @@ fn plan(log: &ControlLog, wanted: &Manifest, region: &str) -> Vec<Step> {
         });
     }
     for name in own.documents.keys().filter(|name| !wanted.documents.contains_key(*name)) {
-        let (expected, by) = (version(name), Default::default());
-        steps.push(Command::PutDocument { name: name.clone(), expected, hash: None, by }.into());
+        let remove = Command::PutDocument {
+            name: name.clone(),
+            expected: version(name),
+            hash: None,
+            by: Default::default(),
+        };
+        steps.push(remove.into());
     }
-    let removed = own.exceptions.iter().filter(|it| !wanted.exceptions.contains(it));
-    steps.extend(removed.map(|it| Command::RemoveException(it.id()).into()));
-    let added = wanted.exceptions.iter().filter(|it| !own.exceptions.contains(it));
-    steps.extend(added.map(|it| Command::AddException(Box::new(it.clone())).into()));
+
+    for exception in &own.exceptions {
+        if !wanted.exceptions.contains(exception) {
+            steps.push(Command::RemoveException(exception.id()).into());
+        }
+    }
+    for exception in &wanted.exceptions {
+        if !own.exceptions.contains(exception) {
+            steps.push(Command::AddException(Box::new(exception.clone())).into());
+        }
+    }
+
     for name in own.flags.keys().chain(wanted.flags.keys()) {
         let value = wanted.flags.get(name).cloned();
         if own.flags.get(name) != value.as_ref() {
             steps.push(Command::SetFlag { name: name.clone(), value }.into());
         }
     }
+
     steps.extend(plan_bundle(log.bundles(), wanted.bundle, region));
     steps
 }
 
 /// Returns the next step of the rollout of `wanted`. The cluster has already tried that bundle.
 fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<Step> {
-    let (evidence, expected_epoch) = ("follows the cluster".into(), bundles.epoch());
-    let others = || bundles.all().iter().filter(|(_, it)| Some(it.hash) != wanted);
-    let roll_back = |version| Command::RollbackBundle {
-        version,
-        expected_epoch,
-        evidence: "follows the cluster".into(),
-    };
-    for (&version, other) in others() {
+    let expected_epoch = bundles.epoch();
+    let roll_back =
+        |version| Command::RollbackBundle { version, expected_epoch, evidence: EVIDENCE.into() };
+
+    // First end other rollouts, and retire the bundles that are no longer needed.
+    let others = bundles.all().iter().filter(|(_, bundle)| Some(bundle.hash) != wanted);
+    for (&version, other) in others {
         match other.stage {
             BundleStage::Shadow | BundleStage::Canary(_) => return Some(roll_back(version).into()),
             BundleStage::Active => {}
@@ -69,11 +90,15 @@ fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<
             _ => return Some(Command::RetireBundle { version }.into()),
         }
     }
+
     let Some(hash) = wanted else { return Some(roll_back(bundles.active()?).into()) };
-    let Some((&version, bundle)) = bundles.all().iter().find(|(_, it)| it.hash == hash) else {
+    let Some((&version, bundle)) = bundles.all().iter().find(|(_, bundle)| bundle.hash == hash)
+    else {
         return Some(Step::RegisterBundle(hash));
     };
-    Some(Step::from(match bundle.stage {
+
+    let evidence = EVIDENCE.into();
+    let command = match bundle.stage {
         BundleStage::Active => return None,
         BundleStage::Former if bundles.is_rollback_target(version) => roll_back(bundles.active()?),
         BundleStage::Former => Command::RetireBundle { version },
@@ -83,7 +108,8 @@ fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<
         BundleStage::Shadow if bundle.ready.is_empty() => return None,
         BundleStage::Shadow => Command::CanaryBundle { version, region: region.into(), evidence },
         BundleStage::Canary(_) => Command::ActivateBundle { version, expected_epoch, evidence },
-    }))
+    };
+    Some(command.into())
 }
 
 /// The parts through which an edge node changes itself.

@@ -20,35 +20,72 @@ pub const QUEUE_LIMITS: ReplicaLimits =
 /// hour is over.
 pub const RETENTION: Duration = Duration::from_secs(2 * 3_600);
 
-/// Changes whenever the cluster should get a finding again: its events and its filing's weight.
-type Version = (u64, usize);
+/// Changes whenever the cluster should get a finding again.
+#[derive(Clone, Copy, PartialEq)]
+struct Version {
+    verdicts: u64,
+    filing_weight: usize,
+}
+
+/// The last delivery of a finding.
+struct Delivery {
+    version: Version,
+    at: Duration,
+}
 
 #[derive(Default)]
 pub(crate) struct Outbox {
-    /// The delivered version of each finding, with the time of its delivery.
-    delivered: BTreeMap<FindingId, (Version, Duration)>,
+    delivered: BTreeMap<FindingId, Delivery>,
 }
 
 /// A finding that waits for delivery.
-pub(crate) type Pending = (FindingId, Version);
+pub(crate) struct Pending {
+    id: FindingId,
+    version: Version,
+}
+
+/// What a scan needs to know of a finding.
+struct Summary {
+    id: FindingId,
+    severity: Severity,
+    verdicts: u64,
+    is_closed: bool,
+}
+
+/// Lists the replica's findings, most severe first.
+async fn summarize(findings: &Replication) -> Vec<Summary> {
+    let mut summaries = Vec::new();
+    findings
+        .for_each(|record| {
+            summaries.push(Summary {
+                id: record.id,
+                severity: record.severity,
+                verdicts: record.verdicts(),
+                is_closed: record.status() == TriageStatus::Closed,
+            });
+        })
+        .await;
+    summaries.sort_by_key(|summary| Reverse(summary.severity));
+    summaries
+}
 
 impl Outbox {
     /// Returns the undelivered findings, most severe first. It also closes those that were
     /// delivered long ago, so that retention deletes them, and keeps the others open.
     pub async fn scan(&mut self, findings: &Replication, now: Duration) -> Vec<Pending> {
-        let mut all: Vec<(Severity, FindingId, u64, bool)> = Vec::new();
-        let is_closed = |status| status == TriageStatus::Closed;
-        findings
-            .for_each(|it| all.push((it.severity, it.id, it.verdicts(), is_closed(it.status()))))
-            .await;
-        all.sort_by_key(|(severity, ..)| Reverse(*severity));
+        let summaries = summarize(findings).await;
         self.delivered.retain(|id, _| findings.contains(*id));
+
         let mut pending = Vec::new();
-        for (_, id, verdicts, is_closed) in all {
-            let version = (verdicts, findings.filings().all().get(&id).map_or(0, Filing::weight));
-            let delivered = self.delivered.get(&id).filter(|(sent, _)| *sent == version);
-            pending.extend(delivered.is_none().then_some((id, version)));
-            let is_done = delivered.is_some_and(|(_, at)| now >= *at + RETENTION);
+        for Summary { id, verdicts, is_closed, .. } in summaries {
+            let filing_weight = findings.filings().all().get(&id).map_or(0, Filing::weight);
+            let version = Version { verdicts, filing_weight };
+            let delivered = self.delivered.get(&id).filter(|delivery| delivery.version == version);
+            if delivered.is_none() {
+                pending.push(Pending { id, version });
+            }
+
+            let is_done = delivered.is_some_and(|delivery| now >= delivery.at + RETENTION);
             // After a restart, a closed finding is sent again but stays closed.
             let has_changed = delivered.is_none() && self.delivered.contains_key(&id);
             if is_done != is_closed && (is_done || has_changed) {
@@ -62,7 +99,9 @@ impl Outbox {
     }
 
     pub fn mark_delivered(&mut self, sent: &[Pending], now: Duration) {
-        self.delivered.extend(sent.iter().map(|(id, version)| (*id, (*version, now))));
+        for &Pending { id, version } in sent {
+            self.delivered.insert(id, Delivery { version, at: now });
+        }
     }
 }
 
@@ -73,21 +112,31 @@ pub(crate) fn load(
     store: &Store,
     budget: usize,
 ) -> store::Result<(Vec<ReportedFinding>, usize)> {
-    let (view, mut loaded, mut bytes) = (store.view()?, Vec::new(), 0);
-    let size = |it: &ReportedFinding| protocol::encode(it).map_or(usize::MAX, |it| it.len());
-    for (taken, (id, _)) in pending.iter().enumerate() {
+    let view = store.view()?;
+    let max_finding_bytes = budget * (MAX_REPORT_BYTES / 2 / REPORT_BYTES);
+    let mut loaded = Vec::new();
+    let mut bytes = 0;
+
+    for (taken, Pending { id, .. }) in pending.iter().enumerate() {
         if bytes >= budget {
             return Ok((loaded, taken));
         }
+
         let Some(record) = findings.get(*id) else { continue };
         let filing = findings.filings().all().get(id).cloned();
-        let (details, examples) = (view.finding(*id)?, view.examples(*id)?);
+        let details = view.finding(*id)?;
+        let examples = view.examples(*id)?;
         let mut finding = ReportedFinding { record, filing, details, examples };
-        while size(&finding) > budget * (MAX_REPORT_BYTES / 2 / REPORT_BYTES)
-            && finding.examples.pop().is_some()
-        {}
-        bytes += size(&finding);
+        while encoded_size(&finding) > max_finding_bytes && !finding.examples.is_empty() {
+            finding.examples.pop();
+        }
+
+        bytes += encoded_size(&finding);
         loaded.push(finding);
     }
     Ok((loaded, pending.len()))
+}
+
+fn encoded_size(finding: &ReportedFinding) -> usize {
+    protocol::encode(finding).map_or(usize::MAX, |bytes| bytes.len())
 }

@@ -82,11 +82,12 @@ impl Manifest {
         let documents = log.documents().all().iter().filter(|(name, _)| is_valid_name(name));
         let flags = log.settings().flags().iter().filter(|(name, _)| {
             *name == INTERNAL_NETWORKS_FLAG
-                || ModelScope::from_flag(name).is_some_and(|it| it.region.is_none())
+                || ModelScope::from_flag(name).is_some_and(|scope| scope.region.is_none())
         });
         let bundles = log.bundles();
+
         Self {
-            documents: documents.map(|(name, it)| (name.clone(), it.hash)).collect(),
+            documents: documents.map(|(name, document)| (name.clone(), document.hash)).collect(),
             bundle: bundles.active().and_then(|version| Some(bundles.all().get(&version)?.hash)),
             exceptions: log.exceptions().all().values().cloned().collect(),
             flags: flags.map(|(name, value)| (name.clone(), value.clone())).collect(),
@@ -99,7 +100,7 @@ impl Manifest {
 
     /// Returns whether an edge node may download this blob.
     pub fn lists(&self, hash: &Hash) -> bool {
-        self.documents.values().chain(&self.bundle).any(|it| it == hash)
+        self.documents.values().chain(&self.bundle).any(|listed| listed == hash)
     }
 }
 

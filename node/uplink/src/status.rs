@@ -44,20 +44,26 @@ pub fn list<'a>(
     flag: impl Fn(&str) -> Option<&'a str>,
     now: Timestamp,
 ) -> Vec<EdgeStatus> {
-    let keys = access.tokens().values().filter(|it| it.role == Role::Edge && now < it.until);
+    let keys = access.tokens().values().filter(|key| key.role == Role::Edge && now < key.until);
     let names: BTreeSet<&str> =
-        keys.map(|it| it.name.trim_end_matches(EdgeToken::KEY_SUFFIX)).collect();
-    let status = |name: &str| {
-        let last =
-            flag(&status_flag(name)).and_then(|it| serde_json::from_str::<LastReport>(it).ok());
-        let seen_at = last.as_ref().map(|it| it.at);
-        let state = match seen_at {
-            None => "invited",
-            Some(at) if now.since(at) < OFFLINE_SECS => "online",
-            Some(_) => "offline",
-        };
-        let (last_seen, health) = (seen_at.map(text::time), last.map(|it| it.health));
-        EdgeStatus { name: name.to_owned(), state, last_seen, seen_at, health }
+        keys.map(|key| key.name.trim_end_matches(EdgeToken::KEY_SUFFIX)).collect();
+    names.into_iter().map(|name| edge_status(name, flag(&status_flag(name)), now)).collect()
+}
+
+fn edge_status(name: &str, flag: Option<&str>, now: Timestamp) -> EdgeStatus {
+    let last = flag.and_then(|json| serde_json::from_str::<LastReport>(json).ok());
+    let seen_at = last.as_ref().map(|report| report.at);
+    let state = match seen_at {
+        None => "invited",
+        Some(at) if now.since(at) < OFFLINE_SECS => "online",
+        Some(_) => "offline",
     };
-    names.into_iter().map(status).collect()
+
+    EdgeStatus {
+        name: name.to_owned(),
+        state,
+        last_seen: seen_at.map(text::time),
+        seen_at,
+        health: last.map(|report| report.health),
+    }
 }

@@ -69,9 +69,11 @@ impl ApiClient {
     pub(crate) async fn download(self: &Arc<Self>, hash: Hash) -> Result<Vec<u8>, String> {
         let hash = blake3::Hash::from(hash);
         let bytes =
-            self.detached(move |it| it.request(&format!("{BLOB_PATH}/{hash}"), None)).await?;
-        let is_intact = blake3::hash(&bytes) == hash;
-        is_intact.then_some(bytes).ok_or_else(|| "a download does not match its checksum".into())
+            self.detached(move |this| this.request(&format!("{BLOB_PATH}/{hash}"), None)).await?;
+        if blake3::hash(&bytes) != hash {
+            return Err("a download does not match its checksum".into());
+        }
+        Ok(bytes)
     }
 
     /// Runs a request on a thread of its own, so that shutdown does not wait for a dead line.
@@ -79,14 +81,17 @@ impl ApiClient {
         self: &Arc<Self>,
         request: impl FnOnce(&Self) -> Result<T, String> + Send + 'static,
     ) -> Result<T, String> {
-        let ((sender, result), this) = (oneshot::channel(), Arc::clone(self));
+        let (sender, result) = oneshot::channel();
+        let this = Arc::clone(self);
         let exchange = move || drop(sender.send(request(&this)));
         platform::task::spawn_thread("uplink", exchange).map_err(|error| error.to_string())?;
         result.await.unwrap_or_else(|_| Err("the request's thread failed".into()))
     }
 
+    /// Tries each URL in turn, starting with the one that worked last.
     fn request(&self, path: &str, body: Option<&[u8]>) -> Result<Vec<u8>, String> {
-        let (first, mut errors) = (self.current.load(Relaxed), Vec::new());
+        let first = self.current.load(Relaxed);
+        let mut errors = Vec::new();
         for (index, url) in self.urls.iter().enumerate().cycle().skip(first).take(self.urls.len()) {
             match self.request_at(&format!("{}{path}", url.trim_end_matches('/')), body) {
                 Ok(response) => {
@@ -100,25 +105,35 @@ impl ApiClient {
     }
 
     fn request_at(&self, url: &str, body: Option<&[u8]>) -> Result<Vec<u8>, String> {
-        let (bearer, connect) = (format!("Bearer {}", self.key), Some(CONNECT_TIMEOUT));
+        let bearer = format!("Bearer {}", self.key);
         let response = match body {
-            Some(body) => {
-                let config = self.agent.post(url).config().timeout_global(Some(REPORT_TIMEOUT));
-                let request =
-                    config.timeout_connect(connect).build().header("authorization", bearer);
-                request.content_type("application/octet-stream").send(body)
-            }
-            None => {
-                let request = self.agent.get(url).config().timeout_connect(connect).build();
-                request.header("authorization", bearer).call()
-            }
+            Some(body) => self
+                .agent
+                .post(url)
+                .config()
+                .timeout_global(Some(REPORT_TIMEOUT))
+                .timeout_connect(Some(CONNECT_TIMEOUT))
+                .build()
+                .header("authorization", bearer)
+                .content_type("application/octet-stream")
+                .send(body),
+            None => self
+                .agent
+                .get(url)
+                .config()
+                .timeout_connect(Some(CONNECT_TIMEOUT))
+                .build()
+                .header("authorization", bearer)
+                .call(),
         };
+
         let mut response = response.map_err(|error| error.to_string())?;
         let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_vec();
         let body = body.map_err(|error| error.to_string())?;
         if response.status().is_success() {
             return Ok(body);
         }
+
         let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
         let detail = text::visible(problem["detail"].as_str().unwrap_or_default());
         Err(format!("{} {detail}", response.status()))
