@@ -13,7 +13,7 @@ pub use arrivals::{Arrivals, LogType};
 pub use tally::{RejectReason, Tally};
 
 use crate::quality::SourceQuality;
-use activity::Activity;
+use activity::{Activity, SentFile};
 use domain::lock;
 use host::clock::{Clock, SystemClock};
 use monitor::health::{DependencyKind, HealthDetails};
@@ -90,6 +90,7 @@ impl SourceCounters {
     fn add_error(&mut self, error: &str, now: Duration) -> bool {
         let starts_warning = self.errors.add(1, error, now);
         self.logged_errors.retain(|_, at| !starts_warning && now < *at + WARNING_TIME);
+
         let is_due = self.logged_errors.len() < MAX_LOGGED_ERRORS
             && !self.logged_errors.contains_key(&self.errors.example);
         if is_due {
@@ -110,16 +111,21 @@ impl SourceCounters {
         let mut programs: Vec<_> = recent.filter(|(name, _)| !is_routine(name)).collect();
         programs.sort_by_key(|(_, counter)| Reverse(counter.recent));
         let total = programs.iter().map(|(_, counter)| counter.recent).sum();
-        let named = programs.iter().take(PROGRAMS_SHOWN);
-        let named = named.map(|(name, it)| format!("{} ({})", visible(name), number(it.recent)));
-        (total > 0).then(|| {
-            format!(
-                "{} not analyzed, because no parser or rule covers logs from {}; add a Sigma \
-                 rule, or filter them at the sender",
-                plural(total, "record", "records"),
-                list(&named.collect::<Vec<_>>())
-            )
-        })
+        if total == 0 {
+            return None;
+        }
+
+        let named: Vec<_> = programs
+            .iter()
+            .take(PROGRAMS_SHOWN)
+            .map(|(name, counter)| format!("{} ({})", visible(name), number(counter.recent)))
+            .collect();
+        Some(format!(
+            "{} not analyzed, because no parser or rule covers logs from {}; add a Sigma rule, or \
+             filter them at the sender",
+            plural(total, "record", "records"),
+            list(&named)
+        ))
     }
 }
 
@@ -134,7 +140,9 @@ fn describe(reason: RejectReason, counter: &Counter) -> Option<String> {
         RejectReason::Overload => "sample at the exporters, or spread them over more nodes",
         RejectReason::Duplicate | RejectReason::Unsupported => return None,
     };
-    let (records, example) = (plural(counter.recent, "record", "records"), &counter.example);
+
+    let records = plural(counter.recent, "record", "records");
+    let example = &counter.example;
     Some(format!("{records} rejected as {} ({example}); {advice}", reason.name()))
 }
 
@@ -178,7 +186,8 @@ impl IngestStats {
 
     /// Like [`Self::record`], for a part of the file `log`. `is_replay` means that it is finished.
     pub fn record_log(&self, sender: &str, log: &str, is_replay: bool, tally: &Tally) {
-        lock(&self.activity).record(sender, Some((log, is_replay)), tally, self.clock.wall());
+        let file = SentFile { log, is_replay };
+        lock(&self.activity).record(sender, Some(file), tally, self.clock.wall());
         self.count(sender, tally);
     }
 
@@ -194,10 +203,13 @@ impl IngestStats {
 
     fn count(&self, source: &str, tally: &Tally) {
         self.received.fetch_add(tally.received, Ordering::Relaxed);
-        let (now, mut sources) = (self.clock.now(), lock(&self.sources));
+
+        let now = self.clock.now();
+        let mut sources = lock(&self.sources);
         let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
         counters.received += tally.received;
         counters.analyzed += tally.analyzed;
+
         for (reason, rejected) in &tally.rejected {
             let counter = counters.rejected.entry(*reason).or_default();
             if counter.add(rejected.count, &rejected.example, now)
@@ -259,7 +271,8 @@ impl IngestStats {
     pub fn record_connected(&self, source: &str) {
         let mut sources = lock(&self.sources);
         let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
-        (counters.errors.warn_until, counters.connection) = (Duration::ZERO, Some(Ok(())));
+        counters.errors.warn_until = Duration::ZERO;
+        counters.connection = Some(Ok(()));
     }
 
     /// Like [`Self::record_error`], for a failure that leaves a listener or stream closed.
@@ -281,38 +294,45 @@ impl Reporter for IngestStats {
     }
 
     fn health(&self, out: &mut HealthDetails) {
-        for (name, counters) in lock(&self.sources).iter().filter(|(_, it)| it.connection.is_some())
-        {
-            out.add_dependency(DependencyKind::Stream, name, counters.connection.clone());
+        for (name, counters) in lock(&self.sources).iter() {
+            if counters.connection.is_some() {
+                out.add_dependency(DependencyKind::Stream, name, counters.connection.clone());
+            }
         }
     }
 
     fn metrics(&self, out: &mut Metrics) {
         let sources = lock(&self.sources);
         let by_source = |value: fn(&SourceCounters) -> u64| {
-            sources.iter().map(move |(name, it)| ([("source", name.as_str())], value(it) as f64))
+            sources
+                .iter()
+                .map(move |(name, source)| ([("source", name.as_str())], value(source) as f64))
         };
+
         let help = "Records received, excluding header, comment and blank lines.";
-        out.add(("ingest_received_total", "counter", help), by_source(|it| it.received));
+        out.add(("ingest_received_total", "counter", help), by_source(|source| source.received));
         let help = "Received records that were analyzed.";
-        out.add(("ingest_analyzed_total", "counter", help), by_source(|it| it.analyzed));
-        let rejected = sources.iter().flat_map(|(name, it)| {
+        out.add(("ingest_analyzed_total", "counter", help), by_source(|source| source.analyzed));
+
+        let rejected = sources.iter().flat_map(|(name, source)| {
             RejectReason::ALL.map(|reason| {
-                let total = it.rejected.get(&reason).map_or(0, |counter| counter.total);
+                let total = source.rejected.get(&reason).map_or(0, |counter| counter.total);
                 ([("source", name.as_str()), ("reason", reason.name())], total as f64)
             })
         });
         let help = "Received records that were not analyzed, by reason.";
         out.add(("ingest_rejected_total", "counter", help), rejected);
-        let programs = sources.iter().flat_map(|(name, it)| {
-            it.programs.iter().map(move |(program, counter)| {
+
+        let programs = sources.iter().flat_map(|(name, source)| {
+            source.programs.iter().map(move |(program, counter)| {
                 ([("source", name.as_str()), ("program", program.as_str())], counter.total as f64)
             })
         });
         let help = "Records rejected as unsupported, by the program that wrote them.";
         out.add(("ingest_unsupported_total", "counter", help), programs);
+
         let help = "Rejected requests and failed attempts to read a source.";
-        out.add(("ingest_errors_total", "counter", help), by_source(|it| it.errors.total));
+        out.add(("ingest_errors_total", "counter", help), by_source(|source| source.errors.total));
     }
 }
 

@@ -24,7 +24,7 @@ pub async fn fetch(
     // A site's newest state is wherever its last owner was.
     let is_site = workloads.last() >= Some(&WORKLOADS);
     let mut tasks = JoinSet::new();
-    for peer in view.live_peers().into_iter().filter(|p| is_site || p.region == region) {
+    for peer in view.live_peers().into_iter().filter(|peer| is_site || peer.region == region) {
         let transport = Arc::clone(transport);
         tasks.spawn(async move {
             let request = DataRequest::CheckpointVersions;
@@ -32,11 +32,16 @@ pub async fn fetch(
             (peer, response)
         });
     }
+
     let own = checkpoints.versions();
     let mut newest: BTreeMap<u32, (CheckpointVersion, Peer)> = BTreeMap::new();
     while let Some(response) = tasks.join_next().await {
         let Ok((peer, Ok(DataResponse::CheckpointVersions(versions)))) = response else { continue };
-        for (workload, version) in versions.into_iter().filter(|(w, _)| workloads.contains(w)) {
+        for (workload, version) in versions {
+            if !workloads.contains(&workload) {
+                continue;
+            }
+            let version = CheckpointVersion::from(version);
             let known = newest.get(&workload).map(|(version, _)| *version);
             let known = known.or_else(|| own.get(&workload).copied()).unwrap_or_default();
             let is_nearer =
@@ -46,31 +51,48 @@ pub async fn fetch(
             }
         }
     }
+
     for (workload, (_, peer)) in newest {
         // A site that returns home needs only the changes since its last complete checkpoint.
-        let since = own.get(&workload).copied().filter(|it| workload >= WORKLOADS && it.1 > 0);
-        let mut after = None;
-        loop {
-            let request = match since {
-                Some(since) => DataRequest::FetchChanges { workload, after, since },
-                None => DataRequest::Fetch { workload, after },
-            };
-            let response = call(transport, &peer, &request, REPLICATION_TIMEOUT).await;
-            let Ok(DataResponse::Part(part)) = response else {
-                checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1);
-                break;
-            };
-            after = part.states.last().map(|s| (s.kind, s.key));
-            let more = !part.last && after.is_some();
-            match checkpoints.run_blocking(move |store| store.apply_remote(&part)).await {
-                Ok(result) => result.map(drop)?,
-                Err(error) => {
-                    tracing::error!(%error, workload, "cannot store a checkpoint")
-                }
+        let since = own
+            .get(&workload)
+            .copied()
+            .filter(|version| workload >= WORKLOADS && version.sequence > 0);
+        fetch_from(transport, &peer, checkpoints, workload, since).await?;
+    }
+    Ok(())
+}
+
+/// Copies a peer's state of one workload page by page: all of it, or the changes after `since`.
+async fn fetch_from(
+    transport: &Transport,
+    peer: &Peer,
+    checkpoints: &Arc<CheckpointStore>,
+    workload: u32,
+    since: Option<CheckpointVersion>,
+) -> Result<(), store::Error> {
+    let mut after = None;
+    loop {
+        let request = match since {
+            Some(since) => DataRequest::FetchChanges { workload, after, since: since.into() },
+            None => DataRequest::Fetch { workload, after },
+        };
+        let response = call(transport, peer, &request, REPLICATION_TIMEOUT).await;
+        let Ok(DataResponse::Part(part)) = response else {
+            checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1);
+            break;
+        };
+
+        after = part.states.last().map(|state| (state.kind, state.key));
+        let has_more = !part.last && after.is_some();
+        match checkpoints.run_blocking(move |store| store.apply_remote(&part)).await {
+            Ok(result) => result.map(drop)?,
+            Err(error) => {
+                tracing::error!(%error, workload, "cannot store a checkpoint")
             }
-            if !more {
-                break;
-            }
+        }
+        if !has_more {
+            break;
         }
     }
     Ok(())
@@ -88,6 +110,7 @@ pub async fn adopt_entity_state(
     let is_new =
         |site: &u32| workloads.contains(site) && !checkpoints.versions().contains_key(site);
     let Some(site) = site.filter(is_new) else { return Ok(()) };
+
     fetch(transport, view, checkpoints, &(0..WORKLOADS).collect()).await?;
     checkpoints.run_blocking(move |store| store.adopt_shared(site)).await.unwrap_or_else(|error| {
         tracing::error!(%error, site, "cannot adopt the entity state of earlier releases");

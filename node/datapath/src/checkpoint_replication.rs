@@ -84,6 +84,20 @@ struct LocalCheckpoint {
 /// The checkpoint version of each replica, by workload and node.
 type ReplicaVersions = BTreeMap<(u32, u64), CheckpointVersion>;
 
+/// The version of a workload that a replica has reported.
+struct ReplicaReport {
+    workload: u32,
+    node: u64,
+    version: CheckpointVersion,
+}
+
+/// A checkpoint to send to one replica.
+struct Transfer {
+    local: LocalCheckpoint,
+    /// The version that the replica reported last.
+    known: Option<CheckpointVersion>,
+}
+
 impl CheckpointReplicator {
     /// Returns a restartable service that consumes `deltas`. A store failure is fatal to the node.
     pub fn service(self, deltas: mpsc::Receiver<StateDelta>) -> Service {
@@ -91,10 +105,12 @@ impl CheckpointReplicator {
         Service::new("checkpoints", move |child| {
             let checkpoints = Arc::downgrade(&self.checkpoints);
             child.context.directory.attach_reader(&child.path, move || {
-                let stored = checkpoints.upgrade().map_or(0, |it| it.versions().len());
+                let stored = checkpoints.upgrade().map_or(0, |store| store.versions().len());
                 BTreeMap::from([("stored_workloads", stored)])
             });
-            let (this, queue) = (self.clone(), Arc::clone(&queue));
+
+            let this = self.clone();
+            let queue = Arc::clone(&queue);
             Box::pin(async move {
                 let done = this.run(&mut *queue.lock().await).await;
                 done.map_err(|error| Fatal(error.to_string()))?;
@@ -107,21 +123,29 @@ impl CheckpointReplicator {
     /// Persists and replicates deltas until the queue closes.
     async fn run(self, queue: &mut DeltaQueue) -> Result<(), store::Error> {
         let mut replica_versions = ReplicaVersions::new();
+        // The capture time of the latest checkpoint of each workload that a replica has in full.
         let mut confirmed: BTreeMap<u32, Duration> = BTreeMap::new();
+
         while let Some((delta, replies)) = queue.next(&self.writer).await {
-            let (at, owned) = (delta.at, delta.owned.clone());
+            let captured_at = delta.at;
+            let owned = delta.owned.clone();
             self.discard_removed_sites().await?;
             // A write that has started completes even if this task is cancelled.
             let latest = self.persist(owned, self.by_workload(delta, replies)).await?;
+
             let is_owned = |workload: u32| latest.iter().any(|local| local.workload == workload);
             confirmed.retain(|workload, _| is_owned(*workload));
-            for (workload, node, version) in self.send(&latest, &replica_versions).await {
+            for ReplicaReport { workload, node, version } in
+                self.send(&latest, &replica_versions).await
+            {
                 replica_versions.insert((workload, node), version);
-                if latest.iter().any(|it| (it.workload, it.version) == (workload, version)) {
-                    confirmed.insert(workload, at);
+                if latest.iter().any(|local| local.workload == workload && local.version == version)
+                {
+                    confirmed.insert(workload, captured_at);
                 }
             }
             replica_versions.retain(|(workload, _), _| is_owned(*workload));
+
             let oldest = confirmed.values().min().filter(|_| confirmed.len() == latest.len());
             self.view.report_checkpoint_age(oldest.map(|at| self.clock.now().saturating_sub(*at)));
         }
@@ -150,40 +174,39 @@ impl CheckpointReplicator {
     ) -> BTreeMap<u32, Vec<EntityState>> {
         let shards = self.view.shards();
         let shard_workloads: Vec<Option<u32>> =
-            (0..shards).map(|shard| self.view.owner(shard).map(|o| o.workload)).collect();
-        let group_workloads: Vec<BTreeSet<u32>> = (0..GROUPS as u64)
-            .map(|group| {
-                let first = group << (u64::BITS - GROUPS.ilog2());
-                let last = first | (u64::MAX >> GROUPS.ilog2());
-                let (first, last) = (EntityId(first).shard(shards), EntityId(last).shard(shards));
-                shard_workloads[first..=last].iter().flatten().copied().collect()
-            })
-            .collect();
-        let mut all: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
-        let mut add = |workload: u32, piece: StateEntry| {
+            (0..shards).map(|shard| self.view.owner(shard).map(|owner| owner.workload)).collect();
+        let group_workloads = workloads_by_group(&shard_workloads);
+
+        let mut states: BTreeMap<u32, Vec<EntityState>> = BTreeMap::new();
+        let mut add = |workload: u32, entry: StateEntry| {
             let Some(epoch) = delta.owned.get(&workload).copied() else { return };
-            let StateEntry { kind, key, owner, bytes, .. } = piece;
+            let StateEntry { kind, key, owner, bytes, .. } = entry;
             let state = EntityState { workload, kind, key, epoch, sequence: 0, owner, bytes };
-            all.entry(workload).or_default().push(state);
+            states.entry(workload).or_default().push(state);
         };
-        for piece in replies.into_iter().flatten() {
-            if piece.site != SiteId::default() {
-                add(piece.site.0.into(), piece);
-            } else if let Some(workload) = shard_workloads[EntityId(piece.owner).shard(shards)] {
-                add(workload, piece);
+
+        for entry in replies.into_iter().flatten() {
+            if entry.site != SiteId::default() {
+                add(entry.site.0.into(), entry);
+            } else if let Some(workload) = shard_workloads[EntityId(entry.owner).shard(shards)] {
+                add(workload, entry);
             }
         }
-        for piece in delta.cross_shard {
-            if piece.site != SiteId::default() {
-                add(piece.site.0.into(), piece);
+
+        for entry in delta.cross_shard {
+            if entry.site != SiteId::default() {
+                add(entry.site.0.into(), entry);
                 continue;
             }
-            let groups = (0..GROUPS).filter(|group| piece.owner & 1 << group != 0);
+            // The owner of cross-shard state is a bit mask of the groups that changed it.
+            let groups = (0..GROUPS).filter(|group| entry.owner & (1 << group) != 0);
             let workloads: BTreeSet<u32> =
-                groups.flat_map(|g| &group_workloads[g]).copied().collect();
-            workloads.into_iter().for_each(|workload| add(workload, piece.clone()));
+                groups.flat_map(|group| &group_workloads[group]).copied().collect();
+            for workload in workloads {
+                add(workload, entry.clone());
+            }
         }
-        all
+        states
     }
 
     /// Persists the changes, and returns the latest checkpoint of each workload still owned.
@@ -214,10 +237,11 @@ impl CheckpointReplicator {
         if let Some((home, failover)) = self.view.regions_of(workload) {
             regions.extend([home, failover]);
         }
+
         let mut peers = self.view.live_peers();
-        peers.sort_by_key(|p| mix64(p.node ^ mix64(u64::from(workload))));
+        peers.sort_by_key(|peer| mix64(peer.node ^ mix64(u64::from(workload))));
         let in_region = |region: String| {
-            peers.iter().filter(move |p| p.region == region).take(REPLICAS_PER_REGION)
+            peers.iter().filter(move |peer| peer.region == region).take(REPLICAS_PER_REGION)
         };
         regions.into_iter().flat_map(in_region).cloned().collect()
     }
@@ -227,30 +251,46 @@ impl CheckpointReplicator {
         &self,
         latest: &[LocalCheckpoint],
         replica_versions: &ReplicaVersions,
-    ) -> Vec<(u32, u64, CheckpointVersion)> {
-        let mut by_peer: BTreeMap<u64, (Peer, Vec<LocalCheckpoint>)> = BTreeMap::new();
+    ) -> Vec<ReplicaReport> {
+        let mut by_peer: BTreeMap<u64, (Peer, Vec<Transfer>)> = BTreeMap::new();
         for local in latest {
             for peer in self.replicas(local.workload) {
-                let entry = by_peer.entry(peer.node).or_insert_with(|| (peer, Vec::new()));
-                entry.1.push(local.clone());
+                let known = replica_versions.get(&(local.workload, peer.node)).copied();
+                let (_, transfers) = by_peer.entry(peer.node).or_insert_with(|| (peer, Vec::new()));
+                transfers.push(Transfer { local: local.clone(), known });
             }
         }
+
         let mut tasks = JoinSet::new();
-        for (node, (peer, all)) in by_peer {
-            let known =
-                all.iter().map(|o| replica_versions.get(&(o.workload, node)).copied()).collect();
-            let (transport, checkpoints) = (self.transport.clone(), self.checkpoints.clone());
-            tasks.spawn(ReplicaClient { transport, checkpoints, peer }.send(all, known));
+        for (peer, transfers) in by_peer.into_values() {
+            let client = ReplicaClient {
+                transport: Arc::clone(&self.transport),
+                checkpoints: Arc::clone(&self.checkpoints),
+                peer,
+            };
+            tasks.spawn(client.send(transfers));
         }
-        let mut versions = Vec::new();
+
+        let mut reports = Vec::new();
         while let Some(result) = tasks.join_next().await {
             match result {
-                Ok(result) => versions.extend(result),
+                Ok(result) => reports.extend(result),
                 Err(error) => tracing::error!(%error, "cannot send a checkpoint"),
             }
         }
-        versions
+        reports
     }
+}
+
+/// Returns the workloads of each group of entities. A group is a range of IDs with equal high bits.
+fn workloads_by_group(shard_workloads: &[Option<u32>]) -> Vec<BTreeSet<u32>> {
+    let shard = |id: u64| EntityId(id).shard(shard_workloads.len());
+    let workloads = |group: u64| {
+        let first_id = group << (u64::BITS - GROUPS.ilog2());
+        let last_id = first_id | (u64::MAX >> GROUPS.ilog2());
+        shard_workloads[shard(first_id)..=shard(last_id)].iter().flatten().copied().collect()
+    };
+    (0..GROUPS as u64).map(workloads).collect()
 }
 
 /// A client that sends checkpoints to one replica, one message at a time.
@@ -261,27 +301,25 @@ struct ReplicaClient {
 }
 
 impl ReplicaClient {
-    async fn send(
-        self,
-        all: Vec<LocalCheckpoint>,
-        known: Vec<Option<CheckpointVersion>>,
-    ) -> Vec<(u32, u64, CheckpointVersion)> {
-        let mut versions = Vec::new();
-        for (local, known) in all.into_iter().zip(known) {
+    async fn send(self, transfers: Vec<Transfer>) -> Vec<ReplicaReport> {
+        let node = self.peer.node;
+        let mut reports = Vec::new();
+
+        for Transfer { local, known } in transfers {
+            let workload = local.workload;
             match self.sync(&local, known).await {
                 Ok(version) => {
-                    self.checkpoints.advance_to(local.workload, version);
-                    versions.push((local.workload, self.peer.node, version));
+                    self.checkpoints.advance_to(workload, version);
+                    reports.push(ReplicaReport { workload, node, version });
                 }
                 // The next round retries with everything the replica lacks by then.
                 Err(reason) => {
-                    let (node, workload) = (self.peer.node, local.workload);
                     tracing::debug!(node, workload, reason, "checkpoint replication failed");
                     break;
                 }
             }
         }
-        versions
+        reports
     }
 
     /// Updates the replica in at most two attempts: the first may reveal that it is further behind.
@@ -298,36 +336,42 @@ impl ReplicaClient {
         Ok(version)
     }
 
+    /// Sends the entries that a replica at the version `since` lacks, and returns its new version.
     async fn send_since(
         &self,
         local: &LocalCheckpoint,
         since: CheckpointVersion,
     ) -> Result<CheckpointVersion, String> {
-        let (epoch, sequence) = local.version;
-        let after = if since.0 == epoch { since.1.min(sequence) } else { 0 };
+        let workload = local.workload;
+        let CheckpointVersion { epoch, sequence } = local.version;
+        let after = if since.epoch == epoch { since.sequence.min(sequence) } else { 0 };
         let states = if since == local.version {
             Arc::default()
         } else if after > 0 && after + 1 == sequence && !local.states.is_empty() {
+            // The replica lacks only the latest delta, which is still in memory.
             Arc::clone(&local.states)
         } else {
-            let workload = local.workload;
             let read = move |store: &CheckpointStore| store.changes_after(workload, epoch, after);
-            let read = self.checkpoints.run_blocking(read).await.map_err(|e| e.to_string())?;
-            Arc::new(read.map_err(|e| e.to_string())?)
+            let read =
+                self.checkpoints.run_blocking(read).await.map_err(|error| error.to_string())?;
+            Arc::new(read.map_err(|error| error.to_string())?)
         };
+
         let mut rest = states.as_slice();
         loop {
             let (chunk, others) = rest.split_at(part_len(rest));
             rest = others;
-            let (workload, last, states) = (local.workload, rest.is_empty(), chunk.to_vec());
+            let last = rest.is_empty();
+            let states = chunk.to_vec();
             let part = CheckpointPart { workload, epoch, after, sequence, last, states };
             let message = DataRequest::Checkpoint(Box::new(part));
+
             let response = call(&self.transport, &self.peer, &message, REPLICATION_TIMEOUT).await?;
             let DataResponse::CheckpointVersion(stored_epoch, stored_sequence) = response else {
                 return Err(format!("unexpected response: {response:?}"));
             };
             if last || stored_epoch != epoch {
-                return Ok((stored_epoch, stored_sequence));
+                return Ok(CheckpointVersion { epoch: stored_epoch, sequence: stored_sequence });
             }
         }
     }

@@ -24,7 +24,36 @@ use tokio::task::JoinError;
 const KEY_PREFIX: &str = "entities/";
 
 /// The epoch and sequence number of a checkpoint. Greater is newer.
-pub type CheckpointVersion = (u64, u64);
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct CheckpointVersion {
+    pub epoch: u64,
+    pub sequence: u64,
+}
+
+impl CheckpointVersion {
+    fn from_bytes(bytes: &[u8]) -> Option<Self> {
+        let packed = u128::from_le_bytes(bytes.try_into().ok()?);
+        Some(Self { epoch: (packed >> u64::BITS) as u64, sequence: packed as u64 })
+    }
+
+    fn to_bytes(self) -> Vec<u8> {
+        let packed = (u128::from(self.epoch) << u64::BITS) | u128::from(self.sequence);
+        packed.to_le_bytes().to_vec()
+    }
+}
+
+/// Messages and stored entries have a version as a pair.
+impl From<(u64, u64)> for CheckpointVersion {
+    fn from((epoch, sequence): (u64, u64)) -> Self {
+        Self { epoch, sequence }
+    }
+}
+
+impl From<CheckpointVersion> for (u64, u64) {
+    fn from(version: CheckpointVersion) -> Self {
+        (version.epoch, version.sequence)
+    }
+}
 
 /// Stores entity state by workload.
 pub struct CheckpointStore {
@@ -47,14 +76,18 @@ impl CheckpointStore {
         let mut versions = BTreeMap::new();
         let view = store.view()?;
         for name in view.checkpoint_names(KEY_PREFIX)? {
-            let workload = name.strip_prefix(KEY_PREFIX).and_then(|n| n.parse().ok());
-            let bytes = view.checkpoint(&name)?.and_then(|b| <[u8; 16]>::try_from(b).ok());
-            if let (Some(workload), Some(bytes)) = (workload, bytes) {
-                let packed = u128::from_le_bytes(bytes);
-                versions.insert(workload, ((packed >> 64) as u64, packed as u64));
+            let workload = name.strip_prefix(KEY_PREFIX).and_then(|number| number.parse().ok());
+            let version =
+                view.checkpoint(&name)?.and_then(|bytes| CheckpointVersion::from_bytes(&bytes));
+            if let (Some(workload), Some(version)) = (workload, version) {
+                versions.insert(workload, version);
             }
         }
-        let written = Mutex::new(versions.keys().map(|it| (*it, max_states(*it))).collect());
+
+        // The first write to each workload prunes it.
+        let written = Mutex::new(
+            versions.keys().map(|workload| (*workload, max_states(*workload))).collect(),
+        );
         Ok(Self { store, threads, losses, versions: Mutex::new(versions), written })
     }
 
@@ -84,13 +117,19 @@ impl CheckpointStore {
         since: Option<CheckpointVersion>,
     ) -> Result<CheckpointPart, Error> {
         // Read the version first, so that the state is at least as new.
-        let ((epoch, sequence), view) = (self.version(workload), self.store.view()?);
-        let (mut states, mut room, mut last) = (Vec::new(), MAX_PART_STATE_BYTES, false);
+        let CheckpointVersion { epoch, sequence } = self.version(workload);
+        let view = self.store.view()?;
+        let is_wanted =
+            |state: &EntityState| since.is_none_or(|since| state.stamp() > since.into());
+
+        let mut states = Vec::new();
+        let mut room = MAX_PART_STATE_BYTES;
+        let mut last = false;
         while !last && room > MAX_PART_STATE_BYTES / 2 {
-            let page;
-            (page, last) = view.entities(workload, after, room)?;
+            let (page, is_last_page) = view.entities(workload, after, room)?;
+            last = is_last_page;
             after = page.last().map(|state| (state.kind, state.key));
-            for state in page.into_iter().filter(|state| Some(state.stamp()) > since) {
+            for state in page.into_iter().filter(is_wanted) {
                 room = room.saturating_sub(size_of::<EntityState>() + state.bytes.len());
                 states.push(state);
             }
@@ -111,10 +150,11 @@ impl CheckpointStore {
     ) -> Result<Vec<EntityState>, Error> {
         {
             let _writing = lock(&self.written);
-            if self.version(workload).0 < epoch {
-                self.commit(workload, (epoch, 1), Vec::new())?;
+            if self.version(workload).epoch < epoch {
+                self.commit(workload, CheckpointVersion { epoch, sequence: 1 }, Vec::new())?;
             }
         }
+
         let mut states = Vec::new();
         self.store.view()?.for_each_entity(workload, |state| {
             if since.is_none_or(|since| state.epoch > since) {
@@ -130,7 +170,9 @@ impl CheckpointStore {
     pub fn adopt_shared(&self, site: u32) -> Result<(), Error> {
         for workload in self.versions().into_keys().filter(|workload| *workload < WORKLOADS) {
             let mut states = self.changes_after(workload, 0, 0)?;
-            states.iter_mut().for_each(|state| state.workload = site);
+            for state in &mut states {
+                state.workload = site;
+            }
             for chunk in states.chunks(MAX_STATES_PER_COMMIT) {
                 self.store.commit(&Commit { entities: chunk.to_vec(), ..Commit::default() })?;
             }
@@ -141,12 +183,14 @@ impl CheckpointStore {
 
     /// Deletes the state of a workload that no longer has events.
     pub fn discard(&self, workload: u32) -> Result<(), Error> {
-        let (mut written, mut remove_entities) = (lock(&self.written), Vec::new());
-        self.store
-            .view()?
-            .for_each_entity(workload, |s| remove_entities.push((workload, s.kind, s.key)))?;
+        let mut written = lock(&self.written);
+        let mut remove_entities = Vec::new();
+        self.store.view()?.for_each_entity(workload, |state| {
+            remove_entities.push((workload, state.kind, state.key))
+        })?;
         let remove_checkpoints = vec![format!("{KEY_PREFIX}{workload}")];
         self.store.commit(&Commit { remove_entities, remove_checkpoints, ..Commit::default() })?;
+
         written.remove(&workload);
         lock(&self.versions).remove(&workload);
         Ok(())
@@ -159,13 +203,19 @@ impl CheckpointStore {
         epoch: u64,
         states: &mut [EntityState],
     ) -> Result<Option<CheckpointVersion>, Error> {
-        let (mut written, current) = (lock(&self.written), self.version(workload));
-        if current.0 != epoch || states.is_empty() {
-            return Ok((current.0 == epoch).then_some(current));
+        let mut written = lock(&self.written);
+        let current = self.version(workload);
+        if current.epoch != epoch {
+            return Ok(None);
         }
-        let version = (epoch, current.1 + 1);
+        if states.is_empty() {
+            return Ok(Some(current));
+        }
+
+        let version = CheckpointVersion { epoch, sequence: current.sequence + 1 };
         for state in states.iter_mut() {
-            (state.epoch, state.sequence) = version;
+            state.epoch = version.epoch;
+            state.sequence = version.sequence;
         }
         self.write(workload, written.entry(workload).or_default(), version, states)?;
         Ok(Some(version))
@@ -175,9 +225,9 @@ impl CheckpointStore {
     /// if this node lost unsynced checkpoints.
     pub fn advance_to(&self, workload: u32, remote: CheckpointVersion) {
         if let Some(current) = lock(&self.versions).get_mut(&workload)
-            && current.0 == remote.0
+            && current.epoch == remote.epoch
         {
-            current.1 = current.1.max(remote.1);
+            current.sequence = current.sequence.max(remote.sequence);
         }
     }
 
@@ -185,14 +235,16 @@ impl CheckpointStore {
     /// Returns the resulting version. Fails if the store fails or an entry exceeds its size limit.
     pub fn apply_remote(&self, part: &CheckpointPart) -> Result<CheckpointVersion, Error> {
         let mut written = lock(&self.written);
-        let (epoch, sequence) = self.version(part.workload);
+        let CheckpointVersion { epoch, sequence } = self.version(part.workload);
         let follows = part.epoch == epoch && part.after <= sequence;
         let begins = part.epoch > epoch && part.after == 0;
+
         if follows || begins {
             let before = if follows { sequence } else { 0 };
             let reached = if part.last { part.sequence.max(before) } else { before };
+            let version = CheckpointVersion { epoch: part.epoch, sequence: reached };
             let written = written.entry(part.workload).or_default();
-            self.write(part.workload, written, (part.epoch, reached), &part.states)?;
+            self.write(part.workload, written, version, &part.states)?;
         }
         Ok(self.version(part.workload))
     }
@@ -213,6 +265,7 @@ impl CheckpointStore {
         Ok(states)
     }
 
+    /// Stores entries, raises the workload's version, and prunes it once enough was `written`.
     fn write(
         &self,
         workload: u32,
@@ -225,13 +278,14 @@ impl CheckpointStore {
         let in_workload = |state: &&EntityState| state.workload == workload;
         let mut parts = states.chunks(MAX_STATES_PER_COMMIT).peekable();
         while let Some(part) = parts.next() {
-            let reached = if parts.peek().is_some() { (version.0, 0) } else { version };
-            let reached = reached.max(self.version(workload));
+            let sequence = if parts.peek().is_some() { 0 } else { version.sequence };
+            let reached = CheckpointVersion { sequence, ..version }.max(self.version(workload));
             self.commit(workload, reached, part.iter().filter(in_workload).cloned().collect())?;
         }
         if states.is_empty() && self.version(workload) < version {
             self.commit(workload, version, Vec::new())?;
         }
+
         *written += states.len();
         if *written > max_states(workload) / 4 {
             *written = 0;
@@ -246,9 +300,9 @@ impl CheckpointStore {
         version: CheckpointVersion,
         entities: Vec<EntityState>,
     ) -> Result<(), Error> {
-        let packed = u128::from(version.0) << 64 | u128::from(version.1);
-        let checkpoints = vec![(format!("{KEY_PREFIX}{workload}"), packed.to_le_bytes().to_vec())];
+        let checkpoints = vec![(format!("{KEY_PREFIX}{workload}"), version.to_bytes())];
         self.store.commit(&Commit { checkpoints, entities, ..Commit::default() })?;
+
         let mut versions = lock(&self.versions);
         let current = versions.entry(workload).or_default();
         *current = version.max(*current);
@@ -257,14 +311,17 @@ impl CheckpointStore {
 
     /// Evicts the least recently changed entries above the limit.
     fn prune(&self, workload: u32) -> Result<(), Error> {
-        let mut all = Vec::new();
-        self.store.view()?.for_each_entity(workload, |s| all.push((s.stamp(), s.kind, s.key)))?;
-        let excess = all.len().saturating_sub(max_states(workload));
+        let mut entries = Vec::new();
+        self.store.view()?.for_each_entity(workload, |state| {
+            entries.push((state.stamp(), state.kind, state.key))
+        })?;
+        let excess = entries.len().saturating_sub(max_states(workload));
         if excess == 0 {
             return Ok(());
         }
-        all.sort_unstable();
-        let old = all.into_iter().take(excess).map(|(_, kind, key)| (workload, kind, key));
+
+        entries.sort_unstable();
+        let old = entries.into_iter().take(excess).map(|(_, kind, key)| (workload, kind, key));
         let remove_entities = old.collect();
         self.losses.record(Loss::EntityCheckpointEvicted, excess as u64);
         self.store.commit(&Commit { remove_entities, ..Commit::default() }).map(drop)

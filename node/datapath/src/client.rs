@@ -66,6 +66,22 @@ impl RoundOutcome {
     }
 }
 
+/// The backoff from multi-log requests, which older nodes reject.
+#[derive(Default)]
+struct Fallback {
+    /// The remaining rounds of single-log requests.
+    remaining_rounds: u32,
+    /// The length of the current backoff.
+    total_rounds: u32,
+}
+
+impl Fallback {
+    fn back_off(&mut self) {
+        self.total_rounds = (2 * self.total_rounds).clamp(2, MAX_FALLBACK_ROUNDS);
+        self.remaining_rounds = self.total_rounds;
+    }
+}
+
 /// Sends any number of logs to a cluster.
 pub struct IngestClient<'a> {
     transport: &'a Transport,
@@ -79,9 +95,9 @@ pub struct IngestClient<'a> {
     timeout: Duration,
     /// Expires when no log has made progress for too long.
     deadline: Option<Pin<Box<Sleep>>>,
+    /// The last reason for a retry.
     reason: String,
-    /// The remaining rounds of single-log requests, and the length of the current backoff.
-    fallback: (u32, u32),
+    fallback: Fallback,
 }
 
 impl<'a> IngestClient<'a> {
@@ -101,14 +117,14 @@ impl<'a> IngestClient<'a> {
             timeout,
             deadline: None,
             reason: "no node has responded yet".into(),
-            fallback: (0, 0),
+            fallback: Fallback::default(),
         }
     }
 
     /// Sets the nodes to send to, and the site. Only a cluster that supports sites accepts one.
     pub fn set_destination(&mut self, nodes: Vec<String>, site: Option<SiteChoice>) {
         // Keep the order, so that a node that has just failed is not tried first again.
-        if nodes.len() != self.nodes.len() || nodes.iter().any(|it| !self.nodes.contains(it)) {
+        if nodes.len() != self.nodes.len() || nodes.iter().any(|node| !self.nodes.contains(node)) {
             self.nodes = nodes;
         }
         self.site = site;
@@ -116,7 +132,7 @@ impl<'a> IngestClient<'a> {
 
     /// Returns to the first of `nodes`, if the client has failed over to another.
     pub fn reset_order(&mut self, nodes: &[String]) {
-        self.nodes.sort_by_key(|node| nodes.iter().position(|it| it == node));
+        self.nodes.sort_by_key(|node| nodes.iter().position(|listed| listed == node));
     }
 
     /// Records that a range of a log has been analyzed as a [sorted](crate::sorted) stream.
@@ -124,6 +140,7 @@ impl<'a> IngestClient<'a> {
         let body = encode(&DataRequest::MarkAnalyzed { durability: self.durability, range }, &[])?;
         let timeout = self.timeout;
         let mut deadline = pin!(sleep(timeout));
+
         loop {
             let reason = match self.call(body.clone()).await {
                 Ok(DataResponse::Analyzed) => return Ok(()),
@@ -135,6 +152,7 @@ impl<'a> IngestClient<'a> {
                     reason
                 }
             };
+
             tokio::select! {
                 biased;
                 () = &mut deadline => return Err(Error::TimedOut { timeout, reason }),
@@ -150,6 +168,7 @@ impl<'a> IngestClient<'a> {
             self.deadline = None;
             return Ok(RoundOutcome::default());
         }
+
         let mut deadline = self.deadline.take().unwrap_or_else(|| Box::pin(sleep(self.timeout)));
         let results = tokio::select! {
             biased;
@@ -159,9 +178,31 @@ impl<'a> IngestClient<'a> {
             }
             results = self.submit(logs) => results?,
         };
-        let (mut outcome, mut failed) = (RoundOutcome::default(), false);
-        for (index, results) in results {
-            let reason = match results {
+
+        let outcome = self.apply_results(logs, results);
+        if outcome.advanced.is_empty()
+            && let Some(reason) = &outcome.retry_reason
+        {
+            self.reason.clone_from(reason);
+            // A node that enforces a quota will accept the records in time.
+            let is_over_quota = reason.starts_with(OVER_QUOTA);
+            self.deadline = (!is_over_quota).then_some(deadline);
+            sleep(RETRY_DELAY).await;
+        }
+        Ok(outcome)
+    }
+
+    /// Advances the logs that were acknowledged, and fails over to the next node after a failure.
+    fn apply_results(
+        &mut self,
+        logs: &mut [&mut LogBuffer],
+        results: Vec<(usize, AppendResult)>,
+    ) -> RoundOutcome {
+        let mut outcome = RoundOutcome::default();
+        let mut failed = false;
+
+        for (index, result) in results {
+            let reason = match result {
                 AppendResult::Appended(appended) => {
                     let retry_reason = appended.retry_reason.clone();
                     if logs[index].acknowledge(*appended) {
@@ -183,19 +224,11 @@ impl<'a> IngestClient<'a> {
             logs[index].sent.retries += 1;
             outcome.retry_reason = Some(reason);
         }
+
         if failed {
-            // Fail over to the next node.
             self.nodes.rotate_left(1);
         }
-        if outcome.advanced.is_empty()
-            && let Some(reason) = &outcome.retry_reason
-        {
-            self.reason.clone_from(reason);
-            // A node that enforces a quota will accept the records in time.
-            self.deadline = Some(deadline).filter(|_| !reason.starts_with(OVER_QUOTA));
-            sleep(RETRY_DELAY).await;
-        }
-        Ok(outcome)
+        outcome
     }
 
     /// Sends the next requests and returns the result for each log included.
@@ -209,24 +242,24 @@ impl<'a> IngestClient<'a> {
         if let Some(site) = &mut self.site {
             let repeating = logs.iter().filter(|log| log.is_repeating());
             site.sorted_until =
-                repeating.map(|it| (it.source.as_str().into(), it.sorted_until)).collect();
+                repeating.map(|log| (log.source.as_str().into(), log.sorted_until)).collect();
             let lengths = multi_source::earliest(logs, site.is_replay);
             return self.submit_in_order(logs, lengths, now).await;
         }
-        self.fallback.0 = self.fallback.0.saturating_sub(1);
+
+        self.fallback.remaining_rounds = self.fallback.remaining_rounds.saturating_sub(1);
         let lengths = multi_source::earliest(logs, false);
-        if self.fallback.0 == 0
+        if self.fallback.remaining_rounds == 0
             && lengths.len() > 1
             && let Some(body) = multi_source::request(logs, &lengths, self.durability, now)
         {
-            if let Ok(DataResponse::MultiAppend(all)) = self.call(body).await {
-                self.fallback = (0, 0);
-                let results = all.into_iter().map(|it| AppendResult::Appended(it.into()));
-                return Ok(lengths.into_keys().zip(results).collect());
+            if let Ok(DataResponse::MultiAppend(outcomes)) = self.call(body).await {
+                self.fallback = Fallback::default();
+                return Ok(results_by_log(lengths, outcomes));
             }
-            let rounds = (2 * self.fallback.1).clamp(2, MAX_FALLBACK_ROUNDS);
-            self.fallback = (rounds, rounds);
+            self.fallback.back_off();
         }
+
         let this = &*self;
         let send = |(index, body)| async move { (index, this.append(body).await) };
         Ok(join_all(self.requests(logs, now)?.into_iter().map(send)).await)
@@ -244,26 +277,30 @@ impl<'a> IngestClient<'a> {
         let Some(first) = ready.min_by_key(|index| logs[*index].next_time()) else {
             return Ok(Vec::new());
         };
-        let alone =
-            logs[first].is_sorted().then(|| [(first, logs[first].first_batch_len())].into());
-        for lengths in [Some(lengths), alone].into_iter().flatten().filter(|it| !it.is_empty()) {
+
+        let mut attempts = vec![lengths];
+        if logs[first].is_sorted() {
+            attempts.push([(first, logs[first].first_batch_len())].into());
+        }
+        for lengths in attempts.into_iter().filter(|lengths| !lengths.is_empty()) {
             let Some(body) = multi_source::request(logs, &lengths, self.durability, now) else {
                 continue;
             };
-            let (result, reason): (fn(String) -> AppendResult, _) = match self.call(body).await {
-                Ok(DataResponse::MultiAppend(all)) => {
-                    let results = all.into_iter().map(|it| AppendResult::Appended(it.into()));
-                    return Ok(lengths.into_keys().zip(results).collect());
+            let result = match self.call(body).await {
+                Ok(DataResponse::MultiAppend(outcomes)) => {
+                    return Ok(results_by_log(lengths, outcomes));
                 }
-                Ok(DataResponse::Retry(reason)) => (AppendResult::Delayed, reason),
-                Err(reason) => (AppendResult::Failed, format!("{}: {reason}", self.address())),
+                Ok(DataResponse::Retry(reason)) => AppendResult::Delayed(reason),
+                Err(reason) => AppendResult::Failed(format!("{}: {reason}", self.address())),
                 Ok(_) => continue,
             };
-            return Ok(lengths.into_keys().map(|index| (index, result(reason.clone()))).collect());
+            return Ok(lengths.into_keys().map(|index| (index, result.clone())).collect());
         }
+
         if logs[first].is_sorted() {
             return Ok(vec![(first, AppendResult::Refused("cannot send a sorted batch".into()))]);
         }
+
         let others = (0..logs.len()).filter(|index| *index != first);
         let until = others.filter_map(|index| logs[index].next_time()).min();
         let body = self.append_request(logs[first], until, now)?;
@@ -296,11 +333,14 @@ impl<'a> IngestClient<'a> {
     ) -> Result<Vec<(usize, Vec<u8>)>, Error> {
         let start_times: Vec<Option<Timestamp>> =
             logs.iter().map(|log| log.next_time().filter(|_| log.is_ready())).collect();
-        let mut indices: Vec<usize> = (0..logs.len()).filter(|p| logs[*p].is_ready()).collect();
+        let mut indices: Vec<usize> =
+            (0..logs.len()).filter(|index| logs[*index].is_ready()).collect();
         indices.sort_by_key(|index| start_times[*index]);
+
         let mut requests = Vec::new();
         for index in indices.into_iter().take(MAX_CONCURRENT_REQUESTS) {
             let log = &mut *logs[index];
+            // A log may get ahead of the others only by the lateness that detection tolerates.
             let others = start_times.iter().enumerate().filter(|(other, _)| *other != index);
             let until = others.filter_map(|(_, start)| *start).min();
             let until = until.map(|time| time.plus_secs(LATE_SECONDS));
@@ -321,9 +361,8 @@ impl<'a> IngestClient<'a> {
             return Ok(DataResponse::Refused("no node address specified".into()));
         };
         let body = match &self.site {
-            Some(site) => {
-                encode(&DataRequest::ForSite(site.clone()), &body).map_err(|e| e.to_string())?
-            }
+            Some(site) => encode(&DataRequest::ForSite(site.clone()), &body)
+                .map_err(|error| error.to_string())?,
             None => body,
         };
         let send = |body| call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT);
@@ -353,6 +392,16 @@ impl<'a> IngestClient<'a> {
     }
 }
 
+/// Pairs the index of each log in a request with its outcome.
+fn results_by_log(
+    lengths: BTreeMap<usize, usize>,
+    outcomes: Vec<AppendOutcome>,
+) -> Vec<(usize, AppendResult)> {
+    let results = outcomes.into_iter().map(|outcome| AppendResult::Appended(outcome.into()));
+    lengths.into_keys().zip(results).collect()
+}
+
+#[derive(Clone)]
 enum AppendResult {
     Appended(Box<AppendOutcome>),
     /// A permanent failure.
@@ -391,15 +440,18 @@ impl SingleLogSender<'_> {
         client.site = site.map(SiteChoice::new);
         let mut log = LogBuffer::new(source, &options, sent.clone());
         let mut bytes = Vec::new();
+
         loop {
             while log.wants_more() {
                 if bytes.is_empty() && read(&mut bytes)? == 0 {
                     log.end(true);
                 }
                 // Push one chunk at a time, so that the log buffers no more than it needs.
-                log.push(&bytes[..bytes.len().min(CHUNK_BYTES)]);
-                bytes.drain(..bytes.len().min(CHUNK_BYTES));
+                let length = bytes.len().min(CHUNK_BYTES);
+                log.push(&bytes[..length]);
+                bytes.drain(..length);
             }
+
             let outcome = client.send_round(&mut [&mut log]).await?;
             sent.clone_from(&log.sent);
             if outcome.is_empty() {

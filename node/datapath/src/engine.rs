@@ -11,7 +11,7 @@ pub use load::NodeCapacity;
 use super::checkpoint_replication::StateDelta;
 use super::checkpoints::CheckpointStore;
 use super::identity::IdentitySite;
-use super::job::{Assignment, Job, JobOrigin};
+use super::job::{Assignment, CountedEvent, Job, JobOrigin};
 use super::ledger::{Ledger, WHOLE_SOURCE, entity_slice};
 use super::limits::{
     CLAIM_INTERVAL, LIVE_PRIORITY, LOAD_INTERVAL, MAX_JOBS_PER_COMMIT, MAX_QUEUED_JOBS,
@@ -40,12 +40,13 @@ use pipeline::dispatcher::ShardDispatcher;
 use pipeline::supervision_tree::{ActorHandles, PipelineDeps};
 use sources::{SourceState, SourceTable};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
-use tokio::time::{MissedTickBehavior, interval};
+use tokio::time::{Interval, MissedTickBehavior, interval};
 
 /// A request to analyze events that this node owns.
 #[derive(Debug)]
@@ -111,13 +112,16 @@ impl Engine {
         actors: &ActorHandles,
     ) -> (Self, impl Future<Output = Result<(), Error>> + Send + use<>) {
         let (requests, jobs) = mpsc::channel(MAX_QUEUED_JOBS);
-        let (shards, findings) = (actors.shard_inputs.clone(), actors.findings.clone());
-        let (models, clock) = (deps.pipeline.models.clone(), Arc::clone(&deps.pipeline.clock));
+        let shards = actors.shard_inputs.clone();
+        let findings = actors.findings.clone();
+        let models = deps.pipeline.models.clone();
+        let clock = Arc::clone(&deps.pipeline.clock);
         let rules = Arc::clone(&deps.pipeline.rules);
         let networks = Arc::clone(&deps.pipeline.internal_networks);
         let mut dispatcher =
             ShardDispatcher::new(shards, findings, models, rules, networks, false, clock.clone());
         dispatcher.cross_shard = detection::features::CrossShardState::within(deps.pipeline.memory);
+
         let repeats = Arc::default();
         let dispatch_loop = DispatchLoop {
             dispatcher,
@@ -136,6 +140,7 @@ impl Engine {
             requested: BTreeSet::new(),
             owned: BTreeMap::new(),
         };
+
         let engine = Self { requests, directory: actors.directory.clone(), clock, repeats };
         (engine, dispatch_loop.run(jobs))
     }
@@ -156,12 +161,9 @@ impl Engine {
             let (reply, response) = oneshot::channel();
             let origin =
                 JobOrigin { received_at: self.clock.now(), trace: TraceContext::current() };
-            if self
-                .requests
-                .send(AnalyzeRequest { work, durability, shares, origin, reply })
-                .await
-                .is_err()
-            {
+            let request = AnalyzeRequest { work, durability, shares, origin, reply };
+
+            if self.requests.send(request).await.is_err() {
                 return gone();
             }
             response.await.unwrap_or_else(|_| gone())
@@ -172,14 +174,43 @@ impl Engine {
 /// The ledger slice of each event, by batch.
 type Slices = Vec<Vec<u32>>;
 
+/// A share whose events this node may analyze.
+struct AdmittedShare {
+    id: SourceId,
+    slices: Slices,
+}
+
 /// The batches of one source, each with the identity site's values for its logons.
 type SourceQueue = VecDeque<(EventBatch, BTreeMap<u64, GlobalWindows>)>;
+
+fn source_queue(site: SiteId, source: SourceId, batches: Vec<OwnerBatch>) -> SourceQueue {
+    let convert = |mut batch: OwnerBatch| {
+        let global = std::mem::take(&mut batch.global);
+        (EventBatch { site, source, ..batch.into_batch() }, global)
+    };
+    batches.into_iter().map(convert).collect()
+}
+
+/// Returns the offsets that consecutive batches span.
+fn source_range(batches: &[OwnerBatch]) -> Range<u64> {
+    match (batches.first(), batches.last()) {
+        (Some(first), Some(last)) => first.start..last.end,
+        _ => 0..0,
+    }
+}
 
 /// The timers of the dispatch loop. The first tick of each is immediate.
 enum Timer {
     Checkpoint,
     Claim,
     Load,
+}
+
+/// Returns a timer that does not make up for missed ticks.
+fn every(period: Duration) -> Interval {
+    let mut timer = interval(period);
+    timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    timer
 }
 
 struct DispatchLoop {
@@ -191,6 +222,7 @@ struct DispatchLoop {
     /// of a refused request look like a repeat.
     recent: BTreeMap<SiteId, RecentRecords>,
     repeats: Arc<AtomicU64>,
+    /// The number of the latest job.
     jobs: u64,
     /// The sources of dispatched jobs that await a barrier. While the disk is busy, several jobs
     /// share one (group commit). They never share a source, so their counts are independent.
@@ -214,19 +246,18 @@ impl DispatchLoop {
     async fn run(mut self, mut jobs: mpsc::Receiver<AnalyzeRequest>) -> Result<(), Error> {
         // Start change tracking before the first event.
         self.capture_changes().await?;
-        let every = |period| {
-            let mut timer = interval(period);
-            timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
-            timer
-        };
-        let [mut claim, mut checkpoint, mut load] =
-            [CLAIM_INTERVAL, self.deps.checkpoint_interval, LOAD_INTERVAL].map(every);
+
+        let mut claim = every(CLAIM_INTERVAL);
+        let mut checkpoint = every(self.deps.checkpoint_interval);
+        let mut load = every(LOAD_INTERVAL);
         let mut recorded = self.deps.writer.subscribe();
+
         loop {
-            let idle = *recorded.borrow_and_update() >= self.closed;
-            if idle || self.open.len() >= MAX_JOBS_PER_COMMIT {
+            let is_writer_idle = *recorded.borrow_and_update() >= self.closed;
+            if is_writer_idle || self.open.len() >= MAX_JOBS_PER_COMMIT {
                 self.send_barrier().await;
             }
+
             let next_timer = async {
                 tokio::select! {
                     biased;
@@ -253,20 +284,24 @@ impl DispatchLoop {
                     }
                 },
                 Some(loaded) = self.loading.join_next() => {
-                    self.restore(loaded.map_err(|e| Error::Terminated(e.to_string()))??).await;
+                    let loaded = loaded.map_err(|error| Error::Terminated(error.to_string()))??;
+                    self.restore(loaded).await;
                 }
             }
         }
     }
 
+    /// Has the open jobs committed together, if there are any.
     async fn send_barrier(&mut self) {
-        if !std::mem::take(&mut self.open).is_empty() {
+        if !self.open.is_empty() {
+            self.open.clear();
             self.closed = self.jobs;
             let number = self.jobs.to_le_bytes().to_vec();
             self.dispatcher.barrier(Arc::new(BTreeMap::from([(JOB_KEY.to_owned(), number)]))).await;
         }
     }
 
+    /// Turns each share of a request into a job, and dispatches the events that are new.
     async fn handle_request(&mut self, request: AnalyzeRequest) -> Result<(), Error> {
         let AnalyzeRequest { work, durability, shares, origin, reply } = request;
         let target = work.as_ref().map(|work| work.target);
@@ -275,57 +310,66 @@ impl DispatchLoop {
             let _gone = reply.send(Admission::NotOwner);
             return Ok(());
         };
+
         let site = SiteId(target.map_or(0, |target| target.workload as u16));
         // No barrier may be sent from here until all events of these jobs are dispatched.
-        let (mut pending, mut queues) = (Vec::new(), Vec::new());
-        for ((source, mut batches), (id, slices)) in shares.into_iter().zip(admitted) {
-            let range =
-                batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
+        let mut pending = Vec::new();
+        let mut queues = Vec::new();
+        for ((source, mut batches), AdmittedShare { id, slices }) in
+            shares.into_iter().zip(admitted)
+        {
+            let range = source_range(&batches);
             let scope = match &work {
-                Some(work) if !batches.is_empty() => self.count_scope(work, &source, range)?,
+                Some(work) if !batches.is_empty() => self.count_scope(work, &source, &range)?,
                 _ => None,
             };
             let (copies, slices) =
-                self.remove_duplicates(site, (&source, range), durability, &mut batches, slices)?;
+                self.remove_duplicates(site, &source, &range, durability, &mut batches, slices)?;
+
             let (reply, done) = oneshot::channel();
             pending.push(done);
             if batches.is_empty() {
                 self.deps.writer.enqueue_empty(CompletedJob { copies, durability, reply }).await;
                 continue;
             }
-            let (events, slice) = (self.count_slices(&batches, slices), target.map(|it| it.slice));
+
+            let events = self.count_slices(&batches, slices);
             if sorted::log_name(&source) != source {
-                batches.iter_mut().for_each(sorted::restore_offsets);
+                for batch in &mut batches {
+                    sorted::restore_offsets(batch);
+                }
             }
-            self.jobs += 1;
-            if let Some(known) = self.sources.get_mut(&source) {
-                known.job = self.jobs;
-            }
-            self.open.insert(source.clone());
-            let _layout = work.as_ref().and_then(|work| Some(Arc::clone(&work.part.as_ref()?.0)));
-            let job = Job {
+
+            let part = work.as_ref().and_then(|work| work.part.as_ref());
+            self.register(Job {
                 source,
                 id,
                 range,
                 events,
-                slice,
+                slice: target.map(|target| target.slice),
                 scope,
-                _layout,
+                _layout: part.map(|(layout, _)| Arc::clone(layout)),
                 durability,
                 copies,
                 origin,
                 reply,
-            };
-            self.deps.writer.register(self.jobs, job);
-            let batch = |mut batch: OwnerBatch| {
-                let global = std::mem::take(&mut batch.global);
-                (EventBatch { site, source: id, ..batch.into_batch() }, global)
-            };
-            queues.push(batches.into_iter().map(batch).collect());
+            });
+            queues.push(source_queue(site, id, batches));
         }
+
         let _gone = reply.send(Admission::Accepted(pending));
         self.dispatch(site, target.is_some_and(|target| target.is_replay), queues).await;
         Ok(())
+    }
+
+    /// Gives a job the next number, and hands it to the writer.
+    fn register(&mut self, job: Job) {
+        self.jobs += 1;
+        if let Some(known) = self.sources.get_mut(&job.source) {
+            known.job = self.jobs;
+        }
+        self.open.insert(job.source.clone());
+        self.deps.writer.register(self.jobs, job);
     }
 
     /// Dispatches the batches of several sources in time order.
@@ -337,6 +381,7 @@ impl DispatchLoop {
         self.dispatcher.wait_for_models = now >= self.live_until;
         self.dispatcher.cross_shard.tracks_known_values =
             !self.deps.view.lacks(Feature::KnownValues);
+
         for (batch, global) in merge_by_time(queues, |(batch, _)| batch.merge_time()) {
             self.load.record(site, batch.events.len());
             let batch = self.without_unknown_classes(batch);
@@ -346,14 +391,15 @@ impl DispatchLoop {
     }
 
     /// Returns the slice in which findings count each event, and its offset.
-    fn count_slices(&self, batches: &[OwnerBatch], slices: Slices) -> Vec<Vec<(u32, u64)>> {
+    fn count_slices(&self, batches: &[OwnerBatch], slices: Slices) -> Vec<Vec<CountedEvent>> {
         let shards = self.deps.view.shards();
-        let counted = |(event, slice): (&domain::Event, u32)| match slice {
-            WHOLE_SOURCE => (entity_slice(event, shards), event.position.offset),
-            _ => (slice, event.position.offset),
+        let counted = |(event, slice): (&domain::Event, u32)| CountedEvent {
+            slice: if slice == WHOLE_SOURCE { entity_slice(event, shards) } else { slice },
+            offset: event.position.offset,
         };
-        let batches = batches.iter().zip(slices);
         batches
+            .iter()
+            .zip(slices)
             .map(|(batch, slices)| batch.events.iter().zip(slices).map(counted).collect())
             .collect()
     }
@@ -365,7 +411,7 @@ impl DispatchLoop {
         target: Option<SiteTarget>,
         durability: Durability,
         shares: &[Share],
-    ) -> Result<Option<Vec<(SourceId, Slices)>>, Error> {
+    ) -> Result<Option<Vec<AdmittedShare>>, Error> {
         let mut admitted = Vec::new();
         for (source, batches) in shares {
             if self.open.contains(source) {
@@ -373,24 +419,30 @@ impl DispatchLoop {
             }
             let id = self.source_id(source).await;
             let slices = match target {
-                Some(it) => Some(batches.iter().map(|b| vec![it.slice; b.events.len()]).collect()),
+                Some(target) => Some(
+                    batches.iter().map(|batch| vec![target.slice; batch.events.len()]).collect(),
+                ),
                 None => self.workloads(batches),
             };
             let Some(slices) = slices else { return Ok(None) };
+
             if durability > Durability::Local && self.is_in_flight(source, batches, &slices)? {
                 // The copies needed are only known once the earlier verdicts are durable.
                 let last = self.sources.get(source).map_or(0, |source| source.job);
                 self.send_barrier().await;
                 self.deps.writer.wait_recorded(last).await;
             }
-            admitted.push((id, slices));
+            admitted.push(AdmittedShare { id, slices });
         }
+
         self.claim();
         let epochs = self.deps.view.analysis_epochs();
-        let is_ready = |w: &u32| epochs.contains_key(w) && epochs.get(w) == self.owned.get(w);
+        let is_ready = |workload: &u32| {
+            epochs.contains_key(workload) && epochs.get(workload) == self.owned.get(workload)
+        };
         let is_owner = match target {
             Some(target) => is_ready(&target.workload),
-            None => admitted.iter().flat_map(|it| &it.1).flatten().all(is_ready),
+            None => admitted.iter().flat_map(|share| &share.slices).flatten().all(is_ready),
         };
         Ok(is_owner.then_some(admitted))
     }
@@ -400,6 +452,7 @@ impl DispatchLoop {
         if let Some(known) = self.sources.get(name) {
             return known.id;
         }
+
         let id = match self.sources.evict_if_full() {
             Some(SourceState { id, job, .. }) => {
                 // The evicted source's events need their name until they are recorded.
@@ -411,6 +464,7 @@ impl DispatchLoop {
             }
             None => self.names.add(sorted::log_name(name).into()),
         };
+
         let source = SourceState { id, job: self.jobs, ..SourceState::default() };
         self.sources.insert(name.clone(), source);
         id
@@ -418,7 +472,8 @@ impl DispatchLoop {
 
     /// Returns the workload of each event's entity, or `None` if one belongs to another node.
     fn workloads(&self, batches: &[OwnerBatch]) -> Option<Slices> {
-        let (owners, me) = (self.deps.view.owners(), self.deps.view.node_id());
+        let owners = self.deps.view.owners();
+        let me = self.deps.view.node_id();
         let workload = |event: &domain::Event| {
             let owner = owners[event.entity_id().shard(owners.len())].as_ref();
             owner.filter(|owner| owner.node == me).map(|owner| owner.workload)

@@ -15,6 +15,7 @@ use actors::supervise::Fatal;
 use cluster::replication::Replication;
 use cluster::topology::ClusterView;
 use cluster::transport::Transport;
+use detection::bundle::Bundle;
 use domain::{Classification, Example, FindingId, Label, Timestamp, lock};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -44,6 +45,21 @@ type Labels = BTreeMap<FindingId, Label>;
 
 /// A finding's classification, or `None` if it was cleared, and the time of that change.
 type Classified = (FindingId, Option<Classification>, Timestamp);
+
+/// The polls that remain until each classification without a label is tried again.
+type Retries = BTreeMap<(FindingId, Timestamp), u32>;
+
+/// The result of one pass over the classifications.
+struct SyncOutcome {
+    has_changed: bool,
+    has_more: bool,
+}
+
+/// The result of a search for a finding's verdicts.
+enum Lookup {
+    Found(Vec<Example>),
+    Missing { retry_polls: u32 },
+}
 
 /// The service that applies analyst feedback to a node's models.
 pub struct FeedbackService {
@@ -81,10 +97,12 @@ impl FeedbackService {
         Service::new("teacher", move |child| {
             let host = self.host.clone();
             child.context.directory.attach_reader(&child.path, move || {
-                let [base, used] =
-                    [host.base(), host.current()].map(|it| Some(format!("{:016x}", it?.id())));
+                let id = |bundle: Arc<Bundle>| format!("{:016x}", bundle.id());
+                let base = host.base().map(id);
+                let used = host.current().map(id);
                 BTreeMap::from([("base_bundle", base), ("bundle_with_labels", used)])
             });
+
             let feedback = Arc::clone(&self);
             Box::pin(async move {
                 match feedback.run().await {
@@ -106,21 +124,27 @@ impl FeedbackService {
         let known = self.run_blocking(move || store.view()?.labels()).await?;
         let mut labels: Labels = known.into_iter().map(|label| (label.finding, label)).collect();
         self.host.release_windows(labels.values());
-        let mut missed = BTreeMap::new();
-        let (mut applied_to, mut changed, mut more) = (None, false, false);
+
+        let mut retries = Retries::new();
+        // The ID of the base bundle to which the labels were last applied.
+        let mut applied_to = None;
+        let mut has_changed = false;
+        let mut has_more = false;
         let mut synced = ClassificationVersion::default();
         loop {
             let base = self.host.base();
             let id = base.as_ref().map(|bundle| bundle.id());
             // Wait until the backlog is fetched, and then apply all labels at once.
-            if applied_to != id || (changed && !more) {
+            if applied_to != id || (has_changed && !has_more) {
                 self.apply_labels(base, &labels).await;
-                (applied_to, changed) = (id, false);
+                applied_to = id;
+                has_changed = false;
             }
-            if !more {
+
+            if !has_more {
                 *lock(&self.applied) = synced;
                 sleep(POLL_INTERVAL).await;
-                missed.retain(|_, polls| {
+                retries.retain(|_, polls| {
                     *polls -= 1;
                     *polls > 0
                 });
@@ -128,11 +152,12 @@ impl FeedbackService {
 
             let classified = self.findings.classified().await;
             synced = ClassificationVersion::of(&classified);
-            let (new, left) = self.sync_labels(classified, &mut labels, &mut missed).await?;
-            if new {
+            let outcome = self.sync_labels(classified, &mut labels, &mut retries).await?;
+            if outcome.has_changed {
                 self.host.release_windows(labels.values());
             }
-            (changed, more) = (changed || new, left);
+            has_changed |= outcome.has_changed;
+            has_more = outcome.has_more;
         }
     }
 
@@ -144,53 +169,59 @@ impl FeedbackService {
         self.threads.run_blocking(work).await.unwrap_or_else(|_| Ok(T::default()))
     }
 
-    /// Syncs labels with classifications. Returns whether any changed, and whether more remain.
+    /// Adds, changes and removes labels to match the classifications.
     async fn sync_labels(
         &self,
         mut classified: Vec<Classified>,
         labels: &mut Labels,
-        missed: &mut BTreeMap<(FindingId, Timestamp), u32>,
-    ) -> Result<(bool, bool), store::Error> {
-        let (mut changed, mut lookups) = (false, 0);
+        retries: &mut Retries,
+    ) -> Result<SyncOutcome, store::Error> {
+        let mut has_changed = false;
+        let mut lookups = 0;
+
         // Only the newest fit within the label limit.
         classified.sort_unstable_by_key(|(id, _, at)| Reverse((*at, *id)));
         for (id, current, at) in classified.into_iter().take(MAX_LABELS) {
             let known = labels.get(&id);
             let is_current = known.map(|label| label.classification) == current;
-            if is_current || missed.contains_key(&(id, at)) {
+            if is_current || retries.contains_key(&(id, at)) {
                 continue;
             }
+
             let Some(classification) = current else {
-                changed |= self.remove_label(labels, id).await?;
+                has_changed |= self.remove_label(labels, id).await?;
                 continue;
             };
-            let examples = match known {
-                Some(label) => Ok(label.examples.clone()),
+
+            let lookup = match known {
+                Some(label) => Lookup::Found(label.examples.clone()),
                 // Fruitless lookups must not delay applying the labels.
-                None if lookups == MAX_LOOKUPS_PER_POLL => return Ok((changed, changed)),
+                None if lookups == MAX_LOOKUPS_PER_POLL => {
+                    return Ok(SyncOutcome { has_changed, has_more: has_changed });
+                }
                 None => {
                     lookups += 1;
                     self.fetch_examples(id).await?
                 }
             };
-            let record = self.findings.get(id);
-            let (examples, class) = match (examples, record) {
-                (Ok(examples), Some(record)) => (examples, record.class),
-                (Err(polls), _) => {
-                    missed.insert((id, at), polls);
+            let examples = match lookup {
+                Lookup::Found(examples) => examples,
+                Lookup::Missing { retry_polls } => {
+                    retries.insert((id, at), retry_polls);
                     continue;
                 }
-                (_, None) => continue,
             };
+
+            let Some(class) = self.findings.get(id).map(|record| record.class) else { continue };
             let label = Label { finding: id, class, classification, given: at, examples };
             if self.store_label(labels, label).await? {
-                changed = true;
+                has_changed = true;
             } else {
                 self.losses.record(Loss::LabelNotLearned, 1);
-                missed.insert((id, at), LONG_RETRY_POLLS);
+                retries.insert((id, at), LONG_RETRY_POLLS);
             }
         }
-        Ok((changed, false))
+        Ok(SyncOutcome { has_changed, has_more: false })
     }
 
     async fn remove_label(&self, labels: &mut Labels, id: FindingId) -> Result<bool, store::Error> {
@@ -203,16 +234,17 @@ impl FeedbackService {
     /// or cannot be stored.
     async fn store_label(&self, labels: &mut Labels, label: Label) -> Result<bool, store::Error> {
         if labels.len() >= MAX_LABELS && !labels.contains_key(&label.finding) {
-            let oldest = labels.values().min_by_key(|l| l.given).map(|l| (l.given, l.finding));
-            match oldest {
-                Some((given, finding)) if given < label.given => {
+            match labels.values().min_by_key(|label| label.given) {
+                Some(&Label { given, finding, .. }) if given < label.given => {
                     self.remove_label(labels, finding).await?;
                     self.losses.record(Loss::LabelNotLearned, 1);
                 }
                 _ => return Ok(false),
             }
         }
-        let (store, stored) = (Arc::clone(&self.store), label.clone());
+
+        let store = Arc::clone(&self.store);
+        let stored = label.clone();
         match self.run_blocking(move || store.put_label(&stored)).await {
             Err(error) if !error.is_fatal() => {
                 tracing::warn!(%error, "cannot store a label");
@@ -226,42 +258,43 @@ impl FeedbackService {
         }
     }
 
-    /// Returns a finding's verdicts from this node or a peer, or else the polls before a retry.
-    async fn fetch_examples(
-        &self,
-        id: FindingId,
-    ) -> Result<Result<Vec<Example>, u32>, store::Error> {
+    /// Looks for a finding's verdicts on this node, and then on the peers.
+    async fn fetch_examples(&self, id: FindingId) -> Result<Lookup, store::Error> {
         let store = Arc::clone(&self.store);
         let own = self.run_blocking(move || store.view()?.examples(id)).await?;
         if !own.is_empty() {
-            return Ok(Ok(own));
+            return Ok(Lookup::Found(own));
         }
+
         let request = DataRequest::Examples(id);
         let mut retry_polls = LONG_RETRY_POLLS;
         for peer in self.view.peers() {
             match call(&self.transport, &peer, &request, EXAMPLES_TIMEOUT).await {
                 Ok(DataResponse::Examples(examples)) if examples.is_empty() => {}
-                Ok(DataResponse::Examples(examples)) => return Ok(Ok(examples)),
+                Ok(DataResponse::Examples(examples)) => return Ok(Lookup::Found(examples)),
                 _ => retry_polls = SHORT_RETRY_POLLS,
             }
         }
-        Ok(Err(retry_polls))
+        Ok(Lookup::Missing { retry_polls })
     }
 
-    async fn apply_labels(&self, base: Option<Arc<detection::bundle::Bundle>>, labels: &Labels) {
+    async fn apply_labels(&self, base: Option<Arc<Bundle>>, labels: &Labels) {
         let Some(base) = base else { return };
-        let (id, labels) = (base.id(), labels.values().cloned().collect::<Vec<_>>());
+        let id = base.id();
+        let labels: Vec<Label> = labels.values().cloned().collect();
         let count = labels.len() as u64;
         let fail = |error: &dyn std::fmt::Display| {
             tracing::error!(%error, "cannot apply labels to the models");
             self.losses.record(Loss::LabelNotLearned, count);
         };
+
         let apply = move || detection::labels::apply_labels(&base, &labels);
         let labelled = match self.threads.run_blocking(apply).await {
             Ok(Ok(labelled)) => labelled.map(Arc::new),
             Ok(Err(error)) => return fail(&error),
             Err(error) => return fail(&error),
         };
+
         if let Some(labelled) = &labelled
             && let Err(error) = self.bundle_store.save(Arc::clone(labelled)).await
         {

@@ -3,7 +3,7 @@
 //! A node sends the filings that its analysis changed to each peer. Anti-entropy repairs the rest:
 //! a node whose filings have changed sends its digests, and then the buckets that differ.
 
-use super::lane::call;
+use super::lane::{call, respond};
 use super::limits::{
     FILING_REPAIR_INTERVAL, FILING_SWEEP_INTERVAL, FILING_SYNC_INTERVAL, MAX_MESSAGE_BYTES,
     REPLICATION_TIMEOUT,
@@ -25,6 +25,12 @@ use std::sync::Arc;
 use std::time::Duration;
 use store::{Commit, Store};
 use tokio::time::sleep;
+
+/// The last digests that a peer was brought up to.
+struct LastRepair {
+    digests: Vec<u64>,
+    at: Duration,
+}
 
 /// Stores the filings and synchronizes them with the peers.
 #[derive(Clone)]
@@ -51,56 +57,67 @@ impl FilingReplicator {
 
     /// Runs until the store fails.
     async fn run(self) -> store::Error {
-        // The last digests that were synced to each peer, and when.
-        let mut sent: BTreeMap<u64, (Vec<u64>, Duration)> = BTreeMap::new();
-        let (mut orphans, mut swept_at) = (BTreeSet::new(), self.clock.now());
+        let mut repairs: BTreeMap<u64, LastRepair> = BTreeMap::new();
+        let mut orphans = BTreeSet::new();
+        let mut swept_at = self.clock.now();
+
         loop {
             sleep(FILING_SYNC_INTERVAL).await;
             if self.clock.now() >= swept_at + FILING_SWEEP_INTERVAL {
-                (sent, swept_at) = (BTreeMap::new(), self.clock.now());
+                repairs.clear();
+                swept_at = self.clock.now();
                 if let Err(error) = self.sweep(&mut orphans).await {
                     return error;
                 }
             }
-            let unsent = self.findings.filings().take_unsent();
-            // Older releases have no filings.
-            if self.findings.filings().all().is_empty() || !self.view.has_sites() {
-                continue;
-            }
-            let (digests, mut peers) =
-                (self.findings.filings().digests().to_vec(), self.view.live_peers());
-            let reached = join_all(peers.iter().map(|peer| self.send(peer, &unsent))).await;
-            // A peer that was down may have lost its disk.
-            sent.retain(|node, _| reached.contains(&Some(*node)));
-            let now = self.clock.now();
-            peers.retain(|peer| {
-                let last = sent.get(&peer.node);
-                last.is_none_or(|(last, at)| {
-                    *last != digests && now >= *at + FILING_REPAIR_INTERVAL
-                })
-            });
-            let done = join_all(peers.iter().map(|peer| self.push(peer, &digests))).await;
-            sent.extend(done.into_iter().flatten().map(|node| (node, (digests.clone(), now))));
+            self.sync_peers(&mut repairs).await;
+        }
+    }
+
+    /// Sends the changed filings to all peers, and then repairs the peers for which that is due.
+    async fn sync_peers(&self, repairs: &mut BTreeMap<u64, LastRepair>) {
+        let unsent = self.findings.filings().take_unsent();
+        // Older releases have no filings.
+        if self.findings.filings().all().is_empty() || !self.view.has_sites() {
+            return;
+        }
+
+        let digests = self.findings.filings().digests().to_vec();
+        let mut peers = self.view.live_peers();
+        let reached = join_all(peers.iter().map(|peer| self.send(peer, &unsent))).await;
+        // A peer that was down may have lost its disk.
+        repairs.retain(|node, _| reached.contains(&Some(*node)));
+
+        let now = self.clock.now();
+        let is_due =
+            |last: &LastRepair| last.digests != digests && now >= last.at + FILING_REPAIR_INTERVAL;
+        peers.retain(|peer| repairs.get(&peer.node).is_none_or(is_due));
+        let repaired = join_all(peers.iter().map(|peer| self.repair(peer, &digests))).await;
+        for node in repaired.into_iter().flatten() {
+            repairs.insert(node, LastRepair { digests: digests.clone(), at: now });
         }
     }
 
     /// Sends a peer the buckets in which it differs. Returns its ID if it now has them.
-    async fn push(&self, peer: &Peer, digests: &[u64]) -> Option<u64> {
+    async fn repair(&self, peer: &Peer, digests: &[u64]) -> Option<u64> {
         let request = DataRequest::CompareFilings(digests.to_vec());
         let response = call(&self.transport, peer, &request, REPLICATION_TIMEOUT).await;
         let Ok(DataResponse::FilingBuckets(buckets)) = response else { return None };
-        let mut all: Filings = {
+
+        let mut differing: Filings = {
             let replica = self.findings.filings();
             buckets
                 .into_iter()
-                .flat_map(|it| replica.bucket(it))
-                .map(|(id, it)| (*id, it.clone()))
+                .flat_map(|bucket| replica.bucket(bucket))
+                .map(|(id, filing)| (*id, filing.clone()))
                 .collect()
         };
+
         // The peer may already have removed the filing of a deleted finding.
         let horizon = signal_horizon(self.findings.filings().all(), self.clock.wall());
-        all.retain(|id, filing| has_signal_since(filing, horizon) || self.findings.contains(*id));
-        self.send(peer, &all).await
+        differing
+            .retain(|id, filing| has_signal_since(filing, horizon) || self.findings.contains(*id));
+        self.send(peer, &differing).await
     }
 
     /// Sends filings to a peer. Returns its ID if it now has them.
@@ -109,29 +126,33 @@ impl FilingReplicator {
         while rest.peek().is_some() {
             let request = DataRequest::StoreFilings(next_message(&mut rest));
             let response = call(&self.transport, peer, &request, REPLICATION_TIMEOUT).await;
-            matches!(response, Ok(DataResponse::Stored)).then_some(())?;
+            if !matches!(response, Ok(DataResponse::Stored)) {
+                return None;
+            }
         }
         Some(peer.node)
     }
 
     /// Removes the filings that had no finding in two sweeps. One may arrive before its finding.
     async fn sweep(&self, orphans: &mut BTreeSet<FindingId>) -> store::Result<()> {
-        let all: Vec<FindingId> = {
+        let without_signal: Vec<FindingId> = {
             let replica = self.findings.filings();
             let horizon = signal_horizon(replica.all(), self.clock.wall());
-            let others = replica.all().iter().filter(|(_, it)| !has_signal_since(it, horizon));
+            let others =
+                replica.all().iter().filter(|(_, filing)| !has_signal_since(filing, horizon));
             others.map(|(id, _)| *id).collect()
         };
-        let missing = all.into_iter().filter(|id| !self.findings.contains(*id));
+        let missing = without_signal.into_iter().filter(|id| !self.findings.contains(*id));
         let (remove_filings, new): (Vec<_>, Vec<_>) = missing.partition(|id| orphans.contains(id));
         *orphans = new.into_iter().collect();
-        remove_filings.iter().for_each(|id| self.findings.filings().remove(*id));
-        match remove_filings.is_empty() {
-            true => Ok(()),
-            false => {
-                self.commit(Commit { remove_filings, ..Commit::default() }).await.unwrap_or(Ok(()))
-            }
+        if remove_filings.is_empty() {
+            return Ok(());
         }
+
+        for id in &remove_filings {
+            self.findings.filings().remove(*id);
+        }
+        self.commit(Commit { remove_filings, ..Commit::default() }).await.unwrap_or(Ok(()))
     }
 
     /// Commits without a sync, because the peers restore lost filings.
@@ -143,7 +164,8 @@ impl FilingReplicator {
     pub fn compare(&self, digests: &[u64]) -> DataResponse {
         let replica = self.findings.filings();
         let pairs = (0..=u8::MAX).zip(replica.digests().iter().zip(digests));
-        DataResponse::FilingBuckets(pairs.filter(|(_, (a, b))| a != b).map(|it| it.0).collect())
+        let differing = pairs.filter(|(_, (own, other))| own != other).map(|(bucket, _)| bucket);
+        DataResponse::FilingBuckets(differing.collect())
     }
 
     pub async fn merge(&self, filings: Filings) -> DataResponse {
@@ -151,9 +173,8 @@ impl FilingReplicator {
         if filings.is_empty() {
             return DataResponse::Stored;
         }
-        super::lane::respond(self.commit(Commit { filings, ..Commit::default() }).await, |()| {
-            DataResponse::Stored
-        })
+        let stored = self.commit(Commit { filings, ..Commit::default() }).await;
+        respond(stored, |()| DataResponse::Stored)
     }
 
     pub fn page(&self, after: Option<FindingId>) -> DataResponse {
@@ -170,7 +191,8 @@ fn has_signal_since(filing: &Filing, horizon: Timestamp) -> bool {
 /// Takes filings until they fill a message. The last one may exceed the size, by far less than the
 /// room that is left in a frame.
 fn next_message<'a>(filings: impl Iterator<Item = (&'a FindingId, &'a Filing)>) -> Filings {
-    let (mut message, mut bytes) = (Filings::new(), 0);
+    let mut message = Filings::new();
+    let mut bytes = 0;
     for (id, filing) in filings {
         message.insert(*id, filing.clone());
         bytes += filing.weight();

@@ -31,8 +31,8 @@ pub fn fetch_forecasts<'a>(
     query: &'a OutlookQuery,
 ) -> BoxFuture<'a, Result<ForecastResponse, String>> {
     Box::pin(async move {
-        let body =
-            encode(&DataRequest::Forecasts(query.clone()), &[]).map_err(|e| e.to_string())?;
+        let body = encode(&DataRequest::Forecasts(query.clone()), &[])
+            .map_err(|error| error.to_string())?;
         match call_encoded(transport, address, 0, body, REQUEST_TIMEOUT).await? {
             DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding } => {
                 Ok(ForecastResponse { outlooks, core_micros, minutes_per_finding })

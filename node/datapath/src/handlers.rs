@@ -15,8 +15,15 @@ use pipeline::explanation::{ExplainOptions, explain};
 use std::sync::Arc;
 use tokio::sync::oneshot;
 
-/// Decodes a request, with the site that it is directed to and its payload.
-fn decode(bytes: &[u8]) -> Result<(Option<SiteChoice>, DataRequest, &[u8]), message::Error> {
+/// A request without the envelopes around it.
+struct UnwrappedRequest<'a> {
+    /// The site that it is directed to.
+    site: Option<SiteChoice>,
+    request: DataRequest,
+    payload: &'a [u8],
+}
+
+fn decode(bytes: &[u8]) -> Result<UnwrappedRequest<'_>, message::Error> {
     let (mut request, mut payload) = message::decode(bytes)?;
 
     let is_zone_configured = matches!(request, DataRequest::InConfiguredZone);
@@ -33,32 +40,34 @@ fn decode(bytes: &[u8]) -> Result<(Option<SiteChoice>, DataRequest, &[u8]), mess
     for options in request.options_mut() {
         options.is_zone_configured = is_zone_configured;
     }
-    Ok((site, request, payload))
+    Ok(UnwrappedRequest { site, request, payload })
 }
 
 impl DataPath {
-    async fn handle_request(&self, caller: &Caller, request: Vec<u8>) -> DataResponse {
+    async fn handle_request(&self, caller: &Caller, bytes: Vec<u8>) -> DataResponse {
         let running = match self.running() {
             Ok(running) => running,
             Err(DataPathUnavailable(reason)) => return DataResponse::Retry(reason),
         };
-        let (site, decoded_request, payload) = match decode(&request) {
+        let UnwrappedRequest { site, request, payload } = match decode(&bytes) {
             Ok(decoded) => decoded,
             Err(error) => return DataResponse::Refused(format!("malformed message: {error}")),
         };
-        if let Err(reason) = authorize(caller, &decoded_request) {
+        if let Err(reason) = authorize(caller, &request) {
             return DataResponse::Refused(reason);
         }
-        if matches!(
-            decoded_request,
+
+        let is_append = matches!(
+            request,
             DataRequest::Append { .. }
                 | DataRequest::MultiAppend { .. }
                 | DataRequest::SortedAppend { .. }
-        ) && let Err(reason) = running.ingest.wait_for_owners(site.as_ref()).await
-        {
+        );
+        if is_append && let Err(reason) = running.ingest.wait_for_owners(site.as_ref()).await {
             return DataResponse::Retry(reason);
         }
-        match decoded_request {
+
+        match request {
             DataRequest::Append { source, durability, options, at, last } => {
                 let _permit = self.appends.acquire().await;
                 let append = AppendRequest { site, source, durability, options, at, last };
@@ -67,17 +76,13 @@ impl DataPath {
             DataRequest::MultiAppend { durability, pieces } => {
                 let _permit = self.appends.acquire().await;
                 let pieces = pieces.into_iter().map(|piece| (piece, false)).collect();
-                running
-                    .ingest
-                    .append_many((&source_name(caller), site), durability, pieces, payload)
-                    .await
+                let sender = source_name(caller);
+                running.ingest.append_many(&sender, site, durability, pieces, payload).await
             }
             DataRequest::SortedAppend { durability, pieces } => {
                 let _permit = self.appends.acquire().await;
-                running
-                    .ingest
-                    .append_many((&source_name(caller), site), durability, pieces, payload)
-                    .await
+                let sender = source_name(caller);
+                running.ingest.append_many(&sender, site, durability, pieces, payload).await
             }
             DataRequest::MarkAnalyzed { durability, range } => {
                 running.ingest.mark(site, durability, &range).await
@@ -137,12 +142,10 @@ impl RunningState {
             DataRequest::WriteRegister(register) => self.registers.serve_write(register).await,
             DataRequest::Replicate(copies) => local.peer_ledgers.copies.store(copies).await,
             DataRequest::Checkpoint(part) => self.store_checkpoint(part).await,
-            DataRequest::CheckpointVersions => {
-                DataResponse::CheckpointVersions(self.checkpoints.versions().into_iter().collect())
-            }
+            DataRequest::CheckpointVersions => self.checkpoint_versions(),
             DataRequest::Fetch { workload, after } => self.read_part(workload, after, None).await,
             DataRequest::FetchChanges { workload, after, since } => {
-                self.read_part(workload, after, Some(since)).await
+                self.read_part(workload, after, Some(since.into())).await
             }
             DataRequest::HourHeads { after } => {
                 let heads =
@@ -222,17 +225,25 @@ impl RunningState {
         }
     }
 
+    fn checkpoint_versions(&self) -> DataResponse {
+        let versions = self.checkpoints.versions().into_iter();
+        let pairs = versions.map(|(workload, version)| (workload, version.into()));
+        DataResponse::CheckpointVersions(pairs.collect())
+    }
+
     async fn store_checkpoint(&self, part: Box<message::CheckpointPart>) -> DataResponse {
         if part.workload as usize >= MAX_WORKLOADS {
             return DataResponse::Refused(format!("unknown workload {}", part.workload));
         }
-        let final_version = part.last.then_some((part.epoch, part.sequence));
+
+        let final_version =
+            part.last.then_some(CheckpointVersion { epoch: part.epoch, sequence: part.sequence });
         let stored = self.checkpoints.run_blocking(move |store| store.apply_remote(&part)).await;
         respond(stored, |version| {
             if final_version == Some(version) {
                 self.ingest.view.report_checkpoint_received();
             }
-            DataResponse::CheckpointVersion(version.0, version.1)
+            DataResponse::CheckpointVersion(version.epoch, version.sequence)
         })
     }
 
@@ -243,7 +254,9 @@ impl RunningState {
         since: Option<CheckpointVersion>,
     ) -> DataResponse {
         let read = move |store: &CheckpointStore| store.read_part(workload, after, since);
-        respond(self.checkpoints.run_blocking(read).await, |it| DataResponse::Part(Box::new(it)))
+        respond(self.checkpoints.run_blocking(read).await, |part| {
+            DataResponse::Part(Box::new(part))
+        })
     }
 
     async fn read<T: Send + 'static>(
@@ -266,6 +279,7 @@ impl RunningState {
         let Ok(_permit) = self.forecasts.try_acquire() else {
             return DataResponse::Refused("too many concurrent forecast requests; retry".into());
         };
+
         let (reply, response) = oneshot::channel();
         if self.forecaster.send(ForecasterMessage::Query(query, reply)).is_err() {
             return DataResponse::Retry("the forecaster is still starting on this node".into());
@@ -273,6 +287,7 @@ impl RunningState {
         let Ok(outlooks) = response.await else {
             return DataResponse::Refused("the forecaster failed; see the node's log".into());
         };
+
         let core_micros = self.cpu_micros_per_event();
         let minutes_per_finding = triage_time::median_minutes(&self.findings).await;
         DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding }
@@ -286,9 +301,14 @@ impl RunningState {
             Ok(budget) => budget,
             Err(error) => return DataResponse::Refused(format!("{error}")),
         };
-        let (store, depth) = (Arc::clone(&self.store), ExplainOptions { budget, verify });
+
+        let store = Arc::clone(&self.store);
+        let options = ExplainOptions { budget, verify };
         // The work continues if the caller goes away, so it owns the permit.
-        let work = move || (explain(&store, id, &depth), permit).0;
+        let work = move || {
+            let _permit = permit;
+            explain(&store, id, &options)
+        };
         respond(self.threads.run_blocking(work).await, DataResponse::Explained)
     }
 }

@@ -47,8 +47,13 @@ impl HourlyCounts {
         view: &Arc<dyn ClusterView>,
         threads: ThreadMode,
     ) -> Self {
-        let (store, transport, view) = (Arc::clone(store), Arc::clone(transport), Arc::clone(view));
-        Self { store, transport, view, threads, next_peer: AtomicUsize::new(0) }
+        Self {
+            store: Arc::clone(store),
+            transport: Arc::clone(transport),
+            view: Arc::clone(view),
+            threads,
+            next_peer: AtomicUsize::new(0),
+        }
     }
 
     /// Pulls the rows for which `peer` has higher counts.
@@ -60,29 +65,38 @@ impl HourlyCounts {
             let DataResponse::HourHeads(digests) = response else {
                 return Err(format!("unexpected response: {response:?}"));
             };
+
             after = digests.last().map(|(hour, node, _)| (*hour, *node));
-            let last = digests.len() < MAX_HOUR_DIGESTS;
-            let mut missing = self.with_store(move |store| stale_keys(store, &digests)).await?;
-            while !missing.is_empty() {
-                let keys: Vec<_> = missing.drain(..missing.len().min(MAX_HOUR_ROWS)).collect();
-                let request = DataRequest::Hours(keys.clone());
-                let response = call(&self.transport, peer, &request, HOURS_TIMEOUT).await?;
-                let DataResponse::Hours(hours) = response else {
-                    return Err(format!("unexpected response: {response:?}"));
-                };
-                // A response may hold fewer rows than requested.
-                let received: Vec<_> = hours.iter().map(|h| (h.hour, h.node)).collect();
-                if received.is_empty() {
-                    break;
-                }
-                missing.extend(keys.into_iter().filter(|key| !received.contains(key)));
-                let commit = Commit { peer_hours: hours, ..Commit::default() };
-                self.with_store(move |store| store.commit(&commit).map(drop)).await?;
-            }
-            if last {
+            let is_last_page = digests.len() < MAX_HOUR_DIGESTS;
+            let missing = self.with_store(move |store| stale_keys(store, &digests)).await?;
+            self.pull_rows(peer, missing).await?;
+            if is_last_page {
                 return Ok(());
             }
         }
+    }
+
+    /// Fetches and stores the rows of these hours and nodes, as far as `peer` has them.
+    async fn pull_rows(&self, peer: &Peer, mut missing: Vec<(i64, u64)>) -> Result<(), String> {
+        while !missing.is_empty() {
+            let keys: Vec<_> = missing.drain(..missing.len().min(MAX_HOUR_ROWS)).collect();
+            let request = DataRequest::Hours(keys.clone());
+            let response = call(&self.transport, peer, &request, HOURS_TIMEOUT).await?;
+            let DataResponse::Hours(hours) = response else {
+                return Err(format!("unexpected response: {response:?}"));
+            };
+
+            // A response may hold fewer rows than requested.
+            let received: Vec<_> = hours.iter().map(|row| (row.hour, row.node)).collect();
+            if received.is_empty() {
+                break;
+            }
+            missing.extend(keys.into_iter().filter(|key| !received.contains(key)));
+
+            let commit = Commit { peer_hours: hours, ..Commit::default() };
+            self.with_store(move |store| store.commit(&commit).map(drop)).await?;
+        }
+        Ok(())
     }
 
     async fn with_store<T: Send + 'static>(
@@ -91,7 +105,7 @@ impl HourlyCounts {
     ) -> Result<T, String> {
         let store = Arc::clone(&self.store);
         let done = self.threads.run_blocking(move || work(&store)).await;
-        done.map_err(|e| e.to_string())?.map_err(|e| e.to_string())
+        done.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
     }
 }
 
@@ -101,6 +115,7 @@ fn stale_keys(store: &Store, digests: &[(i64, u64, u64)]) -> Result<Vec<(i64, u6
     let limit = digests.len() + MAX_HOUR_DIGESTS;
     let known = store.view()?.hour_digests(Some((hour, node)), true, limit)?.into_iter();
     let known: BTreeMap<_, _> = known.map(|(hour, node, sum)| ((hour, node), sum)).collect();
+
     let is_behind = |(hour, node, sum): &&(i64, u64, u64)| known.get(&(*hour, *node)) < Some(sum);
     Ok(digests.iter().filter(is_behind).map(|(hour, node, _)| (*hour, *node)).collect())
 }
@@ -127,8 +142,8 @@ impl ForecastStore for HourlyCounts {
 
     fn save_state(&self, state: ForecastersSnapshot) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
-            let bytes =
-                codec::encode(VERSION, &state).map_err(|e| Error::Corrupt(e.to_string()))?;
+            let bytes = codec::encode(VERSION, &state)
+                .map_err(|error| Error::Corrupt(error.to_string()))?;
             let checkpoints = vec![(FORECASTERS_KEY.to_owned(), bytes)];
             let commit = Commit { checkpoints, ..Commit::default() };
             let saved = self.with_store(move |store| store.commit(&commit).map(drop)).await;

@@ -18,9 +18,50 @@ use detection::features::state::StateEntry;
 use domain::entity::hash_bytes;
 use domain::{Event, SiteId, lock};
 use enrichment::ContextTables;
+use std::collections::VecDeque;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
+
+struct OwnedState {
+    identities: IdentityState,
+    /// The epoch for which the state is loaded.
+    epoch: Option<u64>,
+}
+
+/// The place of an event in a message.
+struct EventPlace {
+    share: usize,
+    batch: usize,
+    offset: u64,
+}
+
+/// The copy of a logon for the identity site.
+struct Logon {
+    place: EventPlace,
+    /// The hash of the source's name.
+    log: u64,
+    copy: Event,
+}
+
+/// Copies the logons of each share.
+fn copy_logons(shares: &[Share], tables: &ContextTables) -> Vec<VecDeque<Logon>> {
+    let mut queues = Vec::with_capacity(shares.len());
+    for (share, (source, batches)) in shares.iter().enumerate() {
+        let log = hash_bytes(source.as_bytes());
+        let mut logons = VecDeque::new();
+        for (index, batch) in batches.iter().enumerate() {
+            for mut copy in batch.events.iter().filter_map(logon_copy) {
+                // The events get their context later, when they are dispatched.
+                tables.locate(&mut copy);
+                let place = EventPlace { share, batch: index, offset: copy.position.offset };
+                logons.push_back(Logon { place, log, copy });
+            }
+        }
+        queues.push(logons);
+    }
+    queues
+}
 
 /// This node's client of the identity site, and the site's state for as long as the node owns it.
 pub struct IdentitySite {
@@ -28,9 +69,9 @@ pub struct IdentitySite {
     view: Arc<dyn ClusterView>,
     clock: Arc<dyn Clock>,
     losses: Losses,
-    /// The state, and the epoch for which it is loaded. It is separate from the dispatch loop, so
-    /// that other sites do not wait while this node's own are busy.
-    state: Mutex<(IdentityState, Option<u64>)>,
+    /// It is separate from the dispatch loop, so that other sites do not wait while this node's own
+    /// are busy.
+    state: Mutex<OwnedState>,
     /// The time before which the site is not contacted again.
     retry_at: Mutex<Duration>,
 }
@@ -43,7 +84,8 @@ impl IdentitySite {
         losses: Losses,
         memory: domain::MemoryBudget,
     ) -> Self {
-        let state = Mutex::new((IdentityState::within(memory), None));
+        let state =
+            Mutex::new(OwnedState { identities: IdentityState::within(memory), epoch: None });
         Self { transport, view, clock, losses, state, retry_at: Mutex::default() }
     }
 
@@ -53,71 +95,63 @@ impl IdentitySite {
 
     /// Returns the entries that changed since the last call; the first enables change tracking.
     pub fn take_changed(&self) -> Vec<StateEntry> {
-        let entries = lock(&self.state).0.take_changed();
+        let entries = lock(&self.state).identities.take_changed();
         let site = SiteId(self.workload().unwrap_or_default() as u16);
         entries.into_iter().map(|entry| StateEntry { site, ..entry }).collect()
     }
 
     pub fn forget(&self, erasures: &erasure::Erasures) {
-        lock(&self.state).0.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
+        lock(&self.state).identities.forget(&|key| erasures.covers_profile(key, erasure::UNDATED));
     }
 
     /// Restores the state for `epoch`, and returns the number of unreadable entries.
     pub fn restore(&self, epoch: u64, entries: impl Iterator<Item = StateEntry>) -> u64 {
-        let (state, loaded) = &mut *lock(&self.state);
-        *loaded = Some(epoch);
-        entries.filter(|entry| state.restore(entry).is_err()).count() as u64
+        let mut state = lock(&self.state);
+        state.epoch = Some(epoch);
+        entries.filter(|entry| state.identities.restore(entry).is_err()).count() as u64
     }
 
     /// Records the logons of a site, if this node owns the identity site.
     pub fn serve(&self, site: SiteId, logons: &[(u64, Event)]) -> DataResponse {
-        let epoch = self.workload().and_then(|it| self.view.analysis_epochs().get(&it).copied());
-        let (state, loaded) = &mut *lock(&self.state);
-        if epoch.is_none() || epoch != *loaded {
+        let epoch = self
+            .workload()
+            .and_then(|workload| self.view.analysis_epochs().get(&workload).copied());
+        let mut state = lock(&self.state);
+        if epoch.is_none() || epoch != state.epoch {
             return DataResponse::NotOwner;
         }
-        let results = state.observe(site, logons);
-        self.losses.record(Loss::EntityStateEvicted, state.take_losses().evicted);
+
+        let results = state.identities.observe(site, logons);
+        self.losses.record(Loss::EntityStateEvicted, state.identities.take_losses().evicted);
         DataResponse::Logons(results)
     }
 
     /// Adds the window values across all sites to the logons in `shares`.
     pub async fn annotate(&self, site: SiteId, shares: &mut [Share], tables: &ContextTables) {
-        // The events get their context later, when they are dispatched.
-        let located_copy = |event: &Event| {
-            let mut copy = logon_copy(event)?;
-            tables.locate(&mut copy);
-            Some(copy)
-        };
-        let copies = |(share, (source, batches)): (usize, &Share)| {
-            let log = hash_bytes(source.as_bytes());
-            let copies = batches.iter().enumerate().flat_map(|(batch, it)| {
-                it.events
-                    .iter()
-                    .filter_map(located_copy)
-                    .map(move |copy| ((share, batch), (log, copy)))
-            });
-            copies.collect()
-        };
-        let queues = shares.iter().enumerate().map(copies).collect();
-        let (indices, logons): (Vec<_>, Vec<_>) =
-            merge_by_time(queues, |(_, (_, copy))| Some(copy.time)).unzip();
+        let merged = merge_by_time(copy_logons(shares, tables), |logon| Some(logon.copy.time));
+        let (places, logons): (Vec<_>, Vec<_>) =
+            merged.map(|Logon { place, log, copy }| (place, (log, copy))).unzip();
         if logons.is_empty() {
             return;
         }
-        let offsets: Vec<u64> = logons.iter().map(|(_, copy)| copy.position.offset).collect();
+
         let Some(results) = self.request(DataRequest::Logons { site, logons }).await else {
-            return self.losses.record(Loss::LogonNotShared, offsets.len() as u64);
+            return self.losses.record(Loss::LogonNotShared, places.len() as u64);
         };
-        for (((share, batch), offset), values) in indices.into_iter().zip(offsets).zip(results) {
-            shares[share].1[batch].global.extend((!values.is_empty()).then_some((offset, values)));
+        for (place, values) in places.into_iter().zip(results) {
+            if !values.is_empty() {
+                let (_, batches) = &mut shares[place.share];
+                batches[place.batch].global.insert(place.offset, values);
+            }
         }
     }
 
+    /// Asks the site's owner, with retries. After a timeout, it is left alone for a while.
     async fn request(&self, request: DataRequest) -> Option<Vec<GlobalWindows>> {
         if self.clock.now() < *lock(&self.retry_at) {
             return None;
         }
+
         let attempts = async {
             loop {
                 match self.call_owner(&request).await {
@@ -142,7 +176,8 @@ impl IdentitySite {
                 Some(self.serve(*site, logons))
             }
             _ => {
-                let peer = self.view.live_peers().into_iter().find(|it| it.node == owner.node)?;
+                let peer =
+                    self.view.live_peers().into_iter().find(|peer| peer.node == owner.node)?;
                 call(&self.transport, &peer, request, IDENTITY_TIMEOUT).await.ok()
             }
         }

@@ -35,7 +35,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::sync::Semaphore;
-use tokio::time::timeout;
 use tracing::{Instrument as _, Span, info_span};
 
 /// Decodes sources and routes their events.
@@ -58,6 +57,9 @@ pub struct Ingest {
 /// A source's event count, by the node that analyzed the events.
 type AnalyzedBy = BTreeMap<u64, u64>;
 
+/// The events that go to one owner, by source.
+type PortionsBySource<'a> = Vec<(&'a Text, Vec<Portion<'a>>)>;
+
 pub struct AppendRequest {
     pub site: Option<SiteChoice>,
     pub source: Text,
@@ -69,6 +71,7 @@ pub struct AppendRequest {
     pub last: bool,
 }
 
+/// The decoded part of one source in a request.
 struct Decoded {
     decoder: Decoder,
     /// Each batch with its start offset.
@@ -97,9 +100,11 @@ impl Decoded {
         if last {
             decoder.finish();
         }
+
         // If a full request does not complete a record, no request will, so flush.
         let flush = last || bytes.len() == MAX_APPEND_BYTES;
-        let (mut batches, mut weight) = (Vec::new(), 0);
+        let mut batches = Vec::new();
+        let mut weight = 0;
         let mut start = at.map_or(0, |at| at.offset);
         while weight < MAX_APPEND_WEIGHT
             && let Some(batch) = decoder.next_batch(flush)
@@ -109,8 +114,10 @@ impl Decoded {
             batches.push((batch, start));
             start = end;
         }
+
         parallel_decoding::log(source, &decoder);
-        let (rejections, notes) = (decoder.take_rejections(), decoder.take_notes());
+        let rejections = decoder.take_rejections();
+        let notes = decoder.take_notes();
         Self { decoder, batches, weight, rejections, notes }
     }
 
@@ -126,25 +133,37 @@ impl Decoded {
     ) -> Result<Self, String> {
         let mut next = decoder(options, at).checkpoint().clone();
         next.offset = next.offset.saturating_add(bytes.len() as u64);
-        let batches = message::events::read(bytes).map_err(|e| format!("malformed events: {e}"))?;
-        if !batches.iter().flat_map(|it| [it.start, it.end]).is_sorted() {
+
+        let batches =
+            message::events::read(bytes).map_err(|error| format!("malformed events: {error}"))?;
+        if !batches.iter().flat_map(|batch| [batch.start, batch.end]).is_sorted() {
             return Err("malformed events: the batches overlap".into());
         }
-        let batches =
-            batches.into_iter().map(|it| (it.start, it)).map(|(at, it)| (it.into_batch(), at));
-        // The sender has bounded the size of the encoding, which is the same towards the owner.
-        let (decoder, weight) = (decoder(options, Some(&next)), 0);
-        let (rejections, notes) = Default::default();
-        Ok(Self { decoder, batches: batches.collect(), weight, rejections, notes })
+
+        let with_start = |batch: message::OwnerBatch| {
+            let start = batch.start;
+            (batch.into_batch(), start)
+        };
+        Ok(Self {
+            decoder: decoder(options, Some(&next)),
+            batches: batches.into_iter().map(with_start).collect(),
+            // The sender has bounded the size of the encoding, which is the same towards the owner.
+            weight: 0,
+            rejections: Vec::new(),
+            notes: RecordNotes::default(),
+        })
     }
 
     /// Counts the records of the batches. The sender repeats those behind the last batch.
     fn tally(&self, rules: &RuleSet) -> Tally {
-        let (mut tally, mut kinds, mut events) = (Tally::default(), UntypedCounts::default(), 0);
+        let mut tally = Tally::default();
         let behind = self.decoder.rejections_after_checkpoint();
         for (_, error) in &self.rejections[..self.rejections.len() - behind as usize] {
             tally.reject(error.into(), 1, || error.to_string());
         }
+
+        let mut kinds = UntypedCounts::default();
+        let mut events = 0;
         for (batch, _) in &self.batches {
             kinds.observe(batch);
             tally.arrivals.observe(batch);
@@ -189,6 +208,7 @@ impl Ingest {
             let reason = format!("the request exceeds the limit of {MAX_APPEND_BYTES} bytes");
             return DataResponse::Refused(reason);
         }
+
         let options = DecoderOptions { parsers: self.rules.current().parsers().clone(), ..options };
         let decoded = Decoded::decode(&source, options, at.as_deref(), bytes, last).await;
         let is_replay = site.as_ref().is_some_and(|site| site.is_replay);
@@ -200,12 +220,15 @@ impl Ingest {
                 return DataResponse::Appended(Box::new(unacknowledged(at.map(|at| *at), reason)));
             }
         };
+
         self.stats.quality.observe_log(sender, &source, &decoded.batches);
         self.stats.record_log(sender, &source, is_replay, &decoded.tally(&self.rules.current()));
         let mut appended = acknowledged(&decoded.decoder, analyzed_by);
         // Without a reason, the sender would treat a source's final bytes as acknowledged.
-        let more = || "request partly processed; resend the remaining records".into();
-        appended.retry_reason = (decoded.weight >= MAX_APPEND_WEIGHT).then(more);
+        if decoded.weight >= MAX_APPEND_WEIGHT {
+            appended.retry_reason =
+                Some("request partly processed; resend the remaining records".into());
+        }
         DataResponse::Appended(Box::new(appended))
     }
 
@@ -241,15 +264,11 @@ impl Ingest {
         let analysis = async {
             match self.choose_site(site) {
                 Some(site) => self.analyze_in_parts(&site, source, durability, batches).await,
-                None => {
-                    let delivery = Delivery::new(self, source, durability);
-                    let done = timeout(APPEND_TIMEOUT, delivery.run(batches)).await.ok().flatten();
-                    done.ok_or_else(|| delivery.reasons())?;
-                    Ok(std::mem::take(&mut *lock(&delivery.analyzed)))
-                }
+                None => Delivery::new(self, source, durability).complete(batches).await,
             }
         };
-        analysis.instrument(span.clone()).await.inspect_err(|it| trace::record_error(&span, it))
+        let result = analysis.instrument(span.clone()).await;
+        result.inspect_err(|reason| trace::record_error(&span, reason))
     }
 
     /// Sends one message at a time, so that a source's events are analyzed in order.
@@ -261,13 +280,16 @@ impl Ingest {
         mut batches: &[(EventBatch, u64)],
     ) -> Result<AnalyzedBy, String> {
         let clock = &self.local.engine.clock;
-        let (mut total, deadline) = (AnalyzedBy::new(), clock.now() + APPEND_TIMEOUT);
+        let deadline = clock.now() + APPEND_TIMEOUT;
+        let mut total = AnalyzedBy::new();
+
         for (_, end) in parts(batches) {
-            let part;
-            (part, batches) =
-                batches.split_at(batches.partition_point(|it| it.0.end_offset <= end));
+            let count = batches.partition_point(|(batch, _)| batch.end_offset <= end);
+            let (part, later) = batches.split_at(count);
+            batches = later;
+
             let limit = deadline.saturating_sub(clock.now());
-            let analyzed = self.deliver((site, limit), durability, &[(source, part)]).await?;
+            let analyzed = self.deliver(site, limit, durability, &[(source, part)]).await?;
             for (node, events) in analyzed.into_iter().flatten() {
                 *total.entry(node).or_default() += events;
             }
@@ -299,6 +321,22 @@ impl Ingest {
         Arc::clone(permits)
     }
 
+    /// Builds the message with events for an owner. It is encoded only if that is another node.
+    fn message_for(
+        &self,
+        owner: &Owner,
+        target: Option<SiteTarget>,
+        durability: Durability,
+        sources: &PortionsBySource<'_>,
+    ) -> Result<OwnerMessage, String> {
+        if owner.node == self.view.node_id() {
+            let shares = sources.iter().map(|(source, portions)| share(source, portions));
+            return Ok(OwnerMessage::Local(target, shares.collect()));
+        }
+        let body = message::encode_parts(target, durability, sources);
+        body.map(OwnerMessage::Remote).map_err(|error| error.to_string())
+    }
+
     async fn send_to_owner(
         &self,
         owner: &Owner,
@@ -315,11 +353,12 @@ impl Ingest {
             OwnerMessage::Remote(body) => {
                 let permits = self.permits_for(owner.node);
                 // The semaphore is never closed.
-                let _permit = permits.acquire().await.map_err(|e| e.to_string())?;
+                let _permit = permits.acquire().await.map_err(|error| error.to_string())?;
                 call_encoded(&self.transport, &owner.address, owner.node, body, APPEND_TIMEOUT)
                     .await?
             }
         };
+
         match response {
             DataResponse::Analyzed => Ok(()),
             DataResponse::Retry(reason) | DataResponse::Refused(reason) => Err(reason),
@@ -340,8 +379,13 @@ fn ingest_span<'a>(batches: impl Iterator<Item = &'a (EventBatch, u64)>) -> Span
 
 fn unacknowledged(before: Option<Checkpoint>, reason: String) -> AppendOutcome {
     let counts = before.as_ref().map(|at| at.counts).unwrap_or_default();
-    let (quarantined, analyzed_by) = (Vec::new(), Vec::new());
-    AppendOutcome { at: before, counts, quarantined, analyzed_by, retry_reason: Some(reason) }
+    AppendOutcome {
+        at: before,
+        counts,
+        quarantined: Vec::new(),
+        analyzed_by: Vec::new(),
+        retry_reason: Some(reason),
+    }
 }
 
 fn acknowledged(decoder: &Decoder, analyzed_by: BTreeMap<u64, u64>) -> AppendOutcome {

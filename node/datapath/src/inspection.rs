@@ -36,6 +36,9 @@ const MAX_RETAINED_EVENTS: usize = 4 * MAX_SCORED_EVENTS;
 /// The period over which throughput, latency and CPU use are measured.
 const WINDOW: Duration = Duration::from_secs(10);
 
+/// Keeps a rate finite.
+const MIN_PERIOD_SECS: f64 = 1e-3;
+
 const MAX_BATCH_SAMPLES: usize = 8_192;
 
 pub struct InspectorDeps {
@@ -48,38 +51,77 @@ pub struct InspectorDeps {
     pub clock: Arc<dyn Clock>,
 }
 
+/// The score of a recent event, with its position.
+struct RetainedScore {
+    stream: Text,
+    offset: u64,
+    score: ScoredEvent,
+}
+
+#[derive(Clone)]
+struct BatchSample {
+    at: Duration,
+    events: usize,
+    latency: Duration,
+}
+
+/// The CPU time that the process had used at some time.
+#[derive(Clone, Copy)]
+struct CpuReading {
+    at: Duration,
+    used: Duration,
+}
+
+impl CpuReading {
+    fn take(clock: &dyn Clock) -> Self {
+        Self { at: clock.now(), used: host::usage::cpu_time() }
+    }
+}
+
+#[derive(Default)]
+struct BundleSize {
+    id: u64,
+    bytes: usize,
+}
+
 /// Observes the verdicts of a node, and serves requests about them.
 pub struct Inspector {
     deps: InspectorDeps,
-    /// Recent events, each with its stream and offset.
-    scored: Mutex<VecDeque<(Text, u64, ScoredEvent)>>,
-    /// The time, number of events and latency of recent batches.
-    batches: Mutex<VecDeque<(Duration, usize, Duration)>>,
-    /// Two earlier readings of the process's CPU time, each with the time of the reading.
-    cpu: Mutex<[(Duration, Duration); 2]>,
-    /// The ID and size of the bundle that was last measured.
-    bundle_size: Mutex<(u64, usize)>,
+    scored: Mutex<VecDeque<RetainedScore>>,
+    batches: Mutex<VecDeque<BatchSample>>,
+    /// Two earlier readings, the older one first.
+    cpu: Mutex<[CpuReading; 2]>,
+    /// The bundle that was last measured.
+    bundle_size: Mutex<BundleSize>,
 }
 
 impl Inspector {
     pub fn new(deps: InspectorDeps) -> Arc<Self> {
-        let cpu = Mutex::new([(deps.clock.now(), host::usage::cpu_time()); 2]);
-        let (scored, batches, bundle_size) = Default::default();
-        Arc::new(Self { deps, scored, batches, cpu, bundle_size })
+        let cpu = Mutex::new([CpuReading::take(&*deps.clock); 2]);
+        Arc::new(Self {
+            deps,
+            scored: Mutex::default(),
+            batches: Mutex::default(),
+            cpu,
+            bundle_size: Mutex::default(),
+        })
     }
 
     fn scores(&self, stream: &str, start: u64, end: u64) -> Vec<ScoredEvent> {
-        let scored = lock(&self.scored);
-        let own = scored.iter().filter(|it| it.0 == stream && (start..end).contains(&it.1));
-        own.take(MAX_SCORED_EVENTS).map(|(.., event)| event.clone()).collect()
+        lock(&self.scored)
+            .iter()
+            .filter(|retained| retained.stream == stream && (start..end).contains(&retained.offset))
+            .take(MAX_SCORED_EVENTS)
+            .map(|retained| retained.score.clone())
+            .collect()
     }
 
     /// Returns the profile that has seen the most of an account, among those of all sites.
     async fn profile(&self, account: &str) -> Result<Option<AccountProfile>, String> {
         let data = self.deps.data.upgrade().ok_or("this node is shutting down")?;
         let states = data.entity_states(StateKind::Account as u8, hash_bytes(account.as_bytes()));
-        let profiles = states.await?.into_iter().filter_map(|it| {
-            let store::EntityState { kind, key, owner, bytes, .. } = it;
+        let profiles = states.await?.into_iter().filter_map(|state| {
+            let store::EntityState { kind, key, owner, bytes, .. } = state;
             StateEntry { site: SiteId(0), kind, key, owner, bytes }.account_profile().ok()
         });
         Ok(profiles.max_by_key(|profile| profile.logons))
@@ -87,33 +129,38 @@ impl Inspector {
 
     /// Returns the CPU use since an earlier call, in percent of one core.
     fn cpu_percent(&self) -> f64 {
-        let (now, used) = (self.deps.clock.now(), host::usage::cpu_time());
-        let mut readings = lock(&self.cpu);
-        if now >= readings[1].0 + WINDOW {
-            *readings = [readings[1], (now, used)];
+        let current = CpuReading::take(&*self.deps.clock);
+        let [older, newer] = &mut *lock(&self.cpu);
+        if current.at >= newer.at + WINDOW {
+            *older = std::mem::replace(newer, current);
         }
-        let (since, before) = readings[0];
-        100.0 * used.saturating_sub(before).as_secs_f64() / (now - since).as_secs_f64().max(1e-3)
+
+        let used_secs = current.used.saturating_sub(older.used).as_secs_f64();
+        let elapsed_secs = (current.at - older.at).as_secs_f64().max(MIN_PERIOD_SECS);
+        100.0 * used_secs / elapsed_secs
     }
 
     fn model_bytes(&self) -> usize {
         let Some(bundle) = self.deps.models.base() else { return 0 };
         let mut known = lock(&self.bundle_size);
-        if known.0 != bundle.id() {
-            *known = (bundle.id(), bundle.encode().map_or(0, |bytes| bytes.len()));
+        if known.id != bundle.id() {
+            let bytes = bundle.encode().map_or(0, |bytes| bytes.len());
+            *known = BundleSize { id: bundle.id(), bytes };
         }
-        known.1
+        known.bytes
     }
 
     fn detectors(&self) -> Vec<DetectorPerformance> {
-        let health = self.deps.monitor.upgrade().map(|it| it.health()).unwrap_or_default();
+        let health =
+            self.deps.monitor.upgrade().map(|monitor| monitor.health()).unwrap_or_default();
         let detector = |model: &ModelHealth| {
-            let shards = health.circuit_breakers.iter().filter(|it| it.model == model.name);
+            let shards =
+                health.circuit_breakers.iter().filter(|breaker| breaker.model == model.name);
             DetectorPerformance {
                 name: model.name.into(),
                 status: model.status,
-                latency_ms: shards.clone().map(|it| it.response_time).fold(0.0, f64::max),
-                failure_rate: shards.map(|it| it.failure_rate).fold(0.0, f64::max),
+                latency_ms: shards.clone().map(|breaker| breaker.response_time).fold(0.0, f64::max),
+                failure_rate: shards.map(|breaker| breaker.failure_rate).fold(0.0, f64::max),
             }
         };
         health.models.iter().map(detector).collect()
@@ -122,17 +169,19 @@ impl Inspector {
     fn performance(&self) -> NodePerformance {
         let now = self.deps.clock.now();
         let mut recent = Vec::from(lock(&self.batches).clone());
-        recent.retain(|(at, ..)| now < *at + WINDOW);
-        let is_truncated = recent.len() == MAX_BATCH_SAMPLES;
-        let period = recent.first().filter(|_| is_truncated).map_or(WINDOW, |it| now - it.0);
-        recent.sort_unstable_by_key(|(.., latency)| *latency);
+        recent.retain(|batch| now < batch.at + WINDOW);
+        let events: usize = recent.iter().map(|batch| batch.events).sum();
+        // A busy node's samples cover less than the window.
+        let period = if recent.len() == MAX_BATCH_SAMPLES { now - recent[0].at } else { WINDOW };
+
+        recent.sort_unstable_by_key(|batch| batch.latency);
         let percentile = |percent: usize| {
-            recent.get(recent.len() * percent / 100).map(|it| it.2.as_secs_f64() * 1e3)
+            recent.get(recent.len() * percent / 100).map(|batch| batch.latency.as_secs_f64() * 1e3)
         };
-        let events: usize = recent.iter().map(|(_, events, _)| events).sum();
+
         NodePerformance {
             region: self.deps.region.clone(),
-            events_per_second: events as f64 / period.as_secs_f64().max(1e-3),
+            events_per_second: events as f64 / period.as_secs_f64().max(MIN_PERIOD_SECS),
             latency_p50_ms: percentile(50),
             latency_p95_ms: percentile(95),
             cpu_percent: self.cpu_percent(),
@@ -149,18 +198,27 @@ impl VerdictObserver for Inspector {
         if batches.len() == MAX_BATCH_SAMPLES {
             batches.pop_front();
         }
-        batches.push_back((self.deps.clock.now(), verdicts.len(), latency));
+        batches.push_back(BatchSample {
+            at: self.deps.clock.now(),
+            events: verdicts.len(),
+            latency,
+        });
         drop(batches);
+
         let stream = self.deps.sources.get(features.batch.source);
         let Some(stream) = stream.filter(|name| name.ends_with(SCORED_SUFFIX)) else { return };
+
         let mut scored = lock(&self.scored);
         for (verdict, windows) in verdicts.iter().zip(&features.windows) {
             let Some(event) = features.batch.events.get(verdict.event as usize) else { continue };
             if scored.len() == MAX_RETAINED_EVENTS {
                 scored.pop_front();
             }
-            let score = ScoredEvent::new(event, verdict, windows);
-            scored.push_back((stream.clone(), event.position.offset, score));
+            scored.push_back(RetainedScore {
+                stream: stream.clone(),
+                offset: event.position.offset,
+                score: ScoredEvent::new(event, verdict, windows),
+            });
         }
     }
 }

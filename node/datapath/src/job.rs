@@ -6,6 +6,7 @@ use super::message::{DataResponse, Durability, SiteTarget, VerdictCopies};
 use cluster::trace::TraceContext;
 use domain::{SourceId, Text};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
@@ -16,9 +17,9 @@ pub struct Job {
     pub source: Text,
     pub id: SourceId,
     /// The source range. The job holds all events in it that this node owns.
-    pub range: (u64, u64),
-    /// The slice in which each dispatched event is counted, and its source offset, by batch.
-    pub events: Vec<Vec<(u32, u64)>>,
+    pub range: Range<u64>,
+    /// The dispatched events, by batch.
+    pub events: Vec<Vec<CountedEvent>>,
     /// The ledger slice of all events, if they belong to a site. Findings still count them by the
     /// slice of their entity, so that counts from before an upgrade are recognized.
     pub slice: Option<u32>,
@@ -31,6 +32,13 @@ pub struct Job {
     pub copies: VerdictCopies,
     pub origin: JobOrigin,
     pub reply: oneshot::Sender<Result<(), String>>,
+}
+
+/// The slice in which an event is counted, and its offset in the source.
+#[derive(Clone, Copy, Debug)]
+pub struct CountedEvent {
+    pub slice: u32,
+    pub offset: u64,
 }
 
 /// The arrival of a job's events at this node.

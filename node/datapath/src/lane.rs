@@ -12,7 +12,7 @@ pub async fn call(
     request: &DataRequest,
     timeout: Duration,
 ) -> Result<DataResponse, String> {
-    let body = encode(request, &[]).map_err(|e| e.to_string())?;
+    let body = encode(request, &[]).map_err(|error| error.to_string())?;
     call_encoded(transport, &peer.address, peer.node, body, timeout).await
 }
 
@@ -25,7 +25,8 @@ pub async fn call_encoded(
     timeout: Duration,
 ) -> Result<DataResponse, String> {
     let response = transport.call(address, node, Lane::Data, body, timeout).await;
-    decode_response(&response.map_err(|e| e.to_string())?).map_err(|e| e.to_string())
+    let bytes = response.map_err(|error| error.to_string())?;
+    decode_response(&bytes).map_err(|error| error.to_string())
 }
 
 /// Converts the result of blocking work into a response. A failure or a panic refuses the request.

@@ -76,7 +76,8 @@ impl Layout {
 
     /// Returns the workload of the site itself.
     pub(crate) fn site(&self) -> u32 {
-        self.parts[0].0
+        let (workload, _) = self.parts[0];
+        workload
     }
 
     pub(crate) fn workloads(&self) -> impl Iterator<Item = u32> {

@@ -83,31 +83,28 @@ impl LedgerGuard<'_> {
     pub fn entries_for(
         &self,
         job: &Job,
-        accounted: &[BatchReceipt],
+        receipts: &[BatchReceipt],
     ) -> Result<Vec<LedgerEntry>, store::Error> {
-        let (view, (from, end)) = (self.store.view()?, job.range);
+        let view = self.store.view()?;
         let mut sums: BTreeMap<u32, LedgerEntry> = BTreeMap::new();
         let mut hash = blake3::Hasher::new();
-        for (events, accounted) in job.events.iter().zip(accounted) {
-            hash.update(&accounted.verdicts.to_le_bytes());
-            for (row, (slice, offset)) in (0u32..).zip(events) {
-                let slice = job.slice.as_ref().unwrap_or(slice);
-                let entry = match sums.entry(*slice) {
+
+        for (events, receipt) in job.events.iter().zip(receipts) {
+            hash.update(&receipt.verdicts.to_le_bytes());
+            for (row, event) in (0u32..).zip(events) {
+                let slice = job.slice.unwrap_or(event.slice);
+                let entry = match sums.entry(slice) {
                     Entry::Occupied(entry) => entry.into_mut(),
-                    Entry::Vacant(entry) => {
-                        let source = ledger_key(*slice, &job.source);
-                        let start = view.ledger_end(&source)?.max(from);
-                        let (events, flagged, verdicts) = (0, 0, [0; 32]);
-                        entry.insert(LedgerEntry { source, start, end, events, flagged, verdicts })
-                    }
+                    Entry::Vacant(entry) => entry.insert(empty_entry(&view, job, slice)?),
                 };
-                if *offset >= entry.start {
+                if event.offset >= entry.start {
                     entry.events += 1;
                     // The list is short and sorted.
-                    entry.flagged += u64::from(accounted.flagged.contains(&row));
+                    entry.flagged += u64::from(receipt.flagged.contains(&row));
                 }
             }
         }
+
         let verdicts = *hash.finalize().as_bytes();
         let new = sums.into_values().filter(|entry| entry.events > 0);
         Ok(new.map(|entry| LedgerEntry { verdicts, ..entry }).collect())
@@ -125,7 +122,9 @@ impl LedgerGuard<'_> {
         mut entries: Vec<LedgerEntry>,
     ) -> Result<Vec<LedgerEntry>, store::Error> {
         entries.sort_by(|a, b| (&a.source, a.start, a.end).cmp(&(&b.source, b.start, b.end)));
-        let (view, mut trimmed) = (self.store.view()?, Vec::with_capacity(entries.len()));
+
+        let view = self.store.view()?;
+        let mut trimmed = Vec::with_capacity(entries.len());
         for remote in entries.chunk_by(|a, b| a.source == b.source) {
             let end = view.ledger_end(&remote[0].source)?;
             for (at, entry) in remote.iter().enumerate().filter(|(_, entry)| entry.end > end) {
@@ -139,6 +138,13 @@ impl LedgerGuard<'_> {
         }
         Ok(trimmed)
     }
+}
+
+/// Returns an entry without events for the part of a job's range that a slice's ledger lacks.
+fn empty_entry(view: &StoreView, job: &Job, slice: u32) -> Result<LedgerEntry, store::Error> {
+    let source = ledger_key(slice, &job.source);
+    let start = view.ledger_end(&source)?.max(job.range.start);
+    Ok(LedgerEntry { source, start, end: job.range.end, events: 0, flagged: 0, verdicts: [0; 32] })
 }
 
 /// Returns the slices that have entries. It skips over their sources, which are far more.
@@ -163,10 +169,11 @@ pub fn summarize(view: &StoreView, source: &str) -> Result<Vec<LedgerEntry>, sto
         if view.ledger_end(&name)? == 0 {
             continue;
         }
+
         let ledger = view.ledger(&name)?;
         let first = ledger.folded.iter().chain(&ledger.entries).next();
         sums.push(LedgerEntry {
-            start: first.map_or(0, |e| e.start),
+            start: first.map_or(0, |entry| entry.start),
             end: ledger.end(),
             events: ledger.events(),
             flagged: ledger.flagged(),
@@ -199,30 +206,37 @@ pub fn entries_after(
     source: &str,
     from: u64,
 ) -> Result<Vec<LedgerEntry>, store::Error> {
-    let mut all = Vec::new();
+    let mut later = Vec::new();
     for slice in slices(view)? {
         let entries = view.ledger(&ledger_key(slice, source))?.entries;
-        all.extend(entries.into_iter().filter(|entry| entry.end > from));
+        later.extend(entries.into_iter().filter(|entry| entry.end > from));
     }
-    Ok(all)
+    Ok(later)
 }
 
 /// Returns the part of the last `remote` entry that lies beyond the local `end`.
 fn suffix_after(end: u64, local: &[LedgerEntry], remote: &[LedgerEntry]) -> LedgerEntry {
-    let within = |offset: u64| local.iter().any(|k| k.start < offset && offset < k.end);
+    // Go back to an offset at which no local entry is cut, so that both sides count from there.
+    let cuts_local_entry =
+        |offset: u64| local.iter().any(|entry| entry.start < offset && offset < entry.end);
     let mut first = remote.len() - 1;
-    while first > 0 && within(remote[first].start) && remote[first - 1].end == remote[first].start {
+    while first > 0
+        && cuts_local_entry(remote[first].start)
+        && remote[first - 1].end == remote[first].start
+    {
         first -= 1;
     }
-    let sum = |(events, flagged), it: &LedgerEntry| (events + it.events, flagged + it.flagged);
-    let overlap = local.iter().filter(|k| k.start >= remote[first].start);
-    let (events, flagged) = overlap.fold((0, 0), sum);
-    let all: (u64, u64) = remote[first..].iter().fold((0, 0), sum);
+
+    let overlap = || local.iter().filter(|entry| entry.start >= remote[first].start);
+    let remainder = |count: fn(&LedgerEntry) -> u64| {
+        let total: u64 = remote[first..].iter().map(count).sum();
+        total.saturating_sub(overlap().map(count).sum())
+    };
     LedgerEntry {
         start: end,
-        events: all.0.saturating_sub(events),
+        events: remainder(|entry| entry.events),
         // Two nodes may produce different findings for the same events.
-        flagged: all.1.saturating_sub(flagged),
+        flagged: remainder(|entry| entry.flagged),
         ..remote[remote.len() - 1].clone()
     }
 }

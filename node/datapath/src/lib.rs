@@ -201,12 +201,18 @@ impl DataPath {
     /// Returns this node's checkpoints of one entry of entity state, one for each workload.
     async fn entity_states(&self, kind: u8, key: u64) -> Result<Vec<store::EntityState>, String> {
         let running = self.running().map_err(|error| error.to_string())?;
-        let (store, workloads) = (Arc::clone(&running.store), running.checkpoints.versions());
+        let store = Arc::clone(&running.store);
+        let workloads = running.checkpoints.versions();
+
         let read = running.threads.run_blocking(move || {
-            let (view, mut found) = (store.view()?, Vec::new());
+            let view = store.view()?;
+            let mut found = Vec::new();
             for workload in workloads.into_keys() {
+                // Read the page that starts right before the key.
                 let (next, _) = view.entities(workload, Some((kind, key.wrapping_sub(1))), 1)?;
-                found.extend(next.into_iter().filter(|it| (it.kind, it.key) == (kind, key)));
+                found.extend(
+                    next.into_iter().filter(|state| state.kind == kind && state.key == key),
+                );
             }
             Ok::<_, store::Error>(found)
         });
@@ -226,13 +232,15 @@ impl DataPath {
         durability: message::Durability,
         received: Received<'_>,
     ) -> Result<(), DataPathUnavailable> {
-        let (ingest, stream) = (&self.running()?.ingest, received.source.into());
+        let ingest = &self.running()?.ingest;
         let choice = site.map(message::SiteChoice::new);
         if let Some(archive) = &ingest.archive
             && archive.defer(&ingest.site_name(choice.as_ref()), sender, received).await
         {
             return Ok(());
         }
+
+        let stream = received.source.into();
         let analysis = self.analyze(site, &stream, durability, received.batches);
         ingest.archive_during(choice.as_ref(), &[received], analysis).await
     }
@@ -249,6 +257,7 @@ impl DataPath {
     ) -> Result<(), DataPathUnavailable> {
         let ingest = &self.running()?.ingest;
         let mut reason = String::new();
+
         for _ in 0..ANALYZE_ATTEMPTS {
             let attempt = async {
                 let site = site.map(message::SiteChoice::new);

@@ -57,7 +57,7 @@ impl std::str::FromStr for Durability {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let found = Self::ALL.into_iter().find(|d| d.name() == text);
+        let found = Self::ALL.into_iter().find(|durability| durability.name() == text);
         found.ok_or_else(|| format!("invalid durability {text:?}: use local, region or global"))
     }
 }
@@ -368,7 +368,9 @@ pub struct AppendOutcome {
 /// Returns a sample of the decoder's quarantined records: line, reason and excerpt.
 pub fn quarantine_samples(decoder: &parsers::Decoder) -> Vec<(u64, String, String)> {
     let samples = decoder.quarantine().records.iter().take(MAX_QUARANTINE_SAMPLES);
-    samples.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string())).collect()
+    samples
+        .map(|record| (record.position.line, record.reason.to_string(), record.excerpt.to_string()))
+        .collect()
 }
 
 /// A failure to encode or decode a message.
@@ -399,7 +401,8 @@ pub fn encode_part(
     durability: Durability,
     portions: &[Portion<'_>],
 ) -> Result<Vec<u8>, Error> {
-    let capacity = portions.iter().map(|p| p.len() * EVENT_BYTES + p.bytes()).sum();
+    let capacity =
+        portions.iter().map(|portion| portion.len() * EVENT_BYTES + portion.bytes()).sum();
     let part = DataRequest::Part { source: source.clone(), durability };
     let mut out = framing::encode_header(VERSION, &part, capacity)?;
     events::write(portions, &mut out)?;
@@ -410,14 +413,16 @@ pub fn encode_part(
 pub fn encode_parts(
     target: Option<SiteTarget>,
     durability: Durability,
-    all: &[(&Text, Vec<Portion<'_>>)],
+    by_source: &[(&Text, Vec<Portion<'_>>)],
 ) -> Result<Vec<u8>, Error> {
-    let (mut sources, mut bytes) = (Vec::new(), Vec::new());
-    for (source, portions) in all {
+    let mut sources = Vec::new();
+    let mut bytes = Vec::new();
+    for (source, portions) in by_source {
         let before = bytes.len();
         events::write(portions, &mut bytes)?;
         sources.push((Text::clone(source), (bytes.len() - before) as u32));
     }
+
     let request = match target {
         Some(target) => DataRequest::SiteParts { target, durability, sources },
         None => DataRequest::Parts { durability, sources },
@@ -426,14 +431,20 @@ pub fn encode_parts(
 }
 
 pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<Share>, Error> {
-    let (all, mut count) = (bytes.len(), 0);
-    let share = |(source, length): (Text, u32)| {
-        let own = bytes.split_off(..length as usize).ok_or(framing::Error::Length(all))?;
+    let total_len = bytes.len();
+    let mut shares = Vec::new();
+    let mut count = 0;
+
+    for (source, length) in sources {
+        let own = bytes.split_off(..length as usize).ok_or(framing::Error::Length(total_len))?;
         let batches = events::read(own)?;
         count += batches.iter().map(|batch| batch.events.len()).sum::<usize>();
-        if count > MAX_PART_EVENTS { Err(Error::Events(count)) } else { Ok((source, batches)) }
-    };
-    sources.into_iter().map(share).collect()
+        if count > MAX_PART_EVENTS {
+            return Err(Error::Events(count));
+        }
+        shares.push((source, batches));
+    }
+    Ok(shares)
 }
 
 pub fn decode(bytes: &[u8]) -> Result<(DataRequest, &[u8]), Error> {

@@ -25,7 +25,8 @@ impl RunningState {
     fn breakers(&self, kind: DetectorKind) -> impl Iterator<Item = Option<BreakerMetrics>> {
         (0..self.pipeline.shards).map(move |shard| {
             let path = format!("node/detection/shard[{shard}]/ensemble");
-            self.directory().read::<EnsembleStatus>(&path)?.0.breakers.get(&kind).cloned()
+            let (status, _) = self.directory().read::<EnsembleStatus>(&path)?;
+            status.breakers.get(&kind).cloned()
         })
     }
 
@@ -36,11 +37,12 @@ impl RunningState {
         };
         let bundle = self.pipeline.models.current();
         let mut classes = bundle.iter().flat_map(|bundle| bundle.classes.values());
+
         if self.pipeline.disabled_models.current().contains(&kind) {
             ModelStatus::Disabled
         } else if !(0..self.pipeline.shards).all(is_up) {
             ModelStatus::Down
-        } else if self.breakers(kind).flatten().any(|it| it.state == BreakerState::Open) {
+        } else if self.breakers(kind).flatten().any(|breaker| breaker.state == BreakerState::Open) {
             ModelStatus::BreakerOpen
         } else if classes.any(|models| models.model(kind).is_some()) {
             ModelStatus::Available
@@ -52,6 +54,7 @@ impl RunningState {
     fn voter_status(&self, kind: DetectorKind) -> ModelStatus {
         let path = format!("node/detection/detectors/{}", kind.name());
         let findings = self.directory().read::<FindingsStatus>("node/detection/threats");
+
         if self.pipeline.disabled_models.current().contains(&kind) {
             ModelStatus::Disabled
         } else if self.directory().status(&path) != Some(LifecycleStatus::Up) {
@@ -70,17 +73,20 @@ impl RunningState {
         breaker: Option<&BreakerMetrics>,
     ) -> BreakerHealth {
         let clock = &self.pipeline.clock;
-        let age = breaker.and_then(|it| it.last_failure).map(|at| clock.now().saturating_sub(at));
+        let age = breaker
+            .and_then(|breaker| breaker.last_failure)
+            .map(|at| clock.now().saturating_sub(at));
+
         BreakerHealth {
             model: kind.name(),
             shard,
-            state: match breaker.map(|it| it.state) {
+            state: match breaker.map(|breaker| breaker.state) {
                 None | Some(BreakerState::Closed) => "closed",
                 Some(BreakerState::Open) => "open",
                 Some(BreakerState::HalfOpen) => "half_open",
             },
-            failure_rate: breaker.map_or(0.0, |it| it.failure_rate),
-            response_time: breaker.map_or(0.0, |it| it.mean_response.as_secs_f64() * 1e3),
+            failure_rate: breaker.map_or(0.0, |breaker| breaker.failure_rate),
+            response_time: breaker.map_or(0.0, |breaker| breaker.mean_response.as_secs_f64() * 1e3),
             last_failure: age.map(|age| text::time(clock.wall().plus_secs(-age.as_secs_f64()))),
         }
     }
@@ -113,20 +119,26 @@ impl Reporter for DataPath {
         let counts = running.directory().read::<FindingsStatus>("node/detection/threats");
         let counts = counts.map(|(status, _)| *status).unwrap_or_default();
         out.one(("events_total", "counter", "Events analyzed."), counts.events as f64);
+
         let repeats = running.ingest.local.engine.repeats.load(Ordering::Relaxed);
         let help = "Events skipped because an earlier request delivered the same record.";
         out.one(("events_repeated_total", "counter", help), repeats as f64);
         let help = "Events classified as malicious.";
         out.one(("attacks_total", "counter", help), counts.flagged as f64);
+
         let help = "Whether the node's region is cut off from the quorum and continues on its own.";
         out.one(("detached", "gauge", help), f64::from(running.ingest.view.is_detached()));
+
         let tripped = DetectorKind::PER_EVENT.map(|kind| {
-            let tripped =
-                running.breakers(kind).flatten().filter(|it| it.state != BreakerState::Closed);
+            let tripped = running
+                .breakers(kind)
+                .flatten()
+                .filter(|breaker| breaker.state != BreakerState::Closed);
             ([("detector", kind.name())], tripped.count() as f64)
         });
         let help = "Shards (entity partitions) that skip this detector after failures or timeouts.";
         out.add(("detector_shards_out", "gauge", help), tripped);
+
         let help = "Time that a model takes to score one batch of events.";
         out.histograms("model_inference_seconds", help, &running.directory().timings().inference);
         let help =
@@ -136,25 +148,31 @@ impl Reporter for DataPath {
 
     fn health(&self, out: &mut HealthDetails) {
         let Some(running) = self.running.get() else {
-            let (path, status) = ("node".into(), LifecycleStatus::Starting.name());
-            return out.impaired_actors.push(ImpairedActor { path, status, required: true });
+            let status = LifecycleStatus::Starting.name();
+            out.impaired_actors.push(ImpairedActor { path: "node".into(), status, required: true });
+            return;
         };
+
         let models = DetectorKind::PER_EVENT.map(|kind| (kind, running.model_status(kind)));
         let voters = DetectorKind::PER_WINDOW.map(|kind| (kind, running.voter_status(kind)));
         for (kind, status) in models.into_iter().chain(voters) {
             let available = status == ModelStatus::Available;
             out.models.push(ModelHealth { name: kind.name(), available, status });
         }
+
         for kind in DetectorKind::PER_EVENT {
             for (shard, breaker) in running.breakers(kind).enumerate() {
                 out.circuit_breakers.push(running.breaker_health(kind, shard, breaker.as_ref()));
             }
         }
-        // Runs and channels start routinely.
-        let is_impaired =
-            |it: &LifecycleStatus| !matches!(it, LifecycleStatus::Up | LifecycleStatus::Starting);
-        for actor in running.directory().list().into_iter().filter(|it| is_impaired(&it.status)) {
-            let (required, status) = (is_required(&actor.path), actor.status.name());
+
+        for actor in running.directory().list() {
+            // Runs and channels start routinely.
+            if matches!(actor.status, LifecycleStatus::Up | LifecycleStatus::Starting) {
+                continue;
+            }
+            let required = is_required(&actor.path);
+            let status = actor.status.name();
             out.impaired_actors.push(ImpairedActor { path: actor.path, status, required });
         }
     }

@@ -29,11 +29,23 @@ struct Holder {
     ends: Ends,
 }
 
+/// A division of another layout that was ahead of its site.
+struct FormerDivision {
+    layout: Layout,
+    index: usize,
+    end: u64,
+}
+
+impl FormerDivision {
+    fn has_analyzed(&self, event: &Event) -> bool {
+        event.position.offset < self.end && self.layout.index_of(event) == self.index
+    }
+}
+
 /// The events of a source that had verdicts at the time of a query.
 struct Analyzed {
     ends: Ends,
-    /// The divisions of other layouts that were ahead of their site, each with its index and end.
-    former_divisions: Vec<(Layout, usize, u64)>,
+    former_divisions: Vec<FormerDivision>,
 }
 
 impl Analyzed {
@@ -49,12 +61,10 @@ impl Analyzed {
             .max(self.end(work.target.workload));
         let farthest = self.ends.values().copied().max().unwrap_or(0);
         let is_new = |event: &Event| {
-            let offset = event.position.offset;
-            let mut former = self.former_divisions.iter();
-            offset >= complete.max(self.end(entity_slice(event, shards)))
-                && !former
-                    .any(|(layout, index, end)| offset < *end && layout.index_of(event) == *index)
+            event.position.offset >= complete.max(self.end(entity_slice(event, shards)))
+                && !self.former_divisions.iter().any(|division| division.has_analyzed(event))
         };
+
         for batch in batches.iter_mut().filter(|batch| batch.start < farthest) {
             batch.events.retain(is_new);
             batch.start = complete.clamp(batch.start, batch.end.max(batch.start));
@@ -63,7 +73,7 @@ impl Analyzed {
         let skipped = batches.iter().take_while(|batch| batch.end <= complete).count();
         batches.drain(..skipped);
         let Some(first) = batches.first() else { return false };
-        self.former_divisions.iter().any(|(_, _, end)| first.start < *end)
+        self.former_divisions.iter().any(|division| first.start < division.end)
     }
 }
 
@@ -203,6 +213,7 @@ impl PeerLedgers {
         if sources.is_empty() {
             return Ok(Vec::new());
         }
+
         let request = &match work.layout() {
             Some(layout) => DataRequest::LedgerEndsInLayout {
                 site: layout.site(),
@@ -228,12 +239,12 @@ impl PeerLedgers {
 
         let mut by_source: Vec<Vec<Holder>> = sources.iter().map(|_| Vec::new()).collect();
         for (peer, response) in remote.into_iter().flatten().chain([(None, own)]) {
-            let all = match response {
-                DataResponse::LedgerEnds(all) => all,
+            let ends_by_source = match response {
+                DataResponse::LedgerEnds(ends_by_source) => ends_by_source,
                 DataResponse::NotOwner => return Err("the site's divisions are changing".into()),
                 _ => continue,
             };
-            for (holders, ends) in by_source.iter_mut().zip(all) {
+            for (holders, ends) in by_source.iter_mut().zip(ends_by_source) {
                 holders.push(Holder { peer: peer.clone(), ends });
             }
         }
@@ -277,7 +288,9 @@ impl PeerLedgers {
         for (&slice, &end) in ends.iter().filter(|(_, end)| **end > start) {
             let Some((id, index)) = former_part(slice) else { continue };
             let former = self.layouts.get(id).await.map_err(|error| error.to_string())?;
-            former_divisions.extend(former.map(|layout| (layout, index, end)));
+            if let Some(layout) = former {
+                former_divisions.push(FormerDivision { layout, index, end });
+            }
         }
         Ok(Analyzed { ends, former_divisions })
     }
@@ -302,6 +315,7 @@ impl PeerLedgers {
         }
     }
 
+    /// Returns the ends that enough of the holders have reached for `durability`.
     fn ends_with(&self, holders: &[Holder], durability: Durability) -> Ends {
         let home = self.view.region();
         let mut sizes = BTreeMap::from([(home.clone(), 1)]);
@@ -327,18 +341,21 @@ fn durable_ends(
     let is_durable = |slice: u32, end: u64| {
         let holders = held.iter().filter(|(_, ends)| ends.get(&slice) >= Some(&end));
         let regions: Vec<&str> = holders.map(|(region, _)| *region).collect();
-        let has_majority = sizes
-            .iter()
-            .any(|(region, size)| 2 * regions.iter().filter(|it| *it == region).count() > *size);
+        let holders_in = |region: &str| regions.iter().filter(|holder| **holder == region).count();
+        let has_majority = sizes.iter().any(|(region, size)| 2 * holders_in(region) > *size);
         match durability {
             Durability::Local => true,
             Durability::Region => has_majority,
-            Durability::Global => has_majority && regions.iter().any(|it| *it != regions[0]),
+            Durability::Global => {
+                has_majority && regions.iter().any(|region| *region != regions[0])
+            }
         }
     };
-    let all: BTreeSet<(u32, u64)> = held.iter().flat_map(|(_, ends)| (*ends).clone()).collect();
+
+    let candidates: BTreeSet<(u32, u64)> =
+        held.iter().flat_map(|(_, ends)| (*ends).clone()).collect();
     // The greatest end of each slice comes last and so remains.
-    all.into_iter().filter(|(slice, end)| is_durable(*slice, *end)).collect()
+    candidates.into_iter().filter(|(slice, end)| is_durable(*slice, *end)).collect()
 }
 
 #[cfg(test)]

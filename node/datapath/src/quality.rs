@@ -6,7 +6,7 @@ use domain::{EventBatch, IntakeCounts, lock};
 use host::clock::{Clock as _, SystemClock};
 use monitor::health::{DataQualityIssue, HealthDetails};
 use monitor::{Metrics, Reporter};
-use quality::{QualityChange, QualityIssue, QualityMonitor};
+use quality::{QualityChange, QualityMonitor};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -23,13 +23,28 @@ const IDLE_TIME: Duration = Duration::from_secs(3_600);
 const MAX_WARNINGS: usize = 10;
 
 /// A sender, and the log if it sends each one separately.
-type SourceKey = (String, Option<String>);
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct SourceKey {
+    sender: String,
+    log: Option<String>,
+}
+
+#[derive(Clone, Default)]
+struct MonitoredSource {
+    monitor: Arc<Mutex<QualityMonitor>>,
+    used_at: Duration,
+}
+
+impl MonitoredSource {
+    fn is_active(&self, now: Duration) -> bool {
+        now < self.used_at + IDLE_TIME
+    }
+}
 
 /// The quality monitors of a node's sources.
 pub struct SourceQuality {
     clock: SystemClock,
-    /// Each monitor with the time of its last use.
-    monitors: Mutex<BTreeMap<SourceKey, (Arc<Mutex<QualityMonitor>>, Duration)>>,
+    monitors: Mutex<BTreeMap<SourceKey, MonitoredSource>>,
 }
 
 impl Default for SourceQuality {
@@ -45,18 +60,22 @@ const fn is_about_time(change: &QualityChange) -> bool {
 }
 
 impl SourceQuality {
+    /// Passes a source's monitor to `observe`, unless the source is new and there is no room.
     fn update(&self, sender: &str, log: Option<&str>, observe: impl FnOnce(&mut QualityMonitor)) {
-        let (key, now) = ((sender.into(), log.map(Into::into)), self.clock.now());
+        let key = SourceKey { sender: sender.into(), log: log.map(Into::into) };
+        let now = self.clock.now();
+
         let mut monitors = lock(&self.monitors);
         if monitors.len() >= MAX_SOURCES && !monitors.contains_key(&key) {
-            monitors.retain(|_, (_, at)| now < *at + IDLE_TIME);
+            monitors.retain(|_, source| source.is_active(now));
             if monitors.len() >= MAX_SOURCES {
                 return;
             }
         }
-        let (monitor, used) = monitors.entry(key).or_default();
-        *used = now;
-        let monitor = Arc::clone(monitor);
+
+        let source = monitors.entry(key).or_default();
+        source.used_at = now;
+        let monitor = Arc::clone(&source.monitor);
         drop(monitors);
         observe(&mut lock(&monitor));
     }
@@ -64,43 +83,50 @@ impl SourceQuality {
     /// Checks the next batches of one log.
     pub fn observe_log(&self, sender: &str, log: &str, batches: &[(EventBatch, u64)]) {
         if !batches.is_empty() {
-            self.update(sender, Some(log), |it| {
-                batches.iter().for_each(|(batch, _)| it.observe(batch))
+            self.update(sender, Some(log), |monitor| {
+                for (batch, _) in batches {
+                    monitor.observe(batch);
+                }
             });
         }
     }
 
     /// Checks batches of a pushed request, which may mix the logs of many hosts.
     pub fn observe_pushed(&self, sender: &str, batches: &[(EventBatch, u64)]) {
-        self.update(sender, None, |it| {
-            batches.iter().for_each(|(batch, _)| it.observe_events(batch))
+        self.update(sender, None, |monitor| {
+            for (batch, _) in batches {
+                monitor.observe_events(batch);
+            }
         });
     }
 
     /// Checks the share of malformed records, once per pushed request.
     pub fn observe_request(&self, sender: &str, counts: IntakeCounts) {
-        self.update(sender, None, |it| it.observe_request(counts));
+        self.update(sender, None, |monitor| monitor.observe_request(counts));
     }
 
+    /// Returns the ongoing issues of the active sources.
     fn issues(&self) -> Vec<DataQualityIssue> {
-        let (now, monitors) = (self.clock.now(), lock(&self.monitors).clone());
-        let active = monitors.into_iter().filter(|(_, (_, at))| now < *at + IDLE_TIME);
-        let mut all = Vec::new();
-        for ((sender, log), (monitor, _)) in active {
-            // The logs in pushed requests are interleaved, so their times say nothing.
-            let is_ongoing = |it: &QualityIssue| {
-                it.until.is_none() && (log.is_some() || !is_about_time(&it.change))
+        let now = self.clock.now();
+        let mut monitors = lock(&self.monitors).clone();
+        monitors.retain(|_, source| source.is_active(now));
+
+        let mut ongoing = Vec::new();
+        for (SourceKey { sender, log }, MonitoredSource { monitor, .. }) in monitors {
+            let source = match &log {
+                Some(log) => visible(&format!("{sender} {log}")),
+                None => visible(&sender),
             };
-            let source =
-                visible(&log.as_ref().map_or(sender.clone(), |log| format!("{sender} {log}")));
-            all.extend(lock(&monitor).issues().into_iter().filter(is_ongoing).map(|issue| {
-                DataQualityIssue {
-                    source: source.clone(),
-                    description: report::words::quality(&issue),
+            for issue in lock(&monitor).issues() {
+                // The logs in pushed requests are interleaved, so their times say nothing.
+                let is_meaningful = log.is_some() || !is_about_time(&issue.change);
+                if issue.until.is_none() && is_meaningful {
+                    let description = report::words::quality(&issue);
+                    ongoing.push(DataQualityIssue { source: source.clone(), description });
                 }
-            }));
+            }
         }
-        all
+        ongoing
     }
 }
 
@@ -110,9 +136,13 @@ impl Reporter for SourceQuality {
         let warning = |DataQualityIssue { source, description }: &DataQualityIssue| {
             format!("source {source}: {description}; check whether its configuration has changed")
         };
-        let more = issues.len().checked_sub(MAX_WARNINGS).filter(|more| *more > 0);
-        let more = more.map(|more| format!("{more} more data quality issues; see /api/v1/health"));
-        issues.iter().take(MAX_WARNINGS).map(warning).chain(more).collect()
+
+        let mut warnings: Vec<String> = issues.iter().take(MAX_WARNINGS).map(warning).collect();
+        if issues.len() > MAX_WARNINGS {
+            let more = issues.len() - MAX_WARNINGS;
+            warnings.push(format!("{more} more data quality issues; see /api/v1/health"));
+        }
+        warnings
     }
 
     fn metrics(&self, out: &mut Metrics) {

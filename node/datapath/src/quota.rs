@@ -18,11 +18,15 @@ pub struct IngestQuota {
 impl IngestQuota {
     /// Returns how long the next request has to wait, given the total of `received` records.
     pub fn delay(&mut self, received: u64, per_second: u64, now: Duration) -> Duration {
-        let (rate, elapsed) = (per_second.max(1) as f64, now.saturating_sub(self.updated));
+        let rate = per_second.max(1) as f64;
+        let elapsed = now.saturating_sub(self.updated);
+
         // The new records arrived right after the last update, so the elapsed time pays for them.
         let new = received.saturating_sub(self.received) as f64;
         self.debt = (self.debt + new - rate * elapsed.as_secs_f64()).max(0.0);
-        (self.received, self.updated) = (received, now);
+        self.received = received;
+        self.updated = now;
+
         Duration::from_secs_f64(self.debt / rate).saturating_sub(BURST)
     }
 }

@@ -79,11 +79,13 @@ struct Replica {
 impl Replica {
     /// Returns the newest registers whose names start with `prefix`.
     fn read(&self, prefix: &str) -> Result<Vec<Register>, Error> {
-        let (view, now) = (self.store.view()?, self.clock.wall());
+        let view = self.store.view()?;
+        let now = self.clock.wall();
         let mut found = Vec::new();
         for key in view.checkpoint_names(&format!("{PREFIX}{prefix}"))? {
             found.extend(load(&view, &key)?.filter(|register| register.expires > now));
         }
+
         found.sort_by_key(|register| Reverse(register.version));
         found.truncate(MAX_REGISTERS);
         Ok(found)
@@ -92,10 +94,12 @@ impl Replica {
     /// Stores a register durably, unless a newer version is stored.
     fn write(&self, register: &Register) -> Result<(), Error> {
         let mut swept = lock(&self.swept);
-        let (view, key) = (self.store.view()?, format!("{PREFIX}{}", register.name));
+        let view = self.store.view()?;
+        let key = format!("{PREFIX}{}", register.name);
         if load(&view, &key)?.is_some_and(|stored| stored.version >= register.version) {
             return Ok(());
         }
+
         let bytes = codec::encode(VERSION, register).map_err(format_error)?;
         let mut commit =
             Commit { checkpoints: vec![(key, bytes)], durable: true, ..Commit::default() };
@@ -157,13 +161,13 @@ impl Registers {
     pub async fn read<T: DeserializeOwned>(&self, prefix: &str) -> Result<Vec<T>, Error> {
         let request = DataRequest::ReadRegisters { prefix: prefix.to_owned() };
         let remote = self.broadcast(&request, WaitFor::Majority).await?;
-        let mut all = self.load(prefix).await?;
+        let mut copies = self.load(prefix).await?;
         for response in remote {
             if let DataResponse::Registers(registers) = response {
-                all.extend(registers);
+                copies.extend(registers);
             }
         }
-        self.newest_values(all)
+        self.newest_values(copies)
     }
 
     /// Returns the values whose names start with `prefix`, according to this node.
@@ -177,7 +181,8 @@ impl Registers {
     /// Two nodes that claim at once both succeed until their next call, so a claim can save work
     /// but cannot ensure mutual exclusion.
     pub async fn claim(&self, name: &str, lifetime: Duration, renews: bool) -> Result<bool, Error> {
-        let (me, holder) = (self.view.node_id(), self.read::<u64>(name).await?.pop());
+        let me = self.view.node_id();
+        let holder = self.read::<u64>(name).await?.pop();
         if self.view.live_peers().iter().any(|peer| Some(peer.node) == holder) {
             return Ok(false);
         }
@@ -203,13 +208,15 @@ impl Registers {
             expires: now.plus_secs(lifetime.as_secs_f64()),
             value: serde_json::to_string(value).map_err(format_error)?,
         };
+
         let request = DataRequest::WriteRegister(register.clone());
         let (local, remote) = tokio::join!(self.save(register), self.broadcast(&request, wait_for));
         local.and(remote.map(drop))
     }
 
     async fn load(&self, prefix: &str) -> Result<Vec<Register>, Error> {
-        let (local, prefix) = (Arc::clone(&self.local), prefix.to_owned());
+        let local = Arc::clone(&self.local);
+        let prefix = prefix.to_owned();
         self.threads.run_blocking(move || local.read(&prefix)).await?
     }
 
@@ -218,10 +225,15 @@ impl Registers {
         self.threads.run_blocking(move || local.write(&register)).await?
     }
 
-    fn newest_values<T: DeserializeOwned>(&self, mut all: Vec<Register>) -> Result<Vec<T>, Error> {
-        all.sort_by_key(|register| register.version);
-        self.latest.fetch_max(all.last().map_or(0, |register| register.version), Relaxed);
-        let newest: BTreeMap<_, _> = all.into_iter().map(|it| (it.name, it.value)).collect();
+    /// Returns the newest value of each name, and notes the greatest version for later writes.
+    fn newest_values<T: DeserializeOwned>(
+        &self,
+        mut copies: Vec<Register>,
+    ) -> Result<Vec<T>, Error> {
+        copies.sort_by_key(|register| register.version);
+        self.latest.fetch_max(copies.last().map_or(0, |register| register.version), Relaxed);
+        let newest: BTreeMap<_, _> =
+            copies.into_iter().map(|register| (register.name, register.value)).collect();
         newest.values().map(|value| serde_json::from_str(value).map_err(format_error)).collect()
     }
 
@@ -239,12 +251,16 @@ impl Registers {
         }
         let quorum = peers.len().div_ceil(2);
         let wanted = if wait_for == WaitFor::All { peers.len() } else { quorum };
+
         let (sender, mut receiver) = mpsc::channel(peers.len().max(1));
         for peer in peers {
-            let (transport, body, sender) = (self.transport.clone(), body.clone(), sender.clone());
+            let transport = Arc::clone(&self.transport);
+            let body = body.clone();
+            let sender = sender.clone();
             tokio::spawn(async move {
-                let (address, node) = (&peer.address, peer.node);
-                match call_encoded(&transport, address, node, body, REPLICATION_TIMEOUT).await {
+                let call =
+                    call_encoded(&transport, &peer.address, peer.node, body, REPLICATION_TIMEOUT);
+                match call.await {
                     Err(_) | Ok(DataResponse::Retry(_)) => {}
                     // The receiver is gone once it has enough responses.
                     Ok(response) => drop(sender.try_send(response)),
@@ -252,6 +268,7 @@ impl Registers {
             });
         }
         drop(sender);
+
         let mut responses = Vec::new();
         while responses.len() < wanted
             && let Some(response) = receiver.recv().await

@@ -36,10 +36,11 @@ impl SiteOwner {
         durability: Durability,
         shares: Vec<Share>,
     ) -> DataResponse {
-        let events =
-            || shares.iter().flat_map(|it| &it.1).map(|it| it.events.len() as i64).sum::<i64>();
+        let batches = shares.iter().flat_map(|(_, batches)| batches);
+        let events = || batches.map(|batch| batch.events.len() as i64).sum::<i64>();
         let span =
             trace::child_span(|| info_span!(target: trace::TARGET, "analyze", events = events()));
+
         let response = self.submit(target, durability, shares).instrument(span.clone()).await;
         if let DataResponse::Retry(reason) | DataResponse::Refused(reason) = &response {
             trace::record_error(&span, reason);
@@ -62,23 +63,7 @@ impl SiteOwner {
         }
 
         // A site records every range, even one whose events its former divisions have all analyzed.
-        let mut finished = Vec::new();
-        for (source, batches) in &shares {
-            if work.target.slice == WHOLE_SOURCE
-                && work.begun_elsewhere.contains(source)
-                && batches.iter().all(|batch| batch.events.is_empty())
-                && let Some((first, last)) = batches.first().zip(batches.last())
-            {
-                let source = source.clone();
-                finished.push(AnalyzedRange {
-                    source,
-                    start: first.start,
-                    end: last.end,
-                    events: 0,
-                });
-            }
-        }
-
+        let mut finished = finished_by_former_divisions(&work, &shares);
         let mut response = self.run_engine(Some(work), durability, shares).await;
         while let (DataResponse::Analyzed, Some(range)) = (&response, finished.pop()) {
             response = self.record_range(target, durability, range).await;
@@ -185,4 +170,23 @@ impl SiteOwner {
         let copies = VerdictCopies { ledger: vec![entry], findings: Vec::new() };
         self.peer_ledgers.copies.adopt(copies, durability).await
     }
+}
+
+/// Returns a site's ranges that have no events left, because another layout has analyzed them.
+fn finished_by_former_divisions(work: &Assignment, shares: &[Share]) -> Vec<AnalyzedRange> {
+    if work.target.slice != WHOLE_SOURCE {
+        return Vec::new();
+    }
+
+    let mut finished = Vec::new();
+    for (source, batches) in shares {
+        if work.begun_elsewhere.contains(source)
+            && batches.iter().all(|batch| batch.events.is_empty())
+            && let Some((first, last)) = batches.first().zip(batches.last())
+        {
+            let source = source.clone();
+            finished.push(AnalyzedRange { source, start: first.start, end: last.end, events: 0 });
+        }
+    }
+    finished
 }

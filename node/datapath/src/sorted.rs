@@ -42,18 +42,21 @@ pub(crate) fn encode(
 ) -> Result<(), message::Error> {
     let start = number << OFFSET_BITS;
     batch.end_offset = start + OFFSET_MASK + 1;
-    batch
-        .events
-        .iter_mut()
-        .for_each(|it| it.position.offset = start | it.position.offset & OFFSET_MASK);
-    let portions: Vec<_> =
-        split(&batch, start, &[Route::To(0)]).into_iter().flat_map(|it| it.into_values()).collect();
+    for event in &mut batch.events {
+        event.position.offset = start | (event.position.offset & OFFSET_MASK);
+    }
+
+    // With a single route, all events form one portion.
+    let by_node = split(&batch, start, &[Route::To(0)]).unwrap_or_default();
+    let portions: Vec<_> = by_node.into_values().collect();
     Ok(message::events::write(&portions, out)?)
 }
 
 /// Gives the events of a stream's batch their offsets in the log again.
 pub(crate) fn restore_offsets(batch: &mut OwnerBatch) {
-    batch.events.iter_mut().for_each(|event| event.position.offset &= OFFSET_MASK);
+    for event in &mut batch.events {
+        event.position.offset &= OFFSET_MASK;
+    }
     let global = std::mem::take(&mut batch.global).into_iter();
     batch.global = global.map(|(offset, values)| (offset & OFFSET_MASK, values)).collect();
 }

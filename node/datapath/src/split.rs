@@ -124,31 +124,59 @@ pub fn split_by<'a, E>(
     Ok(portions)
 }
 
+/// The size of some batches, in each of the terms that limit a message.
+#[derive(Default)]
+struct PartSize {
+    bytes: usize,
+    events: usize,
+    weight: usize,
+}
+
+impl PartSize {
+    fn of(batch: &EventBatch) -> Self {
+        Self {
+            bytes: batch.bytes.len(),
+            events: batch.events.len(),
+            weight: batch.events.iter().map(parsers::weight).sum(),
+        }
+    }
+
+    const fn has_room_for(&self, batch: &Self) -> bool {
+        // Decide by the preceding batches, since the last batch may grow on a retry.
+        self.bytes < PART_BYTES
+            && self.events + MAX_BATCH_EVENTS <= MAX_PART_EVENTS
+            && self.bytes + batch.bytes <= MAX_MESSAGE_BYTES
+            && self.weight <= MAX_MESSAGE_WEIGHT - MAX_BATCH_WEIGHT
+            && self.weight + batch.weight <= MAX_MESSAGE_WEIGHT
+    }
+
+    const fn add(&mut self, batch: &Self) {
+        self.bytes += batch.bytes;
+        self.events += batch.events;
+        self.weight += batch.weight;
+    }
+}
+
 /// Divides a request into offset ranges that each fit into a message, even to a single owner.
 ///
 /// A retried request has the same ranges, except that the last may be longer. Different owners'
 /// ledger entries for the same events therefore start at the same offsets and can be compared.
 pub fn parts(batches: &[(EventBatch, u64)]) -> Vec<(u64, u64)> {
     let mut parts: Vec<(u64, u64)> = Vec::new();
-    let (mut bytes, mut events, mut weight) = (0, 0, 0);
+    let mut part_size = PartSize::default();
+
     for (batch, start) in batches {
-        let batch_weight: usize = batch.events.iter().map(parsers::weight).sum();
-        // Decide by the preceding batches, since the last batch may grow on a retry.
-        let fits = bytes < PART_BYTES
-            && events + MAX_BATCH_EVENTS <= MAX_PART_EVENTS
-            && bytes + batch.bytes.len() <= MAX_MESSAGE_BYTES
-            && weight <= MAX_MESSAGE_WEIGHT - MAX_BATCH_WEIGHT
-            && weight + batch_weight <= MAX_MESSAGE_WEIGHT;
+        let batch_size = PartSize::of(batch);
         match parts.last_mut() {
-            Some((_, end)) if fits => *end = batch.end_offset,
+            Some((_, end)) if part_size.has_room_for(&batch_size) => {
+                *end = batch.end_offset;
+                part_size.add(&batch_size);
+            }
             _ => {
-                (bytes, events, weight) = (0, 0, 0);
                 parts.push((*start, batch.end_offset));
+                part_size = batch_size;
             }
         }
-        bytes += batch.bytes.len();
-        events += batch.events.len();
-        weight += batch_weight;
     }
     parts
 }
@@ -159,7 +187,9 @@ pub fn group_by_part<'a>(
     portions: Vec<Portion<'a>>,
     parts: &[(u64, u64)],
 ) -> Vec<Vec<Portion<'a>>> {
-    let (mut messages, mut portions) = (Vec::new(), portions.into_iter().peekable());
+    let mut messages = Vec::new();
+    let mut portions = portions.into_iter().peekable();
+
     for (start, end) in parts {
         let in_part = std::iter::from_fn(|| portions.next_if(|portion| portion.end <= *end));
         let mut message: Vec<Portion<'_>> = in_part.collect();

@@ -18,14 +18,22 @@ use super::recount::Recounter;
 use super::registers::Registers;
 use super::site_owner::SiteOwner;
 use super::verdict_copies::CopyStore;
-use super::verdict_writer::{VerdictWriter, WriterHandle};
+use super::verdict_writer::{VerdictWriter, WriterDeps, WriterHandle};
 use super::{DataPathDeps, Error, RunningState, verdict_replication};
 use actors::mailbox::Inbox;
 use actors::service::{Service, observe_queue, observe_state};
 use pipeline::supervision_tree::{ActorHandles, ClusterServices, ForecastDeps, Node, start_all};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 use store::Store;
 use tokio::sync::{Semaphore, mpsc};
+
+/// The parts of the data path that hold stored state.
+struct Opened {
+    parts: EngineDeps,
+    filings: FilingReplicator,
+    /// The services that replicate the engine's output.
+    replicators: [Service; 3],
+}
 
 pub(super) async fn start(
     mut deps: DataPathDeps,
@@ -35,7 +43,8 @@ pub(super) async fn start(
     let hours = HourlyCounts::new(&deps.store, &deps.transport, &deps.view, deps.pipeline.threads);
     deps.pipeline.forecasts =
         Some(ForecastDeps { hours: Arc::new(hours), inbox: forecaster.clone() });
-    let (parts, filings, replicators) = open(&mut deps)?;
+
+    let Opened { parts, filings, replicators } = open(&mut deps)?;
     let actors = ActorHandles::new(parts.pipeline.shards);
     let (engine, dispatch_loop) = Engine::new(parts.clone(), &actors);
     let recounter = Recounter {
@@ -46,14 +55,13 @@ pub(super) async fn start(
         threads: parts.pipeline.threads,
         clock: Arc::clone(&parts.pipeline.clock),
     };
+
+    let mut cluster = deps.services;
+    cluster.extend(replicators);
+    cluster.push(recounter.service());
     let services = ClusterServices {
         consensus: deps.consensus,
-        cluster: deps
-            .services
-            .into_iter()
-            .chain(replicators)
-            .chain([recounter.service()])
-            .collect(),
+        cluster,
         dispatcher: Service::once("dealer", Box::pin(async { Ok(dispatch_loop.await?) }))
             .with_observer(engine.queue_gauge())
             .with_observer(observe_state(parts.writer.progress_reader())),
@@ -62,6 +70,7 @@ pub(super) async fn start(
     };
     let node = start_all(parts.pipeline.clone(), actors, Some(services)).await;
     let node = node.map_err(|error| Error::Terminated(error.to_string()))?;
+
     let store = deps.store;
     let threads = parts.pipeline.threads;
     let registers = Arc::new(Registers::new(
@@ -72,6 +81,7 @@ pub(super) async fn start(
         Arc::clone(&parts.pipeline.clock),
     ));
     let ingest = ingest(&parts, engine, &store, &registers, stats);
+
     let EngineDeps { pipeline, writer, findings, checkpoints, capacity, .. } = parts;
     let running = RunningState {
         registers,
@@ -91,26 +101,33 @@ pub(super) async fn start(
     Ok((running, node))
 }
 
-/// Loads the stored state. Returns the engine's parts and the services that replicate its output.
-fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Service; 3]), Error> {
+/// Loads the stored state.
+fn open(deps: &mut DataPathDeps) -> Result<Opened, Error> {
     let DataPathDeps { pipeline, store, transport, view, findings, .. } = deps;
-    let (mut pipeline, threads) = (pipeline.clone(), pipeline.threads);
-    let (clock, losses) = (Arc::clone(&pipeline.clock), pipeline.losses.clone());
+    let mut pipeline = pipeline.clone();
+    let threads = pipeline.threads;
+    let clock = Arc::clone(&pipeline.clock);
+    let losses = pipeline.losses.clone();
     let checkpoints = Arc::new(CheckpointStore::open(Arc::clone(store), threads, losses.clone())?);
+
     let (completed_tx, completed_rx) = mpsc::channel(MAX_COMPLETED_JOBS);
     let copies = verdict_replication::service(transport, view, findings, completed_rx)
         .with_observer(observe_queue(&completed_tx));
+
     let ledger = Arc::new(Ledger::new(Arc::clone(store)));
-    let writer = Arc::new(VerdictWriter::new(
-        Arc::clone(&ledger),
-        Arc::clone(findings),
-        Arc::clone(view),
-        deps.output.take(),
-        (completed_tx, Arc::clone(&deps.traces)),
-        (threads, Arc::clone(&clock)),
-    ));
+    let writer = Arc::new(VerdictWriter::new(WriterDeps {
+        ledger: Arc::clone(&ledger),
+        findings: Arc::clone(findings),
+        view: Arc::clone(view),
+        output: deps.output.take(),
+        completed: completed_tx,
+        traces: Arc::clone(&deps.traces),
+        threads,
+        clock: Arc::clone(&clock),
+    }));
     writer.resume(&pipeline.restored_findings);
     pipeline.recorder = Arc::new(WriterHandle(Arc::clone(&writer)));
+
     findings.filings().merge(store.view()?.filings()?);
     let filings = FilingReplicator {
         transport: Arc::clone(transport),
@@ -120,6 +137,7 @@ fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Servi
         threads,
         clock: Arc::clone(&clock),
     };
+
     let (deltas, deltas_rx) = mpsc::channel(MAX_QUEUED_DELTAS);
     let replicator = CheckpointReplicator {
         transport: Arc::clone(transport),
@@ -129,7 +147,9 @@ fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Servi
         clock: Arc::clone(&clock),
     };
     let replicator = replicator.service(deltas_rx).with_observer(observe_queue(&deltas));
-    let memory = deps.pipeline.memory;
+
+    let identity =
+        IdentitySite::new(Arc::clone(transport), Arc::clone(view), clock, losses, pipeline.memory);
     let parts = EngineDeps {
         pipeline,
         writer,
@@ -140,16 +160,11 @@ fn open(deps: &mut DataPathDeps) -> Result<(EngineDeps, FilingReplicator, [Servi
         checkpoints,
         checkpoint_interval: deps.checkpoint_interval,
         deltas,
-        identity: Arc::new(IdentitySite::new(
-            transport.clone(),
-            view.clone(),
-            clock,
-            losses,
-            memory,
-        )),
+        identity: Arc::new(identity),
         capacity: deps.capacity,
     };
-    Ok((parts, filings.clone(), [copies, filings.service(), replicator]))
+    let replicators = [copies, filings.clone().service(), replicator];
+    Ok(Opened { parts, filings, replicators })
 }
 
 fn ingest(
@@ -161,6 +176,7 @@ fn ingest(
 ) -> Ingest {
     let EngineDeps { pipeline, transport, view, identity, ledger, writer, findings, .. } =
         parts.clone();
+
     let copies =
         CopyStore { store: Arc::clone(store), ledger, findings, writer, threads: pipeline.threads };
     let layouts = LayoutHistory::new(Arc::clone(registers), Arc::clone(&pipeline.clock));
@@ -172,16 +188,16 @@ fn ingest(
         peer_ledgers,
         rules: Arc::clone(&pipeline.rules),
     };
-    let (in_flight, failed_over_at, quota, archive) = Default::default();
+
     Ingest {
         local,
         transport,
         view,
         stats,
         rules: pipeline.rules,
-        in_flight,
-        failed_over_at,
-        quota,
-        archive,
+        in_flight: Mutex::default(),
+        failed_over_at: Mutex::default(),
+        quota: Mutex::default(),
+        archive: None,
     }
 }

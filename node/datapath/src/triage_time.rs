@@ -7,7 +7,7 @@ use std::time::Duration;
 
 /// Returns the median triage minutes of the most severe findings, if there are enough samples.
 pub async fn median_minutes(findings: &Replication) -> Option<f64> {
-    let mut all = Vec::new();
+    let mut durations = Vec::new();
     let mut query = FindingQuery::default();
     let mut seen = 0;
     while seen < MAX_TRIAGE_SAMPLES {
@@ -15,22 +15,30 @@ pub async fn median_minutes(findings: &Replication) -> Option<f64> {
         let Some(last) = page.last() else { break };
         seen += page.len();
         query.after = Some(FindingRank::from_record(last));
-        all.extend(page.iter().filter_map(ReplicatedFinding::triage).filter_map(triage_duration));
+        durations
+            .extend(page.iter().filter_map(ReplicatedFinding::triage).filter_map(triage_duration));
     }
-    median(all)
+    median(durations)
 }
 
 /// Returns the time from assignment to closure, unless it exceeds a shift and so was mostly idle.
 fn triage_duration(triage: &TriageState) -> Option<Duration> {
-    triage.status.get().filter(|status| **status == TriageStatus::Closed)?;
-    triage.assignee.get()?.as_ref()?;
+    let is_closed = *triage.status.get()? == TriageStatus::Closed;
+    let is_assigned = triage.assignee.get()?.is_some();
+    if !is_closed || !is_assigned {
+        return None;
+    }
+
     let secs = triage.status.stamp()?.wall.since(triage.assignee.stamp()?.wall);
     (secs > 0.0 && secs <= MAX_TRIAGE_TIME.as_secs_f64()).then(|| Duration::from_secs_f64(secs))
 }
 
-fn median(mut all: Vec<Duration>) -> Option<f64> {
-    all.sort_unstable();
-    let middle = all.get(all.len() / 2).filter(|_| all.len() >= MIN_TRIAGE_SAMPLES)?;
+fn median(mut durations: Vec<Duration>) -> Option<f64> {
+    if durations.len() < MIN_TRIAGE_SAMPLES {
+        return None;
+    }
+    durations.sort_unstable();
+    let middle = durations[durations.len() / 2];
     Some(middle.as_secs_f64() / 60.0)
 }
 

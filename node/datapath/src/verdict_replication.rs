@@ -42,12 +42,15 @@ pub fn service(
     findings: &Arc<Replication>,
     completed: mpsc::Receiver<CompletedJob>,
 ) -> Service {
-    let (transport, view, findings) =
-        (Arc::clone(transport), Arc::clone(view), Arc::clone(findings));
+    let transport = Arc::clone(transport);
+    let view = Arc::clone(view);
+    let findings = Arc::clone(findings);
     let completed = Arc::new(Mutex::new(completed));
+
     Service::new("copies", move |child| {
         let observed = Observed::new(Arc::clone(&child.context.clock), CopyStatus::default());
         child.context.directory.attach(&child.path, observed.clone());
+
         let completed = Arc::clone(&completed);
         let replicator = VerdictReplicator {
             transport: Arc::clone(&transport),
@@ -64,10 +67,21 @@ pub fn service(
     })
 }
 
+/// Whether copies have reached each durability class, or why not.
 #[derive(Clone, Debug)]
 struct ReplicationOutcome {
     region: Result<(), String>,
     global: Result<(), String>,
+}
+
+impl ReplicationOutcome {
+    fn for_class(&self, durability: Durability) -> Result<(), String> {
+        match durability {
+            Durability::Local => Ok(()),
+            Durability::Region => self.region.clone(),
+            Durability::Global => self.global.clone(),
+        }
+    }
 }
 
 impl VerdictReplicator {
@@ -81,36 +95,42 @@ impl VerdictReplicator {
         let mut chunk: Vec<CompletedJob> = Vec::new();
         while completed.recv_many(&mut chunk, MAX_COMPLETED_JOBS).await > 0 {
             while self.tasks.try_join_next().is_some() {}
-            let (mut copies, mut strongest) = (VerdictCopies::default(), Durability::Local);
-            let (mut own, mut waiting) = (Vec::new(), Vec::new());
-            for job in chunk.drain(..) {
-                own.extend(job.copies.findings.iter().cloned());
-                if job.durability > Durability::Local {
-                    copies.ledger.extend(job.copies.ledger);
-                    copies.findings.extend(job.copies.findings);
-                }
-                strongest = strongest.max(job.durability);
-                waiting.push((job.durability, job.reply));
-            }
-            let findings = Arc::clone(&self.findings);
-            let (shared, outcome) =
-                tokio::join!(findings.merge(own), self.replicate(copies, strongest));
-            let shared = shared.map_err(|error| error.to_string());
-            for (durability, reply) in waiting {
-                let result = match durability {
-                    Durability::Local => shared.clone(),
-                    Durability::Region => shared.clone().and(outcome.region.clone()),
-                    Durability::Global => shared.clone().and(outcome.global.clone()),
-                };
-                status.acknowledged_jobs += u64::from(result.is_ok());
-                status.failed_jobs += u64::from(result.is_err());
-                // The caller may have gone away.
-                let _gone = reply.send(result);
-            }
+            self.complete(&mut chunk, &mut status).await;
             observed.publish(status);
         }
     }
 
+    /// Takes the jobs, replicates them together, and replies to each.
+    async fn complete(&mut self, jobs: &mut Vec<CompletedJob>, status: &mut CopyStatus) {
+        let mut all_findings = Vec::new();
+        let mut copies = VerdictCopies::default();
+        let mut strongest = Durability::Local;
+        let mut waiting = Vec::new();
+        for job in jobs.drain(..) {
+            all_findings.extend(job.copies.findings.iter().cloned());
+            if job.durability > Durability::Local {
+                copies.ledger.extend(job.copies.ledger);
+                copies.findings.extend(job.copies.findings);
+            }
+            strongest = strongest.max(job.durability);
+            waiting.push((job.durability, job.reply));
+        }
+
+        let findings = Arc::clone(&self.findings);
+        let (merged, outcome) =
+            tokio::join!(findings.merge(all_findings), self.replicate(copies, strongest));
+        let merged = merged.map_err(|error| error.to_string());
+
+        for (durability, reply) in waiting {
+            let result = merged.clone().and(outcome.for_class(durability));
+            status.acknowledged_jobs += u64::from(result.is_ok());
+            status.failed_jobs += u64::from(result.is_err());
+            // The caller may have gone away.
+            let _gone = reply.send(result);
+        }
+    }
+
+    /// Sends copies to the peers, and waits for the `strongest` class or for all replies.
     async fn replicate(
         &mut self,
         copies: VerdictCopies,
@@ -119,14 +139,16 @@ impl VerdictReplicator {
         if strongest == Durability::Local {
             return ReplicationOutcome { region: Ok(()), global: Ok(()) };
         }
+
         let home = self.view.region();
         let (local_peers, remote_peers): (Vec<Peer>, Vec<Peer>) =
-            self.view.peers().into_iter().partition(|p| p.region == home);
+            self.view.peers().into_iter().partition(|peer| peer.region == home);
         // Together with this node, these form a majority of the region.
         let local_quorum = local_peers.len().div_ceil(2);
         let remote_quorum = usize::from(strongest == Durability::Global);
         let remote_peers =
             if remote_quorum > 0 { one_per_region(remote_peers) } else { Vec::new() };
+
         let frames = match encode_frames(copies) {
             Ok(frames) => Arc::new(frames),
             Err(error) => {
@@ -139,7 +161,10 @@ impl VerdictReplicator {
             self.spawn_send(peer.clone(), Arc::clone(&frames), reply.clone());
         }
         drop(reply);
-        let (mut local_acks, mut remote_acks, mut errors) = (0, 0, Vec::new());
+
+        let mut local_acks = 0;
+        let mut remote_acks = 0;
+        let mut errors = Vec::new();
         while local_acks < local_quorum || remote_acks < remote_quorum {
             match results.recv().await {
                 Some((peer, Ok(()))) if peer.region == home => local_acks += 1,
@@ -148,6 +173,7 @@ impl VerdictReplicator {
                 None => break,
             }
         }
+
         let errors = if errors.is_empty() { "no peer available".into() } else { errors.join("; ") };
         let region = if local_acks >= local_quorum {
             Ok(())
@@ -179,6 +205,7 @@ impl VerdictReplicator {
             let _gone = reply.send((peer, Err("the peer is not responding".into())));
             return;
         };
+
         let transport = Arc::clone(&self.transport);
         self.tasks.spawn(async move {
             let result = send_frames(&transport, &peer, &frames).await;

@@ -1,8 +1,8 @@
 //! Persists the results of analysis: findings, examples and the [`ledger`](super::ledger).
 
 use super::finding_counts::{self, FindingHit};
-use super::job::Job;
-use super::ledger::Ledger;
+use super::job::{CountedEvent, Job};
+use super::ledger::{Ledger, LedgerGuard};
 use super::message::{Durability, VerdictCopies};
 use super::sorted::log_name;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord, Recorder};
@@ -18,7 +18,8 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
-use store::Commit;
+use std::time::Duration;
+use store::{Commit, LedgerEntry};
 use telemetry::FindingTraces;
 use tokio::sync::{mpsc, oneshot, watch};
 
@@ -31,6 +32,20 @@ pub struct CompletedJob {
     pub copies: VerdictCopies,
     pub durability: Durability,
     pub reply: oneshot::Sender<Result<(), String>>,
+}
+
+/// The dependencies of a [`VerdictWriter`].
+pub struct WriterDeps {
+    /// The writer commits to its store.
+    pub ledger: Arc<Ledger>,
+    pub findings: Arc<Replication>,
+    pub view: Arc<dyn ClusterView>,
+    pub output: Option<FindingsOutput>,
+    /// Receives the durable jobs.
+    pub completed: mpsc::Sender<CompletedJob>,
+    pub traces: Arc<FindingTraces>,
+    pub threads: ThreadMode,
+    pub clock: Arc<dyn Clock>,
 }
 
 /// Commits the output of the findings actor on a cluster node and completes the jobs.
@@ -59,40 +74,45 @@ pub struct Progress {
 
 struct WriterState {
     commits: CommitBuilder,
-    /// Dispatched jobs, each with the empty jobs queued behind it.
-    jobs: BTreeMap<u64, (Job, Vec<CompletedJob>)>,
+    /// By number.
+    jobs: BTreeMap<u64, DispatchedJob>,
+}
+
+struct DispatchedJob {
+    job: Job,
+    /// The empty jobs that are queued behind it.
+    followers: Vec<CompletedJob>,
+}
+
+/// The findings that the jobs of one record have changed.
+struct ChangedFindings {
+    by_job: Vec<Vec<ReplicatedFinding>>,
+    /// The arrival time of each job that changed any.
+    arrivals: Vec<Duration>,
 }
 
 impl VerdictWriter {
-    /// Creates a writer that commits to the ledger's store and sends durable jobs to `completed`.
-    pub fn new(
-        ledger: Arc<Ledger>,
-        findings: Arc<Replication>,
-        view: Arc<dyn ClusterView>,
-        output: Option<FindingsOutput>,
-        (completed, traces): (mpsc::Sender<CompletedJob>, Arc<FindingTraces>),
-        (threads, clock): (ThreadMode, Arc<dyn Clock>),
-    ) -> Self {
+    pub fn new(deps: WriterDeps) -> Self {
+        let WriterDeps { ledger, findings, view, output, completed, traces, threads, clock } = deps;
         let hours = HourlyCounter {
             node: view.node_id(),
             region: view.region(),
             clock: Some(clock.clone()),
         };
         let commits = CommitBuilder::new(ReportingMode::Streaming, writers(output), hours);
-        let state = WriterState { commits, jobs: BTreeMap::new() };
-        let recorded = watch::Sender::new(0);
-        let (state, events) = (Mutex::new(state), AtomicU64::new(0));
+
         let finding_latency = Latencies::default();
         // The series exists from the start.
         finding_latency.with_labels(&[]);
+
         Self {
             ledger,
             findings,
-            state,
+            state: Mutex::new(WriterState { commits, jobs: BTreeMap::new() }),
             completed,
             threads,
-            recorded,
-            events,
+            recorded: watch::Sender::new(0),
+            events: AtomicU64::new(0),
             traces,
             clock,
             finding_latency,
@@ -136,13 +156,13 @@ impl VerdictWriter {
 
     /// Registers a job before its batches are dispatched.
     pub fn register(&self, number: u64, job: Job) {
-        lock(&self.state).jobs.insert(number, (job, Vec::new()));
+        lock(&self.state).jobs.insert(number, DispatchedJob { job, followers: Vec::new() });
     }
 
     /// Queues a job that has no events left to analyze. It completes after all earlier jobs.
     pub async fn enqueue_empty(&self, completed: CompletedJob) {
         let ready = match lock(&self.state).jobs.last_entry() {
-            Some(mut last) => return last.get_mut().1.push(completed),
+            Some(mut last) => return last.get_mut().followers.push(completed),
             None => completed,
         };
         self.complete([ready]).await;
@@ -155,110 +175,142 @@ impl VerdictWriter {
         }
     }
 
+    /// Builds the replicated form of a record's findings, and announces those of traced jobs.
+    fn changed_findings(&self, record: &DetectionRecord) -> ChangedFindings {
+        let state = lock(&self.state);
+        let mut by_job = Vec::new();
+        let mut arrivals = Vec::new();
+
+        for (job, receipts) in with_receipts(state.jobs_of(record), &record.receipts) {
+            let hits = finding_hits(job, receipts);
+            let log = (&*job.source, job.range.end);
+            let changed =
+                finding_counts::records(&record.findings, &hits, log, job.scope, &self.findings);
+
+            if !changed.is_empty() {
+                arrivals.push(job.origin.received_at);
+            }
+            if let Some(trace) = job.origin.trace {
+                self.traces.announce(trace, &changed);
+            }
+            by_job.push(changed);
+        }
+        ChangedFindings { by_job, arrivals }
+    }
+
     /// Durably merges a record's changed findings into the replicated set, and returns them by job.
     async fn merge_findings(
         &self,
         record: &DetectionRecord,
     ) -> Result<Vec<Vec<ReplicatedFinding>>, Error> {
-        let mut arrivals = Vec::new();
-        let shared: Vec<Vec<ReplicatedFinding>> = {
-            let state = lock(&self.state);
-            let of_job = |(job, accounted): (&Job, &[BatchReceipt])| {
-                let (hits, log) = (finding_hits(job, accounted), (&*job.source, job.range.1));
-                let changed = finding_counts::records(
-                    &record.findings,
-                    &hits,
-                    log,
-                    job.scope,
-                    &self.findings,
-                );
-                arrivals.extend((!changed.is_empty()).then_some(job.origin.received_at));
-                job.origin
-                    .trace
-                    .into_iter()
-                    .for_each(|trace| self.traces.announce(trace, &changed));
-                changed
-            };
-            split(state.jobs_of(record), &record.receipts).map(of_job).collect()
-        };
-        if shared.iter().all(Vec::is_empty) {
-            return Ok(shared);
+        let ChangedFindings { by_job, arrivals } = self.changed_findings(record);
+        if by_job.iter().all(Vec::is_empty) {
+            return Ok(by_job);
         }
-        let known = shared.iter().flatten().filter_map(|record| self.findings.get(record.id));
+
+        let known = by_job.iter().flatten().filter_map(|record| self.findings.get(record.id));
         let closed: Vec<_> =
             known.filter(|record| record.status() == TriageStatus::Closed).collect();
-        match self.findings.merge(shared.iter().flatten().cloned().collect()).await {
+        match self.findings.merge(by_job.iter().flatten().cloned().collect()).await {
             // A capacity error reaches the sender later, when the replicator merges these again.
             Ok(()) | Err(replication::Error::NotAccepted { .. }) => {}
             Err(error) => return Err(Error::Storage(error.to_string())),
         }
-        let (now, latency) = (self.clock.now(), self.finding_latency.with_labels(&[]));
-        arrivals.iter().for_each(|at| latency.observe(now.saturating_sub(*at).as_secs_f64()));
+
+        let now = self.clock.now();
+        let latency = self.finding_latency.with_labels(&[]);
+        for received_at in arrivals {
+            latency.observe(now.saturating_sub(received_at).as_secs_f64());
+        }
+
         for before in closed {
             self.findings.reopen_if_active(&before).await;
         }
-        Ok(shared)
+        Ok(by_job)
     }
 
+    /// Commits a record, and returns the jobs that it completes. It blocks.
     fn write(
         &self,
-        mut record: DetectionRecord,
-        shared: Vec<Vec<ReplicatedFinding>>,
+        record: DetectionRecord,
+        findings_by_job: Vec<Vec<ReplicatedFinding>>,
     ) -> Result<Vec<CompletedJob>, Error> {
-        let failed = |e: store::Error| Error::Storage(e.to_string());
-        let (number, events) = (last_job(&record), record.receipts.iter().map(|a| a.events).sum());
+        let number = last_job(&record);
+        let events = record.receipts.iter().map(|receipt| receipt.events).sum();
+
         let guard = self.ledger.lock();
-        let (commit, ledgers) = {
-            let state = &mut *lock(&self.state);
-            let (mut ledgers, mut names) = (Vec::new(), BTreeMap::new());
-            let mut hits = Vec::new();
-            for (job, accounted) in split(state.jobs_of(&record), &record.receipts) {
-                if let Some(scope) = job.scope {
-                    let own = finding_hits(job, accounted);
-                    hits.extend(finding_counts::hit_lists(own, &job.source, scope.part));
-                }
-                let ledger = guard.entries_for(job, accounted).map_err(failed)?;
-                // Events already in the ledger were counted by another node.
-                let source = accounted.first().filter(|_| !ledger.is_empty()).map(|a| a.source);
-                names.extend(source.map(|id| (id, log_name(&job.source).to_owned())));
-                ledgers.push(ledger);
-            }
-            record.hours.retain(|(source, ..), _| names.contains_key(source));
-            // A job number is not a resume position.
-            record.checkpoints.clear();
-            let name = |id| names.get(&id).cloned().unwrap_or_default();
-            let commit = state.commits.build(record, ledgers.concat(), name)?;
-            (Commit { hits, ..commit }, ledgers)
-        };
+        let (commit, ledger_by_job) = lock(&self.state).build_commit(record, &guard)?;
+
         // A fully duplicate job changes nothing. The state lock is free, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {
-            guard.commit(&commit).map_err(failed)?;
+            guard.commit(&commit).map_err(storage_error)?;
         }
         drop(guard);
         self.findings.filings().record(commit.filings);
         self.events.fetch_add(events, Relaxed);
+
         // Remove the jobs only after the commit, so that their followers complete after them.
         let Some(number) = number else { return Ok(Vec::new()) };
-        let jobs = {
-            let mut state = lock(&self.state);
-            let later = state.jobs.split_off(&(number + 1));
-            std::mem::replace(&mut state.jobs, later)
-        };
+        let jobs = lock(&self.state).take_jobs_through(number);
         self.recorded.send_replace(number);
-        let results = ledgers.into_iter().zip(shared);
-        let done =
-            jobs.into_values().zip(results).flat_map(|((job, followers), (ledger, shared))| {
-                let mut copies = job.copies;
-                copies.ledger.extend(ledger);
-                copies.findings.extend(shared);
-                let done = CompletedJob { copies, durability: job.durability, reply: job.reply };
-                [done].into_iter().chain(followers)
-            });
-        Ok(done.collect())
+
+        let results = ledger_by_job.into_iter().zip(findings_by_job);
+        let mut completed = Vec::new();
+        for (dispatched, (ledger, findings)) in jobs.into_values().zip(results) {
+            let Job { mut copies, durability, reply, .. } = dispatched.job;
+            copies.ledger.extend(ledger);
+            copies.findings.extend(findings);
+            completed.push(CompletedJob { copies, durability, reply });
+            completed.extend(dispatched.followers);
+        }
+        Ok(completed)
     }
 }
 
+fn storage_error(error: store::Error) -> Error {
+    Error::Storage(error.to_string())
+}
+
 impl WriterState {
+    /// Returns a record's commit, and the ledger entries in it by job.
+    fn build_commit(
+        &mut self,
+        mut record: DetectionRecord,
+        ledger: &LedgerGuard<'_>,
+    ) -> Result<(Commit, Vec<Vec<LedgerEntry>>), Error> {
+        let mut hits = Vec::new();
+        let mut ledger_by_job = Vec::new();
+        let mut names = BTreeMap::new();
+        for (job, receipts) in with_receipts(self.jobs_of(&record), &record.receipts) {
+            if let Some(scope) = job.scope {
+                let own = finding_hits(job, receipts);
+                hits.extend(finding_counts::hit_lists(own, &job.source, scope.part));
+            }
+
+            let entries = ledger.entries_for(job, receipts).map_err(storage_error)?;
+            // Events already in the ledger were counted by another node.
+            if !entries.is_empty()
+                && let Some(receipt) = receipts.first()
+            {
+                names.insert(receipt.source, log_name(&job.source).to_owned());
+            }
+            ledger_by_job.push(entries);
+        }
+
+        record.hours.retain(|(source, ..), _| names.contains_key(source));
+        // A job number is not a resume position.
+        record.checkpoints.clear();
+
+        let name = |id| names.get(&id).cloned().unwrap_or_default();
+        let commit = self.commits.build(record, ledger_by_job.concat(), name)?;
+        Ok((Commit { hits, ..commit }, ledger_by_job))
+    }
+
+    fn take_jobs_through(&mut self, number: u64) -> BTreeMap<u64, DispatchedJob> {
+        let later = self.jobs.split_off(&(number + 1));
+        std::mem::replace(&mut self.jobs, later)
+    }
+
     /// Sorts a record's batches into job order, since those of one message were dispatched by time.
     /// No two jobs of a record share a source.
     fn sort_by_job(&self, record: &mut DetectionRecord) {
@@ -268,18 +320,19 @@ impl WriterState {
 
     fn jobs_of(&self, record: &DetectionRecord) -> impl Iterator<Item = &Job> {
         // A record without a job number matches no jobs.
-        self.jobs.range(..=last_job(record).unwrap_or_default()).map(|(_, (job, _))| job)
+        let last = last_job(record).unwrap_or_default();
+        self.jobs.range(..=last).map(|(_, dispatched)| &dispatched.job)
     }
 }
 
 /// Pairs each job with its batches, which must be in job order.
-fn split<'a>(
+fn with_receipts<'a>(
     jobs: impl Iterator<Item = &'a Job>,
-    mut accounted: &'a [BatchReceipt],
+    mut receipts: &'a [BatchReceipt],
 ) -> impl Iterator<Item = (&'a Job, &'a [BatchReceipt])> {
     jobs.map(move |job| {
-        let (own, others) = accounted.split_at(job.events.len().min(accounted.len()));
-        accounted = others;
+        let (own, others) = receipts.split_at(job.events.len().min(receipts.len()));
+        receipts = others;
         (job, own)
     })
 }
@@ -290,15 +343,16 @@ fn last_job(record: &DetectionRecord) -> Option<u64> {
 }
 
 /// Returns the verdicts of a job that were merged into findings.
-fn finding_hits(job: &Job, accounted: &[BatchReceipt]) -> Vec<FindingHit> {
-    let batches = job.events.iter().zip(accounted);
-    let hits = batches.flat_map(|(events, accounted)| {
-        accounted.folded.iter().filter_map(|(finding, row)| {
-            let (slice, offset) = *events.get(*row as usize)?;
-            Some(FindingHit { finding: *finding, slice, offset })
-        })
-    });
-    hits.collect()
+fn finding_hits(job: &Job, receipts: &[BatchReceipt]) -> Vec<FindingHit> {
+    let mut hits = Vec::new();
+    for (events, receipt) in job.events.iter().zip(receipts) {
+        for &(finding, row) in &receipt.folded {
+            if let Some(&CountedEvent { slice, offset }) = events.get(row as usize) {
+                hits.push(FindingHit { finding, slice, offset });
+            }
+        }
+    }
+    hits
 }
 
 /// Adapts a [`VerdictWriter`] to the recorder port.
@@ -315,10 +369,10 @@ impl Recorder for WriterHandle {
         Box::pin(async move {
             lock(&this.state).sort_by_job(&mut record);
             // Findings first: a ledger entry implies that its findings are stored.
-            let shared = this.merge_findings(&record).await?;
+            let findings = this.merge_findings(&record).await?;
             let writer = Arc::clone(&this);
-            let written = this.threads.run_blocking(move || writer.write(record, shared)).await;
-            let completed = written.map_err(|e| Error::Panicked(e.to_string()))??;
+            let written = this.threads.run_blocking(move || writer.write(record, findings)).await;
+            let completed = written.map_err(|error| Error::Panicked(error.to_string()))??;
             this.complete(completed).await;
             Ok(())
         })

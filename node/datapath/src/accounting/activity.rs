@@ -33,6 +33,9 @@ const MAX_CACHED_KINDS: usize = 4_096;
 
 const MAX_NAME_BYTES: usize = 160;
 
+/// The bytes of a shortened name that are reserved for its hash and the ellipsis.
+const SHORTENING_BYTES: usize = 12;
+
 const WINDOW_SECS: f64 = 3_600.0;
 const BUCKET_SECS: f64 = 300.0;
 const RATE_WINDOW_SECS: f64 = 600.0;
@@ -52,7 +55,7 @@ pub struct RecordCounts {
 
 impl RecordCounts {
     fn from_tally(tally: &Tally) -> Self {
-        let count = |reason| tally.rejected.get(&reason).map_or(0, |it| it.count);
+        let count = |reason| tally.rejected.get(&reason).map_or(0, |rejected| rejected.count);
         let received = tally.received - count(RejectReason::Duplicate);
         let unsupported = count(RejectReason::Unsupported);
         Self { received, failed: received - tally.analyzed - unsupported, unsupported }
@@ -98,6 +101,22 @@ pub struct ActivityReport {
     pub over_limit: Vec<String>,
 }
 
+/// The log that a request is part of.
+#[derive(Clone, Copy)]
+pub(super) struct SentFile<'a> {
+    pub log: &'a str,
+    /// Whether the file is finished.
+    pub is_replay: bool,
+}
+
+impl SentFile<'_> {
+    fn source_name(self) -> String {
+        let path = without_fingerprint(self.log);
+        source_name(FILE_PREFIX, if self.is_replay { dated_series(path) } else { path })
+    }
+}
+
+/// The last hour of one source.
 #[derive(Default)]
 struct Window {
     latest: Arrival,
@@ -107,9 +126,9 @@ struct Window {
 
 impl Window {
     fn add(&mut self, arrival: Arrival, counts: RecordCounts) {
-        match self.buckets.back_mut().filter(|it| arrival.at.since(it.0) < BUCKET_SECS) {
-            Some((_, bucket)) => bucket.add(counts),
-            None => self.buckets.push_back((arrival.at, counts)),
+        match self.buckets.back_mut() {
+            Some((start, bucket)) if arrival.at.since(*start) < BUCKET_SECS => bucket.add(counts),
+            _ => self.buckets.push_back((arrival.at, counts)),
         }
         let newest_event = arrival.newest_event.or(self.latest.newest_event);
         self.latest = Arrival { newest_event, ..arrival };
@@ -122,13 +141,17 @@ impl Window {
     }
 
     fn report(&self, name: &str, now: Timestamp) -> SourceActivity {
-        let (mut counts, mut recent, mut secs) = (RecordCounts::default(), 0, MIN_RATE_SECS);
+        let mut counts = RecordCounts::default();
+        let mut recent = 0;
+        let mut secs = MIN_RATE_SECS;
         for (start, bucket) in &self.buckets {
             counts.add(*bucket);
             if now.since(*start) < RATE_WINDOW_SECS {
-                (recent, secs) = (recent + bucket.received, secs.max(now.since(*start)));
+                recent += bucket.received;
+                secs = secs.max(now.since(*start));
             }
         }
+
         let rate = recent as f64 / secs;
         SourceActivity { name: name.to_owned(), latest: self.latest.clone(), rate, counts }
     }
@@ -138,6 +161,7 @@ impl Window {
 struct SenderActivity {
     /// The pushed records, and those of files beyond the limits.
     own: Window,
+    /// Its files and hosts, by name.
     parts: BTreeMap<String, Window>,
     log_types: BTreeMap<LogType, Timestamp>,
     over_limit_at: Option<Timestamp>,
@@ -155,6 +179,14 @@ impl SenderActivity {
         }
         Some(self.parts.entry(name).or_default())
     }
+
+    fn add_log_type(&mut self, log_type: &LogType, now: Timestamp) {
+        if let Some(seen) = self.log_types.get_mut(log_type) {
+            *seen = now;
+        } else if self.log_types.len() < MAX_LOG_TYPES_PER_SENDER {
+            self.log_types.insert(log_type.clone(), now);
+        }
+    }
 }
 
 /// Returns a printable name of bounded length. Long names stay distinct.
@@ -163,8 +195,10 @@ fn source_name(prefix: &str, name: &str) -> String {
     if name.len() <= MAX_NAME_BYTES {
         return format!("{prefix}{name}");
     }
-    let mut ends = (name.len() + 12 - MAX_NAME_BYTES..).filter_map(|start| name.get(start..));
-    format!("{prefix}{:08x}…{}", hash_bytes(name.as_bytes()) as u32, ends.next().unwrap_or(""))
+
+    let hash = hash_bytes(name.as_bytes()) as u32;
+    let tail_start = name.ceil_char_boundary(name.len() + SHORTENING_BYTES - MAX_NAME_BYTES);
+    format!("{prefix}{hash:08x}…{}", &name[tail_start..])
 }
 
 /// Removes the fingerprint that distinguishes the files of a rotated log.
@@ -173,17 +207,22 @@ fn without_fingerprint(log: &str) -> &str {
         let hash = suffix.split('-').next().unwrap_or_default();
         hash.len() == 8 && hash.bytes().all(|byte| byte.is_ascii_hexdigit())
     };
-    log.rsplit_once('#').filter(|(_, suffix)| is_fingerprint(suffix)).map_or(log, |it| it.0)
+    match log.rsplit_once('#') {
+        Some((path, suffix)) if is_fingerprint(suffix) => path,
+        _ => log,
+    }
 }
 
 /// Returns the directory that holds a series of dated files, such as CloudTrail's, or else `path`.
 pub fn dated_series(path: &str) -> &str {
     let Some((mut directory, name)) = path.rsplit_once('/') else { return path };
     let mut numbers = name.split(|c: char| !c.is_ascii_digit() && c != '-');
-    if !numbers.any(|number| number.bytes().filter(u8::is_ascii_digit).count() >= "YYYYMMDD".len())
-    {
+    let is_date =
+        |number: &str| number.bytes().filter(u8::is_ascii_digit).count() >= "YYYYMMDD".len();
+    if !numbers.any(is_date) {
         return path;
     }
+
     while let Some((parent, last)) = directory.rsplit_once('/')
         && last.bytes().all(|byte| byte.is_ascii_digit() || byte == b'-')
     {
@@ -202,48 +241,57 @@ pub(super) struct Activity {
 }
 
 impl Activity {
-    /// Counts a request. `file` is the log that it is part of, and whether that is finished.
+    /// Counts a request for its file, or else for its sender and the hosts in its records.
     pub fn record(
         &mut self,
         sender: &str,
-        file: Option<(&str, bool)>,
+        file: Option<SentFile<'_>>,
         tally: &Tally,
         now: Timestamp,
     ) {
         if now.since(self.expired_at).abs() >= BUCKET_SECS {
             self.expire(now);
         }
+
         let counts = RecordCounts::from_tally(tally);
         let is_full = self.senders.len() >= MAX_SENDERS && !self.senders.contains_key(sender);
         if counts.received == 0 || is_full {
             return;
         }
-        let is_replay = file.is_some_and(|(_, is_replay)| is_replay);
+
+        let is_replay = file.is_some_and(|file| file.is_replay);
         let arrival =
             |newest_event| Arrival { sender: sender.to_owned(), at: now, newest_event, is_replay };
-        let unsupported: BTreeSet<&str> = tally.unsupported.iter().map(|it| &*it.0).collect();
+        let unsupported: BTreeSet<&str> =
+            tally.unsupported.iter().map(|(program, _)| program.as_str()).collect();
         let is_unsupported = |Origin { product, service }: &Origin| {
             !unsupported.is_empty() && unsupported.contains(&*format!("{product} {service}"))
         };
-        let (activity, room) = (self.senders.entry(sender.to_owned()).or_default(), &mut self.room);
-        let name = file.map(|(log, _)| {
-            let path = without_fingerprint(log);
-            source_name(FILE_PREFIX, if is_replay { dated_series(path) } else { path })
-        });
-        match name.and_then(|name| activity.part(name, room, now)) {
+
+        let activity = self.senders.entry(sender.to_owned()).or_default();
+        let room = &mut self.room;
+        match file.and_then(|file| activity.part(file.source_name(), room, now)) {
             Some(window) => window.add(arrival(tally.arrivals.newest), counts),
             None => activity.own.add(arrival(tally.arrivals.newest), counts),
         }
-        for (host, seen) in tally.arrivals.hosts.iter().filter(|_| file.is_none()) {
-            let name = source_name(HOST_PREFIX, &host.to_string().to_lowercase());
-            let Some(window) = activity.part(name, room, now) else { continue };
-            let unsupported = seen.untyped.iter().filter(|it| is_unsupported(it.0)).map(|it| it.1);
-            let counts =
-                RecordCounts { received: seen.events, failed: 0, unsupported: unsupported.sum() };
-            window.add(arrival(seen.newest), counts);
+
+        if file.is_none() {
+            for (host, seen) in &tally.arrivals.hosts {
+                let name = source_name(HOST_PREFIX, &host.to_string().to_lowercase());
+                let Some(window) = activity.part(name, room, now) else { continue };
+                let unsupported = seen
+                    .untyped
+                    .iter()
+                    .filter(|(origin, _)| is_unsupported(origin))
+                    .map(|(_, count)| count)
+                    .sum();
+                let counts = RecordCounts { received: seen.events, failed: 0, unsupported };
+                window.add(arrival(seen.newest), counts);
+            }
         }
+
         for (kind, event) in &tally.arrivals.samples {
-            if kind.1 == EventClass::Generic && is_unsupported(&kind.0) {
+            if kind.class == EventClass::Generic && is_unsupported(&kind.origin) {
                 continue;
             }
             if self.known_kinds.len() >= MAX_CACHED_KINDS {
@@ -251,11 +299,7 @@ impl Activity {
             }
             let known = self.known_kinds.entry(kind.clone());
             let log_type = known.or_insert_with(|| LogType::from_event(event));
-            if let Some(seen) = activity.log_types.get_mut(log_type) {
-                *seen = now;
-            } else if activity.log_types.len() < MAX_LOG_TYPES_PER_SENDER {
-                activity.log_types.insert(log_type.clone(), now);
-            }
+            activity.add_log_type(log_type, now);
         }
     }
 
@@ -266,23 +310,33 @@ impl Activity {
             sender.over_limit_at.take_if(|at| now.since(*at) >= WINDOW_SECS);
             sender.own.expire(now) || !sender.parts.is_empty()
         });
+
         let parts: usize = self.senders.values().map(|sender| sender.parts.len()).sum();
-        (self.room, self.expired_at) = (MAX_TRACKED_SOURCES - MAX_SENDERS - parts, now);
+        self.room = MAX_TRACKED_SOURCES - MAX_SENDERS - parts;
+        self.expired_at = now;
     }
 
     pub fn report(&mut self, now: Timestamp) -> ActivityReport {
         self.expire(now);
-        let (mut report, mut log_types) = (ActivityReport::default(), BTreeMap::new());
+
+        let mut report = ActivityReport::default();
+        let mut log_types = BTreeMap::new();
         for (name, sender) in &self.senders {
-            let own = Some((name, &sender.own)).filter(|(_, own)| !own.buckets.is_empty());
-            let windows = own.into_iter().chain(&sender.parts);
-            report.sources.extend(windows.map(|(name, window)| window.report(name, now)));
-            report.over_limit.extend(sender.over_limit_at.map(|_| name.clone()));
+            if !sender.own.buckets.is_empty() {
+                report.sources.push(sender.own.report(name, now));
+            }
+            for (part, window) in &sender.parts {
+                report.sources.push(window.report(part, now));
+            }
+            if sender.over_limit_at.is_some() {
+                report.over_limit.push(name.clone());
+            }
             for (log_type, at) in &sender.log_types {
                 let latest = log_types.entry(log_type.clone()).or_insert(*at);
                 *latest = (*at).max(*latest);
             }
         }
+
         report.log_types = log_types.into_iter().take(MAX_LOG_TYPES).collect();
         report
     }
@@ -296,7 +350,7 @@ mod tests {
 
     fn send(activity: &mut Activity, sender: &str, log: &str) {
         let tally = Tally { received: 1, analyzed: 1, ..Tally::default() };
-        activity.record(sender, Some((log, false)), &tally, NOW);
+        activity.record(sender, Some(SentFile { log, is_replay: false }), &tally, NOW);
     }
 
     #[test]

@@ -40,28 +40,42 @@ impl LogType {
     pub const MAIL_THREAT_OPERATIONS: [&str; 2] = ["TIMailData", "TIUrlClickData"];
 
     pub(super) fn from_event(event: &Event) -> Self {
-        let (Origin { product, service }, window) = (&event.origin, WindowValues::default());
-        let diagnosis =
-            DIAGNOSER.as_ref().map(|it| it.diagnose(&EventView::new(event, &window, &[])));
-        let source = diagnosis.map(|it| it.record_source).unwrap_or_default();
+        let Origin { product, service } = &event.origin;
+        let window = WindowValues::default();
+        let diagnosis = DIAGNOSER
+            .as_ref()
+            .map(|diagnoser| diagnoser.diagnose(&EventView::new(event, &window, &[])));
+        let source = diagnosis.map(|diagnosis| diagnosis.record_source).unwrap_or_default();
+
+        // The source has the form `product/service (category, category)`.
         let listed = source.strip_prefix(&format!("{product}/{service} ("));
-        let listed = listed.and_then(|it| it.strip_suffix(')'));
+        let listed = listed.and_then(|rest| rest.strip_suffix(')'));
         let has_mail_threat = *product == "m365" && variant(event).is_some();
         let listed = listed.or(has_mail_threat.then_some(Self::MAIL_THREATS));
+
         Self {
             product: truncate(product, NAME_CHARS),
             service: truncate(service, NAME_CHARS),
-            categories: listed.iter().flat_map(|it| it.split(", ")).map(str::to_owned).collect(),
+            categories: listed
+                .iter()
+                .flat_map(|list| list.split(", "))
+                .map(str::to_owned)
+                .collect(),
             class: event.class(),
             event_id: variant(event).filter(|_| *product == "windows"),
         }
     }
 }
 
-/// The properties of an event that decide its [`LogType`]. The number is the Windows event ID, or
-/// the field that gives a Linux record its category.
-pub(super) type EventKind = (Origin, EventClass, Option<i64>);
+/// The properties of an event that decide its [`LogType`].
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct EventKind {
+    pub origin: Origin,
+    pub class: EventClass,
+    variant: Option<i64>,
+}
 
+/// Returns the Windows event ID, or a number for the field that gives another record its category.
 fn variant(event: &Event) -> Option<i64> {
     match event.origin.product.as_str() {
         "windows" => match event.extra("EventID")? {
@@ -109,13 +123,18 @@ impl Arrivals {
         let mut previous = None;
         for event in &batch.events {
             self.newest = self.newest.max(Some(event.time));
-            let kind = (&event.origin, event.class(), variant(event));
+
+            // A run of events of one kind needs only one lookup.
+            let class = event.class();
+            let variant = variant(event);
+            let kind = (&event.origin, class, variant);
             if previous.replace(kind) != Some(kind) && self.samples.len() < MAX_KINDS {
-                let key = (kind.0.clone(), kind.1, kind.2);
+                let key = EventKind { origin: event.origin.clone(), class, variant };
                 self.samples.entry(key).or_insert_with(|| event.clone());
             }
+
             if let Some(host) = writer(event) {
-                self.count(host, event, kind.1 == EventClass::Generic);
+                self.count(host, event, class == EventClass::Generic);
             }
         }
     }
@@ -126,6 +145,7 @@ impl Arrivals {
             self.hosts.insert(host.clone(), HostArrivals::default());
         }
         let Some(arrivals) = self.hosts.get_mut(host) else { return };
+
         arrivals.events += 1;
         arrivals.newest = arrivals.newest.max(Some(event.time));
         if is_untyped && arrivals.untyped.len() < MAX_KINDS {

@@ -1,6 +1,10 @@
 use super::*;
 
-fn state(key: u64, (epoch, sequence): CheckpointVersion) -> EntityState {
+fn version(epoch: u64, sequence: u64) -> CheckpointVersion {
+    CheckpointVersion { epoch, sequence }
+}
+
+fn state(key: u64, (epoch, sequence): (u64, u64)) -> EntityState {
     let bytes = vec![epoch as u8, sequence as u8];
     EntityState { workload: 7, kind: 1, key, epoch, sequence, owner: key, bytes }
 }
@@ -15,7 +19,7 @@ fn open(dir: &tempfile::TempDir) -> CheckpointStore {
     CheckpointStore::open(Arc::new(store), ThreadMode::default(), Default::default()).unwrap()
 }
 
-fn stamps(checkpoints: &CheckpointStore) -> Vec<(u64, CheckpointVersion)> {
+fn stamps(checkpoints: &CheckpointStore) -> Vec<(u64, (u64, u64))> {
     let all = checkpoints.changes_after(7, 0, 0).unwrap();
     all.iter().map(|s| (s.key, s.stamp())).collect()
 }
@@ -25,23 +29,23 @@ fn version_advances_only_on_complete_contiguous_checkpoint() {
     let dir = tempfile::tempdir().unwrap();
     let checkpoints = open(&dir);
     // Its predecessor is missing.
-    assert_eq!(checkpoints.apply_remote(&part(4, 1, 2, true, &[1])).unwrap(), (0, 0));
+    assert_eq!(checkpoints.apply_remote(&part(4, 1, 2, true, &[1])).unwrap(), version(0, 0));
     assert_eq!(stamps(&checkpoints), []);
     // A full checkpoint in two parts.
-    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, false, &[1, 2])).unwrap(), (4, 0));
-    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[3])).unwrap(), (4, 2));
+    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, false, &[1, 2])).unwrap(), version(4, 0));
+    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[3])).unwrap(), version(4, 2));
     // After a lost checkpoint, the sender learns the local version.
-    assert_eq!(checkpoints.apply_remote(&part(4, 3, 4, true, &[1])).unwrap(), (4, 2));
-    assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
+    assert_eq!(checkpoints.apply_remote(&part(4, 3, 4, true, &[1])).unwrap(), version(4, 2));
+    assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), version(4, 4));
     assert_eq!(stamps(&checkpoints), [(1, (4, 4)), (2, (4, 2)), (3, (4, 2))]);
     // Duplicate and late parts.
-    assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
-    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[1])).unwrap(), (4, 4));
+    assert_eq!(checkpoints.apply_remote(&part(4, 2, 4, true, &[1])).unwrap(), version(4, 4));
+    assert_eq!(checkpoints.apply_remote(&part(4, 0, 2, true, &[1])).unwrap(), version(4, 4));
     assert_eq!(stamps(&checkpoints)[0], (1, (4, 4)));
     let after = checkpoints.changes_after(7, 4, 2).unwrap();
     assert_eq!(after.iter().map(|s| s.key).collect::<Vec<_>>(), [1]);
     drop(checkpoints);
-    assert_eq!(open(&dir).versions(), BTreeMap::from([(7, (4, 4))]));
+    assert_eq!(open(&dir).versions(), BTreeMap::from([(7, version(4, 4))]));
 }
 
 #[test]
@@ -50,15 +54,15 @@ fn stale_epoch_is_fenced() {
     let checkpoints = open(&dir);
     checkpoints.apply_remote(&part(4, 0, 3, true, &[1, 2])).unwrap();
     assert_eq!(checkpoints.claim(7, 5, None).unwrap().len(), 2);
-    assert_eq!(checkpoints.apply_remote(&part(4, 3, 4, true, &[9])).unwrap(), (5, 1));
+    assert_eq!(checkpoints.apply_remote(&part(4, 3, 4, true, &[9])).unwrap(), version(5, 1));
     assert_eq!(checkpoints.append(7, 4, &mut [state(9, (0, 0))]).unwrap(), None);
-    assert_eq!(checkpoints.append(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 2)));
-    assert_eq!(checkpoints.append(7, 5, &mut []).unwrap(), Some((5, 2)), "nothing changed");
+    assert_eq!(checkpoints.append(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some(version(5, 2)));
+    assert_eq!(checkpoints.append(7, 5, &mut []).unwrap(), Some(version(5, 2)), "nothing changed");
     assert_eq!(stamps(&checkpoints), [(1, (5, 2)), (2, (4, 3))]);
     // A node that lost checkpoints continues after its replicas' sequence numbers.
-    checkpoints.advance_to(7, (4, 90));
-    checkpoints.advance_to(7, (5, 9));
-    assert_eq!(checkpoints.append(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 10)));
+    checkpoints.advance_to(7, version(4, 90));
+    checkpoints.advance_to(7, version(5, 9));
+    assert_eq!(checkpoints.append(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some(version(5, 10)));
 }
 
 #[test]

@@ -110,12 +110,17 @@ impl LogBuffer {
 
     /// Appends the next batch of a sorted stream.
     pub fn push_sorted(&mut self, batch: EventBatch) -> Result<(), message::Error> {
-        let Some(number) = self.sorted_batches.as_mut().filter(|_| !batch.events.is_empty()) else {
+        let Some(number) = &mut self.sorted_batches else { return Ok(()) };
+        if batch.events.is_empty() {
             return Ok(());
-        };
-        let (start_time, latest, events) = (batch.merge_time(), batch.latest(), batch.events.len());
+        }
+
+        let start_time = batch.merge_time();
+        let latest = batch.latest();
+        let events = batch.events.len();
         sorted::encode(batch, *number, &mut self.buffer)?;
         *number += 1;
+
         let offset = self.sent.offset() + self.buffer.len() as u64;
         self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings: None });
         Ok(())
@@ -157,7 +162,9 @@ impl LogBuffer {
     /// Returns the position from which a node decodes the next records.
     pub(super) fn position(&self) -> Option<Box<Checkpoint>> {
         let at = self.sent.at.as_ref()?;
-        Some(Box::new(self.next_settings().map_or_else(|| at.clone(), |it| it.position(at))))
+        Some(Box::new(
+            self.next_settings().map_or_else(|| at.clone(), |settings| settings.position(at)),
+        ))
     }
 
     /// Returns the parser options for the next records. Unless a year was configured, dates without
@@ -167,7 +174,8 @@ impl LogBuffer {
             set_reference_date(&mut self.options, now);
             self.lookahead.set_reference_year(self.options.reference_year, self.options.not_after);
         }
-        self.next_settings().map_or_else(|| self.options.clone(), |it| it.options(&self.options))
+        self.next_settings()
+            .map_or_else(|| self.options.clone(), |settings| settings.options(&self.options))
     }
 
     pub const fn is_zone_configured(&self) -> bool {
@@ -185,10 +193,12 @@ impl LogBuffer {
                 self.skip_oversized(line);
                 continue;
             }
+
             // An unterminated record may not outgrow a request.
-            let limit = match self.ends.is_empty() {
-                true => MAX_APPEND_BYTES.saturating_sub(self.buffer.len()).max(1),
-                false => read::CHUNK_BYTES,
+            let limit = if self.ends.is_empty() {
+                MAX_APPEND_BYTES.saturating_sub(self.buffer.len()).max(1)
+            } else {
+                read::CHUNK_BYTES
             };
             let (part, others) = rest.split_at(limit.min(read::CHUNK_BYTES).min(rest.len()));
             rest = others;
@@ -215,10 +225,13 @@ impl LogBuffer {
         self.buffer.extend_from_slice(bytes);
         self.lookahead.push(bytes);
         self.decode_ahead(false);
+
+        // Long records fill a request before they fill a batch.
         let read = self.sent.offset() + self.buffer.len() as u64;
         if read - self.lookahead.checkpoint().offset >= CHUNK_BYTES as u64 {
             self.decode_ahead(true);
         }
+
         if self.ends.is_empty() && self.buffer.len() >= MAX_APPEND_BYTES {
             self.lookahead = aligned_decoder(&self.options, self.sent.at.as_ref());
             self.lookahead.push(&self.buffer);
@@ -231,29 +244,36 @@ impl LogBuffer {
         if !self.skipping {
             return;
         }
+
         self.lookahead.push(bytes);
         self.buffer.extend_from_slice(bytes);
         self.buffer.drain(..self.buffer.len().saturating_sub(END_BYTES));
+
         if self.lookahead.next_batch(true).is_some() {
             let at = self.lookahead.checkpoint().clone();
             self.sent.add_quarantined(quarantine_samples(&self.lookahead));
             self.sent.tail = Fingerprint::from_tail(&self.buffer);
-            (self.sent.counts, self.sent.at) = (at.counts, Some(at));
+            self.sent.counts = at.counts;
+            self.sent.at = Some(at);
             self.buffer.clear();
             self.skipping = false;
             self.skipped += 1;
         }
     }
 
+    /// Notes the end of each batch that the buffered bytes complete.
     fn decode_ahead(&mut self, flush: bool) {
         while !self.skipping
             && let Some(batch) = self.lookahead.next_batch(flush)
         {
             self.kinds.observe(&batch);
-            let (start_time, latest) = (batch.merge_time(), batch.latest());
-            let (offset, events) = (batch.end_offset, batch.events.len());
-            let settings = self.lookahead.time_settings();
-            self.ends.push_back(BatchEnd { offset, events, start_time, latest, settings });
+            self.ends.push_back(BatchEnd {
+                offset: batch.end_offset,
+                events: batch.events.len(),
+                start_time: batch.merge_time(),
+                latest: batch.latest(),
+                settings: self.lookahead.time_settings(),
+            });
         }
     }
 
@@ -263,8 +283,10 @@ impl LogBuffer {
         let mut length = 0;
         for end in &self.ends {
             let next = end.offset.saturating_sub(start) as usize;
-            let late = until.is_some_and(|until| end.latest.is_some_and(|latest| latest > until));
-            if length > 0 && (late || next > CHUNK_BYTES || end.settings != self.next_settings()) {
+            let is_late =
+                until.is_some_and(|until| end.latest.is_some_and(|latest| latest > until));
+            if length > 0 && (is_late || next > CHUNK_BYTES || end.settings != self.next_settings())
+            {
                 break;
             }
             length = next;
@@ -286,12 +308,13 @@ impl LogBuffer {
             *self.sent.analyzed_by.entry(node).or_default() += events;
         }
         self.sent.add_quarantined(appended.quarantined);
-        let now = self.sent.offset();
-        let advanced = (now.saturating_sub(before) as usize).min(self.buffer.len());
+
+        let offset = self.sent.offset();
+        let advanced = (offset.saturating_sub(before) as usize).min(self.buffer.len());
         if advanced > 0 {
             self.sent.tail = Fingerprint::from_tail(&self.buffer[..advanced]);
             self.buffer.drain(..advanced);
-            while self.ends.pop_front_if(|end| end.offset <= now).is_some() {}
+            while self.ends.pop_front_if(|end| end.offset <= offset).is_some() {}
         }
         advanced > 0
     }

@@ -14,49 +14,74 @@ pub fn request(
     durability: Durability,
     now: Timestamp,
 ) -> Option<Vec<u8>> {
-    let (mut pieces, mut bytes) = (Vec::new(), Vec::new());
+    let mut pieces = Vec::new();
+    let mut bytes = Vec::new();
     for (&index, &length) in lengths {
         let log = &mut *logs[index];
-        let (source, at) = (log.source.as_str().into(), log.position());
+        let source = log.source.as_str().into();
+        let at = log.position();
         let section =
             SourceSection { source, options: log.options(now), at, length: length as u32 };
         pieces.push((section, log.is_sorted()));
         bytes.extend_from_slice(log.next_bytes(length)?);
     }
-    let request = match pieces.iter().any(|(_, is_sorted)| *is_sorted) {
-        true => DataRequest::SortedAppend { durability, pieces },
-        false => DataRequest::MultiAppend {
-            durability,
-            pieces: pieces.into_iter().map(|it| it.0).collect(),
-        },
+
+    let request = if pieces.iter().any(|(_, is_sorted)| *is_sorted) {
+        DataRequest::SortedAppend { durability, pieces }
+    } else {
+        let pieces = pieces.into_iter().map(|(section, _)| section).collect();
+        DataRequest::MultiAppend { durability, pieces }
     };
     encode(&request, &bytes).ok()
+}
+
+/// The next batch of a log in the merge. The earliest sorts first.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Head {
+    start_time: Option<Timestamp>,
+    /// The index of the log.
+    index: usize,
+    /// The index of the batch in its buffer.
+    batch: usize,
 }
 
 /// Merges the logs by time until a message is full, and returns the bytes to take from each. With
 /// `is_strict`, no log gets ahead of another one's unread records.
 pub fn earliest(logs: &[&mut LogBuffer], is_strict: bool) -> BTreeMap<usize, usize> {
-    let head = |index: usize, nth: usize| Some((logs[index].ends.get(nth)?.start_time, index, nth));
+    let head = |index: usize, batch: usize| {
+        let start_time = logs[index].ends.get(batch)?.start_time;
+        Some(Head { start_time, index, batch })
+    };
     let mut heads: BTreeSet<_> = (0..logs.len()).filter_map(|index| head(index, 0)).collect();
-    let (mut lengths, mut bytes, mut events) = (BTreeMap::new(), 0, 0);
+
+    let mut lengths = BTreeMap::new();
+    let mut bytes = 0;
+    let mut events = 0;
     let mut horizon = Timestamp::from_micros(i64::MAX);
-    while let Some((start_time, index, nth)) = heads.pop_first() {
-        let (log, before) = (&logs[index], lengths.get(&index).copied());
-        let length = log.ends[nth].offset.saturating_sub(log.sent.offset()) as usize;
+    while let Some(Head { start_time, index, batch }) = heads.pop_first() {
+        let log = &logs[index];
+        let end = &log.ends[batch];
+        let before = lengths.get(&index).copied();
+        let length = end.offset.saturating_sub(log.sent.offset()) as usize;
         bytes += length - before.unwrap_or(0);
-        events += log.ends[nth].events;
-        let fits = (before.is_some() || lengths.len() < MAX_SOURCES_PER_REQUEST)
-            && log.ends[nth].settings == log.next_settings();
-        if start_time > Some(horizon) || bytes > PART_BYTES || events > MAX_PART_EVENTS || !fits {
+        events += end.events;
+
+        let is_source_allowed = before.is_some() || lengths.len() < MAX_SOURCES_PER_REQUEST;
+        let fits = is_source_allowed && bytes <= PART_BYTES && events <= MAX_PART_EVENTS;
+        if !fits || start_time > Some(horizon) || end.settings != log.next_settings() {
             break;
         }
         lengths.insert(index, length);
-        match (head(index, nth + 1), start_time) {
-            (Some(next), _) => drop(heads.insert(next)),
-            (None, _) if is_strict && (!log.ended || log.has_successor) => break,
+
+        if let Some(next) = head(index, batch + 1) {
+            heads.insert(next);
+        } else if is_strict && (!log.ended || log.has_successor) {
+            break;
+        } else if !log.ended
+            && let Some(last) = start_time
+        {
             // This log's next records are unread, so the others must not get too far ahead.
-            (None, Some(last)) if !log.ended => horizon = horizon.min(last.plus_secs(LATE_SECONDS)),
-            (None, _) => {}
+            horizon = horizon.min(last.plus_secs(LATE_SECONDS));
         }
     }
     lengths

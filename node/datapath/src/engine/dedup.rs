@@ -9,15 +9,40 @@ use crate::job::Assignment;
 use crate::message::{Durability, OwnerBatch, VerdictCopies};
 use domain::entity::Entity;
 use domain::mutants::{Mutant, is_live};
-use domain::{FindingClass, FindingId, SiteId, Text};
+use domain::{Event, FindingClass, FindingId, SiteId, Text};
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::atomic::Ordering;
+
+/// The events of a request that had been dispatched before.
+#[derive(Default)]
+struct Retried {
+    slices: BTreeSet<u32>,
+    /// The entities and hours of the findings that may contain them.
+    entity_hours: BTreeSet<(Entity, i64)>,
+}
+
+impl Retried {
+    fn add(&mut self, event: &Event, slice: u32) {
+        self.slices.insert(slice);
+        let user = event.user.clone().map(Entity::User);
+        for entity in [event.entity(), event.actor()].into_iter().chain(user) {
+            self.entity_hours.insert((entity, event.time.hour()));
+        }
+    }
+}
 
 impl DispatchLoop {
     /// Returns the offset up to which a source's events were dispatched for a slice.
     fn dispatched_offset(&self, source: &str, slice: u32) -> u64 {
         let ends = self.sources.get(source).map(|source| &source.ends);
         ends.and_then(|ends| ends.get(&slice)).copied().unwrap_or_default()
+    }
+
+    /// Returns the offset from which a slice's events are neither in the ledger nor dispatched.
+    fn first_new_offset(&self, source: &str, slice: u32) -> Result<u64, Error> {
+        let stored = self.deps.ledger.end(slice, source)?;
+        Ok(stored.max(self.dispatched_offset(source, slice)))
     }
 
     /// Returns whether any of the events were already dispatched but have no durable verdict yet.
@@ -27,11 +52,16 @@ impl DispatchLoop {
         batches: &[OwnerBatch],
         slices: &[Vec<u32>],
     ) -> Result<bool, Error> {
-        let events = batches.iter().zip(slices).flat_map(|(it, all)| it.events.iter().zip(all));
-        let retried = events.filter(|(event, slice)| {
-            event.position.offset < self.dispatched_offset(source, **slice)
-        });
-        for slice in retried.map(|(_, slice)| *slice).collect::<BTreeSet<_>>() {
+        let mut retried_slices = BTreeSet::new();
+        for (batch, slices) in batches.iter().zip(slices) {
+            for (event, &slice) in batch.events.iter().zip(slices) {
+                if event.position.offset < self.dispatched_offset(source, slice) {
+                    retried_slices.insert(slice);
+                }
+            }
+        }
+
+        for slice in retried_slices {
             if self.deps.ledger.end(slice, source)? < self.dispatched_offset(source, slice) {
                 return Ok(true);
             }
@@ -44,7 +74,7 @@ impl DispatchLoop {
         &mut self,
         work: &Assignment,
         source: &str,
-        (from, to): (u64, u64),
+        range: &Range<u64>,
     ) -> Result<Option<CountScope>, Error> {
         let view = &self.deps.view;
         let Some((layout, index)) = &work.part else { return Ok(None) };
@@ -54,13 +84,11 @@ impl DispatchLoop {
             return Ok(None);
         }
 
-        let slice = work.target.slice;
-        let first_new = from
-            .max(self.deps.ledger.end(slice, source)?)
-            .max(self.dispatched_offset(source, slice));
-        let Some(state) = self.sources.get_mut(source).filter(|_| first_new < to) else {
+        let first_new = range.start.max(self.first_new_offset(source, work.target.slice)?);
+        if first_new >= range.end {
             return Ok(None);
-        };
+        }
+        let Some(state) = self.sources.get_mut(source) else { return Ok(None) };
 
         let part = layout.part(*index);
         let is_completion = work.begun_elsewhere.contains(source);
@@ -76,9 +104,9 @@ impl DispatchLoop {
             // The same start would mean that this layout repeats the other one's events.
             None => first_new + u64::from(is_completion),
         };
-        state
-            .tenures
-            .insert(work.target.workload, Tenure { part, epoch: work.epoch, start, end: to });
+
+        let tenure = Tenure { part, epoch: work.epoch, start, end: range.end };
+        state.tenures.insert(work.target.workload, tenure);
         Ok(Some(CountScope { part, tenure_start: start, request_start: work.start_of(source) }))
     }
 
@@ -87,66 +115,77 @@ impl DispatchLoop {
     pub(super) fn remove_duplicates(
         &mut self,
         site: SiteId,
-        (source, (from, to)): (&Text, (u64, u64)),
+        source: &Text,
+        range: &Range<u64>,
         durability: Durability,
         batches: &mut Vec<OwnerBatch>,
         slices: Vec<Vec<u32>>,
     ) -> Result<(VerdictCopies, Vec<Vec<u32>>), Error> {
         let distinct: BTreeSet<u32> = slices.iter().flatten().copied().collect();
-        let mut before = BTreeMap::new();
+        let mut first_new = BTreeMap::new();
         for slice in distinct {
-            let stored = self.deps.ledger.end(slice, source)?;
-            before.insert(slice, stored.max(self.dispatched_offset(source, slice)));
+            first_new.insert(slice, self.first_new_offset(source, slice)?);
         }
 
         let recent = self.recent.entry(site).or_default();
         // A caller who asks for scores gets one for each record, however often it was sent.
         let keeps_repeats = source.ends_with(SCORED_SUFFIX);
-        let mut retried = BTreeSet::new();
-        let mut entity_hours = BTreeSet::new();
+        let mut retried = Retried::default();
         let mut remaining = Vec::with_capacity(batches.len());
         let mut remaining_slices = Vec::with_capacity(batches.len());
+
         for (mut batch, slices) in std::mem::take(batches).into_iter().zip(slices) {
-            let (mut all, mut new) = (slices.into_iter(), Vec::with_capacity(batch.events.len()));
+            let mut slices = slices.into_iter();
+            let mut kept_slices = Vec::with_capacity(batch.events.len());
             batch.events.retain(|event| {
-                let slice = all.next().unwrap_or_default();
-                if before.get(&slice).is_none_or(|end| event.position.offset >= *end) {
-                    let is_kept = recent.insert(event) || keeps_repeats;
-                    if is_kept {
-                        new.push(slice);
-                    } else {
-                        self.repeats.fetch_add(1, Ordering::Relaxed);
+                let slice = slices.next().unwrap_or_default();
+                if first_new.get(&slice).is_some_and(|offset| event.position.offset < *offset) {
+                    if durability > Durability::Local {
+                        retried.add(event, slice);
                     }
-                    return is_kept;
+                    return false;
                 }
-                retried.insert(slice);
-                if durability > Durability::Local {
-                    let user = event.user.clone().map(Entity::User);
-                    let entities = [event.entity(), event.actor()].into_iter().chain(user);
-                    entity_hours.extend(entities.map(|entity| (entity, event.time.hour())));
+
+                let is_kept = recent.insert(event) || keeps_repeats;
+                if is_kept {
+                    kept_slices.push(slice);
+                } else {
+                    self.repeats.fetch_add(1, Ordering::Relaxed);
                 }
-                false
+                is_kept
             });
+
             if let Some(source) = self.sources.get_mut(source) {
-                source.ends.extend(new.chunk_by(|a, b| a == b).map(|same| (same[0], to)));
+                for run in kept_slices.chunk_by(|a, b| a == b) {
+                    source.ends.insert(run[0], range.end);
+                }
             }
-            if !new.is_empty() {
+            if !kept_slices.is_empty() {
                 remaining.push(batch);
-                remaining_slices.push(new);
+                remaining_slices.push(kept_slices);
             }
         }
+
         *batches = remaining;
+        Ok((self.earlier_verdicts(source, range.start, retried)?, remaining_slices))
+    }
+
+    /// Returns the ledger entries after the offset `from`, and the findings, of retried events.
+    fn earlier_verdicts(
+        &self,
+        source: &str,
+        from: u64,
+        retried: Retried,
+    ) -> Result<VerdictCopies, Error> {
         let mut copies = VerdictCopies::default();
-        if durability > Durability::Local {
-            for slice in retried {
-                let latest = self.deps.ledger.latest(slice, source)?;
-                copies.ledger.extend(latest.into_iter().filter(|e| e.end > from));
-            }
-            for (entity, hour) in entity_hours {
-                let ids = FindingClass::ALL.map(|class| FindingId::new(&entity, class, hour));
-                copies.findings.extend(ids.iter().filter_map(|id| self.deps.findings.get(*id)));
-            }
+        for slice in retried.slices {
+            let latest = self.deps.ledger.latest(slice, source)?;
+            copies.ledger.extend(latest.into_iter().filter(|entry| entry.end > from));
         }
-        Ok((copies, remaining_slices))
+        for (entity, hour) in retried.entity_hours {
+            let ids = FindingClass::ALL.map(|class| FindingId::new(&entity, class, hour));
+            copies.findings.extend(ids.iter().filter_map(|id| self.deps.findings.get(*id)));
+        }
+        Ok(copies)
     }
 }

@@ -29,12 +29,20 @@ pub(super) struct LoadedState {
     states: Vec<EntityState>,
 }
 
+fn to_entries(site: SiteId, states: Vec<EntityState>) -> impl Iterator<Item = StateEntry> {
+    states.into_iter().map(move |state| {
+        let EntityState { kind, key, owner, bytes, .. } = state;
+        StateEntry { site, kind, key, owner, bytes }
+    })
+}
+
 impl DispatchLoop {
     /// Captures the changes since the previous capture, unless that one is still being sent. The
     /// first call starts change tracking.
     pub(super) async fn capture_changes(&mut self) -> Result<(), Error> {
         // Changes that accumulate meanwhile are bounded by the tables that hold them.
         let Ok(permit) = self.deps.deltas.clone().try_reserve_owned() else { return Ok(()) };
+
         let mut shards = Vec::with_capacity(self.dispatcher.shards.len());
         for shard in &self.dispatcher.shards {
             let (reply, response) = oneshot::channel();
@@ -42,14 +50,21 @@ impl DispatchLoop {
             shards.push(response);
         }
         shards.push(self.dispatcher.capture_windows());
+
         let mut cross_shard = self.dispatcher.cross_shard.take_changed();
         if self.deps.view.lacks(Feature::WindowModels) {
             // Members of that age cannot read the kinds of state that were added since.
-            cross_shard.retain(|it| it.kind <= StateKind::Habits as u8);
+            cross_shard.retain(|entry| entry.kind <= StateKind::Habits as u8);
         }
         cross_shard.extend(self.deps.identity.take_changed());
-        let (owned, job, at) = (self.still_owned(), self.jobs, self.deps.pipeline.clock.now());
-        permit.send(StateDelta { shards, cross_shard, owned, job, at });
+
+        permit.send(StateDelta {
+            shards,
+            cross_shard,
+            owned: self.still_owned(),
+            job: self.jobs,
+            at: self.deps.pipeline.clock.now(),
+        });
         Ok(())
     }
 
@@ -57,7 +72,9 @@ impl DispatchLoop {
     /// it in examples, hourly counts, samples and bundles.
     pub(super) fn without_unknown_classes(&self, mut batch: EventBatch) -> EventBatch {
         if batch.events.iter().any(Event::is_api_call) && self.deps.view.lacks(Feature::ApiCalls) {
-            batch.events.iter_mut().for_each(Event::demote_api_call);
+            for event in &mut batch.events {
+                event.demote_api_call();
+            }
         }
         batch
     }
@@ -65,15 +82,16 @@ impl DispatchLoop {
     /// Returns the workloads that this process last owned and that have not been reassigned. This
     /// includes those with a briefly lapsed lease, whose captured changes would otherwise be lost.
     fn still_owned(&self) -> BTreeMap<u32, u64> {
-        let still =
+        let assigned =
             self.owned.iter().filter(|(workload, _)| self.deps.view.is_assigned(**workload));
-        still.map(|(workload, epoch)| (*workload, *epoch)).collect()
+        assigned.map(|(workload, epoch)| (*workload, *epoch)).collect()
     }
 
     /// Resets the state of erased subjects if the erasures have changed.
     pub(super) async fn forget_erased(&mut self) {
         let erasures = self.deps.findings.erasures();
-        if std::mem::replace(&mut self.erased, erasures.digest()) != erasures.digest() {
+        if self.erased != erasures.digest() {
+            self.erased = erasures.digest();
             self.deps.identity.forget(&erasures);
             self.dispatcher.forget(&erasures).await;
         }
@@ -83,7 +101,10 @@ impl DispatchLoop {
     pub(super) fn claim(&mut self) {
         let mut new = self.deps.view.analysis_epochs();
         // An unchanged epoch means that there was no other owner in between.
-        new.retain(|it, epoch| self.owned.get(it) != Some(epoch) && self.requested.insert(*it));
+        new.retain(|workload, epoch| {
+            self.owned.get(workload) != Some(epoch) && self.requested.insert(*workload)
+        });
+
         // A small site must not wait for a large one.
         let sites = new.split_off(&WORKLOADS).into_iter().map(|site| BTreeMap::from([site]));
         for workloads in sites.chain([new]).filter(|workloads| !workloads.is_empty()) {
@@ -92,12 +113,16 @@ impl DispatchLoop {
         }
     }
 
+    /// Returns the task that fetches the newest checkpoints, and claims each workload in its epoch.
     fn load_state(
         &self,
         workloads: BTreeMap<u32, u64>,
     ) -> impl Future<Output = Result<Vec<LoadedState>, Error>> + Send + use<> {
-        let (transport, view) = (Arc::clone(&self.deps.transport), Arc::clone(&self.deps.view));
-        let (checkpoints, owned) = (Arc::clone(&self.deps.checkpoints), self.owned.clone());
+        let transport = Arc::clone(&self.deps.transport);
+        let view = Arc::clone(&self.deps.view);
+        let checkpoints = Arc::clone(&self.deps.checkpoints);
+        let owned = self.owned.clone();
+
         async move {
             let numbers = workloads.keys().copied().collect();
             let fetching = async {
@@ -108,12 +133,13 @@ impl DispatchLoop {
                 Ok(fetched) => fetched?,
                 Err(_) => checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1),
             }
+
             let mut loaded = Vec::new();
             for (workload, epoch) in workloads {
                 let since = owned.get(&workload).copied();
                 let claim = move |store: &CheckpointStore| store.claim(workload, epoch, since);
                 let states = checkpoints.run_blocking(claim).await;
-                let states = states.map_err(|e| Error::Terminated(e.to_string()))??;
+                let states = states.map_err(|error| Error::Terminated(error.to_string()))??;
                 loaded.push(LoadedState { workload, epoch, states });
             }
             Ok(loaded)
@@ -124,24 +150,18 @@ impl DispatchLoop {
     pub(super) async fn restore(&mut self, loaded: Vec<LoadedState>) {
         // Restoring can take seconds, and dispatched jobs need not wait for it.
         self.send_barrier().await;
+
         let erasures = self.deps.findings.erasures();
         for LoadedState { workload, epoch, mut states } in loaded {
             // The store may not have been swept yet.
             states.retain(|state| !erasures.covers_profile(state.key, erasure::UNDATED));
-            let entry = |site, EntityState { kind, key, owner, bytes, .. }| StateEntry {
-                site,
-                kind,
-                key,
-                owner,
-                bytes,
-            };
             let unreadable = if self.deps.identity.workload() == Some(workload) {
-                let entries = states.into_iter().map(|state| entry(SiteId::default(), state));
-                self.deps.identity.restore(epoch, entries)
+                self.deps.identity.restore(epoch, to_entries(SiteId::default(), states))
             } else {
                 let site = SiteId(if workload < WORKLOADS { 0 } else { workload as u16 });
-                self.restore_entries(states.into_iter().map(|state| entry(site, state))).await
+                self.restore_entries(to_entries(site, states)).await
             };
+
             self.deps.pipeline.losses.record(Loss::EntityStateUnreadable, unreadable);
             self.requested.remove(&workload);
             self.owned.insert(workload, epoch);
@@ -150,8 +170,10 @@ impl DispatchLoop {
 
     /// Passes entries to the shards and the cross-shard state. Returns how many were unreadable.
     async fn restore_entries(&mut self, entries: impl Iterator<Item = StateEntry>) -> u64 {
-        let (mut shards, mut unreadable) = (vec![Vec::new(); self.dispatcher.shards.len()], 0);
+        let mut shards = vec![Vec::new(); self.dispatcher.shards.len()];
+        let mut unreadable = 0;
         let mut windows = Vec::new();
+
         for entry in entries {
             if StateKind::from_u8(entry.kind).is_some_and(StateKind::is_for_windows) {
                 windows.push(entry);
@@ -161,6 +183,7 @@ impl DispatchLoop {
                 unreadable += u64::from(self.dispatcher.cross_shard.restore(&entry).is_err());
                 continue;
             }
+
             let shard = self.dispatcher.shard(EntityId(entry.owner));
             shards[shard].push(entry);
             if shards[shard].len() >= RESTORE_BATCH_SIZE {
@@ -168,7 +191,9 @@ impl DispatchLoop {
                 self.dispatcher.shards[shard].send(FeaturesMessage::Restore(entries)).await;
             }
         }
-        for (shard, entries) in shards.into_iter().enumerate().filter(|(_, it)| !it.is_empty()) {
+
+        for (shard, entries) in shards.into_iter().enumerate().filter(|(_, rest)| !rest.is_empty())
+        {
             self.dispatcher.shards[shard].send(FeaturesMessage::Restore(entries)).await;
         }
         self.dispatcher.restore_windows(windows);

@@ -19,48 +19,77 @@ pub struct NodeCapacity {
     pub configured: Option<u64>,
 }
 
+struct Interval {
+    start: Duration,
+    events_by_site: BTreeMap<u32, u64>,
+}
+
+impl Interval {
+    const fn new(start: Duration) -> Self {
+        Self { start, events_by_site: BTreeMap::new() }
+    }
+}
+
 pub(super) struct LoadMeter {
     node: NodeCapacity,
-    /// The start of each recent interval with its events by site. The last one is in progress.
-    intervals: VecDeque<(Duration, BTreeMap<u32, u64>)>,
+    /// The recent intervals. The last one is in progress.
+    intervals: VecDeque<Interval>,
     /// The CPU time at the start of the last interval.
     cpu_before: Duration,
     /// The decayed sums of events and CPU seconds in busy intervals.
-    busy: (f64, f64),
+    busy_events: f64,
+    busy_cpu_secs: f64,
 }
 
 impl LoadMeter {
     pub fn new(node: NodeCapacity, now: Duration) -> Self {
-        let intervals = [(now, BTreeMap::new())].into();
-        Self { node, intervals, cpu_before: (node.cpu_time)(), busy: (0.0, 0.0) }
+        Self {
+            node,
+            intervals: [Interval::new(now)].into(),
+            cpu_before: (node.cpu_time)(),
+            busy_events: 0.0,
+            busy_cpu_secs: 0.0,
+        }
     }
 
     pub fn record(&mut self, site: SiteId, events: usize) {
-        if let Some((_, counts)) = self.intervals.back_mut() {
-            *counts.entry(site.0.into()).or_default() += events as u64;
+        if let Some(current) = self.intervals.back_mut() {
+            *current.events_by_site.entry(site.0.into()).or_default() += events as u64;
         }
     }
 
     /// Ends the current interval and returns the measurements.
     pub fn measure(&mut self, now: Duration) -> MeasuredLoad {
-        let events: u64 = self.intervals.back().iter().flat_map(|it| it.1.values()).sum();
+        let events: u64 =
+            self.intervals.back().map_or(0, |current| current.events_by_site.values().sum());
         let cpu = (self.node.cpu_time)();
         let used = cpu.saturating_sub(std::mem::replace(&mut self.cpu_before, cpu)).as_secs_f64();
         if events >= MIN_EVENTS_FOR_CAPACITY {
-            self.busy = (self.busy.0 * DECAY + events as f64, self.busy.1 * DECAY + used);
+            self.busy_events = self.busy_events * DECAY + events as f64;
+            self.busy_cpu_secs = self.busy_cpu_secs * DECAY + used;
         }
-        self.intervals.push_back((now, BTreeMap::new()));
-        while self.intervals.get(1).is_some_and(|(next, _)| *next + LOAD_WINDOW <= now) {
+
+        self.intervals.push_back(Interval::new(now));
+        while self.intervals.get(1).is_some_and(|next| next.start + LOAD_WINDOW <= now) {
             self.intervals.pop_front();
         }
+
+        let cores = self.node.cores;
+        let measured = (self.busy_cpu_secs > 0.0)
+            .then(|| (f64::from(cores) * self.busy_events / self.busy_cpu_secs) as u64);
+        MeasuredLoad { cores, capacity: self.node.configured.or(measured), rates: self.rates() }
+    }
+
+    /// Returns each site's events per second over [`LOAD_WINDOW`].
+    fn rates(&self) -> BTreeMap<u32, u64> {
         let mut rates: BTreeMap<u32, u64> = BTreeMap::new();
-        for (site, count) in self.intervals.iter().flat_map(|(_, counts)| counts) {
+        for (site, count) in self.intervals.iter().flat_map(|interval| &interval.events_by_site) {
             *rates.entry(*site).or_default() += count;
         }
-        rates.values_mut().for_each(|count| *count = count.div_ceil(LOAD_WINDOW.as_secs()));
-        let (cores, (events, seconds)) = (self.node.cores, self.busy);
-        let measured = (seconds > 0.0).then(|| (f64::from(cores) * events / seconds) as u64);
-        MeasuredLoad { cores, capacity: self.node.configured.or(measured), rates }
+        for count in rates.values_mut() {
+            *count = count.div_ceil(LOAD_WINDOW.as_secs());
+        }
+        rates
     }
 }
 

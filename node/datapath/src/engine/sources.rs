@@ -55,8 +55,8 @@ impl SourceTable {
         if self.entries.len() < self.capacity {
             return None;
         }
-        let oldest = self.entries.iter().min_by_key(|(_, source)| source.job)?.0.clone();
-        self.entries.remove(&oldest)
+        let (oldest, _) = self.entries.iter().min_by_key(|(_, source)| source.job)?;
+        self.entries.remove(&oldest.clone())
     }
 }
 

@@ -1,9 +1,9 @@
 //! Routes each event to the owner of its entity. A cluster does this only during an upgrade, until
 //! every member supports sites.
 
-use super::{AnalyzedBy, Decoded, Ingest, OwnerMessage, share};
-use crate::limits::RETRY_DELAY;
-use crate::message::{self, Durability, encode_part, encode_parts};
+use super::{AnalyzedBy, Decoded, Ingest, OwnerMessage, PortionsBySource, share};
+use crate::limits::{APPEND_TIMEOUT, RETRY_DELAY};
+use crate::message::{self, Durability, encode_part};
 use crate::split::{Portion, Route, group_by_part, parts, split};
 use cluster::topology::Owner;
 use domain::{EventBatch, Text, lock};
@@ -11,49 +11,46 @@ use futures_util::future::try_join_all;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use tokio::task::JoinSet;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 use tracing::Instrument as _;
+
+const NO_OWNER: &str = "no node is assigned to analyze these events";
 
 impl Ingest {
     /// Makes one attempt to have the events of several sources analyzed.
     pub(super) async fn deliver_many_by_entity(
         &self,
         durability: Durability,
-        all: &[(Text, Decoded)],
+        sources: &[(Text, Decoded)],
     ) -> Result<Vec<AnalyzedBy>, String> {
         let owners = self.view.owners();
-        let routes =
-            owners.iter().map(|it| it.as_ref().map_or(Route::Unowned, |o| Route::To(o.node)));
-        let routes: Vec<Route> = routes.collect();
-        let mut by_node: BTreeMap<u64, Vec<(&Text, Vec<Portion<'_>>)>> = BTreeMap::new();
-        let mut analyzed = vec![AnalyzedBy::new(); all.len()];
-        for ((source, it), analyzed) in all.iter().zip(&mut analyzed) {
-            let start = it.batches.first().map_or(0, |(_, start)| *start);
-            let whole = [(start, it.decoder.checkpoint().offset)];
-            let owned = portions(&it.batches, &routes);
-            for (node, own) in owned.map_err(|_| "no node is assigned to analyze these events")? {
+        let routes: Vec<Route> = owners.iter().map(route_to).collect();
+
+        let mut by_node: BTreeMap<u64, PortionsBySource<'_>> = BTreeMap::new();
+        let mut analyzed = vec![AnalyzedBy::new(); sources.len()];
+        for ((source, decoded), analyzed) in sources.iter().zip(&mut analyzed) {
+            let start = decoded.batches.first().map_or(0, |(_, start)| *start);
+            let whole = [(start, decoded.decoder.checkpoint().offset)];
+            for (node, own) in portions(&decoded.batches, &routes).map_err(|_| NO_OWNER)? {
                 analyzed.insert(node, own.iter().map(|portion| portion.len() as u64).sum());
                 let own = group_by_part(own, &whole).into_iter().map(|own| (source, own));
                 by_node.entry(node).or_default().extend(own);
             }
         }
+
         let mut calls = Vec::new();
         for (node, own) in by_node {
-            let owner = owners.iter().flatten().find(|it| it.node == node).ok_or("no owner")?;
-            let message = if node == self.view.node_id() {
-                OwnerMessage::Local(
-                    None,
-                    own.iter().map(|(source, it)| share(source, it)).collect(),
-                )
-            } else {
-                OwnerMessage::Remote(
-                    encode_parts(None, durability, &own).map_err(|e| e.to_string())?,
-                )
-            };
+            let owner =
+                owners.iter().flatten().find(|owner| owner.node == node).ok_or("no owner")?;
+            let message = self.message_for(owner, None, durability, &own)?;
             calls.push(self.send_to_owner(owner, durability, message));
         }
         try_join_all(calls).await.map(|_| analyzed)
     }
+}
+
+fn route_to(owner: &Option<Owner>) -> Route {
+    owner.as_ref().map_or(Route::Unowned, |owner| Route::To(owner.node))
 }
 
 /// Groups the events of `batches` by owning node, or returns the first shard that has no owner.
@@ -70,53 +67,62 @@ fn portions<'a>(
     Ok(portions)
 }
 
+/// The attempts to have one source's events analyzed by all of their owners.
 pub(super) struct Delivery<'a> {
     ingest: &'a Arc<Ingest>,
     source: &'a Text,
     durability: Durability,
-    pub analyzed: Mutex<BTreeMap<u64, u64>>,
+    analyzed: Mutex<AnalyzedBy>,
+    /// The last failure of each shard or node.
     reasons: Mutex<BTreeMap<String, String>>,
 }
 
 impl<'a> Delivery<'a> {
     pub fn new(ingest: &'a Arc<Ingest>, source: &'a Text, durability: Durability) -> Self {
-        let (analyzed, reasons) = Default::default();
-        Self { ingest, source, durability, analyzed, reasons }
+        Self { ingest, source, durability, analyzed: Mutex::default(), reasons: Mutex::default() }
     }
 
-    /// Retries until all events have verdicts with the requested durability. Returns `None` if the
+    /// Returns the number of events by owner, or the reasons why some have no verdict in time.
+    pub async fn complete(self, batches: &[(EventBatch, u64)]) -> Result<AnalyzedBy, String> {
+        let is_complete = timeout(APPEND_TIMEOUT, self.run(batches)).await.unwrap_or(false);
+        if !is_complete {
+            return Err(self.reasons());
+        }
+        Ok(std::mem::take(&mut *lock(&self.analyzed)))
+    }
+
+    /// Retries until all events have verdicts with the requested durability. Returns `false` if the
     /// cluster switches to sites first.
-    pub async fn run(&self, batches: &[(EventBatch, u64)]) -> Option<()> {
+    async fn run(&self, batches: &[(EventBatch, u64)]) -> bool {
         let shards = self.ingest.view.shards();
         let mut pending: Vec<bool> = vec![true; shards];
         let parts = parts(batches);
+
         while !self.ingest.view.has_sites() {
             let owners = self.ingest.view.owners();
-            let route = |shard: usize| match &owners[shard] {
-                _ if !pending[shard] => Route::Done,
-                Some(owner) => Route::To(owner.node),
-                None => Route::Unowned,
-            };
+            let route =
+                |shard: usize| if pending[shard] { route_to(&owners[shard]) } else { Route::Done };
             let routes: Vec<Route> = (0..shards).map(route).collect();
             let failed = match portions(batches, &routes) {
                 Ok(portions) => self.send_portions(portions, &parts, &owners).await,
                 Err(shard) => {
-                    let reason = "no node is assigned to analyze these events".to_owned();
-                    self.record_failure(format!("shard {shard}"), reason);
+                    self.record_failure(format!("shard {shard}"), NO_OWNER.to_owned());
                     None
                 }
             };
+
             if let Some(failed) = failed {
                 if failed.is_empty() {
-                    return Some(());
+                    return true;
                 }
                 for (shard, owner) in owners.iter().enumerate() {
-                    pending[shard] &= owner.as_ref().is_some_and(|o| failed.contains(&o.node));
+                    pending[shard] &=
+                        owner.as_ref().is_some_and(|owner| failed.contains(&owner.node));
                 }
             }
             sleep(RETRY_DELAY).await;
         }
-        None
+        false
     }
 
     /// Sends each owner its portions and returns the nodes that failed, or `None` if a task did.
@@ -126,11 +132,16 @@ impl<'a> Delivery<'a> {
         parts: &[(u64, u64)],
         owners: &[Option<Owner>],
     ) -> Option<BTreeSet<u64>> {
-        let (mut tasks, mut failed) = (JoinSet::new(), BTreeSet::new());
+        let mut tasks = JoinSet::new();
+        let mut failed = BTreeSet::new();
+
         for (node, portions) in portions {
-            let Some(owner) = owners.iter().flatten().find(|o| o.node == node) else { continue };
+            let Some(owner) = owners.iter().flatten().find(|owner| owner.node == node) else {
+                continue;
+            };
             let owner = owner.clone();
-            let (ingest, durability) = (Arc::clone(self.ingest), self.durability);
+            let ingest = Arc::clone(self.ingest);
+            let durability = self.durability;
             let messages = match self.messages(node, portions, parts) {
                 Ok(messages) => messages,
                 Err(error) => {
@@ -139,6 +150,7 @@ impl<'a> Delivery<'a> {
                     continue;
                 }
             };
+
             let send = async move {
                 let mut events = 0;
                 // Send sequentially, so that a source's events are analyzed in order.
@@ -152,6 +164,7 @@ impl<'a> Delivery<'a> {
             };
             tasks.spawn(send.in_current_span());
         }
+
         while let Some(result) = tasks.join_next().await {
             match result {
                 Ok((node, Ok(events))) => *lock(&self.analyzed).entry(node).or_default() += events,
@@ -190,12 +203,12 @@ impl<'a> Delivery<'a> {
         lock(&self.reasons).insert(target, reason);
     }
 
-    pub fn reasons(&self) -> String {
+    fn reasons(&self) -> String {
         let reasons = lock(&self.reasons);
         if reasons.is_empty() {
             return "timed out waiting for the nodes that analyze these events".into();
         }
-        let all = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
-        all.collect::<Vec<_>>().join("; ")
+        let lines = reasons.iter().map(|(target, reason)| format!("{target}: {reason}"));
+        lines.collect::<Vec<_>>().join("; ")
     }
 }

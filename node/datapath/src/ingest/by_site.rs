@@ -1,12 +1,11 @@
 //! Routes events to the owner of their site, and of its divisions if it has any.
 
-use super::{AnalyzedBy, Ingest, OwnerMessage, share};
+use super::{AnalyzedBy, Ingest, OwnerMessage, PortionsBySource};
 use crate::layout::Layout;
 use crate::ledger::WHOLE_SOURCE;
 use crate::limits::{APPEND_TIMEOUT, FAILBACK_WAIT, RETRY_DELAY};
 use crate::message::{
     AnalyzedRange, DataRequest, Durability, OVER_QUOTA, SiteChoice, SiteTarget, encode,
-    encode_parts,
 };
 use crate::split::{Portion, group_by_part, split_by};
 use cluster::topology::{Owner, SiteRoute};
@@ -21,6 +20,40 @@ use tokio::time::{sleep, timeout};
 
 /// The batches of one source, each with its start offset, that fit into one message together.
 pub(super) type SourceRange<'a> = (&'a Text, &'a [(EventBatch, u64)]);
+
+/// The index of the site itself among its routes. Its divisions follow.
+const SITE_INDEX: usize = 0;
+
+/// The distribution of a request over a site and its divisions.
+struct Routing<'a> {
+    /// By the index of the route.
+    portions: BTreeMap<usize, PortionsBySource<'a>>,
+    /// The counts of each source.
+    analyzed: Vec<AnalyzedBy>,
+    /// The ranges whose events all go to divisions. The site must still record them.
+    bypassed: Vec<AnalyzedRange>,
+}
+
+/// Groups the events from the offset `from` on by the index of their route.
+fn split_by_route<'a>(
+    batches: &'a [(EventBatch, u64)],
+    layout: &Layout,
+    from: u64,
+) -> BTreeMap<usize, Vec<Portion<'a>>> {
+    let route = |event: &Event| {
+        let is_new = event.position.offset >= from;
+        Ok::<_, Infallible>(is_new.then(|| layout.index_of(event) as u64))
+    };
+
+    let mut portions: BTreeMap<usize, Vec<Portion<'a>>> = BTreeMap::new();
+    for (batch, start) in batches {
+        let Ok(split) = split_by(batch, *start, route);
+        for (index, portion) in split {
+            portions.entry(index as usize).or_default().push(portion);
+        }
+    }
+    portions
+}
 
 /// Repeats `attempt` until it succeeds. Returns the last reason if that takes longer than `limit`.
 async fn retry<T, F>(limit: Duration, attempt: impl Fn() -> F) -> Result<T, String>
@@ -51,11 +84,15 @@ impl Ingest {
 
     /// Fails while the tenant is ahead of its quota.
     fn check_quota(&self) -> Result<(), String> {
-        let Some(rate) = self.view.quotas().map(|it| it.records_per_second) else { return Ok(()) };
-        let (received, now) = (self.stats.received(), self.local.engine.clock.now());
+        let Some(rate) = self.view.quotas().map(|quotas| quotas.records_per_second) else {
+            return Ok(());
+        };
+        let received = self.stats.received();
+        let now = self.local.engine.clock.now();
         if lock(&self.quota).delay(received, rate, now).is_zero() || is_live(Mutant::QuotaIgnored) {
             return Ok(());
         }
+
         let reason =
             format!("{OVER_QUOTA} of {rate} records per second; ask the provider for more");
         self.stats.record_error("quota", &format!("senders are delayed: {reason}"));
@@ -69,18 +106,24 @@ impl Ingest {
         let Some(SiteChoice { site, .. }) = &self.choose_site(choice.cloned()) else {
             return Ok(());
         };
-        let check = |route: &SiteRoute| {
-            let node = self.current_owner(route)?.node;
-            let is_reachable = node == self.view.node_id()
-                || self.view.live_peers().iter().any(|peer| peer.node == node);
-            let reason = || format!("the owner of site {} is unreachable", route.name);
-            is_reachable.then_some(()).ok_or_else(reason)
-        };
         let attempt = || async {
             self.check_quota()?;
-            self.routes(site)?.iter().try_for_each(check)
+            for route in &self.routes(site)? {
+                self.check_reachable(route)?;
+            }
+            Ok(())
         };
         retry(APPEND_TIMEOUT, attempt).await
+    }
+
+    fn check_reachable(&self, route: &SiteRoute) -> Result<(), String> {
+        let node = self.current_owner(route)?.node;
+        let is_reachable = node == self.view.node_id()
+            || self.view.live_peers().iter().any(|peer| peer.node == node);
+        if !is_reachable {
+            return Err(format!("the owner of site {} is unreachable", route.name));
+        }
+        Ok(())
     }
 
     /// Returns whether the site is owned beyond a cut, so that waiting for a failover is futile.
@@ -102,7 +145,8 @@ impl Ingest {
     /// Sends the events of `sources` in one message per site. Returns each source's counts by node.
     pub(super) async fn deliver(
         &self,
-        (choice, limit): (&SiteChoice, Duration),
+        choice: &SiteChoice,
+        limit: Duration,
         durability: Durability,
         sources: &[SourceRange<'_>],
     ) -> Result<Vec<AnalyzedBy>, String> {
@@ -121,60 +165,60 @@ impl Ingest {
             is_replay: choice.is_replay,
             ..self.target(&routes[index], &layout, index)
         };
-        let mut by_route: BTreeMap<usize, Vec<(&Text, Vec<Portion<'_>>)>> = BTreeMap::new();
-        let mut analyzed = vec![AnalyzedBy::new(); sources.len()];
-        let mut bypassed = Vec::new();
-        for ((source, batches), analyzed) in sources.iter().zip(&mut analyzed) {
-            let sorted_until = choice.sorted_until.get(*source).copied().unwrap_or_default();
-            let mut portions: BTreeMap<u64, Vec<Portion<'_>>> = BTreeMap::new();
-            for (batch, start) in *batches {
-                let route = |event: &Event| {
-                    let is_new = event.position.offset >= sorted_until;
-                    Ok::<_, Infallible>(is_new.then(|| layout.index_of(event) as u64))
-                };
-                let Ok(split) = split_by(batch, *start, route);
-                split
-                    .into_iter()
-                    .for_each(|(index, it)| portions.entry(index).or_default().push(it));
-            }
-            let range = batches.first().zip(batches.last()).map(|(a, b)| (a.1, b.0.end_offset));
-            if let Some((start, end)) = range.filter(|_| portions.keys().next() > Some(&0)) {
-                bypassed.push(AnalyzedRange { source: (*source).clone(), start, end, events: 0 });
-            }
-            for (index, own) in portions {
-                let events: usize = own.iter().map(Portion::len).sum();
-                *analyzed.entry(self.current_owner(&routes[index as usize])?.node).or_default() +=
-                    events as u64;
-                let own =
-                    group_by_part(own, range.as_slice()).into_iter().map(|own| (*source, own));
-                by_route.entry(index as usize).or_default().extend(own);
-            }
-        }
-        let routes = &routes;
-        let send = |(index, own): (usize, Vec<(&Text, Vec<Portion<'_>>)>)| {
-            let owner = self.current_owner(&routes[index])?;
-            let target = Some(target(index));
-            let message = if owner.node == self.view.node_id() {
-                OwnerMessage::Local(
-                    target,
-                    own.iter().map(|(source, it)| share(source, it)).collect(),
-                )
-            } else {
-                OwnerMessage::Remote(
-                    encode_parts(target, durability, &own).map_err(|e| e.to_string())?,
-                )
-            };
-            Ok::<_, String>(self.send_to_site(&routes[index], owner, durability, message))
-        };
+        let Routing { mut portions, analyzed, bypassed } =
+            self.route(choice, &routes, &layout, sources)?;
+
         // The site's ledger covers the whole source, so its divisions must have finished first.
-        for stage in [by_route.split_off(&1), by_route] {
-            try_join_all(stage.into_iter().map(send).collect::<Result<Vec<_>, _>>()?).await?;
+        let for_divisions = portions.split_off(&(SITE_INDEX + 1));
+        for stage in [for_divisions, portions] {
+            let mut calls = Vec::new();
+            for (index, own) in stage {
+                let owner = self.current_owner(&routes[index])?;
+                let message = self.message_for(owner, Some(target(index)), durability, &own)?;
+                calls.push(self.send_to_site(&routes[index], owner, durability, message));
+            }
+            try_join_all(calls).await?;
         }
-        let marks = bypassed
-            .into_iter()
-            .map(|range| self.send_mark(&routes[0], target(0), durability, range));
+
+        let marks = bypassed.into_iter().map(|range| {
+            self.send_mark(&routes[SITE_INDEX], target(SITE_INDEX), durability, range)
+        });
         try_join_all(marks).await?;
         Ok(analyzed)
+    }
+
+    /// Assigns the events to the site and its divisions. Fails if one that gets any has no owner.
+    fn route<'a>(
+        &self,
+        choice: &SiteChoice,
+        routes: &[SiteRoute],
+        layout: &Layout,
+        sources: &[SourceRange<'a>],
+    ) -> Result<Routing<'a>, String> {
+        let mut portions: BTreeMap<usize, PortionsBySource<'a>> = BTreeMap::new();
+        let mut analyzed = vec![AnalyzedBy::new(); sources.len()];
+        let mut bypassed = Vec::new();
+
+        for (&(source, batches), analyzed) in sources.iter().zip(&mut analyzed) {
+            let Some(&(_, start)) = batches.first() else { continue };
+            let end = batches.last().map_or(start, |(batch, _)| batch.end_offset);
+            let sorted_until = choice.sorted_until.get(source).copied().unwrap_or_default();
+
+            let by_route = split_by_route(batches, layout, sorted_until);
+            if !by_route.is_empty() && !by_route.contains_key(&SITE_INDEX) {
+                bypassed.push(AnalyzedRange { source: source.clone(), start, end, events: 0 });
+            }
+
+            for (index, own) in by_route {
+                let events: usize = own.iter().map(Portion::len).sum();
+                let owner = self.current_owner(&routes[index])?;
+                *analyzed.entry(owner.node).or_default() += events as u64;
+
+                let parts = group_by_part(own, &[(start, end)]).into_iter();
+                portions.entry(index).or_default().extend(parts.map(|part| (source, part)));
+            }
+        }
+        Ok(Routing { portions, analyzed, bypassed })
     }
 
     /// Records at a site and its divisions that a range of a source has been analyzed.
@@ -188,15 +232,10 @@ impl Ingest {
             let routes = self.routes(&choice.site)?;
             let layout = Layout::new(&routes);
             for (index, route) in routes.iter().enumerate().rev() {
-                let events = if index == 0 { range.events } else { 0 };
+                let events = if index == SITE_INDEX { range.events } else { 0 };
+                let mark = AnalyzedRange { events, ..range.clone() };
                 let target = self.target(route, &layout, index);
-                self.send_mark(
-                    route,
-                    target,
-                    durability,
-                    AnalyzedRange { events, ..range.clone() },
-                )
-                .await?;
+                self.send_mark(route, target, durability, mark).await?;
             }
             Ok(())
         };
@@ -226,7 +265,7 @@ impl Ingest {
             OwnerMessage::LocalMark(target, range)
         } else {
             let request = DataRequest::SiteMark { target, durability, range };
-            OwnerMessage::Remote(encode(&request, &[]).map_err(|e| e.to_string())?)
+            OwnerMessage::Remote(encode(&request, &[]).map_err(|error| error.to_string())?)
         };
         self.send_to_site(route, owner, durability, message).await
     }
@@ -242,25 +281,34 @@ impl Ingest {
         sent.map_err(|reason| format!("site {} on node {}: {reason}", route.name, owner.node))
     }
 
+    /// Returns the routes to a site and its divisions, or the reason why it takes no events.
     fn routes(&self, site: &str) -> Result<Vec<SiteRoute>, String> {
-        match self.view.site_routes(site) {
-            _ if site == IDENTITY_SITE => Err("the identity site accepts no logs".into()),
-            routes if !routes.is_empty() => Ok(routes),
-            _ if self.view.has_sites() => {
-                Err(format!("site {site} does not exist yet; see `watchfire site list`"))
-            }
-            _ => Err(format!("site {site} is unavailable until all members support sites")),
+        if site == IDENTITY_SITE {
+            return Err("the identity site accepts no logs".into());
+        }
+
+        let routes = self.view.site_routes(site);
+        if !routes.is_empty() {
+            Ok(routes)
+        } else if self.view.has_sites() {
+            Err(format!("site {site} does not exist yet; see `watchfire site list`"))
+        } else {
+            Err(format!("site {site} is unavailable until all members support sites"))
         }
     }
 
+    /// Returns a site's owner. If the site is about to return home, it fails for [`FAILBACK_WAIT`].
     fn current_owner<'a>(&self, route: &'a SiteRoute) -> Result<&'a Owner, String> {
-        let (name, now) = (&route.name, self.local.engine.clock.now());
-        let mut away = lock(&self.failed_over_at);
+        let name = &route.name;
+        let now = self.local.engine.clock.now();
+
+        let mut failed_over_at = lock(&self.failed_over_at);
         if !route.is_returning {
-            away.remove(&route.workload);
-        } else if now < *away.entry(route.workload).or_insert(now) + FAILBACK_WAIT {
+            failed_over_at.remove(&route.workload);
+        } else if now < *failed_over_at.entry(route.workload).or_insert(now) + FAILBACK_WAIT {
             return Err(format!("site {name} is returning to its home region"));
         }
+
         route
             .owner
             .as_ref()

@@ -18,46 +18,51 @@ impl Ingest {
     /// holds sorted events.
     pub async fn append_many(
         self: &Arc<Self>,
-        (sender, site): (&str, Option<SiteChoice>),
+        sender: &str,
+        site: Option<SiteChoice>,
         durability: Durability,
         pieces: Vec<(SourceSection, bool)>,
         bytes: &[u8],
     ) -> DataResponse {
         let parsers = self.rules.current().parsers().clone();
-        let all = match decode_all(pieces, bytes, &parsers).await {
-            Ok(all) => all,
+        let sections = match decode_all(pieces, bytes, &parsers).await {
+            Ok(sections) => sections,
             Err(reason) => return DataResponse::Refused(reason),
         };
+
         let is_replay = site.as_ref().is_some_and(|site| site.is_replay);
         let analysis = async {
             let Some(site) = self.choose_site(site.clone()) else {
                 let analyzed =
-                    timeout(APPEND_TIMEOUT, self.deliver_many_by_entity(durability, &all));
+                    timeout(APPEND_TIMEOUT, self.deliver_many_by_entity(durability, &sections));
                 return analyzed.await.unwrap_or(Err("timed out waiting for analysis".into()));
             };
             let sources: Vec<_> =
-                all.iter().map(|(source, it)| (source, &it.batches[..])).collect();
-            self.deliver((&site, APPEND_TIMEOUT), durability, &sources).await
+                sections.iter().map(|(source, decoded)| (source, &decoded.batches[..])).collect();
+            self.deliver(&site, APPEND_TIMEOUT, durability, &sources).await
         };
-        let span = ingest_span(all.iter().flat_map(|(_, it)| &it.batches));
+
+        let span = ingest_span(sections.iter().flat_map(|(_, decoded)| &decoded.batches));
         // The records of a sorted stream are archived when its log follows.
-        let logs = all.iter().filter(|(source, _)| log_name(source) == source);
-        let received: Vec<_> = logs.map(|(source, it)| it.received(source)).collect();
+        let logs = sections.iter().filter(|(source, _)| log_name(source) == source);
+        let received: Vec<_> = logs.map(|(source, decoded)| decoded.received(source)).collect();
         let analysis = analysis.instrument(span);
         let analyzed = match self.archive_during(site.as_ref(), &received, analysis).await {
             Ok(analyzed) => analyzed,
             Err(reason) => return DataResponse::Retry(reason),
         };
+
         let rules = self.rules.current();
-        let results = all.iter().zip(analyzed).map(|((source, it), analyzed_by)| {
+        let mut outcomes = Vec::with_capacity(sections.len());
+        for ((source, decoded), analyzed_by) in sections.iter().zip(analyzed) {
             // The records of a sorted stream are counted when its log follows.
             if log_name(source) == source {
-                self.stats.quality.observe_log(sender, source, &it.batches);
-                self.stats.record_log(sender, source, is_replay, &it.tally(&rules));
+                self.stats.quality.observe_log(sender, source, &decoded.batches);
+                self.stats.record_log(sender, source, is_replay, &decoded.tally(&rules));
             }
-            acknowledged(&it.decoder, analyzed_by)
-        });
-        DataResponse::MultiAppend(results.collect())
+            outcomes.push(acknowledged(&decoded.decoder, analyzed_by));
+        }
+        DataResponse::MultiAppend(outcomes)
     }
 }
 
@@ -73,20 +78,25 @@ async fn decode_all(
     if bytes.len() > MAX_MESSAGE_BYTES && !matches!(pieces[..], [(_, true)]) {
         return Err(too_large());
     }
-    let (mut all, mut events, mut weight) = (Vec::new(), 0, 0);
+
+    let mut sections = Vec::new();
+    let mut events = 0;
+    let mut weight = 0;
     for (SourceSection { source, options, at, length }, is_sorted) in pieces {
         let own = bytes.split_off(..length as usize).ok_or("payload is shorter than declared")?;
         let options = parsers::DecoderOptions { parsers: parsers.clone(), ..options };
-        let it = match is_sorted {
-            true => Decoded::sorted(&options, at.as_deref(), own)?,
-            false => Decoded::decode(&source, options, at.as_deref(), own, true).await,
+        let decoded = if is_sorted {
+            Decoded::sorted(&options, at.as_deref(), own)?
+        } else {
+            Decoded::decode(&source, options, at.as_deref(), own, true).await
         };
-        events += it.batches.iter().map(|(batch, _)| batch.events.len()).sum::<usize>();
-        weight += it.weight;
+
+        events += decoded.batches.iter().map(|(batch, _)| batch.events.len()).sum::<usize>();
+        weight += decoded.weight;
         if events > MAX_PART_EVENTS || weight > MAX_MESSAGE_WEIGHT {
             return Err(too_large());
         }
-        all.push((source, it));
+        sections.push((source, decoded));
     }
-    Ok(all)
+    Ok(sections)
 }

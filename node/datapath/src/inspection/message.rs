@@ -103,6 +103,7 @@ impl ScoredEvent {
         let score = (verdict.source == VerdictSource::Ml).then_some(verdict.score);
         let is_logon = event.class() == EventClass::Authentication && event.user.is_some();
         let shorten = |name: &str| text::truncate(name, MAX_NAME_CHARS);
+
         Self {
             line: event.position.line,
             class: event.class(),
@@ -133,8 +134,12 @@ impl From<&Vote> for DetectorVote {
             Ballot::Abstained(reason) => (None, serde_json::json!(reason)),
             Ballot::Missing(reason) => (None, serde_json::json!(reason)),
         };
-        let (detector, reason) = (vote.detector.name().into(), reason.as_str().map(Into::into));
-        Self { detector, score, is_flagged: vote.ballot.is_flagged(), reason }
+        Self {
+            detector: vote.detector.name().into(),
+            score,
+            is_flagged: vote.ballot.is_flagged(),
+            reason: reason.as_str().map(Into::into),
+        }
     }
 }
 

@@ -29,7 +29,7 @@ pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::E
     for portion in portions {
         let mut origins: Vec<&Origin> = Vec::new();
         let origin_indices: Vec<u32> =
-            portion.events().map(|e| intern_origin(&mut origins, &e.origin)).collect();
+            portion.events().map(|event| intern_origin(&mut origins, &event.origin)).collect();
         let header = BatchHeader {
             start: portion.start(),
             end: portion.end(),
@@ -37,22 +37,25 @@ pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::E
             events: origin_indices.len() as u32,
             length: portion.bytes() as u32,
         };
+
         header.put(out);
         for (event, origin) in portion.events().zip(origin_indices) {
             write_one(event, origin, portion.raw(event), out)?;
         }
-        portion.events().for_each(|event| out.extend(portion.raw(event)));
+        for event in portion.events() {
+            out.extend(portion.raw(event));
+        }
     }
     Ok(())
 }
 
 /// Returns the index of `origin`, adding it if it is new. Most batches have only one.
 fn intern_origin<'a>(seen: &mut Vec<&'a Origin>, origin: &'a Origin) -> u32 {
-    let known = seen.iter().position(|o| *o == origin);
-    known.unwrap_or_else(|| {
-        seen.push(origin);
-        seen.len() - 1
-    }) as u32
+    if let Some(index) = seen.iter().position(|known| *known == origin) {
+        return index as u32;
+    }
+    seen.push(origin);
+    (seen.len() - 1) as u32
 }
 
 fn write_one(
@@ -64,6 +67,7 @@ fn write_one(
     // The owner rebuilds `raw` for its own buffer.
     let Event { time, origin: _, src, dst, user, uid, label, body, extra, position, raw: _ } =
         event;
+
     // The length cast is safe: a record is shorter than a frame.
     origin.put(out);
     (raw.len() as u32).put(out);
@@ -74,10 +78,12 @@ fn write_one(
     user.put(out);
     uid.put(out);
     label.put(out);
+
     extra.is_empty().put(out);
     if !extra.is_empty() {
         codec::append(extra, out)?;
     }
+
     matches!(body, Body::Flow(_)).put(out);
     match body {
         Body::Flow(flow) => flow.put(out),
@@ -92,7 +98,9 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<OwnerBatch>, Error> {
     let total_len = bytes.len();
     let input = &mut bytes;
     let malformed = || Error::from(framing::Error::Length(total_len));
-    let (mut batches, mut count) = (Vec::new(), 0);
+
+    let mut batches = Vec::new();
+    let mut count = 0;
     while !input.is_empty() {
         let BatchHeader { start, end, origins, events, length } =
             BatchHeader::get(input).ok_or_else(malformed)?;
@@ -100,16 +108,18 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<OwnerBatch>, Error> {
         if count > MAX_PART_EVENTS {
             return Err(Error::Events(count));
         }
+
         let buffer = Vec::with_capacity(events as usize);
         let mut batch = OwnerBatch { start, end, events: buffer, ..OwnerBatch::default() };
-        let mut at = 0u32;
+        let mut raw_len = 0u32;
         for _ in 0..events {
-            let event = read_one(input, &origins, at)?.ok_or_else(malformed)?;
-            at = at.checked_add(event.raw.len).ok_or_else(malformed)?;
+            let event = read_one(input, &origins, raw_len)?.ok_or_else(malformed)?;
+            raw_len = raw_len.checked_add(event.raw.len).ok_or_else(malformed)?;
             batch.events.push(event);
         }
+
         batch.bytes = input.split_off(..length as usize).ok_or_else(malformed)?.to_vec();
-        if length != at {
+        if length != raw_len {
             return Err(malformed());
         }
         batches.push(batch);
@@ -124,15 +134,16 @@ fn read_one(
     start: u32,
 ) -> Result<Option<Event>, codec::Error> {
     let Some(mut event) = read_fields(input, origins, start) else { return Ok(None) };
-    match bool::get(input) {
-        Some(true) => {}
-        Some(false) => event.extra = codec::take(input)?,
-        None => return Ok(None),
+
+    let Some(has_no_extra) = bool::get(input) else { return Ok(None) };
+    if !has_no_extra {
+        event.extra = codec::take(input)?;
     }
-    event.body = match Option::<Flow>::get(input) {
-        Some(Some(flow)) => Body::Flow(flow),
-        Some(None) => codec::take(input)?,
-        None => return Ok(None),
+
+    let Some(flow) = Option::<Flow>::get(input) else { return Ok(None) };
+    event.body = match flow {
+        Some(flow) => Body::Flow(flow),
+        None => codec::take(input)?,
     };
     Ok(Some(event))
 }

@@ -2,7 +2,7 @@
 //! messages.
 
 use super::*;
-use crate::job::{Job, JobOrigin};
+use crate::job::{CountedEvent, Job, JobOrigin};
 use crate::ledger::Ledger;
 use actors::detection::recorder::{BatchReceipt, DetectionRecord};
 use proptest::prelude::*;
@@ -52,23 +52,24 @@ impl LedgerModel {
 }
 
 /// Returns the job for one message and its resulting record.
-fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionRecord) {
+fn job((start, end): (u64, u64), events: Vec<(u32, u64)>) -> (Job, DetectionRecord) {
     let accounted = BatchReceipt {
         source: domain::SourceId(0),
         segment: 0,
-        end_offset: range.1,
+        end_offset: end,
         events: events.len() as u64,
         flagged: vec![0],
         folded: Vec::new(),
         verdicts: 1,
     };
+    let events = events.into_iter().map(|(slice, offset)| CountedEvent { slice, offset }).collect();
     let job = Job {
         scope: None,
         _layout: None,
         source: "log".into(),
         id: domain::SourceId(0),
         origin: JobOrigin { received_at: Duration::ZERO, trace: None },
-        range,
+        range: start..end,
         events: vec![events],
         slice: None,
         durability: Durability::Region,

@@ -41,32 +41,42 @@ impl Field for u64 {
 
 /// Implements `Field` for a narrower integer or a fieldless enum by mapping it to `u64`.
 macro_rules! by_number {
-    ($type:ty, $number:expr, $of:expr) => {
+    ($type:ty, $encode:expr, $decode:expr) => {
         impl Field for $type {
             #[inline]
             fn put(&self, out: &mut Vec<u8>) {
-                let number: fn(&Self) -> u64 = $number;
-                number(self).put(out);
+                let encode: fn(&Self) -> u64 = $encode;
+                encode(self).put(out);
             }
 
             #[inline]
             fn get(from: &mut &[u8]) -> Option<Self> {
-                let of: fn(u64) -> Option<Self> = $of;
-                of(u64::get(from)?)
+                let decode: fn(u64) -> Option<Self> = $decode;
+                decode(u64::get(from)?)
             }
         }
     };
 }
 
-by_number!(u32, |n| u64::from(*n), |n| n.try_into().ok());
-by_number!(u16, |n| u64::from(*n), |n| n.try_into().ok());
-by_number!(bool, |b| u64::from(*b), |n| (n < 2).then_some(n == 1));
-by_number!(ConnState, |s| *s as u64, |n| Self::ALL.get(n as usize).copied());
-by_number!(Protocol, protocol_index, |n| PROTOCOLS.get(n as usize).copied());
-// Zigzag: the sign is the lowest bit, so that small numbers of either sign are short.
-by_number!(Timestamp, |t| ((t.micros() << 1) ^ (t.micros() >> 63)) as u64, |n| Some(
-    Self::from_micros((n >> 1) as i64 ^ -((n & 1) as i64))
-));
+by_number!(u32, |number| u64::from(*number), |number| number.try_into().ok());
+by_number!(u16, |number| u64::from(*number), |number| number.try_into().ok());
+by_number!(bool, |flag| u64::from(*flag), |number| (number < 2).then_some(number == 1));
+by_number!(ConnState, |state| *state as u64, |number| Self::ALL.get(number as usize).copied());
+by_number!(Protocol, protocol_index, |number| PROTOCOLS.get(number as usize).copied());
+by_number!(Timestamp, |time| zigzag(time.micros()), |number| Some(Self::from_micros(unzigzag(
+    number
+))));
+
+/// Makes the sign the lowest bit, so that small numbers of either sign are short.
+#[inline]
+const fn zigzag(value: i64) -> u64 {
+    ((value << 1) ^ (value >> 63)) as u64
+}
+
+#[inline]
+const fn unzigzag(number: u64) -> i64 {
+    (number >> 1) as i64 ^ -((number & 1) as i64)
+}
 
 /// All protocols, indexed by their wire number.
 const PROTOCOLS: [Protocol; 4] = [Protocol::Tcp, Protocol::Udp, Protocol::Icmp, Protocol::Other];
@@ -110,7 +120,9 @@ impl Field for Text {
 impl<T: Field> Field for Vec<T> {
     fn put(&self, out: &mut Vec<u8>) {
         (self.len() as u64).put(out);
-        self.iter().for_each(|value| value.put(out));
+        for value in self {
+            value.put(out);
+        }
     }
 
     fn get(input: &mut &[u8]) -> Option<Self> {
@@ -138,13 +150,13 @@ impl Field for Host {
     #[inline]
     fn put(&self, out: &mut Vec<u8>) {
         match self {
-            Self::Ip(IpAddr::V4(a)) => {
+            Self::Ip(IpAddr::V4(address)) => {
                 out.push(V4);
-                out.extend(a.octets());
+                out.extend(address.octets());
             }
-            Self::Ip(IpAddr::V6(a)) => {
+            Self::Ip(IpAddr::V6(address)) => {
                 out.push(V6);
-                out.extend(a.octets());
+                out.extend(address.octets());
             }
             Self::Name(name) => {
                 out.push(NAME);
