@@ -12,6 +12,7 @@ mod schema;
 use crate::document::{Command, Id, Playbook, StepKind};
 use positions::Positions;
 use serde_json::Value;
+use std::cmp::Reverse;
 
 /// Maximum playbook size. The largest public playbooks are a few hundred kilobytes.
 pub const MAX_PLAYBOOK_BYTES: usize = 1 << 20;
@@ -81,8 +82,37 @@ impl Diagnostics {
     fn violation(&mut self, pointer: String, text: impl Into<String>) {
         self.add(self.schema_level, pointer, text);
     }
+
+    /// Reports that the playbook cannot be deserialized.
+    fn reject(&mut self, error: &serde_json::Error) {
+        // In most cases, the schema check has already located the cause.
+        for fatal in std::mem::take(&mut self.fatal) {
+            self.all[fatal].level = ProblemLevel::Error;
+        }
+        if !self.all.iter().any(|problem| problem.level == ProblemLevel::Error) {
+            self.error(String::new(), format!("cannot parse the playbook: {error}"));
+        }
+    }
+
+    /// Returns at most [`MAX_PROBLEMS`] problems with their positions, in document order.
+    fn into_problems(self, positions: &Positions<'_>) -> Vec<Problem> {
+        let mut problems = self.all;
+        for problem in &mut problems {
+            (problem.line, problem.column) = positions.locate(&problem.pointer);
+        }
+        problems.sort_by_key(|problem| (problem.line, problem.column, Reverse(problem.level)));
+
+        // Retain the most severe problems, so that truncation never hides an error.
+        if problems.len() > MAX_PROBLEMS {
+            problems.sort_by_key(|problem| Reverse(problem.level));
+            problems.truncate(MAX_PROBLEMS);
+            problems.sort_by_key(|problem| (problem.line, problem.column));
+        }
+        problems
+    }
 }
 
+/// Joins `parts` into a JSON pointer.
 fn pointer(parts: &[&str]) -> String {
     parts.iter().map(|part| format!("/{}", part.replace('~', "~0").replace('/', "~1"))).collect()
 }
@@ -109,8 +139,11 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
     }
     let value: Value = match serde_json::from_str(text) {
         Ok(value) => value,
-        Err(e) => return document_error(e.line(), e.column(), format!("invalid JSON: {e}")),
+        Err(error) => {
+            return document_error(error.line(), error.column(), format!("invalid JSON: {error}"));
+        }
     };
+
     let positions = Positions::new(text);
     let mut diagnostics = Diagnostics { schema_level, all: Vec::new(), fatal: Vec::new() };
     for duplicate in positions.duplicates() {
@@ -118,6 +151,7 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
         diagnostics.error(duplicate.clone(), text);
     }
     schema::check(&value, &mut diagnostics);
+
     let playbook = match serde_json::from_value::<Playbook>(value) {
         Ok(playbook) => {
             flow::check(&playbook, &mut diagnostics);
@@ -127,32 +161,17 @@ fn validate(text: &str, schema_level: ProblemLevel) -> CheckReport {
             }
             Some(playbook)
         }
-        Err(e) => {
-            // In most cases, the schema check has already located the cause.
-            for fatal in std::mem::take(&mut diagnostics.fatal) {
-                diagnostics.all[fatal].level = ProblemLevel::Error;
-            }
-            if !diagnostics.all.iter().any(|problem| problem.level == ProblemLevel::Error) {
-                diagnostics.error(String::new(), format!("cannot parse the playbook: {e}"));
-            }
+        Err(error) => {
+            diagnostics.reject(&error);
             None
         }
     };
-    let mut problems = diagnostics.all;
-    problems.iter_mut().for_each(|p| (p.line, p.column) = positions.locate(&p.pointer));
-    problems.sort_by_key(|p| (p.line, p.column, std::cmp::Reverse(p.level)));
-    // Retain the most severe problems, so that truncation never hides an error.
-    if problems.len() > MAX_PROBLEMS {
-        problems.sort_by_key(|p| std::cmp::Reverse(p.level));
-        problems.truncate(MAX_PROBLEMS);
-        problems.sort_by_key(|p| (p.line, p.column));
-    }
-    CheckReport { playbook, problems }
+    CheckReport { playbook, problems: diagnostics.into_problems(&positions) }
 }
 
 /// Returns the steps that cannot be run, each with the reason.
 pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
-    let mut all = Vec::new();
+    let mut steps = Vec::new();
     for (id, step) in &playbook.workflow {
         let StepKind::Action { commands, .. } = &step.kind else { continue };
         for command in commands {
@@ -168,10 +187,11 @@ pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
                 "caldera-cmd" => "attack emulation is not supported",
                 _ => "unknown command type; use http-api, openc2-http, ssh or manual",
             };
-            all.push((id.clone(), format!("step {name} uses {kind}, which cannot be run: {hint}")));
+            let reason = format!("step {name} uses {kind}, which cannot be run: {hint}");
+            steps.push((id.clone(), reason));
         }
     }
-    all
+    steps
 }
 
 #[cfg(test)]

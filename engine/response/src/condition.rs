@@ -96,14 +96,20 @@ impl Condition {
 }
 
 impl Expression {
-    fn operands<'a>(&'a self, each: &mut impl FnMut(&'a Operand)) {
+    fn operands<'a>(&'a self, visit: &mut impl FnMut(&'a Operand)) {
         match self {
-            Self::Any(parts) | Self::All(parts) => parts.iter().for_each(|p| p.operands(each)),
-            Self::Not(part) => part.operands(each),
-            Self::Exists(operand) | Self::Truthy(operand) => each(operand),
+            Self::Any(parts) | Self::All(parts) => {
+                for part in parts {
+                    part.operands(visit);
+                }
+            }
+            Self::Not(part) => part.operands(visit),
+            Self::Exists(operand) | Self::Truthy(operand) => visit(operand),
             Self::Compare(left, _, right) => {
-                each(left);
-                right.iter().for_each(each);
+                visit(left);
+                for operand in right {
+                    visit(operand);
+                }
             }
         }
     }
@@ -119,11 +125,13 @@ impl Expression {
             Self::Not(part) => part.evaluate(scope).map(|result| !result),
             Self::Exists(operand) => Ok(operand.resolve(scope)?.is_some()),
             Self::Truthy(operand) => {
-                Ok(operand.resolve(scope)?.is_some_and(|g| g.text.eq_ignore_ascii_case("true")))
+                let resolved = operand.resolve(scope)?;
+                Ok(resolved.is_some_and(|value| value.text.eq_ignore_ascii_case("true")))
             }
             Self::Compare(left, operator, right) => {
                 let left = left.resolve(scope)?;
-                let right: Result<Vec<_>, _> = right.iter().map(|one| one.resolve(scope)).collect();
+                let right: Result<Vec<_>, _> =
+                    right.iter().map(|operand| operand.resolve(scope)).collect();
                 compare::evaluate(left.as_ref(), *operator, &right?)
             }
         }

@@ -142,7 +142,9 @@ impl Run {
     /// Applies an input and returns the resulting effects. Stale or duplicate inputs are ignored.
     pub fn step(&mut self, now: Timestamp, input: RunInput) -> Vec<RunEffect> {
         let mut effects = Vec::new();
-        let before = self.outcome().filter(|_| input != RunInput::Restarted).cloned();
+        // A restart reports the outcome again, because the first report may have been lost.
+        let reported = self.outcome().filter(|_| input != RunInput::Restarted).cloned();
+
         let mut transitions = Vec::new();
         match input {
             RunInput::Done { key, output } => {
@@ -163,15 +165,17 @@ impl Run {
             }
             RunInput::Woken => {}
         }
-        self.advance(now, transitions, before.as_ref(), &mut effects);
+
+        self.advance(now, transitions, reported.as_ref(), &mut effects);
         effects
     }
 
+    /// Runs until everything waits, and emits the outcome unless it is the `reported` one.
     fn advance(
         &mut self,
         now: Timestamp,
         transitions: Vec<Transition>,
-        before: Option<&RunOutcome>,
+        reported: Option<&RunOutcome>,
         effects: &mut Vec<RunEffect>,
     ) {
         self.run_transitions(now, transitions, effects);
@@ -179,8 +183,9 @@ impl Run {
         self.run_transitions(now, due, effects);
         self.refresh_approvals(effects);
         self.advance_rollback(now, effects);
+
         if let RunState::Ended(outcome) = &self.state
-            && before != Some(outcome)
+            && reported != Some(outcome)
         {
             effects.push(RunEffect::Ended(outcome.clone()));
         }
@@ -223,7 +228,7 @@ impl Run {
 
     /// Looks up a step by playbook ID and step ID.
     pub fn find_step(&self, playbook: &str, step: &str) -> Option<&Step> {
-        self.playbooks().find(|one| one.id == playbook)?.workflow.get(step)
+        self.playbooks().find(|candidate| candidate.id == playbook)?.workflow.get(step)
     }
 
     fn schedule_wake(&mut self, effects: &mut Vec<RunEffect>) {
@@ -233,10 +238,13 @@ impl Run {
             RunState::Stopping { until, .. } if self.has_in_flight_action() => Some(*until),
             _ => None,
         };
+
         let next = tasks.chain(undoing).chain(stopping).min();
         if next != self.wake {
             self.wake = next;
-            effects.extend(next.map(RunEffect::WakeAt));
+            if let Some(time) = next {
+                effects.push(RunEffect::WakeAt(time));
+            }
         }
     }
 }

@@ -53,13 +53,19 @@ pub enum AffectedResource {
 
 impl AffectedResource {
     fn protected_by(&self, list: &str, entry: impl ToString) -> PolicyViolation {
-        let (resource, entry) = (self.to_string(), entry.to_string());
-        PolicyViolation::Protected { resource, list: list.into(), entry }
+        PolicyViolation::Protected {
+            resource: self.to_string(),
+            list: list.into(),
+            entry: entry.to_string(),
+        }
     }
 
     fn reserved_as(&self, entry: impl ToString, description: &str) -> PolicyViolation {
-        let (resource, entry) = (self.to_string(), entry.to_string());
-        PolicyViolation::Never { resource, entry, description: description.into() }
+        PolicyViolation::Never {
+            resource: self.to_string(),
+            entry: entry.to_string(),
+            description: description.into(),
+        }
     }
 }
 
@@ -275,6 +281,7 @@ impl SafetyPolicy {
         if bare.is_empty() {
             return Err(PolicyViolation::Unclear(resource.to_string()));
         }
+
         let matches = |entry: &Text| {
             let entry = entry.trim().to_lowercase();
             entry == name.to_lowercase() || entry == bare || bare_account(&entry) == bare
@@ -288,9 +295,12 @@ impl SafetyPolicy {
         if SYSTEM_ACCOUNTS.contains(&bare.as_str()) || is_system_sid(&bare) {
             return Err(resource.reserved_as(bare, "a built-in system account"));
         }
+
         // Locking a domain machine account would cut off that machine.
-        bare.strip_suffix('$')
-            .map_or(Ok(()), |host| self.check_lists(resource, |e| e.is_host(host)))
+        if let Some(host) = bare.strip_suffix('$') {
+            self.check_lists(resource, |entry| entry.is_host(host))?;
+        }
+        Ok(())
     }
 }
 

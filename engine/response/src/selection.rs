@@ -125,23 +125,27 @@ pub fn rank(
     experience: &Experience,
     now: Timestamp,
 ) -> Vec<RankedPlaybook> {
-    let odds = |candidate: &Candidate| {
-        let (playbook, claims) = (&candidate.playbook, &candidate.claims);
+    let estimate = |candidate: &Candidate| {
+        let Candidate { playbook, claims, .. } = candidate;
         let chance = experience.chance(playbook, case, claims.success, now);
         let duration = experience.duration(playbook, claims.minutes);
         let value = chance.mean - cost(case, candidate, duration.median);
         PlaybookEstimate { chance, duration, value }
     };
-    let mut all: Vec<RankedPlaybook> = candidates
+    let mut ranking: Vec<RankedPlaybook> = candidates
         .iter()
         .map(|candidate| RankedPlaybook {
             playbook: candidate.playbook.clone(),
-            odds: candidate.ineligibility(case).map_or_else(|| Ok(odds(candidate)), Err),
+            odds: match candidate.ineligibility(case) {
+                Some(reason) => Err(reason),
+                None => Ok(estimate(candidate)),
+            },
         })
         .collect();
+
     let value = |ranked: &RankedPlaybook| ranked.odds.as_ref().map_or(f64::MIN, |odds| odds.value);
-    all.sort_by(|a, b| value(b).total_cmp(&value(a)).then_with(|| a.playbook.cmp(&b.playbook)));
-    all
+    ranking.sort_by(|a, b| value(b).total_cmp(&value(a)).then_with(|| a.playbook.cmp(&b.playbook)));
+    ranking
 }
 
 /// Returns the cost of a response, relative to the value of a successful one.

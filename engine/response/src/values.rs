@@ -11,6 +11,7 @@ pub use substitution::{command, target, texts};
 
 use crate::document::{Variable, Variables};
 use std::net::{Ipv4Addr, Ipv6Addr};
+use std::str::FromStr;
 
 /// Maximum size of a value. It fits a typical API response while limiting the size of a run, which
 /// is persisted after each step.
@@ -53,22 +54,8 @@ pub enum Error {
     Base64(&'static str),
 }
 
+/// Checks that `text` is a value of the type `kind`, for the variable `name`.
 pub fn validate(name: &str, kind: &str, text: &str) -> Result<(), Error> {
-    let hex = |digits: usize| {
-        let all = text.bytes().all(|b| b.is_ascii_hexdigit());
-        all && (digits == 0 || text.len() == digits) && !text.is_empty()
-    };
-    let network = |bits: u8, address: fn(&str) -> bool| match text.split_once('/') {
-        Some((start, size)) => address(start) && size.parse::<u8>().is_ok_and(|size| size <= bits),
-        None => address(text),
-    };
-    let groups = |separators: &[char], sizes: &[usize]| {
-        let parts: Vec<&str> = text.split(separators).collect();
-        let right = |(part, size): (&&str, &usize)| {
-            part.len() == *size && part.bytes().all(|b| b.is_ascii_hexdigit())
-        };
-        parts.len() == sizes.len() && parts.iter().zip(sizes).all(right)
-    };
     let is_valid = match kind {
         "string" => true,
         "bool" => matches!(text.to_ascii_lowercase().as_str(), "true" | "false"),
@@ -76,29 +63,51 @@ pub fn validate(name: &str, kind: &str, text: &str) -> Result<(), Error> {
         "long" => text.parse::<i64>().is_ok(),
         "float" => text.parse::<f64>().is_ok_and(f64::is_finite),
         "dictionary" => {
-            serde_json::from_str::<serde_json::Value>(text).is_ok_and(|v| v.is_object())
+            serde_json::from_str::<serde_json::Value>(text).is_ok_and(|value| value.is_object())
         }
-        "hexstring" | "hash" => hex(0),
-        "md5-hash" => hex(32),
-        "sha256-hash" => hex(64),
-        "ipv4-addr" => network(32, |a| a.parse::<Ipv4Addr>().is_ok()),
-        "ipv6-addr" => network(128, |a| a.parse::<Ipv6Addr>().is_ok()),
-        "mac-addr" => groups(&[':', '-'], &[2; 6]),
-        "uuid" => groups(&['-'], &[8, 4, 4, 4, 12]),
-        "uri" => {
-            let scheme = text.split_once(':').map_or("", |(scheme, _)| scheme);
-            let letters = scheme.bytes().all(|b| b.is_ascii_alphanumeric() || b"+-.".contains(&b));
-            letters
-                && !scheme.is_empty()
-                && !text.contains(|c: char| c.is_whitespace() || c.is_control())
-        }
+        "hexstring" | "hash" => is_hex(text),
+        "md5-hash" => is_hex(text) && text.len() == 32,
+        "sha256-hash" => is_hex(text) && text.len() == 64,
+        "ipv4-addr" => is_address_or_network::<Ipv4Addr>(text, 32),
+        "ipv6-addr" => is_address_or_network::<Ipv6Addr>(text, 128),
+        "mac-addr" => has_hex_groups(text, &[':', '-'], &[2; 6]),
+        "uuid" => has_hex_groups(text, &['-'], &[8, 4, 4, 4, 12]),
+        "uri" => is_uri(text),
         _ => return Err(Error::UnknownType(name.into(), kind.into())),
     };
-    match is_valid {
-        _ if text.len() > MAX_VALUE_BYTES => Err(Error::TooLong(name.into())),
-        true => Ok(()),
-        false => Err(Error::TypeMismatch(name.into(), kind.into())),
+
+    if text.len() > MAX_VALUE_BYTES {
+        return Err(Error::TooLong(name.into()));
     }
+    if !is_valid {
+        return Err(Error::TypeMismatch(name.into(), kind.into()));
+    }
+    Ok(())
+}
+
+fn is_hex(text: &str) -> bool {
+    !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+/// Returns whether `text` consists of groups of hex digits with exactly these `sizes`.
+fn has_hex_groups(text: &str, separators: &[char], sizes: &[usize]) -> bool {
+    let groups: Vec<&str> = text.split(separators).collect();
+    groups.len() == sizes.len()
+        && groups.iter().zip(sizes).all(|(group, size)| group.len() == *size && is_hex(group))
+}
+
+fn is_address_or_network<Address: FromStr>(text: &str, max_prefix: u8) -> bool {
+    let Some((address, prefix)) = text.split_once('/') else {
+        return text.parse::<Address>().is_ok();
+    };
+    address.parse::<Address>().is_ok() && prefix.parse::<u8>().is_ok_and(|bits| bits <= max_prefix)
+}
+
+fn is_uri(text: &str) -> bool {
+    let scheme = text.split_once(':').map_or("", |(scheme, _)| scheme);
+    !scheme.is_empty()
+        && scheme.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+-.".contains(&byte))
+        && !text.contains(|c: char| c.is_whitespace() || c.is_control())
 }
 
 /// The variables visible to a step, innermost scope first.
@@ -131,27 +140,29 @@ const VALUE_SUFFIX: &str = ":value";
 /// Splits a template into literal text and `__name__:value` references.
 pub fn segments(text: &str) -> Vec<Segment<'_>> {
     let mut segments = Vec::new();
-    let (mut from, mut at) = (0, 0);
-    while let Some(found) = text[at..].find(VALUE_SUFFIX) {
-        let end = at + found;
-        let letter = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
-        let start = text[from..end].rfind(|c| !letter(c)).map_or(from, |last| {
-            from + last + text[from + last..].chars().next().map_or(1, char::len_utf8)
-        });
-        let name = text[start..end].find("__").map(|first| start + first);
-        at = end + VALUE_SUFFIX.len();
-        if let Some(start) = name.filter(|s| end - s > 4 && text[*s..end].ends_with("__")) {
-            if start > from {
-                segments.push(Segment::Text(&text[from..start]));
-            }
-            segments.push(Segment::Value(&text[start..end]));
-            from = at;
+    let mut literal_start = 0;
+    for (name_end, _) in text.match_indices(VALUE_SUFFIX) {
+        let Some(name) = trailing_name(&text[literal_start..name_end]) else { continue };
+        let name_start = name_end - name.len();
+        if name_start > literal_start {
+            segments.push(Segment::Text(&text[literal_start..name_start]));
         }
+        segments.push(Segment::Value(name));
+        literal_start = name_end + VALUE_SUFFIX.len();
     }
-    if from < text.len() {
-        segments.push(Segment::Text(&text[from..]));
+
+    if literal_start < text.len() {
+        segments.push(Segment::Text(&text[literal_start..]));
     }
     segments
+}
+
+/// Returns the variable name, such as `__address__`, with which `text` ends.
+fn trailing_name(text: &str) -> Option<&str> {
+    let is_name_char = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
+    let word = text.rsplit(|c| !is_name_char(c)).next()?;
+    let name = &word[word.find("__")?..];
+    (name.len() > "____".len() && name.ends_with("__")).then_some(name)
 }
 
 pub fn names(text: &str) -> impl Iterator<Item = &str> {

@@ -73,17 +73,18 @@ enum VpcChange {
 
 impl ActuatorDriver for Aws {
     fn check(&self) -> Result<(), &'static str> {
-        let fits = |kind, id: &Option<String>| id.as_ref().is_none_or(|id| is_id(kind, id));
+        let is_valid_id = |kind, id: &Option<String>| id.as_ref().is_none_or(|id| is_id(kind, id));
         let [first, last] = self.rules;
+
         if self.program.is_empty() {
             Err("has an empty `program`")
         } else if self.region.is_empty() {
             Err("has no `region`")
         } else if self.quarantine_group.is_none() && self.network_acl.is_none() {
             Err("has neither `quarantine_group` nor `network_acl`")
-        } else if !fits("sg-", &self.quarantine_group) {
+        } else if !is_valid_id("sg-", &self.quarantine_group) {
             Err("has an invalid `quarantine_group`: expected an ID such as sg-0123abcd")
-        } else if !fits("acl-", &self.network_acl) {
+        } else if !is_valid_id("acl-", &self.network_acl) {
             Err("has an invalid `network_acl`: expected an ID such as acl-0123abcd")
         } else if first == 0 || first > last || last > MAX_RULE_NUMBER {
             Err("has invalid `rules`: expected [first, last] between 1 and 32766")
@@ -102,6 +103,7 @@ impl ActuatorDriver for Aws {
                 "make timed changes: remove `duration` and `stop_time`, and undo the run instead",
             );
         }
+
         let quarantine = |host: &str| {
             let group = self.quarantine_group.clone().ok_or("contain without `quarantine_group`");
             group.map(|group| VpcChange::Quarantine { host: host.to_owned(), group })
@@ -117,6 +119,7 @@ impl ActuatorDriver for Aws {
             }
             _ => return Err("run this command: it only isolates instances and blocks networks"),
         };
+
         Ok(Arc::new(VpcOperation { aws: self.clone(), change }))
     }
 }
@@ -179,6 +182,7 @@ impl Aws {
             }
             VpcChange::Deny { network, acl } => acl::apply(&mut session, acl, *network, self.rules),
         });
+
         match result {
             // Failed action requests are never undone later, so roll back now.
             Progress::Failed(reason) if attempt.is_retry || session.has_changed() => {

@@ -65,9 +65,11 @@ impl Operation for Ban {
         if self.seconds == 0 {
             return Progress::Failed(ALREADY_EXPIRED.to_owned());
         }
+
         let description = format!("{}: deny {}", attempt.actuator(), format_net(self.network));
-        let period = (self.seconds, attempt.now);
-        self.server.apply(attempt.key(), self.network, period, replies).map(|left| AppliedEffect {
+        let applied =
+            self.server.apply(attempt.key(), self.network, self.seconds, attempt.now, replies);
+        applied.map(|left| AppliedEffect {
             expires: Some(attempt.expiry(left)),
             ..attempt.effect(description, UndoToken::Keyed)
         })
@@ -78,7 +80,8 @@ impl Operation for Ban {
     }
 
     fn describe(&self, actuator: &str) -> String {
-        let (network, minutes) = (format_net(self.network), super::format_minutes(self.seconds));
+        let network = format_net(self.network);
+        let minutes = super::format_minutes(self.seconds);
         format!("Block {network} for {minutes} on {actuator}")
     }
 }
@@ -105,9 +108,18 @@ impl Operation for Unban {
     }
 }
 
-/// Active decisions, as the banned value and the seconds remaining.
+/// Watchfire's decisions in a listing of alerts.
 #[derive(Clone, Debug, PartialEq)]
-struct Decisions(Vec<(String, u32)>);
+struct Decisions {
+    active: Vec<Decision>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+struct Decision {
+    /// The banned address or network.
+    value: String,
+    remaining_secs: u32,
+}
 
 impl Crowdsec {
     /// Bans `network` for `seconds` from `now`. Returns the seconds remaining.
@@ -115,7 +127,8 @@ impl Crowdsec {
         &self,
         key: &ActionKey,
         network: IpNet,
-        (seconds, now): (u32, Timestamp),
+        seconds: u32,
+        now: Timestamp,
         replies: &[IoReply],
     ) -> Progress<u32> {
         self.with_token(replies, |token, replies| {
@@ -125,6 +138,7 @@ impl Crowdsec {
                 let path = format!("allowlists/check/{}", escape(&value));
                 return Progress::Request(self.request("GET", &path, Some(token), None, false));
             };
+
             match check_allowlists(listed) {
                 Ok(()) => {
                     reconcile(&Put { server: self, token, key, network, seconds, now }, replies)
@@ -168,6 +182,7 @@ impl Crowdsec {
             let machine = &self.machine;
             return Progress::Failed(format!("CrowdSec login as {machine} failed: {reason}"));
         }
+
         let body: Value = serde_json::from_str(first.text()).unwrap_or_default();
         match body["token"].as_str() {
             Some(token) => then(token, rest),
@@ -184,8 +199,13 @@ impl Crowdsec {
         mutates: bool,
     ) -> IoRequest {
         let mut headers = vec![("user-agent".to_owned(), USER_AGENT.to_owned())];
-        headers.extend(token.map(|token| ("authorization".to_owned(), format!("Bearer {token}"))));
-        headers.extend(body.map(|_| ("content-type".to_owned(), "application/json".to_owned())));
+        if let Some(token) = token {
+            headers.push(("authorization".to_owned(), format!("Bearer {token}")));
+        }
+        if body.is_some() {
+            headers.push(("content-type".to_owned(), "application/json".to_owned()));
+        }
+
         IoRequest::Http {
             method: method.to_owned(),
             url: format!("{}/v1/{path}", self.url.trim_end_matches('/')),
@@ -206,12 +226,14 @@ fn check_allowlists(reply: &IoReply) -> Result<(), String> {
     if matches!(reply, IoReply::Http { status: 404, .. }) {
         return Ok(());
     }
+
     let text = reply.output().map_err(|error| format!("cannot check the allowlists: {error}"))?;
     let body: Value = serde_json::from_str(text)
         .map_err(|_| "cannot check the allowlists: the response is not JSON")?;
     if body["allowlisted"] != true {
         return Ok(());
     }
+
     let entry = super::one_line(body["reason"].as_str().unwrap_or_default());
     Err(format!("it is on a CrowdSec allowlist ({entry})"))
 }
@@ -238,13 +260,15 @@ impl Decisions {
         let alerts: Option<Vec<Value>> = serde_json::from_str(reply.output()?)
             .map_err(|error| format!("cannot parse the CrowdSec alert list: {error}"))?;
         let alerts = alerts.unwrap_or_default();
+
         let decisions = alerts.iter().filter_map(|alert| alert["decisions"].as_array()).flatten();
         let own = decisions.filter(|decision| decision["origin"] == ORIGIN);
         let active = own.filter_map(|decision| {
             let left = parse_duration(decision["duration"].as_str()?).filter(|left| *left > 0.0)?;
-            Some((decision["value"].as_str()?.to_owned(), left as u32))
+            let value = decision["value"].as_str()?.to_owned();
+            Some(Decision { value, remaining_secs: left as u32 })
         });
-        Ok(Self(active.collect()))
+        Ok(Self { active: active.collect() })
     }
 }
 
@@ -253,10 +277,12 @@ fn parse_duration(duration: &str) -> Option<f64> {
     let (sign, mut rest) = duration.strip_prefix('-').map_or((1.0, duration), |rest| (-1.0, rest));
     let mut sum = 0.0;
     while !rest.is_empty() {
-        let unit = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
-        let end =
-            rest[unit..].find(|c: char| c.is_ascii_digit()).map_or(rest.len(), |at| unit + at);
-        let scale = match &rest[unit..end] {
+        let unit_start = rest.find(|c: char| !c.is_ascii_digit() && c != '.')?;
+        let (number, tail) = rest.split_at(unit_start);
+        let unit_len = tail.find(|c: char| c.is_ascii_digit()).unwrap_or(tail.len());
+        let (unit, tail) = tail.split_at(unit_len);
+
+        let scale = match unit {
             "h" => 3_600.0,
             "m" => 60.0,
             "s" => 1.0,
@@ -265,8 +291,8 @@ fn parse_duration(duration: &str) -> Option<f64> {
             "ns" => 1e-9,
             _ => return None,
         };
-        sum += rest[..unit].parse::<f64>().ok()? * scale;
-        rest = &rest[end..];
+        sum += number.parse::<f64>().ok()? * scale;
+        rest = tail;
     }
     Some(sign * sum)
 }
@@ -291,16 +317,19 @@ impl Reconciler<Decisions, u32> for Put<'_> {
 
     fn outcome(&self, observed: &Decisions) -> Option<u32> {
         let value = format_net(self.network);
-        observed.0.iter().find(|(denied, _)| *denied == value).map(|(_, seconds)| *seconds)
+        let decision = observed.active.iter().find(|decision| decision.value == value)?;
+        Some(decision.remaining_secs)
     }
 
     fn change(&self, _: &Decisions) -> Result<IoRequest, String> {
-        let (scenario, value, scope) =
-            (scenario(self.key), format_net(self.network), scope(self.network));
+        let scenario = scenario(self.key);
+        let value = format_net(self.network);
+        let scope = scope(self.network);
         // A decision's duration counts from the end of its alert.
         let now = jiff::Timestamp::from_second(self.now.secs())
             .map_err(|_| "the node's clock is out of range".to_owned())?
             .to_string();
+
         let alert = json!([{
             "scenario": scenario, "scenario_hash": "", "scenario_version": "",
             "message": format!("{value} denied by {ORIGIN}"),
@@ -333,7 +362,7 @@ impl Reconciler<Decisions, ()> for Remove<'_> {
     }
 
     fn outcome(&self, observed: &Decisions) -> Option<()> {
-        observed.0.is_empty().then_some(())
+        observed.active.is_empty().then_some(())
     }
 
     fn change(&self, _: &Decisions) -> Result<IoRequest, String> {

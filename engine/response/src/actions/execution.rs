@@ -44,8 +44,17 @@ pub struct ActionExecution {
     effects: Vec<AppliedEffect>,
     planned: Vec<IoRequest>,
     replies: Vec<IoReply>,
-    /// `Some` while undoing. The inner value is the failure that caused a rollback.
-    undoing: Option<Option<String>>,
+    direction: Direction,
+}
+
+#[derive(Clone, Default)]
+enum Direction {
+    #[default]
+    Applying,
+    /// The caller asked for the undo.
+    Undoing,
+    /// A task failed, so the earlier ones are being undone.
+    RollingBack { failure: String },
 }
 
 impl ActionExecution {
@@ -64,7 +73,7 @@ impl ActionExecution {
             effects: Vec::new(),
             planned: Vec::new(),
             replies: Vec::new(),
-            undoing: None,
+            direction: Direction::Applying,
         })
     }
 
@@ -78,9 +87,10 @@ impl ActionExecution {
     ) -> Result<Self, Error> {
         let execution = Self::new(playbook, action, ExecutionMode::First, site, now)?;
         let done = execution.tasks.len();
-        Ok(Self { effects, done, undoing: Some(None), ..execution })
+        Ok(Self { effects, done, direction: Direction::Undoing, ..execution })
     }
 
+    /// Takes the reply to the previous request, and returns the next request or the outcome.
     pub fn step(
         &mut self,
         reply: Option<IoReply>,
@@ -90,10 +100,8 @@ impl ActionExecution {
     ) -> ExecutionStep {
         self.replies.extend(reply);
         loop {
-            let step = match self.undoing {
-                None => self.advance(site, budget, now),
-                Some(_) => self.roll_back(),
-            };
+            let step =
+                if self.is_undoing() { self.roll_back() } else { self.advance(site, budget, now) };
             if let Some(step) = step {
                 return step;
             }
@@ -102,8 +110,12 @@ impl ActionExecution {
 
     /// Returns the name of the actuator that the last [`ExecutionStep::Request`] is for.
     pub fn actuator(&self) -> Option<&str> {
-        let index = if self.undoing.is_some() { self.done.checked_sub(1)? } else { self.done };
+        let index = if self.is_undoing() { self.done.checked_sub(1)? } else { self.done };
         Some(self.tasks.get(index)?.actuator())
+    }
+
+    fn is_undoing(&self) -> bool {
+        !matches!(self.direction, Direction::Applying)
     }
 
     /// Advances the current task. Returns `None` if the caller should loop again immediately.
@@ -119,6 +131,7 @@ impl ActionExecution {
                 _ => ExecutionStep::Done(std::mem::take(&mut self.effects)),
             });
         };
+
         let is_retry = self.mode == ExecutionMode::Retry;
         let failure = match task.apply(&site.policy(), is_retry, now, &self.replies) {
             Progress::Request(request) if !request.is_mutating() => {
@@ -145,23 +158,25 @@ impl ActionExecution {
             }
             Progress::Failed(reason) => reason,
         };
+
         let reason = self.with_actuator_name(failure);
         self.finish(self.done);
         if self.mode == ExecutionMode::DryRun {
             return Some(ExecutionStep::Failed(reason));
         }
-        self.undoing = Some(Some(reason));
+        self.direction = Direction::RollingBack { failure: reason };
         None
     }
 
     /// Advances the undo, in reverse task order.
     fn roll_back(&mut self) -> Option<ExecutionStep> {
         let Some(last) = self.done.checked_sub(1) else {
-            return Some(match self.undoing.take().flatten() {
-                Some(reason) => ExecutionStep::Failed(reason),
-                None => ExecutionStep::Undone,
+            return Some(match std::mem::take(&mut self.direction) {
+                Direction::RollingBack { failure } => ExecutionStep::Failed(failure),
+                _ => ExecutionStep::Undone,
             });
         };
+
         let task = &self.tasks[last];
         let effect = self.effects.iter().find(|effect| effect.actuator == task.actuator());
         let reason = match task.undo(effect, &self.replies) {
@@ -172,13 +187,15 @@ impl ActionExecution {
             }
             Progress::Failed(reason) | Progress::Unknown(reason) => reason,
         };
+
         let undo_error = format!("undo failed on {}: {reason}", task.actuator());
-        Some(ExecutionStep::Unknown(match self.undoing.take().flatten() {
-            Some(first) => format!("{first}; {undo_error}"),
-            None => undo_error,
+        Some(ExecutionStep::Unknown(match std::mem::take(&mut self.direction) {
+            Direction::RollingBack { failure } => format!("{failure}; {undo_error}"),
+            _ => undo_error,
         }))
     }
 
+    /// Ends the current task, which leaves `done` tasks applied.
     fn finish(&mut self, done: usize) {
         self.done = done;
         self.replies.clear();

@@ -41,7 +41,10 @@ impl fmt::Display for SshLogin {
             write!(f, "{user}@")?;
         }
         write!(f, "{}", self.host)?;
-        self.port.map_or(Ok(()), |port| write!(f, ":{port}"))
+        if let Some(port) = self.port {
+            write!(f, ":{port}")?;
+        }
+        Ok(())
     }
 }
 
@@ -51,14 +54,18 @@ impl SshLogin {
     pub fn argv(&self, line: &str) -> Vec<String> {
         let program = ["ssh", "-T", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes"];
         let mut argv = Vec::from(program.map(String::from));
+
         let options = [
             ("-p", self.port.map(|port| port.to_string())),
             ("-l", self.user.clone()),
             ("-i", self.identity.clone()),
         ];
         for (option, value) in options {
-            argv.extend(value.into_iter().flat_map(|value| [option.to_owned(), value]));
+            if let Some(value) = value {
+                argv.extend([option.to_owned(), value]);
+            }
         }
+
         // `--` stops the host from being parsed as an option.
         argv.extend(["--".to_owned(), self.host.clone(), line.to_owned()]);
         argv

@@ -58,11 +58,13 @@ impl HttpCall {
                 .map_err(|_| "content_b64 is not valid base64".to_owned())?,
             (None, None) => Vec::new(),
         };
+
         let mut call =
             Self { method: method.to_owned(), url: url(server, &path)?, headers: Vec::new(), body };
         for (name, values) in &http.headers {
             call.headers.extend(values.iter().map(|value| (name.clone(), value.clone())));
         }
+
         if let Some(value) = authorization(server)? {
             call.set_default_header("authorization", value);
         }
@@ -72,6 +74,7 @@ impl HttpCall {
         if call.is_mutating() {
             call.set_default_header("idempotency-key", key.to_string());
         }
+
         let has_control = |text: &str| text.contains(char::is_control);
         if call.headers.iter().any(|(name, value)| has_control(name) || has_control(value)) {
             return Err("a header contains a line break or control character".to_owned());
@@ -111,21 +114,25 @@ impl HttpCall {
     pub fn send(&self, is_retry: bool, replies: &[IoReply]) -> Progress<String> {
         let is_idempotent =
             !self.is_mutating() || IDEMPOTENT_METHODS.contains(&self.method.as_str());
-        match replies.first() {
-            None if is_retry && !is_idempotent => Progress::Unknown(
-                "the request may already have been sent; check the target system".to_owned(),
-            ),
-            None => Progress::Request(self.request()),
-            Some(reply) => match (reply, reply.error().map(|reason| self.redact(&reason))) {
-                (_, None) => Progress::Done(reply.text().to_owned()),
-                // After a gateway error or timeout, the upstream outcome is also unknown.
-                (IoReply::Lost(_) | IoReply::Http { status: 502 | 504, .. }, Some(reason))
-                    if self.is_mutating() =>
-                {
-                    Progress::Unknown(reason)
-                }
-                (_, Some(reason)) => Progress::Failed(reason),
-            },
+        let Some(reply) = replies.first() else {
+            if is_retry && !is_idempotent {
+                return Progress::Unknown(
+                    "the request may already have been sent; check the target system".to_owned(),
+                );
+            }
+            return Progress::Request(self.request());
+        };
+        let Some(error) = reply.error() else {
+            return Progress::Done(reply.text().to_owned());
+        };
+
+        let reason = self.redact(&error);
+        // After a gateway error or timeout, the upstream outcome is also unknown.
+        let is_lost = matches!(reply, IoReply::Lost(_) | IoReply::Http { status: 502 | 504, .. });
+        if is_lost && self.is_mutating() {
+            Progress::Unknown(reason)
+        } else {
+            Progress::Failed(reason)
         }
     }
 }
@@ -162,17 +169,22 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
             None => return Err("neither the step's agent nor its target has an address".to_owned()),
         },
     };
-    let scheme = base.find("://").map(|at| at + 3).ok_or("the server's URL has no scheme")?;
-    let end = base[scheme..].find('/').map_or(base.len(), |at| scheme + at);
-    let (origin, prefix) = base.split_at(end);
+
+    let separator = base.find("://").ok_or("the server's URL has no scheme")?;
+    let host_start = separator + "://".len();
+    let path_start = base[host_start..].find('/').map_or(base.len(), |at| host_start + at);
+    let (origin, prefix) = base.split_at(path_start);
+
     if path.contains("://") {
         // An absolute URL must point to the same server.
-        let rest =
-            path.strip_prefix(origin).filter(|rest| rest.is_empty() || rest.starts_with('/'));
-        return rest
-            .map(|_| path.to_owned())
-            .ok_or_else(|| redact_urls(&format!("URL {path} is not on the server {origin}")));
+        let is_on_server =
+            path.strip_prefix(origin).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        if !is_on_server {
+            return Err(redact_urls(&format!("URL {path} is not on the server {origin}")));
+        }
+        return Ok(path.to_owned());
     }
+
     let prefix = prefix.trim_end_matches('/');
     validate_url(match path {
         // Some playbooks put the path only in the address; others repeat it in the command.
@@ -207,10 +219,10 @@ pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     let Some(host) = kinds.into_iter().find_map(|kind| server.addresses(kind).next()) else {
         return Ok(None);
     };
-    match host.parse::<std::net::IpAddr>().is_ok() || is_host_name(host) {
-        true => Ok(Some(host.to_owned())),
-        false => Err(format!("invalid host name or IP address {host:?}")),
+    if host.parse::<std::net::IpAddr>().is_err() && !is_host_name(host) {
+        return Err(format!("invalid host name or IP address {host:?}"));
     }
+    Ok(Some(host.to_owned()))
 }
 
 pub(super) fn port(server: &Target) -> Result<Option<u16>, String> {

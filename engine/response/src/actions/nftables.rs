@@ -19,7 +19,7 @@ use super::traffic::{FirewallRule, FirewallVerdict};
 use super::{AppliedEffect, ExecutionHost, IoReply, IoRequest, Progress, UndoToken};
 use crate::action_request::ActionKey;
 use crate::safety::{PolicyViolation, SafetyPolicy};
-use batch::Change;
+use batch::{Change, NewOwner};
 use limit::LimitRate;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -58,9 +58,11 @@ impl ActuatorDriver for Nftables {
                 _ => Err("run this action on a rate limit: it supports only deny"),
             };
         }
+
         let OpenC2Target::Traffic(traffic) = &command.subject else {
             return Err("use this target: it supports only networks and connections");
         };
+
         let rule = |verdict| FirewallRule { verdict, traffic: traffic.clone() };
         let add = |verdict| AddRule { firewall: self.clone(), rule: rule(verdict), seconds };
         let remove = |verdict| RemoveRule { firewall: self.clone(), rule: rule(verdict) };
@@ -88,6 +90,7 @@ impl Operation for AddRule {
         if self.seconds == 0 {
             return Progress::Failed(ALREADY_EXPIRED.to_owned());
         }
+
         let description = format!("{}: {}", attempt.actuator(), self.rule);
         let applied = self.firewall.apply(attempt.key(), &self.rule, self.seconds, replies);
         applied.map(|left| AppliedEffect {
@@ -188,7 +191,7 @@ impl Reconciler<Table, u32> for Put<'_> {
 
     fn change(&self, observed: &Table) -> Result<IoRequest, String> {
         let removed = observed.owners_of(self.rule, Some(self.key));
-        let added = Some((self.key, self.seconds));
+        let added = Some(NewOwner { key: self.key, seconds: self.seconds });
         Ok(self.firewall.change(observed, &Change { rule: self.rule, removed, added }))
     }
 

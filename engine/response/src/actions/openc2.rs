@@ -71,6 +71,7 @@ impl OpenC2Command {
         let message: Value = serde_json::from_str(content)
             .map_err(|error| format!("the OpenC2 command is not valid JSON: {error}"))?;
         let command = command(&message);
+
         let action = match command["action"].as_str().ok_or("the OpenC2 command has no action")? {
             "deny" => OpenC2Action::Deny,
             "allow" => OpenC2Action::Allow,
@@ -79,8 +80,9 @@ impl OpenC2Command {
             "query" | "scan" | "locate" | "investigate" => OpenC2Action::Query,
             _ => OpenC2Action::Other,
         };
-        let targets = command["target"].as_object().filter(|all| all.len() == 1);
-        let target = targets.and_then(|all| all.iter().next());
+
+        let targets = command["target"].as_object().filter(|targets| targets.len() == 1);
+        let target = targets.and_then(|targets| targets.iter().next());
         let (kind, target) = target.ok_or("the OpenC2 command must have exactly one target")?;
         Ok(Self { action, subject: subject(kind, target)?, seconds: seconds(command, now)? })
     }
@@ -89,6 +91,7 @@ impl OpenC2Command {
 fn subject(kind: &str, target: &Value) -> Result<OpenC2Target, String> {
     let invalid = || format!("{target} is not a valid {kind}");
     let text = || target.as_str().ok_or_else(invalid);
+
     Ok(match kind {
         "ipv4_net" | "ipv6_net" => {
             let network = network(text()?).ok_or_else(invalid)?;
@@ -107,19 +110,20 @@ fn subject(kind: &str, target: &Value) -> Result<OpenC2Target, String> {
         })?),
         "domain_name" => OpenC2Target::Resource(AffectedResource::Host(text()?.into())),
         "uri" => OpenC2Target::Resource(AffectedResource::Url(text()?.into())),
-        "device" => {
-            let name = target["hostname"].as_str().or(target["idn_hostname"].as_str());
-            match target["device_id"].as_str().filter(|id| aws::is_id("i-", id)) {
-                Some(id) => {
-                    OpenC2Target::Instance { id: id.to_owned(), name: name.map(String::from) }
-                }
-                None => name.map_or(OpenC2Target::Other, |name| {
-                    OpenC2Target::Resource(AffectedResource::Host(name.into()))
-                }),
-            }
-        }
+        "device" => device(target),
         _ => OpenC2Target::Other,
     })
+}
+
+/// Reads a device as an EC2 instance if it has such an ID, or else as a host.
+fn device(target: &Value) -> OpenC2Target {
+    let name = target["hostname"].as_str().or(target["idn_hostname"].as_str());
+    let instance_id = target["device_id"].as_str().filter(|id| aws::is_id("i-", id));
+    match (instance_id, name) {
+        (Some(id), _) => OpenC2Target::Instance { id: id.to_owned(), name: name.map(String::from) },
+        (None, Some(name)) => OpenC2Target::Resource(AffectedResource::Host(name.into())),
+        (None, None) => OpenC2Target::Other,
+    }
 }
 
 fn network(text: &str) -> Option<IpNet> {
@@ -137,32 +141,33 @@ fn rate_limit(target: &Value) -> Option<RateLimit> {
         network: network(fields.get("dst_addr")?.as_str()?)?,
         packets_per_second: u32::try_from(rate)
             .ok()
-            .filter(|it| (1..=MAX_PACKET_RATE).contains(it))?,
+            .filter(|rate| (1..=MAX_PACKET_RATE).contains(rate))?,
     })
 }
 
 fn connection(target: &Value) -> Option<Connection> {
     let fields = target.as_object().filter(|fields| !fields.is_empty())?;
-    let mut all = Connection::default();
+    let mut connection = Connection::default();
     for (name, value) in fields {
-        let end = || match network(value.as_str()?)? {
+        let address = || match network(value.as_str()?)? {
             IpNet::V4(network) => Some(network),
             IpNet::V6(_) => None,
         };
         let port = || value.as_u64().and_then(|port| u16::try_from(port).ok());
         match name.as_str() {
-            "src_addr" => all.source = Some(end()?),
-            "dst_addr" => all.destination = Some(end()?),
-            "src_port" => all.source_port = Some(port()?),
-            "dst_port" => all.destination_port = Some(port()?),
-            "protocol" => all.protocol = Some(protocol(value.as_str()?)?),
+            "src_addr" => connection.source = Some(address()?),
+            "dst_addr" => connection.destination = Some(address()?),
+            "src_port" => connection.source_port = Some(port()?),
+            "dst_port" => connection.destination_port = Some(port()?),
+            "protocol" => connection.protocol = Some(protocol(value.as_str()?)?),
             // Ignoring an unknown field would match more traffic than intended.
             _ => return None,
         }
     }
-    let has_port = all.source_port.or(all.destination_port).is_some();
-    let is_icmp = all.protocol == Some(Protocol::Icmp);
-    (!(has_port && is_icmp)).then_some(all)
+
+    let has_port = connection.source_port.or(connection.destination_port).is_some();
+    let is_icmp = connection.protocol == Some(Protocol::Icmp);
+    (!(has_port && is_icmp)).then_some(connection)
 }
 
 fn protocol(name: &str) -> Option<Protocol> {
@@ -177,6 +182,7 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     if start > now.millis() + 1_000 {
         return Err("an OpenC2 start_time in the future is not supported".to_owned());
     }
+
     let millis = match (&args["duration"], &args["stop_time"]) {
         (Value::Null, Value::Null) => return Ok(None),
         (Value::Null, stop) => stop.as_i64().map(|stop| stop.saturating_sub(now.millis())),
@@ -221,7 +227,10 @@ impl Operation for OpenC2Call {
                 policy.check(&AffectedResource::Account(name.as_str().into()))
             }
             (_, OpenC2Target::Instance { id, name }) => {
-                name.iter().chain([id]).try_for_each(check_host)
+                if let Some(name) = name {
+                    check_host(name)?;
+                }
+                check_host(id)
             }
             (_, OpenC2Target::Resource(resource)) => policy.check(resource),
         }
@@ -242,7 +251,8 @@ impl Operation for OpenC2Call {
 
     fn describe(&self, _: &str) -> String {
         let message: Value = serde_json::from_slice(&self.call.body).unwrap_or_default();
-        let (action, target) = (&command(&message)["action"], &command(&message)["target"]);
+        let action = &command(&message)["action"];
+        let target = &command(&message)["target"];
         super::redact_urls(&format!("Send OpenC2 {action} for {target} to {}", self.call.url))
     }
 }
@@ -269,6 +279,7 @@ fn parse_outcome(output: String) -> Progress<OpenC2Outcome> {
             return Progress::Failed(format!("OpenC2 status {status}: {text}"));
         }
     }
+
     let rule = NUMBERED_PROFILES.into_iter().find_map(|profile| {
         let number = response["results"][profile]["rule_number"].as_u64()?;
         Some(UndoToken::Rule { profile: profile.to_owned(), number })
@@ -304,6 +315,7 @@ fn delete_call(call: &HttpCall, profile: &str, number: u64) -> HttpCall {
             request[part] = value.clone();
         }
     }
+
     if let Some(Value::String(id)) = message.pointer_mut("/headers/request_id") {
         id.push_str("-undo");
     }
@@ -311,11 +323,15 @@ fn delete_call(call: &HttpCall, profile: &str, number: u64) -> HttpCall {
         Some(wrapped) => *wrapped = request,
         None => message = request,
     }
+
     let mut call = HttpCall { body: message.to_string().into_bytes(), ..call.clone() };
     // This is a different request, so it must not reuse the idempotency key.
     call.headers.retain(|(name, _)| !name.eq_ignore_ascii_case("idempotency-key"));
-    let ids = call.headers.iter_mut().filter(|(name, _)| name.eq_ignore_ascii_case(REQUEST_ID));
-    ids.for_each(|(_, id)| id.push_str("-undo"));
+    for (name, value) in &mut call.headers {
+        if name.eq_ignore_ascii_case(REQUEST_ID) {
+            value.push_str("-undo");
+        }
+    }
     call
 }
 

@@ -24,10 +24,12 @@ pub(super) fn reconcile<S, T>(
     reconciler: &impl Reconciler<S, T>,
     replies: &[IoReply],
 ) -> Progress<T> {
+    // Only an odd number of replies ends with a read.
     let (earlier, last) = match replies {
         [earlier @ .., last] if earlier.len() % 2 == 0 => (earlier, last),
         _ => return Progress::Request(reconciler.read_request()),
     };
+
     let observed = match (reconciler.read(last), earlier) {
         (Ok(observed), _) => observed,
         (Err(reason), []) => return Progress::Failed(reason),
@@ -38,6 +40,8 @@ pub(super) fn reconcile<S, T>(
     if let Some(outcome) = reconciler.outcome(&observed) {
         return Progress::Done(outcome);
     }
+
+    // The last change did not reach the desired state. Only a conflict justifies another.
     if let [.., before, change] = earlier {
         let conflicted =
             reconciler.read(before).is_ok_and(|before| reconciler.has_conflict(&before, &observed));
@@ -51,5 +55,6 @@ pub(super) fn reconcile<S, T>(
             return Progress::Failed(reason);
         }
     }
+
     reconciler.change(&observed).map_or_else(Progress::Failed, Progress::Request)
 }

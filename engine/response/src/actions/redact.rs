@@ -2,7 +2,8 @@
 
 /// Returns `text` with each URL reduced to its scheme, host and port.
 pub fn redact_urls(text: &str) -> String {
-    let (mut redacted, mut rest) = (String::new(), text);
+    let mut redacted = String::new();
+    let mut rest = text;
     while let Some((before, after)) = rest.split_once("://") {
         // Quotes do not end a URL: a shell line may quote a variable in the middle of one.
         let (url, tail) = after.split_at(after.find(char::is_whitespace).unwrap_or(after.len()));

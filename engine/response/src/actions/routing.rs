@@ -45,6 +45,7 @@ pub fn tasks(
     // Some playbooks put the address on the agent, and others on its target.
     let with_address = |target: &&Target| !target.address.is_empty();
     let server = request.target.as_ref().filter(with_address).unwrap_or(&request.agent);
+
     let operation: Arc<dyn Operation> = match &request.command {
         Command::Manual(_) => return Err(Error::Manual),
         Command::Other(other) => return Err(Error::UnsupportedCommand(other.kind.clone())),
@@ -65,15 +66,7 @@ pub fn tasks(
             let command = OpenC2Command::parse(content, now).map_err(Error::Invalid)?;
             let built_in = built_in_actuators(&request.agent, site)?;
             if !built_in.is_empty() {
-                let seconds = command.seconds.unwrap_or(site.minutes.saturating_mul(60));
-                let seconds = seconds.min(site.longest_minutes.saturating_mul(60));
-                let task = |(name, actuator): (&str, &Actuator)| {
-                    let unsupported =
-                        |operation| Error::Unsupported { actuator: name.into(), operation };
-                    let operation = actuator.driver().plan(&command, seconds);
-                    Ok(ActuatorTask::new(&request.key, name, operation.map_err(unsupported)?))
-                };
-                return built_in.into_iter().map(task).collect();
+                return plan_tasks(request, &command, &built_in, site);
             }
             let call = HttpCall::new(http, server, &request.key, OPENC2).map_err(Error::Invalid)?;
             Arc::new(OpenC2Call::new(call, command, &request.key))
@@ -82,18 +75,42 @@ pub fn tasks(
     Ok(vec![ActuatorTask::new(&request.key, request.command.kind(), operation)])
 }
 
+/// Plans an OpenC2 command on each of the named built-in `actuators`.
+fn plan_tasks(
+    request: &ActionRequest,
+    command: &OpenC2Command,
+    actuators: &[(&str, &Actuator)],
+    site: &SiteConfig,
+) -> Result<Vec<ActuatorTask>, Error> {
+    let requested_secs = command.seconds.unwrap_or(site.minutes.saturating_mul(60));
+    let seconds = requested_secs.min(site.longest_minutes.saturating_mul(60));
+
+    let mut tasks = Vec::new();
+    for &(name, actuator) in actuators {
+        let operation = actuator
+            .driver()
+            .plan(command, seconds)
+            .map_err(|operation| Error::Unsupported { actuator: name.into(), operation })?;
+        tasks.push(ActuatorTask::new(&request.key, name, operation));
+    }
+    Ok(tasks)
+}
+
 /// Returns the named built-in actuators for an agent. The result is empty for an external actuator.
 fn built_in_actuators<'a>(
     agent: &Target,
     site: &'a SiteConfig,
 ) -> Result<Vec<(&'a str, &'a Actuator)>, Error> {
-    let named = |name: &str| site.actuators.get_key_value(name).map(|(n, a)| (n.as_str(), a));
+    let named = |name: &str| {
+        site.actuators.get_key_value(name).map(|(name, actuator)| (name.as_str(), actuator))
+    };
     if agent.kind != CATEGORY {
         return Ok(named(&agent.name).into_iter().collect());
     }
+
     let categories = match agent.rest.get("category") {
-        Some(Value::Array(all)) => all.iter().filter_map(Value::as_str).collect(),
-        Some(Value::String(one)) => vec![one.as_str()],
+        Some(Value::Array(categories)) => categories.iter().filter_map(Value::as_str).collect(),
+        Some(Value::String(category)) => vec![category.as_str()],
         _ => Vec::new(),
     };
     let mut found = Vec::new();
@@ -103,6 +120,7 @@ fn built_in_actuators<'a>(
             found.push(actuator);
         }
     }
+
     if found.is_empty() {
         return Err(Error::NoActuator(format!("{CATEGORY} {}", categories.join(", "))));
     }

@@ -43,7 +43,8 @@ impl SiteConfig {
     /// Returns the safety policy, extended to protect the actuators' hosts and login accounts.
     pub fn policy(&self) -> SafetyPolicy {
         let mut policy = self.safety.clone();
-        for endpoint in self.actuators.values().filter_map(|it| it.driver().endpoint()) {
+        for endpoint in self.actuators.values().filter_map(|actuator| actuator.driver().endpoint())
+        {
             policy.actuators.extend(endpoint.host().parse().ok());
             if let Endpoint::Ssh(login) = endpoint {
                 policy.accounts.extend(login.user.as_deref().map(Into::into));
@@ -61,6 +62,7 @@ impl SiteConfig {
                 ));
             }
         }
+
         for (name, actuator) in &self.actuators {
             let driver = actuator.driver();
             driver.check().map_err(|reason| format!("integration {name} {reason}"))?;

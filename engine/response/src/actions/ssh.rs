@@ -60,7 +60,8 @@ impl ShellCommand {
     }
 
     fn request(&self) -> IoRequest {
-        let (input, mutates) = (String::new(), true);
+        let input = String::new();
+        let mutates = true;
         match &self.host {
             ExecutionHost::Here => {
                 let argv = ["bash", "-c", &self.text].map(String::from).into();

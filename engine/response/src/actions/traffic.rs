@@ -41,7 +41,8 @@ pub struct RateLimit {
 /// Formats as `SYNs, UDP and pings to 192.0.2.80 to 1000 packets/s each`.
 impl fmt::Display for RateLimit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (network, rate) = (format_net(self.network), self.packets_per_second);
+        let network = format_net(self.network);
+        let rate = self.packets_per_second;
         write!(f, "SYNs, UDP and pings to {network} to {rate} packets/s each")
     }
 }
@@ -95,7 +96,7 @@ impl fmt::Display for Traffic {
             Self::Connection(connection) => {
                 let any = || "*".to_owned();
                 let end = |address: Option<Ipv4Net>, port: Option<u16>| {
-                    let address = address.map_or_else(any, |a| format_net(a.into()));
+                    let address = address.map_or_else(any, |network| format_net(network.into()));
                     format!("{address}:{}", port.map_or_else(any, |port| port.to_string()))
                 };
                 let protocol = connection.protocol.map_or("any", Protocol::name);
@@ -124,9 +125,10 @@ impl Traffic {
             Self::Network(network) => return check(*network),
             Self::Connection(connection) => connection,
         };
+
         // An unspecified end matches all addresses, which exceeds the size limit.
-        let end = |end: Option<Ipv4Net>| check(end.unwrap_or_default().into());
-        match (end(connection.source), end(connection.destination)) {
+        let check_end = |end: Option<Ipv4Net>| check(end.unwrap_or_default().into());
+        match (check_end(connection.source), check_end(connection.destination)) {
             (Ok(()), _) | (_, Ok(())) => Ok(()),
             (_, Err(violation)) if connection.source.is_none() => Err(violation),
             (Err(violation), _) => Err(violation),

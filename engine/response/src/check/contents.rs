@@ -18,10 +18,18 @@ pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
         let enclosing = enclosing.get(id).cloned().unwrap_or_default();
         StepChecker { playbook, id, step, enclosing, diagnostics }.check();
     }
-    if playbook.valid_until.is_some_and(|until| playbook.valid_from.is_some_and(|f| f >= until)) {
+
+    if let (Some(from), Some(until)) = (playbook.valid_from, playbook.valid_until)
+        && from >= until
+    {
         let text = "the playbook is never valid: set valid_until to a time after valid_from";
         diagnostics.error(pointer(&["valid_until"]), text);
     }
+    check_secrets(playbook, diagnostics);
+}
+
+/// Warns about secrets that are written into the playbook instead of coming from a variable.
+fn check_secrets(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     for (id, login) in &playbook.authentication_info_definitions {
         let secrets = [("password", &login.password), ("token", &login.token)];
         for (name, secret) in secrets {
@@ -35,16 +43,16 @@ pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     }
 }
 
-fn check_variables(all: &Variables, path: &[&str], diagnostics: &mut Diagnostics) {
-    for (name, variable) in all {
+fn check_variables(variables: &Variables, path: &[&str], diagnostics: &mut Diagnostics) {
+    for (name, variable) in variables {
         let at = |property| pointer(&[path, &[name.as_str(), property]].concat());
         if !values::VARIABLE_TYPES.contains(&&*variable.kind) {
             let kinds = values::VARIABLE_TYPES.join(", ");
             diagnostics.violation(at("type"), format!("unknown type: use one of {kinds}"));
         } else if let Some(value) = variable.value.as_ref().filter(|value| !value.is_empty())
-            && let Err(e) = values::validate(name, &variable.kind, value)
+            && let Err(error) = values::validate(name, &variable.kind, value)
         {
-            diagnostics.violation(at("value"), format!("{e}: change the value or the type"));
+            diagnostics.violation(at("value"), format!("{error}: change the value or the type"));
         }
     }
 }
@@ -54,8 +62,9 @@ fn check_variables(all: &Variables, path: &[&str], diagnostics: &mut Diagnostics
 fn enclosing_steps(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
     let starts = entry_points(playbook).into_iter();
     let mut enclosing: BTreeMap<_, _> = starts.map(|id| (id, BTreeSet::new())).collect();
-    let mut open: Vec<&Id> = enclosing.keys().copied().collect();
-    while let Some(id) = open.pop() {
+
+    let mut pending: Vec<&Id> = enclosing.keys().copied().collect();
+    while let Some(id) = pending.pop() {
         let Some(step) = playbook.workflow.get(id) else { continue };
         let outer = enclosing.get(id).cloned().unwrap_or_default();
         for edge in step.edges() {
@@ -63,12 +72,13 @@ fn enclosing_steps(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
             if edge.branch && !step.step_variables.is_empty() {
                 inner.insert(id);
             }
+
             let known = enclosing.get(edge.to);
-            let both = known.map_or_else(|| inner.clone(), |known| known & &inner);
+            let on_every_path = known.map_or_else(|| inner.clone(), |known| known & &inner);
             // Terminates because the sets only shrink.
-            if known != Some(&both) {
-                enclosing.insert(edge.to, both);
-                open.push(edge.to);
+            if known != Some(&on_every_path) {
+                enclosing.insert(edge.to, on_every_path);
+                pending.push(edge.to);
             }
         }
     }
@@ -95,10 +105,10 @@ impl StepChecker<'_, '_> {
 
     fn lookup(&self, name: &str) -> Option<&crate::document::Variable> {
         let outer = self.enclosing.iter().filter_map(|id| self.playbook.workflow.get(*id));
-        let mut all = vec![&self.step.step_variables];
-        all.extend(outer.map(|step| &step.step_variables));
-        all.push(&self.playbook.playbook_variables);
-        VariableScope(all).get(name)
+        let mut scopes = vec![&self.step.step_variables];
+        scopes.extend(outer.map(|step| &step.step_variables));
+        scopes.push(&self.playbook.playbook_variables);
+        VariableScope(scopes).get(name)
     }
 
     fn check(&mut self) {
@@ -106,16 +116,18 @@ impl StepChecker<'_, '_> {
             StepKind::Start | StepKind::End | StepKind::Parallel { .. } => {}
             StepKind::Action { commands, agent, targets, in_args, out_args } => {
                 match self.step.extension() {
-                    Ok(extras) => {
-                        extras.undo.iter().for_each(|undo| self.check_command("undo", undo))
+                    Ok(extension) => {
+                        if let Some(undo) = &extension.undo {
+                            self.check_command("undo", undo);
+                        }
                     }
-                    Err(e) => {
-                        let text = format!("invalid approval or undo extension: {e}");
+                    Err(error) => {
+                        let text = format!("invalid approval or undo extension: {error}");
                         self.error(&["step_extensions", EXTENSION], text);
                     }
                 }
-                for (n, command) in commands.iter().enumerate() {
-                    self.check_command(&n.to_string(), command);
+                for (index, command) in commands.iter().enumerate() {
+                    self.check_command(&index.to_string(), command);
                 }
                 self.check_agent_and_targets(agent, targets);
                 self.check_arguments(in_args, out_args);
@@ -161,6 +173,7 @@ impl StepChecker<'_, '_> {
         }
     }
 
+    /// Checks a condition, and returns the names of its variables.
     fn check_condition(&mut self, text: &str) -> Vec<String> {
         match Condition::parse(text) {
             Ok(condition) => {
@@ -168,8 +181,8 @@ impl StepChecker<'_, '_> {
                 self.check_declared("condition", &names);
                 names
             }
-            Err(e) => {
-                self.error(&["condition"], format!("invalid condition: {e}"));
+            Err(error) => {
+                self.error(&["condition"], format!("invalid condition: {error}"));
                 Vec::new()
             }
         }
@@ -179,13 +192,13 @@ impl StepChecker<'_, '_> {
     fn check_loop(&mut self, names: &[String], first: &Id) {
         let playbook = self.playbook;
         let body = reachable(playbook, vec![first]);
-        let sets = |id: &&Id| match playbook.workflow.get(*id).map(|step| &step.kind) {
+        let changes_condition = |id: &&Id| match playbook.workflow.get(*id).map(|step| &step.kind) {
             Some(StepKind::Action { out_args, .. } | StepKind::PlaybookAction { out_args, .. }) => {
                 out_args.iter().any(|name| names.contains(name))
             }
             _ => false,
         };
-        if !body.iter().any(sets) {
+        if !body.iter().any(changes_condition) {
             let text = "the loop would not end because no step changes its condition: add a \
                 variable from the condition to the out_args of a step in the loop";
             self.add(self.diagnostics.schema_level, &["condition"], text);
@@ -194,50 +207,55 @@ impl StepChecker<'_, '_> {
 
     fn check_agent_and_targets(&mut self, agent: &Id, targets: &[Id]) {
         let playbook = self.playbook;
-        let (agents, all) = (&playbook.agent_definitions, &playbook.target_definitions);
+        let agents = &playbook.agent_definitions;
+        let definitions = &playbook.target_definitions;
         let missing = "is not defined: add it to";
         if !agents.contains_key(agent) {
             self.error(&["agent"], format!("{agent} {missing} agent_definitions"));
         }
-        for (n, target) in targets.iter().enumerate().filter(|(_, id)| !all.contains_key(*id)) {
-            let text = format!("{target} {missing} target_definitions");
-            self.error(&["targets", &n.to_string()], text);
+        for (index, target) in targets.iter().enumerate() {
+            if !definitions.contains_key(target) {
+                let text = format!("{target} {missing} target_definitions");
+                self.error(&["targets", &index.to_string()], text);
+            }
         }
+
         let parties = agents.get(agent).into_iter();
-        for party in parties.chain(targets.iter().filter_map(|id| all.get(id))) {
+        for party in parties.chain(targets.iter().filter_map(|id| definitions.get(id))) {
             let addresses = party.address.values().flatten().filter_map(Value::as_str);
             self.check_declared("agent", addresses.flat_map(values::names));
         }
     }
 
-    fn check_command(&mut self, n: &str, command: &Command) {
-        let text = |line: &TextCommand| line.command.is_empty() && line.command_b64.is_none();
+    fn check_command(&mut self, index: &str, command: &Command) {
+        let is_empty = |line: &TextCommand| line.command.is_empty() && line.command_b64.is_none();
         match command {
-            Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) if text(line) => {
+            Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) if is_empty(line) => {
                 let text = "empty command: add command or command_b64";
-                self.error(&["commands", n], text);
+                self.error(&["commands", index], text);
             }
-            Command::HttpApi(http) | Command::Openc2Http(http) => self.check_request(n, http),
+            Command::HttpApi(http) | Command::Openc2Http(http) => self.check_request(index, http),
             _ => {}
         }
+
         match values::texts(command) {
             Ok(texts) => {
-                self.check_declared("commands", texts.iter().flat_map(|t| values::names(t)))
+                self.check_declared("commands", texts.iter().flat_map(|text| values::names(text)))
             }
-            Err(e) => self.error(&["commands", n], format!("{e}: re-encode it")),
+            Err(error) => self.error(&["commands", index], format!("{error}: re-encode it")),
         }
     }
 
-    fn check_request(&mut self, n: &str, http: &Http) {
+    fn check_request(&mut self, index: &str, http: &Http) {
         if http.request_line().is_none() {
             let text = "invalid HTTP request line: use the form POST /path HTTP/1.1";
-            self.error(&["commands", n, "command"], text);
+            self.error(&["commands", index, "command"], text);
         } else if !http.command.ends_with("HTTP/1.1") {
             let text = format!(
                 "non-standard request line {:?}: use the form GET /path HTTP/1.1",
                 http.command
             );
-            self.add(ProblemLevel::Warning, &["commands", n, "command"], text);
+            self.add(ProblemLevel::Warning, &["commands", index, "command"], text);
         }
     }
 }

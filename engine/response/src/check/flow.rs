@@ -1,40 +1,49 @@
 //! Control flow checks: every edge leads to a step, every step is reachable, and every path ends.
 
 use super::{Diagnostics, pointer};
-use crate::document::{Id, Playbook, StepKind};
+use crate::document::{Id, Playbook, Step, StepKind};
 use std::collections::{BTreeMap, BTreeSet};
 
 pub fn check(playbook: &Playbook, diagnostics: &mut Diagnostics) {
     check_start(playbook, diagnostics);
     for (id, step) in &playbook.workflow {
-        for edge in step.edges() {
-            let at = [&["workflow", id.as_str()], edge.property.as_slice()].concat();
-            let text = match playbook.workflow.get(edge.to).map(|to| &to.kind) {
-                None => format!("unknown step {}: add it or fix the reference", edge.to),
-                Some(StepKind::Start) => {
-                    "no step may lead to a start step: point to the start step's successor".into()
-                }
-                _ => continue,
-            };
-            diagnostics.error(pointer(&at), text);
-        }
-        let at = pointer(&["workflow", id]);
-        if step.on_completion.is_some() && (step.on_success.is_some() || step.on_failure.is_some())
-        {
-            let text = "on_completion cannot be combined with on_success or on_failure";
-            diagnostics.violation(at.clone(), text);
-        }
-        let has_successor = step.on_completion.is_some() || step.on_success.is_some();
-        if !has_successor && !matches!(step.kind, StepKind::End) {
-            let text = "no next step on success: add on_completion or on_success";
-            diagnostics.violation(at, text);
-        }
+        check_edges(playbook, id, step, diagnostics);
+        check_successors(id, step, diagnostics);
     }
     check_cycles(playbook, diagnostics);
+
     let reached = reachable(playbook, entry_points(playbook));
     for id in playbook.workflow.keys().filter(|id| !reached.contains(*id)) {
         let text = "unreachable step: reference it from another step, or remove it";
         diagnostics.violation(pointer(&["workflow", id]), text);
+    }
+}
+
+fn check_edges(playbook: &Playbook, id: &Id, step: &Step, diagnostics: &mut Diagnostics) {
+    for edge in step.edges() {
+        let at = [&["workflow", id.as_str()], edge.property.as_slice()].concat();
+        let text = match playbook.workflow.get(edge.to).map(|to| &to.kind) {
+            None => format!("unknown step {}: add it or fix the reference", edge.to),
+            Some(StepKind::Start) => {
+                "no step may lead to a start step: point to the start step's successor".into()
+            }
+            _ => continue,
+        };
+        diagnostics.error(pointer(&at), text);
+    }
+}
+
+fn check_successors(id: &Id, step: &Step, diagnostics: &mut Diagnostics) {
+    let at = pointer(&["workflow", id]);
+    if step.on_completion.is_some() && (step.on_success.is_some() || step.on_failure.is_some()) {
+        let text = "on_completion cannot be combined with on_success or on_failure";
+        diagnostics.violation(at.clone(), text);
+    }
+
+    let has_successor = step.on_completion.is_some() || step.on_success.is_some();
+    if !has_successor && !matches!(step.kind, StepKind::End) {
+        let text = "no next step on success: add on_completion or on_success";
+        diagnostics.violation(at, text);
     }
 }
 
@@ -55,10 +64,13 @@ fn check_start(playbook: &Playbook, diagnostics: &mut Diagnostics) {
 }
 
 pub fn reachable<'a>(playbook: &'a Playbook, from: Vec<&'a Id>) -> BTreeSet<&'a Id> {
-    let (mut reached, mut open) = (BTreeSet::new(), from);
-    while let Some(id) = open.pop() {
-        if let Some(step) = playbook.workflow.get(id).filter(|_| reached.insert(id)) {
-            open.extend(step.edges().into_iter().map(|edge| edge.to));
+    let mut reached = BTreeSet::new();
+    let mut pending = from;
+    while let Some(id) = pending.pop() {
+        if let Some(step) = playbook.workflow.get(id)
+            && reached.insert(id)
+        {
+            pending.extend(step.edges().into_iter().map(|edge| edge.to));
         }
     }
     reached
@@ -68,21 +80,23 @@ pub fn reachable<'a>(playbook: &'a Playbook, from: Vec<&'a Id>) -> BTreeSet<&'a 
 /// repeatedly removing steps with no incoming or no outgoing edge, the remaining steps lie on or
 /// between cycles.
 fn check_cycles(playbook: &Playbook, diagnostics: &mut Diagnostics) {
-    let mut left: BTreeMap<&Id, Vec<&Id>> = BTreeMap::new();
+    let mut remaining: BTreeMap<&Id, Vec<&Id>> = BTreeMap::new();
     for (id, step) in &playbook.workflow {
-        left.insert(id, step.edges().into_iter().map(|edge| edge.to).collect());
+        remaining.insert(id, step.edges().into_iter().map(|edge| edge.to).collect());
     }
+
     loop {
-        let targets: BTreeSet<&Id> = left.values().flatten().copied().collect();
-        let known: BTreeSet<&Id> = left.keys().copied().collect();
-        let before = left.len();
-        left.retain(|id, to| targets.contains(id) && to.iter().any(|to| known.contains(to)));
-        if left.len() == before {
+        let targets: BTreeSet<&Id> = remaining.values().flatten().copied().collect();
+        let known: BTreeSet<&Id> = remaining.keys().copied().collect();
+        let before = remaining.len();
+        remaining.retain(|id, to| targets.contains(id) && to.iter().any(|to| known.contains(to)));
+        if remaining.len() == before {
             break;
         }
     }
-    for (id, to) in &left {
-        if let Some(next) = to.iter().find(|next| left.contains_key(**next)) {
+
+    for (id, successors) in &remaining {
+        if let Some(next) = successors.iter().find(|next| remaining.contains_key(**next)) {
             let text = format!(
                 "this step forms a cycle through {next}, so the playbook would not end: use a \
                  while-condition step to repeat steps"

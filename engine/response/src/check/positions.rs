@@ -30,9 +30,10 @@ impl<'a> Positions<'a> {
                 (None, None) => break 0,
             }
         };
+
         let before = &self.text[..start];
-        let line = before.rfind('\n').map_or(0, |end| end + 1);
-        (before.matches('\n').count() + 1, before[line..].chars().count() + 1)
+        let line_start = before.rfind('\n').map_or(0, |end| end + 1);
+        (before.matches('\n').count() + 1, before[line_start..].chars().count() + 1)
     }
 
     fn byte(&self, at: usize) -> u8 {
@@ -63,7 +64,7 @@ impl<'a> Positions<'a> {
     /// Indexes the value at `at` and returns its end. The JSON parser has bounded the depth.
     fn index_value(&mut self, at: usize, pointer: &mut String) -> usize {
         let at = self.skip_whitespace(at);
-        let (close, object) = match self.byte(at) {
+        let (close, is_object) = match self.byte(at) {
             b'{' => (b'}', true),
             b'[' => (b']', false),
             b'"' => return self.skip_string(at),
@@ -73,10 +74,13 @@ impl<'a> Positions<'a> {
                 return at + rest.iter().position(ends).unwrap_or(rest.len());
             }
         };
-        let (mut at, length, mut index) = (self.skip_whitespace(at + 1), pointer.len(), 0);
+
+        let parent_len = pointer.len();
+        let mut at = self.skip_whitespace(at + 1);
+        let mut index = 0;
         while self.byte(at) != close && self.byte(at) != 0 {
             let start = at;
-            if object {
+            if is_object {
                 let end = self.skip_string(at);
                 let name: String = serde_json::from_str(&self.text[at..end]).unwrap_or_default();
                 pointer.push_str(&super::pointer(&[&name]));
@@ -85,9 +89,11 @@ impl<'a> Positions<'a> {
                 pointer.push_str(&format!("/{index}"));
                 index += 1;
             }
+
             self.record(pointer, start);
             at = self.index_value(at, pointer);
-            pointer.truncate(length);
+            pointer.truncate(parent_len);
+
             at = self.skip_whitespace(at);
             if self.byte(at) == b',' {
                 at = self.skip_whitespace(at + 1);

@@ -22,17 +22,25 @@ static CACAO: LazyLock<Option<Schema>> = LazyLock::new(|| {
     let schema: Value = serde_json::from_str(SCHEMA).ok()?;
     let validator = jsonschema::options().with_draft(Draft::Draft202012).build(&schema).ok()?;
     let mut names = BTreeSet::new();
-    collect(&schema, &mut names);
+    collect_property_names(&schema, &mut names);
     Some(Schema { validator, names })
 });
 
-fn collect(schema: &Value, names: &mut BTreeSet<String>) {
+fn collect_property_names(schema: &Value, names: &mut BTreeSet<String>) {
     if let Some(Value::Object(properties)) = schema.get("properties") {
         names.extend(properties.keys().cloned());
     }
     match schema {
-        Value::Object(all) => all.values().for_each(|inner| collect(inner, names)),
-        Value::Array(all) => all.iter().for_each(|inner| collect(inner, names)),
+        Value::Object(fields) => {
+            for inner in fields.values() {
+                collect_property_names(inner, names);
+            }
+        }
+        Value::Array(items) => {
+            for inner in items {
+                collect_property_names(inner, names);
+            }
+        }
         _ => {}
     }
 }
@@ -41,6 +49,7 @@ pub fn check(value: &Value, diagnostics: &mut Diagnostics) {
     let Some(schema) = &*CACAO else {
         return diagnostics.error(String::new(), "cannot load the CACAO playbook schema");
     };
+
     for error in schema.validator.iter_errors(value).take(MAX_PROBLEMS) {
         let path = error.instance_path().to_string();
         match error.kind() {
@@ -80,19 +89,19 @@ fn describe_unknown(schema: &Schema, path: &str, name: &str) -> String {
             };
             format!("invalid ID {name}: use TYPE--UUID with the type {kinds}")
         }
-        _ => {
-            let distance = |known: &&String| strsim::damerau_levenshtein(known, name);
-            let near = schema.names.iter().min_by_key(distance);
-            match near.filter(|known| {
-                distance(known) <= MAX_TYPO_DISTANCE.min(name.len() / 2) && *known != name
-            }) {
-                Some(known) => format!("unknown property {name}: did you mean {known}?"),
-                None => {
-                    format!("unknown property {name}: remove it, or move it to an extension")
-                }
-            }
-        }
+        _ => match intended_name(schema, name) {
+            Some(known) => format!("unknown property {name}: did you mean {known}?"),
+            None => format!("unknown property {name}: remove it, or move it to an extension"),
+        },
     }
+}
+
+/// Returns the property of which `name` is probably a typo.
+fn intended_name<'a>(schema: &'a Schema, name: &str) -> Option<&'a str> {
+    let distance = |known: &str| strsim::damerau_levenshtein(known, name);
+    let nearest = schema.names.iter().min_by_key(|known| distance(known))?;
+    let max_distance = MAX_TYPO_DISTANCE.min(name.len() / 2);
+    (distance(nearest) <= max_distance && nearest != name).then_some(nearest)
 }
 
 fn describe(error: &ValidationError<'_>) -> String {

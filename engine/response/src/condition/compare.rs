@@ -36,6 +36,7 @@ pub fn evaluate(
     let (Some(left), Some(first)) = (left, first) else {
         return Ok(operator == Operator::NotEqual && (left.is_some() != first.is_some()));
     };
+
     let order = || order(left, first);
     Ok(match operator {
         Operator::Equal => equal(left, first),
@@ -45,7 +46,7 @@ pub fn evaluate(
         Operator::Greater => order() == Ordering::Greater,
         Operator::GreaterOrEqual => order() != Ordering::Less,
         Operator::In if right.len() == 1 => is_in_list(left, first),
-        Operator::In => right.iter().flatten().any(|one| equal(left, one)),
+        Operator::In => right.iter().flatten().any(|item| equal(left, item)),
         Operator::Like => like(&first.text)?.is_match(left.text.as_bytes()),
         Operator::Matches => {
             compile_regex(&first.text, &first.text)?.is_match(left.text.as_bytes())
@@ -73,17 +74,21 @@ fn equal(a: &ResolvedOperand, b: &ResolvedOperand) -> bool {
     if let (Ok(a), Ok(b)) = (a.text.parse::<IpAddr>(), b.text.parse::<IpAddr>()) {
         return a == b;
     }
-    let folded = ["bool", "hexstring", "hash", "md5-hash", "sha256-hash", "mac-addr", "uuid"];
-    if folded.contains(&&*a.kind) || folded.contains(&&*b.kind) {
+
+    let case_insensitive =
+        ["bool", "hexstring", "hash", "md5-hash", "sha256-hash", "mac-addr", "uuid"];
+    if case_insensitive.contains(&&*a.kind) || case_insensitive.contains(&&*b.kind) {
         return a.text.eq_ignore_ascii_case(&b.text);
     }
     a.text == b.text
 }
 
-fn order(a: &ResolvedOperand, b: &ResolvedOperand) -> Ordering {
+/// Orders two values as numbers, or else as timestamps, or else as text.
+fn order(left: &ResolvedOperand, right: &ResolvedOperand) -> Ordering {
     let time = |text: &str| text.parse::<jiff::Timestamp>().ok();
-    let (a, b) = (&a.text, &b.text);
-    compare_numbers(a, b).or_else(|| Some(time(a)?.cmp(&time(b)?))).unwrap_or_else(|| a.cmp(b))
+    compare_numbers(&left.text, &right.text)
+        .or_else(|| Some(time(&left.text)?.cmp(&time(&right.text)?)))
+        .unwrap_or_else(|| left.text.cmp(&right.text))
 }
 
 /// Returns whether `value` is in `list`, which is a JSON array or a comma-separated string.
@@ -92,11 +97,11 @@ fn is_in_list(value: &ResolvedOperand, list: &ResolvedOperand) -> bool {
         equal(value, &ResolvedOperand { text, kind: list.kind.clone(), quoted: list.quoted })
     };
     match serde_json::from_str::<Vec<serde_json::Value>>(&list.text) {
-        Ok(all) => all.into_iter().any(|one| match one {
+        Ok(items) => items.into_iter().any(|item| match item {
             serde_json::Value::String(text) => same(text),
             other => same(other.to_string()),
         }),
-        Err(_) => list.text.split(',').any(|one| same(one.trim().to_owned())),
+        Err(_) => list.text.split(',').any(|item| same(item.trim().to_owned())),
     }
 }
 
@@ -110,19 +115,19 @@ fn compile_regex(written: &str, compiled: &str) -> Result<Regex, Error> {
 
 /// Compiles a `LIKE` pattern, in which `%` matches any text and `_` any one character.
 fn like(pattern: &str) -> Result<Regex, Error> {
-    let mut whole = String::from("(?su)^");
+    let mut expression = String::from("(?su)^");
     for c in pattern.chars() {
         match c {
-            '%' => whole.push_str(".*"),
-            '_' => whole.push('.'),
-            c => whole.push_str(&regex::escape(c.encode_utf8(&mut [0; 4]))),
+            '%' => expression.push_str(".*"),
+            '_' => expression.push('.'),
+            c => expression.push_str(&regex::escape(c.encode_utf8(&mut [0; 4]))),
         }
     }
-    whole.push('$');
-    compile_regex(pattern, &whole)
+    expression.push('$');
+    compile_regex(pattern, &expression)
 }
 
 fn network(text: &str) -> Result<IpNet, Error> {
-    let one = || text.parse::<IpAddr>().map(IpNet::from);
-    text.parse().or_else(|_| one()).map_err(|_| Error::Network(text.to_owned()))
+    let single_address = || text.parse::<IpAddr>().map(IpNet::from);
+    text.parse().or_else(|_| single_address()).map_err(|_| Error::Network(text.to_owned()))
 }

@@ -24,6 +24,7 @@ pub fn condition(text: &str) -> Result<Expression, Error> {
     }
 }
 
+/// Splits `text` into tokens, each with its one-based character position.
 fn tokenize(text: &str) -> Result<Vec<(usize, Token)>, Error> {
     let mut tokens = Vec::new();
     let mut rest = text;
@@ -71,7 +72,9 @@ fn quoted(text: &str, quote: char) -> Option<(String, &str)> {
 
 struct Parser {
     tokens: Vec<(usize, Token)>,
+    /// Index of the next token.
     at: usize,
+    /// The character position to report for the end of the input.
     end: usize,
 }
 
@@ -112,6 +115,7 @@ impl Parser {
         if depth > MAX_DEPTH {
             return Err(Error::TooDeep);
         }
+
         if self.eat("NOT") || self.eat("!") {
             return Ok(Expression::Not(Box::new(self.unary(depth + 1)?)));
         }
@@ -127,19 +131,29 @@ impl Parser {
         if self.eat("EXISTS") {
             return Ok(Expression::Exists(self.operand()?));
         }
+        self.comparison()
+    }
+
+    /// Parses `OPERAND [NOT] OPERATOR OPERAND`, or a bare operand.
+    fn comparison(&mut self) -> Result<Expression, Error> {
         let left = self.operand()?;
-        let not = self.eat("NOT");
+        let negated = self.eat("NOT");
         let Some(operator) = self.operator() else {
             let missing = "expected an operator such as = or LIKE";
-            return if not { Err(self.expected(missing)) } else { Ok(Expression::Truthy(left)) };
+            return if negated {
+                Err(self.expected(missing))
+            } else {
+                Ok(Expression::Truthy(left))
+            };
         };
+
         let right = if operator == Operator::In { self.set()? } else { vec![self.operand()?] };
         let expression = Expression::Compare(left, operator, right);
-        Ok(if not { Expression::Not(Box::new(expression)) } else { expression })
+        Ok(if negated { Expression::Not(Box::new(expression)) } else { expression })
     }
 
     fn operator(&mut self) -> Option<Operator> {
-        let all = [
+        let operators = [
             ("=", Operator::Equal),
             ("==", Operator::Equal),
             ("!=", Operator::NotEqual),
@@ -153,7 +167,7 @@ impl Parser {
             ("ISSUBSET", Operator::Subset),
             ("ISSUPERSET", Operator::Superset),
         ];
-        all.into_iter().find(|(name, _)| self.eat(name)).map(|(_, operator)| operator)
+        operators.into_iter().find(|(name, _)| self.eat(name)).map(|(_, operator)| operator)
     }
 
     fn operand(&mut self) -> Result<Operand, Error> {
@@ -161,8 +175,8 @@ impl Parser {
             Some((_, Token::Quoted(text))) => Operand { text: text.clone(), quoted: true },
             Some((_, Token::Word(word))) => {
                 // A bare variable name implies `:value`.
-                let short = word.len() > 4 && word.starts_with("__") && word.ends_with("__");
-                let text = if short { format!("{word}:value") } else { word.clone() };
+                let is_name = word.len() > 4 && word.starts_with("__") && word.ends_with("__");
+                let text = if is_name { format!("{word}:value") } else { word.clone() };
                 Operand { text, quoted: false }
             }
             _ => return Err(self.expected("expected a variable or a value")),
@@ -178,12 +192,13 @@ impl Parser {
             (_, true) => "]",
             _ => return Ok(vec![self.operand()?]),
         };
-        let mut all = vec![self.operand()?];
+
+        let mut operands = vec![self.operand()?];
         while self.eat(",") {
-            all.push(self.operand()?);
+            operands.push(self.operand()?);
         }
         if self.eat(close) {
-            Ok(all)
+            Ok(operands)
         } else {
             Err(self.expected("expected `,` or the end of the list"))
         }

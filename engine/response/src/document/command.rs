@@ -76,10 +76,13 @@ impl Http {
     /// playbooks use for `GET /get`.
     pub fn request_line(&self) -> Option<(&str, String)> {
         let mut words = self.command.split_ascii_whitespace();
-        let (method, path) = (words.next()?, words.next()?);
-        let version = words.next().is_none_or(|w| w.starts_with("HTTP"));
-        let is_valid =
-            version && words.next().is_none() && method.chars().all(|c| c.is_ascii_uppercase());
+        let method = words.next()?;
+        let path = words.next()?;
+        let is_version_valid = words.next().is_none_or(|word| word.starts_with("HTTP"));
+        let is_valid = is_version_valid
+            && words.next().is_none()
+            && method.chars().all(|c| c.is_ascii_uppercase());
+
         let slash = if path.starts_with('/') || path.contains("://") { "" } else { "/" };
         is_valid.then(|| (method, format!("{slash}{path}")))
     }

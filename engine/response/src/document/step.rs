@@ -109,6 +109,7 @@ impl Step {
         let next = next.into_iter().filter_map(|(name, to)| {
             to.as_ref().map(|to| StepEdge { property: vec![name], to, branch: false })
         });
+
         let branch = |name, to| StepEdge { property: vec![name], to, branch: true };
         let branches: Vec<StepEdge<'_>> = match &self.kind {
             StepKind::Parallel { next_steps } => {

@@ -8,6 +8,13 @@ use crate::document::{Approval, Step};
 use domain::{Text, Timestamp};
 use std::collections::BTreeSet;
 
+/// The actions that a step would issue.
+struct Plan {
+    actions: Vec<ActionRequest>,
+    /// Identifies exactly these actions.
+    key: ActionKey,
+}
+
 impl Run {
     /// Requests approval if the step requires it, and otherwise issues its first action.
     pub(super) fn approve_or_act(
@@ -22,32 +29,30 @@ impl Run {
             Err(reason) => return vec![Transition::Finish(task, Err(reason))],
         };
         let Some(approval) = approval else { return self.issue_next(now, task, 0, effects) };
+
         let until = deadline_after(now, f64::from(approval.minutes) * 60.0);
-        let phase = Phase::Approving { key: self.plan(task, until).1, agreed: BTreeSet::new() };
+        let phase = Phase::Approving { key: self.plan(task, until).key, agreed: BTreeSet::new() };
         self.enter_phase(now, task, phase, Some(until));
         effects.extend(self.approval_question(task));
         Vec::new()
     }
 
     fn approval(&self, task: usize, step: &Step) -> Result<Option<Approval>, String> {
-        let extras = step.extension().map_err(|e| format!("invalid step extension: {e}"))?;
+        let extension =
+            step.extension().map_err(|error| format!("invalid step extension: {error}"))?;
         let required = self.approve.contains(&self.tasks[task].step).then(Approval::default);
         // A step cannot opt out of an approval that the run requires.
-        Ok(extras.approval.filter(|approval| approval.people > 0).or(required))
+        Ok(extension.approval.filter(|approval| approval.people > 0).or(required))
     }
 
-    /// Returns the actions that a step would issue now, and a key that identifies exactly this
-    /// plan. Actions with unset variables appear unsubstituted.
-    fn plan(&self, task: usize, deadline: Timestamp) -> (Vec<ActionRequest>, ActionKey) {
+    /// Returns the current plan of a step. Actions with unset variables appear unsubstituted.
+    fn plan(&self, task: usize, deadline: Timestamp) -> Plan {
         let step = self.step_of(task);
         let mut actions = Vec::new();
-        while let Some((command, agent, target)) = self.action_parts(task, &step, actions.len()) {
-            let substituted = self.substitute(task, command, agent, target);
-            let (command, agent, target) =
-                substituted.unwrap_or_else(|_| (command.clone(), agent.clone(), target.cloned()));
-            let key = self.key(task, actions.len());
-            actions.push(ActionRequest { key, command, agent, target, deadline });
+        while let Some(template) = self.action_template(task, &step, actions.len(), deadline) {
+            actions.push(self.substitute(task, &template).unwrap_or(template));
         }
+
         let serialize = |action: &ActionRequest| {
             let parts = (&action.command, &action.agent, &action.target);
             serde_json::to_string(&parts).unwrap_or_default()
@@ -56,18 +61,24 @@ impl Run {
         let step_key = self.key(task, usize::MAX);
         let mut parts = vec![step_key.as_str()];
         parts.extend(serialized.iter().map(String::as_str));
-        (actions, ActionKey::from_parts(&parts))
+        Plan { actions, key: ActionKey::from_parts(&parts) }
     }
 
     pub(super) fn approval_question(&self, task: usize) -> Option<RunEffect> {
-        let at = &self.tasks[task];
-        let Phase::Approving { key, agreed } = &at.phase else { return None };
-        let deadline = at.until?;
+        let waiting = &self.tasks[task];
+        let Phase::Approving { key, agreed } = &waiting.phase else { return None };
+        let deadline = waiting.until?;
+
         let people = self.approval(task, &self.step_of(task)).ok()??.people;
-        let plan = self.plan(task, deadline).0;
+        let plan = self.plan(task, deadline).actions;
         let prompt = Prompt::Approval { plan, people, agreed: agreed.clone() };
-        let (key, step) = (key.clone(), at.step.clone());
-        Some(RunEffect::Ask(Question { key, step, prompt, deadline, note: None }))
+        Some(RunEffect::Ask(Question {
+            key: key.clone(),
+            step: waiting.step.clone(),
+            prompt,
+            deadline,
+            note: None,
+        }))
     }
 
     /// Restarts every approval whose plan has changed.
@@ -75,9 +86,9 @@ impl Run {
         for task in 0..self.tasks.len() {
             let Some(until) = self.tasks[task].deadline() else { continue };
             let Phase::Approving { key, .. } = &self.tasks[task].phase else { continue };
-            let (_, new) = self.plan(task, until);
-            if *key != new {
-                self.tasks[task].phase = Phase::Approving { key: new, agreed: BTreeSet::new() };
+            let current = self.plan(task, until).key;
+            if *key != current {
+                self.tasks[task].phase = Phase::Approving { key: current, agreed: BTreeSet::new() };
                 effects.extend(self.approval_question(task));
             }
         }
@@ -91,11 +102,12 @@ impl Run {
         answer: UserAnswer,
         effects: &mut Vec<RunEffect>,
     ) -> Vec<Transition> {
-        let people =
-            self.approval(task, &self.step_of(task)).ok().flatten().map_or(1, |a| a.people);
+        let approval = self.approval(task, &self.step_of(task)).ok().flatten();
+        let people = approval.map_or(1, |approval| approval.people);
         let Phase::Approving { agreed, .. } = &mut self.tasks[task].phase else {
             return Vec::new();
         };
+
         match answer {
             UserAnswer::Agreed => {
                 agreed.insert(by);

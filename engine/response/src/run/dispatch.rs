@@ -4,7 +4,7 @@ use super::interpreter::{Phase, Transition};
 use super::question::{ActionStatus, IssuedAction, Prompt, Question, UserAnswer};
 use super::{ACTION_TIMEOUT_SECS, MANUAL_TIMEOUT_SECS, Run, RunEffect, RunState, deadline_after};
 use crate::action_request::{ActionKey, ActionRequest};
-use crate::document::{Agent, Command, Step, StepKind, Target};
+use crate::document::{Command, Step, StepKind};
 use crate::values::{self, validate};
 use domain::{Text, Timestamp};
 use serde_json::Value;
@@ -19,37 +19,53 @@ impl Run {
         ActionKey::from_parts(&[&self.id, &path.join("."), &nth.to_string()])
     }
 
-    /// Returns the command, agent and target of a step's `nth` action. Each command runs on all
-    /// targets before the next command.
-    pub(super) fn action_parts<'a>(
-        &'a self,
+    /// Returns a step's `nth` action, before its variables are substituted. Each command runs on
+    /// all targets before the next command.
+    pub(super) fn action_template(
+        &self,
         task: usize,
-        step: &'a Step,
+        step: &Step,
         nth: usize,
-    ) -> Option<(&'a Command, &'a Agent, Option<&'a Target>)> {
+        deadline: Timestamp,
+    ) -> Option<ActionRequest> {
         let StepKind::Action { commands, agent, targets, .. } = &step.kind else { return None };
         let playbook = self.playbook(self.tasks[task].scope);
-        let count = targets.len().max(1);
-        let command = commands.get(nth / count)?;
+        let target_count = targets.len().max(1);
+        let command = commands.get(nth / target_count)?;
         let agent = playbook.agent_definitions.get(agent)?;
-        let target = targets.get(nth % count).map(|id| playbook.target_definitions.get(id));
         // `issue_next` fails the step if a target is undefined.
-        Some((command, agent, target.flatten()))
+        let target =
+            targets.get(nth % target_count).and_then(|id| playbook.target_definitions.get(id));
+
+        Some(ActionRequest {
+            key: self.key(task, nth),
+            command: command.clone(),
+            agent: agent.clone(),
+            target: target.cloned(),
+            deadline,
+        })
     }
 
     pub(super) fn substitute(
         &self,
         task: usize,
-        command: &Command,
-        agent: &Agent,
-        target: Option<&Target>,
-    ) -> Result<(Command, Agent, Option<Target>), values::Error> {
+        template: &ActionRequest,
+    ) -> Result<ActionRequest, values::Error> {
         let playbook = self.playbook(self.tasks[task].scope);
         let credentials = &playbook.authentication_info_definitions;
         let scope = self.visible_variables(task);
-        let target =
-            target.map(|target| values::target(target, credentials, &scope)).transpose()?;
-        Ok((values::command(command, &scope)?, values::target(agent, credentials, &scope)?, target))
+
+        let resolve = |party| values::target(party, credentials, &scope);
+        let target = template.target.as_ref().map(resolve).transpose()?;
+        let command = values::command(&template.command, &scope)?;
+        let agent = resolve(&template.agent)?;
+        Ok(ActionRequest {
+            key: template.key.clone(),
+            command,
+            agent,
+            target,
+            deadline: template.deadline,
+        })
     }
 
     /// Issues the `nth` action of a step, or completes the step if there are no more.
@@ -64,14 +80,16 @@ impl Run {
         if let Err(reason) = self.check_defined(task, &step) {
             return vec![Transition::Finish(task, Err(reason))];
         }
-        let Some((command, agent, target)) = self.action_parts(task, &step, nth) else {
+        let Some(template) = self.action_template(task, &step, nth, now) else {
             return vec![Transition::Finish(task, Ok(()))];
         };
-        let (command, agent, target) = match self.substitute(task, command, agent, target) {
-            Ok(parts) => parts,
-            Err(e) => return vec![Transition::Finish(task, Err(e.to_string()))],
+        let request = match self.substitute(task, &template) {
+            Ok(request) => request,
+            Err(error) => return vec![Transition::Finish(task, Err(error.to_string()))],
         };
-        let is_manual = matches!(command, Command::Manual(_));
+
+        // The deadline depends on the command, so the template has only a provisional one.
+        let is_manual = matches!(request.command, Command::Manual(_));
         let default_timeout = if is_manual { MANUAL_TIMEOUT_SECS } else { ACTION_TIMEOUT_SECS };
         // A step's timeout covers all of its actions together.
         let deadline = match (super::secs(step.timeout), nth, self.tasks[task].until) {
@@ -79,9 +97,16 @@ impl Run {
             (Some(secs), ..) => deadline_after(now, secs),
             (None, ..) => deadline_after(now, default_timeout),
         };
-        let action = ActionRequest { key: self.key(task, nth), command, agent, target, deadline };
-        let (status, undo, until) = (ActionStatus::Open, None, None);
-        self.actions.push(IssuedAction { action, status, since: now, task, nth, undo, until });
+
+        self.actions.push(IssuedAction {
+            action: ActionRequest { deadline, ..request },
+            status: ActionStatus::Open,
+            since: now,
+            task,
+            nth,
+            undo: None,
+            until: None,
+        });
         let action = self.actions.len() - 1;
         self.enter_phase(now, task, Phase::Acting { action }, Some(deadline));
         effects.extend(self.pending_effect(action));
@@ -94,8 +119,10 @@ impl Run {
         if !playbook.agent_definitions.contains_key(agent) {
             return Err(format!("agent {agent} is not defined in agent_definitions"));
         }
-        let missing = targets.iter().find(|id| !playbook.target_definitions.contains_key(*id));
-        missing.map_or(Ok(()), |id| Err(format!("target {id} is not defined in the playbook")))
+        if let Some(id) = targets.iter().find(|id| !playbook.target_definitions.contains_key(*id)) {
+            return Err(format!("target {id} is not defined in the playbook"));
+        }
+        Ok(())
     }
 
     /// Returns the effect for a pending action. The result is the same on every call.
@@ -116,6 +143,7 @@ impl Run {
             }
             _ => return None,
         };
+
         let deadline = self.tasks[*task].until?;
         let step = self.tasks[*task].step.clone();
         let key = action.key.clone();
@@ -131,7 +159,8 @@ impl Run {
     }
 
     fn set_status(&mut self, now: Timestamp, action: usize, status: ActionStatus) {
-        (self.actions[action].status, self.actions[action].since) = (status, now);
+        self.actions[action].status = status;
+        self.actions[action].since = now;
     }
 
     /// Returns the task that is waiting for an action, if the run is still running.
@@ -173,10 +202,11 @@ impl Run {
     ) -> Vec<Transition> {
         self.set_status(now, action, ActionStatus::Done);
         let Some(task) = self.awaiting(action) else { return Vec::new() };
-        let set =
+
+        let assigned =
             values.into_iter().try_for_each(|(name, value)| self.set_variable(task, &name, value));
         self.actions[action].undo = self.undo_command(action).unwrap_or_default();
-        match set {
+        match assigned {
             Ok(()) => self.issue_next(now, task, self.actions[action].nth + 1, effects),
             Err(reason) => {
                 let reason = format!("the action succeeded, but its output is invalid: {reason}");
@@ -193,8 +223,8 @@ impl Run {
     ) -> Vec<Transition> {
         let Some(action) = self.find_pending(key) else { return Vec::new() };
         self.set_status(now, action, ActionStatus::Failed { reason: reason.clone() });
-        let task = self.awaiting(action);
-        task.map(|task| Transition::Finish(task, Err(reason))).into_iter().collect()
+        let Some(task) = self.awaiting(action) else { return Vec::new() };
+        vec![Transition::Finish(task, Err(reason))]
     }
 
     pub(super) fn on_unknown(
@@ -228,6 +258,7 @@ impl Run {
         if let Some(task) = (0..self.tasks.len()).find(is_approving) {
             return self.on_approval_answer(now, task, by, answer, effects);
         }
+
         let Some(action) = self.find_pending(key) else {
             // The answer may belong to a manual undo.
             match answer {
@@ -237,12 +268,14 @@ impl Run {
             }
             return Vec::new();
         };
+
         // Users may answer only manual actions and those with an unknown outcome.
-        let manual = matches!(self.actions[action].action.command, Command::Manual(_));
-        let unknown = matches!(self.actions[action].status, ActionStatus::Unknown { .. });
-        if !manual && !unknown {
+        let is_manual = matches!(self.actions[action].action.command, Command::Manual(_));
+        let is_unknown = matches!(self.actions[action].status, ActionStatus::Unknown { .. });
+        if !is_manual && !is_unknown {
             return Vec::new();
         }
+
         match answer {
             UserAnswer::Done { values } => match self.check_values(action, &values) {
                 Ok(()) => self.complete_action(now, action, values, effects),
@@ -255,18 +288,22 @@ impl Run {
                 }
             },
             UserAnswer::NotDone { reason } => self.on_failed(now, key, format!("{by}: {reason}")),
-            UserAnswer::Again if unknown => {
-                if let Some(task) = self.awaiting(action) {
-                    let deadline = deadline_after(now, ACTION_TIMEOUT_SECS);
-                    self.set_status(now, action, ActionStatus::Open);
-                    self.actions[action].action.deadline = deadline;
-                    self.tasks[task].until = Some(deadline);
-                    effects.extend(self.pending_effect(action));
-                }
+            UserAnswer::Again if is_unknown => {
+                self.reissue(now, action, effects);
                 Vec::new()
             }
             _ => Vec::new(),
         }
+    }
+
+    /// Issues an action again, with the same key and a new deadline, if its task still waits.
+    fn reissue(&mut self, now: Timestamp, action: usize, effects: &mut Vec<RunEffect>) {
+        let Some(task) = self.awaiting(action) else { return };
+        let deadline = deadline_after(now, ACTION_TIMEOUT_SECS);
+        self.set_status(now, action, ActionStatus::Open);
+        self.actions[action].action.deadline = deadline;
+        self.tasks[task].until = Some(deadline);
+        effects.extend(self.pending_effect(action));
     }
 
     /// Checks that the values from a user were requested and match their types.
@@ -275,10 +312,10 @@ impl Run {
         let StepKind::Action { out_args, .. } = self.step_of(task).kind else { return Ok(()) };
         let scope = self.visible_variables(task);
         for (name, value) in values {
-            let requested = out_args.contains(name).then(|| scope.get(name)).flatten();
+            let requested = scope.get(name).filter(|_| out_args.contains(name));
             let variable =
                 requested.ok_or_else(|| format!("this step does not accept variable {name}"))?;
-            validate(name, &variable.kind, value).map_err(|e| e.to_string())?;
+            validate(name, &variable.kind, value).map_err(|error| error.to_string())?;
         }
         Ok(())
     }
@@ -289,7 +326,8 @@ impl Run {
             Phase::Approving { .. } => self.approval_question(task),
             _ => None,
         });
-        tasks.chain((0..self.actions.len()).filter_map(|action| self.undo_effect(action))).collect()
+        let undos = (0..self.actions.len()).filter_map(|action| self.undo_effect(action));
+        tasks.chain(undos).collect()
     }
 
     /// Extends the deadlines after a restart, so that actuators can resolve in-flight actions.
@@ -308,6 +346,7 @@ impl Run {
     }
 }
 
+/// Maps an agent's output to the variables `names`. A JSON field may omit the underscores.
 fn outputs(names: &[String], output: &str) -> BTreeMap<String, String> {
     let fields = serde_json::from_str::<BTreeMap<String, Value>>(output).unwrap_or_default();
     let mut values = BTreeMap::new();

@@ -136,7 +136,8 @@ impl Run {
     fn ancestors(&self, task: usize) -> impl Iterator<Item = usize> {
         let scope = self.tasks[task].scope;
         let outer = |task: &usize| self.tasks[*task].parent;
-        std::iter::successors(Some(task), outer).take_while(move |t| self.tasks[*t].scope == scope)
+        std::iter::successors(Some(task), outer)
+            .take_while(move |ancestor| self.tasks[*ancestor].scope == scope)
     }
 
     /// Assigns the innermost variable called `name`.
@@ -146,18 +147,19 @@ impl Run {
         name: &str,
         value: String,
     ) -> Result<(), String> {
-        let has = |task: &usize| self.tasks[*task].variables.contains_key(name);
-        let holder = self.ancestors(task).find(has);
+        let declares_name = |task: &usize| self.tasks[*task].variables.contains_key(name);
+        let holder = self.ancestors(task).find(declares_name);
         let scope = self.tasks[task].scope;
         let variables = match holder {
             Some(holder) => &mut self.tasks[holder].variables,
             None => &mut self.scopes[scope].variables,
         };
+
         let variable = variables.get_mut(name).ok_or(format!("variable {name} is not declared"))?;
         if variable.constant {
             return Err(format!("variable {name} is constant and cannot be set"));
         }
-        validate(name, &variable.kind, &value).map_err(|e| e.to_string())?;
+        validate(name, &variable.kind, &value).map_err(|error| error.to_string())?;
         variable.value = Some(value);
         Ok(())
     }
@@ -169,10 +171,11 @@ impl Run {
         transitions: Vec<Transition>,
         effects: &mut Vec<RunEffect>,
     ) {
-        let mut open = VecDeque::from(transitions);
-        while let Some(next) = open.pop_front().filter(|_| matches!(self.state, RunState::Running))
+        let mut queue = VecDeque::from(transitions);
+        while let Some(next) = queue.pop_front()
+            && matches!(self.state, RunState::Running)
         {
-            let follows = match next {
+            let successors = match next {
                 Transition::Begin { position, step, carried } => {
                     self.start_step(now, position, step, carried)
                 }
@@ -180,7 +183,7 @@ impl Run {
                 Transition::Finish(task, result) => self.finish(now, task, result),
                 Transition::EndBranch { position, failure } => self.end_branch(position, failure),
             };
-            open.extend(follows);
+            queue.extend(successors);
         }
     }
 
@@ -192,6 +195,7 @@ impl Run {
             if self.tasks[task].deadline().is_none_or(|next| next > now) {
                 continue;
             }
+
             transitions.push(match self.tasks[task].phase {
                 Phase::Delayed => {
                     self.tasks[task].until = None;
@@ -221,6 +225,7 @@ impl Run {
             if within.is_some() && !inside {
                 continue;
             }
+
             abandoned.insert(task);
             if !self.tasks[task].is_finished() {
                 if let Phase::Acting { action } = self.tasks[task].phase {
@@ -239,7 +244,9 @@ impl Run {
         until: Option<Timestamp>,
     ) {
         let task = &mut self.tasks[task];
-        (task.phase, task.since, task.until) = (phase, now, until);
+        task.phase = phase;
+        task.since = now;
+        task.until = until;
     }
 
     fn start_step(
@@ -259,6 +266,7 @@ impl Run {
             self.state = RunState::Ended(RunOutcome::Failed { reason });
             return Vec::new();
         }
+
         let delay = super::secs(step.delay);
         self.tasks.push(StepTask {
             step: id,
@@ -275,6 +283,7 @@ impl Run {
         if delay.is_some() { Vec::new() } else { vec![Transition::Enter(task)] }
     }
 
+    /// Runs a task's step: issues its actions, or starts its branches.
     fn enter(
         &mut self,
         now: Timestamp,
@@ -283,7 +292,8 @@ impl Run {
     ) -> Vec<Transition> {
         let step = self.step_of(task);
         let until = super::secs(step.timeout).map(|secs| deadline_after(now, secs));
-        let result = match &step.kind {
+
+        let branches = match &step.kind {
             StepKind::Start => Ok(Vec::new()),
             StepKind::End => {
                 self.enter_phase(now, task, Phase::Done, None);
@@ -298,7 +308,8 @@ impl Run {
                 scope.map(|scope| vec![self.start_transition(scope, Some(task))])
             }
             StepKind::Parallel { next_steps } => {
-                Ok((0..).zip(next_steps).map(|(n, to)| self.begin_branch(task, n, to)).collect())
+                let numbered = (0..).zip(next_steps);
+                Ok(numbered.map(|(branch, to)| self.begin_branch(task, branch, to)).collect())
             }
             StepKind::IfCondition { condition, on_true, on_false } => {
                 self.evaluate(task, condition).map(|holds| {
@@ -318,7 +329,8 @@ impl Run {
                 })
             }
         };
-        match result {
+
+        match branches {
             Ok(branches) if branches.is_empty() => vec![Transition::Finish(task, Ok(()))],
             Ok(branches) => {
                 let open = branches.len();
@@ -336,9 +348,9 @@ impl Run {
     }
 
     fn evaluate(&self, task: usize, condition: &str) -> Result<bool, String> {
-        let result =
-            Condition::parse(condition).and_then(|c| c.evaluate(&self.visible_variables(task)));
-        result.map_err(|e| format!("cannot evaluate the condition: {e}"))
+        let result = Condition::parse(condition)
+            .and_then(|parsed| parsed.evaluate(&self.visible_variables(task)));
+        result.map_err(|error| format!("cannot evaluate the condition: {error}"))
     }
 
     fn switch_value(&self, task: usize, switch: &str) -> Result<Option<String>, String> {
@@ -357,6 +369,7 @@ impl Run {
         let Phase::Branches { open, round, .. } = &mut self.tasks[task].phase else {
             return Vec::new();
         };
+
         if !holds {
             return vec![Transition::Finish(task, Ok(()))];
         }
@@ -364,8 +377,10 @@ impl Run {
             let reason = format!("the loop did not end after {MAX_ITERATIONS} iterations");
             return vec![Transition::Finish(task, Err(reason))];
         }
+
         let branch = *round;
-        (*open, *round) = (1, branch + 1);
+        *open = 1;
+        *round += 1;
         vec![self.begin_branch(task, branch, on_true)]
     }
 
@@ -382,11 +397,13 @@ impl Run {
                 inner.value.clone_from(&outer.value);
             }
         }
-        super::start::check_externals(&variables).map_err(|e| e.to_string())?;
+
+        super::start::check_externals(&variables).map_err(|error| error.to_string())?;
         self.scopes.push(Scope { playbook: called, variables, excepted: false });
         Ok(self.scopes.len() - 1)
     }
 
+    /// Records a task's result, and continues with its successor or ends its branch.
     fn finish(
         &mut self,
         now: Timestamp,
@@ -396,19 +413,27 @@ impl Run {
         if self.tasks[task].is_finished() {
             return Vec::new();
         }
+
         let step = self.step_of(task);
         let mut position = self.position_of(task);
         let mut carried = self.tasks[task].carried.clone();
         let next = match &result {
             Ok(()) => step.on_success.or(step.on_completion),
-            Err(reason) => step.on_failure.or_else(|| {
+            Err(_) if step.on_failure.is_some() => step.on_failure,
+            Err(reason) => {
+                // Nothing handles the failure, so it is carried to the end of the branch.
                 let name = if step.name.is_empty() { &self.tasks[task].step } else { &step.name };
                 carried.get_or_insert_with(|| format!("{name}: {reason}"));
                 step.on_completion
-            }),
+            }
         };
-        let phase = result.map_or_else(|reason| Phase::Failed { reason }, |()| Phase::Done);
+
+        let phase = match result {
+            Ok(()) => Phase::Done,
+            Err(reason) => Phase::Failed { reason },
+        };
         self.enter_phase(now, task, phase, None);
+
         match next {
             Some(step) => {
                 if let Some(last) = position.path.last_mut() {
@@ -422,6 +447,7 @@ impl Run {
 
     /// Handles the end of a branch and resumes the parent if it was the last one.
     fn end_branch(&mut self, position: StepPosition, failure: Option<String>) -> Vec<Transition> {
+        // The first failure that reaches the top of a playbook starts its exception step.
         let outermost = position.parent.is_none_or(|task| self.tasks[task].scope != position.scope);
         if outermost && failure.is_some() && !self.scopes[position.scope].excepted {
             self.scopes[position.scope].excepted = true;
@@ -430,17 +456,21 @@ impl Run {
                 return vec![Transition::Begin { position, step, carried: failure }];
             }
         }
+
         let Some(task) = position.parent else {
             let outcome = failure.map(|reason| RunOutcome::Failed { reason });
             self.state = RunState::Ended(outcome.unwrap_or(RunOutcome::Succeeded));
             return Vec::new();
         };
+
         let branch = position.branch();
         let Phase::Branches { open, failed, .. } = &mut self.tasks[task].phase else {
             return Vec::new();
         };
         *open = open.saturating_sub(1);
-        failed.extend(failure.map(|reason| (branch, reason)));
+        if let Some(reason) = failure {
+            failed.insert(branch, reason);
+        }
         if *open > 0 {
             return Vec::new();
         }
@@ -448,18 +478,31 @@ impl Run {
             let reasons: Vec<&str> = failed.values().map(String::as_str).collect();
             return vec![Transition::Finish(task, Err(reasons.join("; ")))];
         }
+
         let step = self.step_of(task);
         match &step.kind {
             StepKind::WhileCondition { .. } => self.next_iteration(task, &step),
             StepKind::PlaybookAction { out_args, .. } => {
-                let inner = self.scopes[position.scope].variables.clone();
-                let returned = out_args.iter().try_for_each(|name| {
-                    let value = inner.get(name).and_then(|variable| variable.value.clone());
-                    value.map_or(Ok(()), |value| self.set_variable(task, name, value))
-                });
+                let returned = self.return_variables(position.scope, task, out_args);
                 vec![Transition::Finish(task, returned)]
             }
             _ => vec![Transition::Finish(task, Ok(()))],
         }
+    }
+
+    /// Copies the `out_args` that are set in a called playbook's `scope` to the calling `task`.
+    fn return_variables(
+        &mut self,
+        scope: usize,
+        task: usize,
+        out_args: &[String],
+    ) -> Result<(), String> {
+        let inner = self.scopes[scope].variables.clone();
+        for name in out_args {
+            if let Some(value) = inner.get(name).and_then(|variable| variable.value.clone()) {
+                self.set_variable(task, name, value)?;
+            }
+        }
+        Ok(())
     }
 }

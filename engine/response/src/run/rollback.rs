@@ -41,9 +41,9 @@ impl Run {
     /// Returns the playbook's undo command for an action, with its variables substituted.
     pub(super) fn undo_command(&self, action: usize) -> Result<Option<Command>, String> {
         let task = self.actions[action].task;
-        let extension = self.step_of(task).extension().map_err(|e| e.to_string())?;
+        let extension = self.step_of(task).extension().map_err(|error| error.to_string())?;
         let fill = |command: &Command| values::command(command, &self.visible_variables(task));
-        extension.undo.as_ref().map(fill).transpose().map_err(|e| e.to_string())
+        extension.undo.as_ref().map(fill).transpose().map_err(|error| error.to_string())
     }
 
     /// Starts the rollback. This also applies to a run that has ended.
@@ -52,8 +52,10 @@ impl Run {
             RunState::Stopping { .. } => return,
             RunState::Ended(RunOutcome::Stopped { left, .. }) => {
                 // Retry the undos that failed.
-                for issued in self.actions.iter_mut().filter(|g| left.contains(&g.action.key)) {
-                    issued.status = ActionStatus::Done;
+                for issued in &mut self.actions {
+                    if left.contains(&issued.action.key) {
+                        issued.status = ActionStatus::Done;
+                    }
                 }
             }
             RunState::Running | RunState::Ended(_) => self.abandon(now, None),
@@ -78,48 +80,62 @@ impl Run {
             for issued in &mut self.actions {
                 if issued.undo_deadline().is_some_and(|until| until <= now) {
                     let reason = "no response before the timeout".to_owned();
-                    (issued.status, issued.since) = (ActionStatus::UndoFailed { reason }, now);
+                    issued.status = ActionStatus::UndoFailed { reason };
+                    issued.since = now;
                 }
             }
+
             let busy = self.actions.iter().any(|issued| issued.status == ActionStatus::Undoing);
             if busy || (now < *until && self.has_in_flight_action()) {
                 return;
             }
+
             let Some(next) = (0..self.actions.len()).rfind(|action| self.has_effect(*action))
             else {
-                let remains =
-                    |it: &&IssuedAction| matches!(it.status, ActionStatus::UndoFailed { .. });
-                let left =
-                    self.actions.iter().filter(remains).map(|it| it.action.key.clone()).collect();
+                let left = self.failed_undos();
                 self.state = RunState::Ended(RunOutcome::Stopped { by: by.clone(), left });
                 return;
             };
-            let stored = self.actions[next].undo.clone();
-            let command =
-                stored.map_or_else(|| self.undo_command(next), |command| Ok(Some(command)));
-            let issued = &mut self.actions[next];
-            issued.since = now;
-            match command {
-                Ok(command) => {
-                    (issued.undo, issued.until) =
-                        (command, Some(deadline_after(now, ACTION_TIMEOUT_SECS)));
-                    issued.status = ActionStatus::Undoing;
-                    effects.extend(self.undo_effect(next));
-                }
-                Err(reason) => issued.status = ActionStatus::UndoFailed { reason },
+            self.start_undo(now, next, effects);
+        }
+    }
+
+    fn failed_undos(&self) -> Vec<ActionKey> {
+        self.actions
+            .iter()
+            .filter(|issued| matches!(issued.status, ActionStatus::UndoFailed { .. }))
+            .map(|issued| issued.action.key.clone())
+            .collect()
+    }
+
+    fn start_undo(&mut self, now: Timestamp, action: usize, effects: &mut Vec<RunEffect>) {
+        let command = match &self.actions[action].undo {
+            Some(stored) => Ok(Some(stored.clone())),
+            None => self.undo_command(action),
+        };
+
+        let issued = &mut self.actions[action];
+        issued.since = now;
+        match command {
+            Ok(command) => {
+                issued.undo = command;
+                issued.until = Some(deadline_after(now, ACTION_TIMEOUT_SECS));
+                issued.status = ActionStatus::Undoing;
+                effects.extend(self.undo_effect(action));
             }
+            Err(reason) => issued.status = ActionStatus::UndoFailed { reason },
         }
     }
 
     /// Returns whether an action may need undoing. A manual one does only with an undo command.
     fn has_effect(&self, action: usize) -> bool {
         let issued = &self.actions[action];
-        let maybe = matches!(
+        let may_be_applied = matches!(
             issued.status,
             ActionStatus::Done | ActionStatus::Unknown { .. } | ActionStatus::Unanswered
         );
-        let manual = matches!(issued.action.command, Command::Manual(_));
-        maybe && (!manual || matches!(self.undo_command(action), Ok(Some(_)) | Err(_)))
+        let is_manual = matches!(issued.action.command, Command::Manual(_));
+        may_be_applied && (!is_manual || matches!(self.undo_command(action), Ok(Some(_)) | Err(_)))
     }
 
     pub(super) fn undo_effect(&self, action: usize) -> Option<RunEffect> {

@@ -47,8 +47,34 @@ pub fn reference(id: &str, version: Option<&str>) -> String {
 }
 
 pub fn check_externals(variables: &Variables) -> Result<(), values::Error> {
-    let missing = variables.iter().find(|(_, v)| v.external && v.value.is_none());
-    missing.map_or(Ok(()), |(name, _)| Err(values::Error::Unset(name.clone())))
+    match unset_externals(variables).next() {
+        Some(name) => Err(values::Error::Unset(name.clone())),
+        None => Ok(()),
+    }
+}
+
+fn unset_externals(variables: &Variables) -> impl Iterator<Item = &String> {
+    variables
+        .iter()
+        .filter(|(_, variable)| variable.external && variable.value.is_none())
+        .map(|(name, _)| name)
+}
+
+/// Rejects a playbook that is revoked, is not valid `now`, or has steps that cannot be run.
+fn check_startable(playbook: &Playbook, now: Timestamp) -> Result<(), Error> {
+    if playbook.revoked {
+        return Err(Error::Revoked(playbook.name.clone()));
+    }
+    let is_early = playbook.valid_from.is_some_and(|from| now < from);
+    if is_early || playbook.valid_until.is_some_and(|until| now >= until) {
+        return Err(Error::Invalid(playbook.name.clone()));
+    }
+
+    let reasons = unrunnable(playbook);
+    if !reasons.is_empty() {
+        return Err(Error::Unrunnable(reasons.into_iter().map(|(_, reason)| reason).collect()));
+    }
+    Ok(())
 }
 
 impl Run {
@@ -64,10 +90,12 @@ impl Run {
             variable.value = Some(value);
         }
         check_externals(&variables)?;
+
         let mut calls =
             CallGraph { now, lookup: start.lookup, stack: Vec::new(), all: BTreeMap::new() };
         let playbook = reference(&start.playbook.id, None);
         calls.collect(playbook.clone(), start.playbook)?;
+
         let mut run = Self {
             id: start.id,
             playbooks: calls.all,
@@ -96,21 +124,11 @@ struct CallGraph<'a> {
 impl CallGraph<'_> {
     /// Validates a playbook and adds it under `name`, along with those that it calls.
     fn collect(&mut self, name: String, playbook: Playbook) -> Result<(), Error> {
-        let now = self.now;
         if self.stack.contains(&playbook.id) || self.stack.len() >= MAX_CALL_DEPTH {
             return Err(Error::TooDeep(playbook.id));
         }
-        if playbook.revoked {
-            return Err(Error::Revoked(playbook.name));
-        }
-        let early = playbook.valid_from.is_some_and(|from| now < from);
-        if early || playbook.valid_until.is_some_and(|until| now >= until) {
-            return Err(Error::Invalid(playbook.name));
-        }
-        let reasons = unrunnable(&playbook);
-        if !reasons.is_empty() {
-            return Err(Error::Unrunnable(reasons.into_iter().map(|(_, reason)| reason).collect()));
-        }
+        check_startable(&playbook, self.now)?;
+
         self.stack.push(playbook.id.clone());
         for step in playbook.workflow.values() {
             let StepKind::PlaybookAction { playbook_id, playbook_version, in_args, .. } =
@@ -118,6 +136,7 @@ impl CallGraph<'_> {
             else {
                 continue;
             };
+
             let version = playbook_version.as_deref();
             let name = reference(playbook_id, version);
             if self.stack.contains(playbook_id) {
@@ -128,13 +147,14 @@ impl CallGraph<'_> {
                 let found = found.ok_or_else(|| Error::Missing(playbook_id.clone()))?;
                 self.collect(name.clone(), found)?;
             }
-            let variables = self.all[&name].playbook_variables.iter();
-            let mut required = variables.filter(|(_, v)| v.external && v.value.is_none());
-            if let Some((missing, _)) = required.find(|(name, _)| !in_args.contains(name)) {
+
+            let mut required = unset_externals(&self.all[&name].playbook_variables);
+            if let Some(missing) = required.find(|name| !in_args.contains(name)) {
                 return Err(Error::Value(values::Error::Unset(missing.clone())));
             }
         }
         self.stack.pop();
+
         self.all.insert(name, Arc::new(playbook));
         Ok(())
     }

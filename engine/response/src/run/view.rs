@@ -40,10 +40,11 @@ impl Run {
         let mut views: Vec<StepView> =
             (0..self.tasks.len()).map(|task| self.step_view(task)).collect();
         views.sort_by(|a, b| a.path.cmp(&b.path));
+
         let has_ended = !matches!(self.state, RunState::Running);
         for playbook in self.playbooks.values() {
             for step in playbook.workflow.keys() {
-                if !views.iter().any(|s| s.step == *step && s.playbook == playbook.id) {
+                if !views.iter().any(|view| view.step == *step && view.playbook == playbook.id) {
                     views.push(StepView {
                         playbook: playbook.id.clone(),
                         step: step.clone(),
@@ -75,13 +76,17 @@ impl Run {
             };
             since = since.max(issued.since);
         }
+
         let undone = actions().filter(|issued| issued.status == ActionStatus::Undone);
         if let Some(last) = undone.map(|issued| issued.since).max()
             && matches!(status, StepStatus::Done | StepStatus::Skipped | StepStatus::Failed)
             && !actions().any(|issued| matches!(issued.status, ActionStatus::UndoFailed { .. }))
         {
-            (status, result, since) = (StepStatus::Undone, String::new(), last);
+            status = StepStatus::Undone;
+            result = String::new();
+            since = last;
         }
+
         StepView {
             playbook: self.playbook(task.scope).id.clone(),
             step: task.step.clone(),

@@ -50,9 +50,10 @@ fn embedded_v4(network: Ipv6Net) -> Option<IpNet> {
         text.parse().is_ok_and(|prefix: IpNet| overlaps(prefix, IpNet::V6(network)))
     };
     let (_, bits) = V4_EMBEDDING_PREFIXES.iter().find(has_prefix)?;
-    let after = network.trunc().addr().to_bits() << bits >> (u128::BITS - u32::BITS);
+
+    let v4_bits = network.trunc().addr().to_bits() << bits >> (u128::BITS - u32::BITS);
     let prefix = network.prefix_len().saturating_sub(*bits).min(32);
-    Some(Ipv4Net::new_assert(Ipv4Addr::from_bits(after as u32), prefix).trunc().into())
+    Some(Ipv4Net::new_assert(Ipv4Addr::from_bits(v4_bits as u32), prefix).trunc().into())
 }
 
 pub(super) fn find_reserved(network: IpNet) -> Option<(IpNet, &'static str)> {

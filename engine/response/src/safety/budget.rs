@@ -37,6 +37,7 @@ impl EffectBudget {
         if self.effects.iter().any(|charge| charge.key == key) {
             return Ok(());
         }
+
         let own = self.effects.iter().filter(|charge| charge.playbook == playbook).count();
         for (effects, limit, field) in [
             (self.effects.len(), policy.effects_per_hour, "effects_per_hour"),
@@ -49,6 +50,7 @@ impl EffectBudget {
                 });
             }
         }
+
         self.effects.push_back(Charge { at: now, playbook: playbook.into(), key: key.into() });
         Ok(())
     }

@@ -108,7 +108,8 @@ pub(crate) fn is_host_name(text: &str) -> bool {
 /// Returns whether two names are equal or one is the short form of the other.
 pub(super) fn is_same_host(a: &str, b: &str) -> bool {
     let lower = |name: &str| name.trim_end_matches('.').to_lowercase();
-    let (a, b) = (lower(a), lower(b));
+    let a = lower(a);
+    let b = lower(b);
     let is_short = |short: &str, long: &str| {
         !short.contains('.') && long.split('.').next().is_some_and(|first| first == short)
     };

@@ -19,28 +19,37 @@ pub struct ResponseOption {
 /// Chooses at most one option per finding, so that the total value is greatest within `hours`.
 /// Returns the index of each chosen option.
 pub fn allocate(findings: &[Vec<ResponseOption>], hours: f64) -> Vec<Option<usize>> {
-    let steps = |option: &ResponseOption| match option.hours > 0.0 {
-        // The margin absorbs the rounding error of the division.
-        true => (option.hours / hours * STEPS as f64 - 1e-9).ceil().max(1.0) as usize,
-        false => 0,
+    let steps = |option: &ResponseOption| {
+        if option.hours > 0.0 {
+            // The margin absorbs the rounding error of the division.
+            (option.hours / hours * STEPS as f64 - 1e-9).ceil().max(1.0) as usize
+        } else {
+            0
+        }
     };
+
     // The greatest value within each number of steps, and each finding's part in it.
     let mut best = vec![0.0; STEPS + 1];
     let mut choices = Vec::with_capacity(findings.len());
     for options in findings {
-        let (before, mut chosen) = (best.clone(), vec![None; STEPS + 1]);
+        let before = best.clone();
+        let mut chosen = vec![None; STEPS + 1];
         for (index, option) in options.iter().enumerate() {
             let needed = steps(option);
             for budget in needed..=STEPS {
                 let value = before[budget - needed] + option.value;
                 if value > best[budget] {
-                    (best[budget], chosen[budget]) = (value, Some(index));
+                    best[budget] = value;
+                    chosen[budget] = Some(index);
                 }
             }
         }
         choices.push(chosen);
     }
-    let (mut left, mut allocation) = (STEPS, vec![None; findings.len()]);
+
+    // Trace the choices back from the full budget.
+    let mut left = STEPS;
+    let mut allocation = vec![None; findings.len()];
     for (finding, options) in findings.iter().enumerate().rev() {
         allocation[finding] = choices[finding][left];
         left -= allocation[finding].map_or(0, |index| steps(&options[index]));

@@ -24,6 +24,14 @@ pub struct AuthorEstimates {
     pub classes: BTreeSet<FindingClass>,
 }
 
+impl AuthorEstimates {
+    fn is_valid(&self) -> bool {
+        let is_share = (0.0..=1.0).contains(&self.success);
+        let is_time = self.minutes > 0.0 && self.minutes.is_finite();
+        is_share && is_time && self.hours >= 0.0 && self.hours.is_finite()
+    }
+}
+
 /// Default median run time: that of a few automatic steps.
 const fn default_minutes() -> f64 {
     5.0
@@ -45,11 +53,7 @@ impl Candidate {
     pub fn new(playbook: &Playbook, now: Timestamp) -> Self {
         let extension = playbook.playbook_extensions.get(EXTENSION);
         let claims = extension.map(AuthorEstimates::deserialize);
-        let is_invalid = |claims: &AuthorEstimates| {
-            let is_share = (0.0..=1.0).contains(&claims.success);
-            let is_time = claims.minutes > 0.0 && claims.minutes.is_finite();
-            !(is_share && is_time && claims.hours >= 0.0 && claims.hours.is_finite())
-        };
+
         let obstacle = match &claims {
             _ if playbook.revoked => Some("the playbook is revoked".to_owned()),
             _ if playbook.valid_from.is_some_and(|from| now < from) => {
@@ -60,14 +64,15 @@ impl Candidate {
             }
             None => Some("the playbook has no success estimate in playbook_extensions".to_owned()),
             Some(Err(error)) => Some(format!("invalid playbook estimates: {error}")),
-            Some(Ok(claims)) if is_invalid(claims) => Some(
+            Some(Ok(claims)) if !claims.is_valid() => Some(
                 "invalid playbook estimates: `success` must be 0 to 1, `minutes` above 0 and \
                  `hours` at least 0"
                     .to_owned(),
             ),
             Some(Ok(_)) => None,
         };
-        let claims = claims.and_then(Result::ok).filter(|claims| !is_invalid(claims));
+
+        let claims = claims.and_then(Result::ok).filter(AuthorEstimates::is_valid);
         let unknown = AuthorEstimates {
             success: 0.5,
             minutes: default_minutes(),
@@ -93,7 +98,8 @@ impl Candidate {
         } else if !self.is_for(case.class) {
             Some("the playbook does not handle this finding class".to_owned())
         } else if self.impact > limit {
-            let (impact, criticality) = (self.impact, case.criticality);
+            let impact = self.impact;
+            let criticality = case.criticality;
             Some(format!(
                 "the playbook's business impact is {impact} of 100; the limit for \
                  {criticality}-criticality assets is {limit}"

@@ -8,6 +8,7 @@ const PRIOR_RUNS: f64 = 4.0;
 /// Prior variance of the log duration, multiplied by the prior's weight in runs.
 const PRIOR_SPREAD: f64 = 1.96;
 
+/// The 90th percentile of the standard normal distribution.
 const Z_P90: f64 = 1.28;
 
 /// Fixed-point scale for summing logarithms. Integer sums are independent of order.
@@ -45,19 +46,23 @@ impl DurationStats {
 
     /// Returns the posterior estimate, given the author's median in minutes.
     pub fn expected(&self, stated: f64) -> DurationEstimate {
-        let (runs, stated_log) = (self.runs as f64, stated.ln());
+        let runs = self.runs as f64;
+        let stated_log = stated.ln();
         let sum = self.sum as f64 / FIXED_POINT_SCALE;
         let squares = self.squares as f64 / (FIXED_POINT_SCALE * FIXED_POINT_SCALE);
         let weight = PRIOR_RUNS + runs;
+
         // Sums over the logarithm of the ratio of actual to stated duration.
         let sum_of_ratios = sum - runs * stated_log;
         let squares_of_ratios = squares - 2.0 * stated_log * sum + runs * stated_log * stated_log;
+
         let mean = sum_of_ratios / weight;
         let squared_deviations =
             squares_of_ratios - 2.0 * mean * sum_of_ratios + runs * mean * mean;
         let variance =
             (PRIOR_SPREAD + squared_deviations.max(0.0) + PRIOR_RUNS * mean * mean) / weight;
         let spread = (variance * (1.0 + 2.0 / weight)).sqrt();
+
         DurationEstimate {
             median: stated * mean.exp(),
             p90: stated * (mean + Z_P90 * spread).exp(),

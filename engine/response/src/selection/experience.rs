@@ -101,6 +101,7 @@ impl WeightedCounts {
     }
 }
 
+/// Tallies by half-life period, criticality and region.
 type Tallies = BTreeMap<(i64, Criticality, Text), Tally>;
 
 /// All known outcomes and their aggregates.
@@ -124,6 +125,7 @@ impl Experience {
         {
             return false;
         }
+
         if let Some(former) = self.outcomes.remove(&key) {
             self.count(&former, false);
         }
@@ -147,9 +149,11 @@ impl Experience {
         let runs = if is_new { 1 } else { -1 };
         let durations = self.durations.entry(outcome.playbook.clone()).or_default();
         durations.add(outcome.seconds, runs);
+
         let day = day(outcome.at);
-        let since = day.rem_euclid(HALF_LIFE_DAYS) as f64 / HALF_LIFE_DAYS as f64;
-        let weight = runs * (since.exp2() * FIXED_POINT_SCALE).round() as i64;
+        let period_share = day.rem_euclid(HALF_LIFE_DAYS) as f64 / HALF_LIFE_DAYS as f64;
+        let weight = runs * (period_share.exp2() * FIXED_POINT_SCALE).round() as i64;
+
         let classes = self.tallies.entry(outcome.playbook.clone()).or_default();
         let key = (day.div_euclid(HALF_LIFE_DAYS), outcome.criticality, outcome.region.clone());
         let tally = classes.entry(outcome.class).or_default().entry(key).or_default();
@@ -169,25 +173,30 @@ impl Experience {
         now: Timestamp,
     ) -> SuccessEstimate {
         let tallies = self.tallies.get(playbook).and_then(|classes| classes.get(&case.class));
-        let [mut others, mut elsewhere, mut here] = [WeightedCounts::default(); 3];
-        let (mut runs, mut runs_of_class) = (0, 0);
+        let mut other_criticality = WeightedCounts::default();
+        let mut other_region = WeightedCounts::default();
+        let mut matching = WeightedCounts::default();
+        let mut runs = 0;
+        let mut runs_of_class = 0;
+
         let today = day(now) as f64 / HALF_LIFE_DAYS as f64;
         for ((half_life, criticality, region), tally) in tallies.into_iter().flatten() {
             // Clock skew must not weight an outcome above one from today.
             let weight = (*half_life as f64 - today).min(0.0).exp2() / FIXED_POINT_SCALE;
             runs_of_class += tally.runs;
             if *criticality != case.criticality {
-                others.add(tally, weight);
+                other_criticality.add(tally, weight);
             } else if *region != case.region {
-                elsewhere.add(tally, weight);
+                other_region.add(tally, weight);
             } else {
-                here.add(tally, weight);
+                matching.add(tally, weight);
                 runs += tally.runs;
             }
         }
-        let (mean, strength) = posterior(stated, PRIOR_RUNS, others);
-        let (mean, strength) = posterior(mean, strength.min(MAX_INHERITED_RUNS), elsewhere);
-        let (mean, strength) = posterior(mean, strength.min(MAX_INHERITED_RUNS), here);
+
+        let (mean, strength) = posterior(stated, PRIOR_RUNS, other_criticality);
+        let (mean, strength) = posterior(mean, strength.min(MAX_INHERITED_RUNS), other_region);
+        let (mean, strength) = posterior(mean, strength.min(MAX_INHERITED_RUNS), matching);
         let spread = (mean * (1.0 - mean) / (strength + 1.0)).sqrt();
         SuccessEstimate { mean, spread, runs, runs_of_class }
     }
@@ -200,8 +209,8 @@ impl Experience {
 
 /// Returns the posterior of a Beta prior. Both are given as a mean and a weight in runs.
 fn posterior(mean: f64, strength: f64, evidence: WeightedCounts) -> (f64, f64) {
-    let all = strength + evidence.runs;
-    ((strength * mean + evidence.successes) / all, all)
+    let total = strength + evidence.runs;
+    ((strength * mean + evidence.successes) / total, total)
 }
 
 const fn day(time: Timestamp) -> i64 {

@@ -29,6 +29,7 @@ pub fn substitute(
             }
             Segment::Value(name) => name,
         };
+
         let (variable, value) = scope.require(name)?;
         if variable.constant && !variable.external {
             escaper.observe(value);
@@ -55,10 +56,10 @@ pub struct OneLine;
 
 impl Escaper for OneLine {
     fn escape(&mut self, _: &Variable, value: &str) -> Result<String, &'static str> {
-        match value.contains(char::is_control) {
-            true => Err("the value contains line breaks or control characters"),
-            false => Ok(value.to_owned()),
+        if value.contains(char::is_control) {
+            return Err("the value contains line breaks or control characters");
         }
+        Ok(value.to_owned())
     }
 }
 
@@ -70,9 +71,12 @@ impl Escaper for Url {
         if matches!(value, "." | "..") {
             return Err("the value would change the URL path");
         }
-        let encode = |byte: u8| match byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
-            true => char::from(byte).to_string(),
-            false => format!("%{byte:02X}"),
+        let encode = |byte: u8| {
+            if byte.is_ascii_alphanumeric() || b"-._~:".contains(&byte) {
+                char::from(byte).to_string()
+            } else {
+                format!("%{byte:02X}")
+            }
         };
         Ok(value.bytes().map(encode).collect())
     }

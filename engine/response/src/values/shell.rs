@@ -37,8 +37,9 @@ impl Shell {
     fn advance(&mut self, c: char) {
         let before = std::mem::replace(&mut self.last, c);
         let escaped = std::mem::take(&mut self.escaped);
-        let blank =
+        let is_separator =
             self.quote.is_none() && !escaped && (c.is_whitespace() || ";&|()<>".contains(c));
+
         match (self.quote, c) {
             (Some('\''), '\'') => self.quote = None,
             (Some('\''), _) => {}
@@ -54,11 +55,13 @@ impl Shell {
             (None, '<') if before == '<' => self.unsafe_reason = Some(UNQUOTABLE),
             (None, _) => {}
         }
-        if blank && (self.in_word || ";&|(\n".contains(c)) {
-            self.in_arguments = !";&|(\n".contains(c);
+
+        let ends_command = ";&|(\n".contains(c);
+        if is_separator && (self.in_word || ends_command) {
+            self.in_arguments = !ends_command;
         }
-        let opens = self.quote == Some(c) || c == '\\';
-        self.in_word = !blank && (self.in_word || !opens);
+        let starts_quoting = self.quote == Some(c) || c == '\\';
+        self.in_word = !is_separator && (self.in_word || !starts_quoting);
     }
 }
 
@@ -70,15 +73,17 @@ fn is_plain(value: &str) -> bool {
 
 impl Escaper for Shell {
     fn observe(&mut self, text: &str) {
-        text.chars().for_each(|c| self.advance(c));
+        for c in text.chars() {
+            self.advance(c);
+        }
     }
 
     fn escape(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
-        let number = matches!(variable.kind.as_str(), "integer" | "long" | "float");
+        let is_number = matches!(variable.kind.as_str(), "integer" | "long" | "float");
         // Where quoting is unreliable, a new word can also start inside quotes.
         let starts_word =
             !self.in_word || (self.unsafe_reason.is_some() && self.last.is_whitespace());
-        if value.starts_with('-') && starts_word && !number {
+        if value.starts_with('-') && starts_word && !is_number {
             return Err("a value that starts with a hyphen would be parsed as an option");
         }
         if !self.in_arguments || (self.unsafe_reason.is_some() && "'\"`(;&|\n".contains(self.last))
@@ -91,7 +96,11 @@ impl Escaper for Shell {
         if value.contains('\0') {
             return Err("the value contains a NUL byte");
         }
-        (self.in_word, self.last) = (true, 'x');
+
+        // To the text that follows, the value counts as an ordinary letter.
+        self.in_word = true;
+        self.last = 'x';
+
         if is_plain(value) && !self.escaped {
             return Ok(value.to_owned());
         }

@@ -38,6 +38,7 @@ fn decode(command: &Command) -> Result<Command, Error> {
     let bytes = |property, encoded: &str| {
         STANDARD.decode(encoded.trim()).map_err(|_| Error::Base64(property))
     };
+
     let mut result = command.clone();
     match &mut result {
         Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) => {
@@ -78,7 +79,8 @@ fn content(
     scope: &VariableScope<'_>,
 ) -> Result<String, Error> {
     let types = headers.iter().filter(|(name, _)| name.eq_ignore_ascii_case("content-type"));
-    let has_content_type = |word| types.clone().flat_map(|(_, all)| all).any(|v| v.contains(word));
+    let has_content_type =
+        |word| types.clone().flat_map(|(_, values)| values).any(|value| value.contains(word));
     match text.trim_start().chars().next() {
         _ if has_content_type("x-www-form-urlencoded") => substitute(text, scope, Url),
         _ if has_content_type("json") => substitute(text, scope, Json::default()),
@@ -98,15 +100,17 @@ pub fn target(
     let mut result = target.clone();
     result.name = one_line(&target.name)?;
     result.port = target.port.as_deref().map(one_line).transpose()?;
+
     for (kind, addresses) in &mut result.address {
         for address in addresses {
             let Value::String(text) = address else { continue };
             // A value that is the entire URL is used as is. A value inside a URL is
             // percent-encoded, so that it cannot redirect the request.
-            let part = kind == "url" && super::segments(text).len() > 1;
-            *text = if part { substitute(text, scope, Url)? } else { one_line(text)? };
+            let is_url_part = kind == "url" && super::segments(text).len() > 1;
+            *text = if is_url_part { substitute(text, scope, Url)? } else { one_line(text)? };
         }
     }
+
     let found = target.authentication_info.as_ref().and_then(|id| credentials.get(id));
     if let Some(found) = found {
         let text = |text: &Option<String>| text.as_deref().map(one_line).transpose();

@@ -11,10 +11,11 @@ use crate::safety::overlaps;
 use ipnet::IpNet;
 use serde_json::{Value, json};
 
-const ACLS: Listing = Listing("describe-network-acls", "NetworkAcls");
+const ACLS: Listing = Listing { operation: "describe-network-acls", field: "NetworkAcls" };
 
 const ALL_PROTOCOLS: &str = "-1";
 
+/// Denies `network` in the ACL `id`, with a rule number from the inclusive range `numbers`.
 pub(super) fn apply(
     session: &mut Ec2Session<'_>,
     id: &str,
@@ -36,19 +37,20 @@ pub(super) fn apply(
 #[cfg(test)]
 pub(super) fn is_active(session: &mut Ec2Session<'_>, network: IpNet) -> Result<bool, Interrupt> {
     let found = session.list(ACLS, &tags::tagged(session.key))?;
-    Ok(found.iter().map(|one| Acl::read(one, network)).any(|acl| {
+    Ok(found.iter().map(|acl| Acl::read(acl, network)).any(|acl| {
         acl.held_number(session.key)
-            .is_some_and(|n| acl.create_call(n).is_none() && acl.has_precedence(n))
+            .is_some_and(|number| acl.create_call(number).is_none() && acl.has_precedence(number))
     }))
 }
 
 pub(super) fn undo(session: &mut Ec2Session<'_>, network: IpNet) -> Result<(), Interrupt> {
     let key = session.key;
     session.reconcile(ACLS, &tags::tagged(key), |found| {
-        found.first().map(|one| Acl::read(one, network).next_undo_call(key)).transpose()
+        found.first().map(|acl| Acl::read(acl, network).next_undo_call(key)).transpose()
     })
 }
 
+/// A network ACL, as it affects one network.
 struct Acl<'a> {
     owner_tags: OwnerTags<'a>,
     rules: &'a Value,
@@ -97,7 +99,7 @@ impl<'a> Acl<'a> {
     }
 
     fn held_number(&self, key: &ActionKey) -> Option<u16> {
-        self.owner_tags.get(key).filter(|own| own.is_held).as_ref().and_then(number)
+        self.owner_tags.get(key).filter(|own| own.is_held).as_ref().and_then(tagged_rule_number)
     }
 
     /// Returns the call that creates the next missing rule.
@@ -107,13 +109,14 @@ impl<'a> Acl<'a> {
         rule["RuleAction"] = "deny".into();
         rule["Protocol"] = ALL_PROTOCOLS.into();
         rule[self.field()] = self.network.to_string().into();
-        Some(Ec2Call("create-network-acl-entry", rule))
+        Some(Ec2Call { operation: "create-network-acl-entry", params: rule })
     }
 
     /// Returns the call that deletes the next existing rule.
     fn delete_call(&self, number: u16) -> Option<Ec2Call> {
         let egress = [true, false].into_iter().find(|egress| self.denies(number, *egress))?;
-        Some(Ec2Call("delete-network-acl-entry", self.rule_params(number, egress)))
+        let params = self.rule_params(number, egress);
+        Some(Ec2Call { operation: "delete-network-acl-entry", params })
     }
 
     fn rule_params(&self, number: u16, egress: bool) -> Value {
@@ -124,24 +127,35 @@ impl<'a> Acl<'a> {
         self.has_precedence(number) && !self.is_taken(number, false) && !self.is_taken(number, true)
     }
 
-    /// Returns the number that other action requests use for the network, or else a free one.
-    fn choose(&self, key: &ActionKey, [first, last]: [u16; 2]) -> Option<u16> {
-        let ending = format!(" {}", self.network);
-        let same = self.owner_tags.all.iter().filter(|owner| owner.payload.ends_with(&ending));
-        same.filter_map(number).find(|n| self.is_usable(*n)).or_else(|| {
-            let is_free = |n: &u16| {
-                items(self.rules).all(|rule| rule["RuleNumber"] != *n)
-                    && self.owner_tags.all.iter().all(|owner| number(owner) != Some(*n))
-            };
-            let free = (first..=last).take_while(|n| self.has_precedence(*n)).filter(is_free);
-            // Hash with the key so that concurrent requests rarely pick the same number.
-            free.min_by_key(|n| ActionKey::from_parts(&[key.as_str(), &n.to_string()]))
-        })
+    /// Returns a usable number with which another action request denies the same network.
+    fn shared_number(&self) -> Option<u16> {
+        let suffix = format!(" {}", self.network);
+        self.owner_tags
+            .all
+            .iter()
+            .filter(|owner| owner.payload.ends_with(&suffix))
+            .filter_map(tagged_rule_number)
+            .find(|number| self.is_usable(*number))
+    }
+
+    /// Returns whether no rule has `number`, and no owner tag has reserved it.
+    fn is_free(&self, number: u16) -> bool {
+        items(self.rules).all(|rule| rule["RuleNumber"] != number)
+            && self.owner_tags.all.iter().all(|owner| tagged_rule_number(owner) != Some(number))
+    }
+
+    fn free_number(&self, key: &ActionKey, first: u16, last: u16) -> Option<u16> {
+        let free = (first..=last)
+            .take_while(|number| self.has_precedence(*number))
+            .filter(|number| self.is_free(*number));
+        // Hash with the key so that concurrent requests rarely pick the same number.
+        free.min_by_key(|number| ActionKey::from_parts(&[key.as_str(), &number.to_string()]))
     }
 
     /// Returns the next call needed to deny the network, or `None` if it is denied.
     fn next_deny_call(&self, key: &ActionKey, range: [u16; 2]) -> Result<Option<Ec2Call>, String> {
-        let (id, network, [first, last]) = (self.owner_tags.id, self.network, range);
+        let id = self.owner_tags.id;
+        let network = self.network;
         match self.held_number(key) {
             Some(number) if self.is_usable(number) => return Ok(self.create_call(number)),
             // Switching to another number would orphan the existing rule.
@@ -153,35 +167,42 @@ impl<'a> Acl<'a> {
             }
             _ => {}
         }
-        let Some(number) = self.choose(key, range) else {
+
+        let [first, last] = range;
+        let chosen = self.shared_number().or_else(|| self.free_number(key, first, last));
+        let Some(number) = chosen else {
             return Err(format!(
                 "cannot block {network}: network ACL {id} has no free rule number from {first} to \
                  {last} that comes before rules that allow this traffic"
             ));
         };
+
         let payload = &format!("{number} {network}");
         Ok(Some(self.owner_tags.write(&[OwnerTag { key: key.as_str(), is_held: true, payload }])))
     }
 
+    /// Returns the next call of an undo: release the tag, settle the rules, then remove the tag.
     fn next_undo_call(&self, key: &ActionKey) -> Result<Ec2Call, String> {
         let own = self.owner_tags.require(key)?;
-        let number = number(&own).ok_or_else(|| self.owner_tags.tampered_error(key))?;
+        let number = tagged_rule_number(&own).ok_or_else(|| self.owner_tags.tampered_error(key))?;
         if own.is_held {
             return Ok(self.owner_tags.write(&[OwnerTag { is_held: false, ..own }]));
         }
+
         let shares_rule = |owner: &OwnerTag<'_>| owner.is_held && owner.payload == own.payload;
-        let change = match self.owner_tags.all.iter().any(shares_rule) {
-            false => self.delete_call(number),
+        let change = if !self.owner_tags.all.iter().any(shares_rule) {
+            self.delete_call(number)
+        } else if self.delete_call(number).is_some() && self.is_usable(number) {
             // Another request that depends on a deleted rule may have joined just before.
-            true if self.delete_call(number).is_some() && self.is_usable(number) => {
-                self.create_call(number)
-            }
-            true => None,
+            self.create_call(number)
+        } else {
+            None
         };
         Ok(change.unwrap_or_else(|| self.owner_tags.remove(own)))
     }
 }
 
-fn number(owner: &OwnerTag<'_>) -> Option<u16> {
-    owner.payload.split_once(' ')?.0.parse().ok()
+fn tagged_rule_number(owner: &OwnerTag<'_>) -> Option<u16> {
+    let (number, _network) = owner.payload.split_once(' ')?;
+    number.parse().ok()
 }

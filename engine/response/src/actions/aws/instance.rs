@@ -5,7 +5,7 @@ use crate::safety::{AffectedResource, PolicyViolation, SafetyPolicy};
 use serde_json::Value;
 use std::net::Ipv4Addr;
 
-const INSTANCES: Listing = Listing("describe-instances", "Reservations");
+const INSTANCES: Listing = Listing { operation: "describe-instances", field: "Reservations" };
 
 /// Fields that hold a name or address, at any depth of an instance or interface description.
 const NAME_FIELDS: [&str; 7] = [
@@ -18,6 +18,7 @@ const NAME_FIELDS: [&str; 7] = [
     "Ipv6Address",
 ];
 
+/// Returns whether `text` is an AWS resource ID: `prefix` and at least eight hex digits.
 pub(in crate::actions) fn is_id(prefix: &str, text: &str) -> bool {
     let is_hex = |rest: &str| rest.len() >= 8 && rest.bytes().all(|b| b.is_ascii_hexdigit());
     text.strip_prefix(prefix).is_some_and(is_hex)
@@ -26,7 +27,8 @@ pub(in crate::actions) fn is_id(prefix: &str, text: &str) -> bool {
 /// Returns the EC2 filter for `host`. EC2 host names are derived from the instance ID or address.
 fn filter(host: &str) -> (&'static str, String) {
     let label = host.split('.').next().unwrap_or_default();
-    let address = label.strip_prefix("ip-").map_or(host.to_owned(), |a| a.replace('-', "."));
+    let address =
+        label.strip_prefix("ip-").map_or(host.to_owned(), |octets| octets.replace('-', "."));
     if is_id("i-", label) {
         ("instance-id", label.to_owned())
     } else if address.parse::<Ipv4Addr>().is_ok() {
@@ -47,11 +49,17 @@ pub(super) fn find(
 ) -> Result<String, Interrupt> {
     let (name, value) = filter(host);
     let found = session.list(INSTANCES, &filter_params(&[("vpc-id", vpc), (name, &value)]))?;
-    let all = found.iter().flat_map(|reservation| items(&reservation["Instances"]));
-    let all: Vec<_> = all.filter(|instance| instance["State"]["Name"] != "terminated").collect();
-    let [instance] = all[..] else {
-        return Err(format!("{} instances in {vpc} match {host:?}; expected one", all.len()).into());
+
+    let instances: Vec<_> = found
+        .iter()
+        .flat_map(|reservation| items(&reservation["Instances"]))
+        .filter(|instance| instance["State"]["Name"] != "terminated")
+        .collect();
+    let [instance] = instances[..] else {
+        let count = instances.len();
+        return Err(format!("{count} instances in {vpc} match {host:?}; expected one").into());
     };
+
     check(instance, policy)?;
     Ok(text(&instance["InstanceId"]).to_owned())
 }
@@ -68,12 +76,17 @@ pub(super) fn check(described: &Value, policy: &SafetyPolicy) -> Result<(), Stri
             return Err(violation.to_string());
         }
     }
+
     // Containers get their addresses from prefixes delegated to an interface.
     for field in ["Ipv4Prefix", "Ipv6Prefix"] {
         if let Ok(network) = text(&described[field]).parse() {
             policy.check_listed(network).map_err(|violation| violation.to_string())?;
         }
     }
+
     let fields = described.as_object().into_iter().flat_map(|fields| fields.values());
-    fields.chain(items(described)).try_for_each(|part| check(part, policy))
+    for nested in fields.chain(items(described)) {
+        check(nested, policy)?;
+    }
+    Ok(())
 }

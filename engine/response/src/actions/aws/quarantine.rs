@@ -10,11 +10,13 @@ use crate::action_request::ActionKey;
 use crate::safety::SafetyPolicy;
 use serde_json::{Value, json};
 
-const GROUPS: Listing = Listing("describe-security-groups", "SecurityGroups");
-const INTERFACES: Listing = Listing("describe-network-interfaces", "NetworkInterfaces");
+const GROUPS: Listing = Listing { operation: "describe-security-groups", field: "SecurityGroups" };
+const INTERFACES: Listing =
+    Listing { operation: "describe-network-interfaces", field: "NetworkInterfaces" };
 
 const ATTACHED: &str = "attachment.instance-id";
 
+/// Quarantines the instance that `host` names, and returns its ID.
 pub(super) fn apply(
     session: &mut Ec2Session<'_>,
     host: &str,
@@ -25,20 +27,24 @@ pub(super) fn apply(
     // The name may have moved to another instance since the first attempt.
     let tagged_id = tagged_instance(session)?;
     let id = instance::find(session, &vpc, tagged_id.as_deref().unwrap_or(host), policy)?;
+
     let key = session.key;
     session.reconcile(INTERFACES, &filter_params(&[(ATTACHED, &id)]), |found| {
         if found.is_empty() {
             return Err(format!("instance {id} has no network interface"));
         }
-        found.iter().try_for_each(|interface| instance::check(interface, policy))?;
-        let all = Interface::all(found);
+        for interface in found {
+            instance::check(interface, policy)?;
+        }
+
+        let interfaces = Interface::all(found);
         // Tag every interface before isolating any, so that one failure leaves all connected.
-        for interface in &all {
+        for interface in &interfaces {
             if let Some(call) = interface.tag_call(key, group)? {
                 return Ok(Some(call));
             }
         }
-        Ok(all.iter().find_map(|interface| interface.set_groups_call(&[group])))
+        Ok(interfaces.iter().find_map(|interface| interface.set_groups_call(&[group])))
     })?;
     Ok(id)
 }
@@ -64,7 +70,10 @@ pub(super) fn undo(session: &mut Ec2Session<'_>) -> Result<(), Interrupt> {
 
 fn tagged_instance(session: &mut Ec2Session<'_>) -> Result<Option<String>, Interrupt> {
     let found = session.list(INTERFACES, &tags::tagged(session.key))?;
-    Ok(found.iter().find_map(|one| one["Attachment"]["InstanceId"].as_str()).map(String::from))
+    Ok(found
+        .iter()
+        .find_map(|interface| interface["Attachment"]["InstanceId"].as_str())
+        .map(String::from))
 }
 
 /// Validates a quarantine group and returns its VPC. The group may admit investigators.
@@ -74,6 +83,7 @@ fn quarantine_group_vpc(session: &mut Ec2Session<'_>, id: &str) -> Result<String
     if items(&group["IpPermissionsEgress"]).next().is_some() {
         return Err(format!("invalid quarantine group {id}: revoke its outbound rules").into());
     }
+
     let is_open = |rule: &Value| {
         items(&rule["IpRanges"]).any(|range| range["CidrIp"] == "0.0.0.0/0")
             || items(&rule["Ipv6Ranges"]).any(|range| range["CidrIpv6"] == "::/0")
@@ -94,19 +104,22 @@ struct Interface<'a> {
 
 impl<'a> Interface<'a> {
     fn all(found: &'a [Value]) -> Vec<Self> {
-        let read = |one: &'a Value| Self {
-            owner_tags: OwnerTags::read(&one["NetworkInterfaceId"], &one["TagSet"]),
-            groups: sorted(items(&one["Groups"]).map(|group| text(&group["GroupId"]))),
+        let read = |interface: &'a Value| Self {
+            owner_tags: OwnerTags::read(&interface["NetworkInterfaceId"], &interface["TagSet"]),
+            groups: sorted(items(&interface["Groups"]).map(|group| text(&group["GroupId"]))),
         };
-        let mut all: Vec<_> = found.iter().map(read).collect();
-        all.sort_by_key(|interface| interface.owner_tags.id);
-        all
+        let mut interfaces: Vec<_> = found.iter().map(read).collect();
+        interfaces.sort_by_key(|interface| interface.owner_tags.id);
+        interfaces
     }
 
     /// Returns the call that assigns `groups`, or `None` if they are already assigned.
     fn set_groups_call(&self, groups: &[&str]) -> Option<Ec2Call> {
-        let values = json!({ "NetworkInterfaceId": self.owner_tags.id, "Groups": groups });
-        (self.groups != groups).then_some(Ec2Call("modify-network-interface-attribute", values))
+        if self.groups == groups {
+            return None;
+        }
+        let params = json!({ "NetworkInterfaceId": self.owner_tags.id, "Groups": groups });
+        Some(Ec2Call { operation: "modify-network-interface-attribute", params })
     }
 
     /// Returns the groups to restore, including those added manually during the quarantine.
@@ -126,15 +139,17 @@ impl<'a> Interface<'a> {
         if all.iter().any(|owner| owner.payload.split(' ').next() != Some(group)) {
             return Err(format!("{id} is already quarantined with a group other than {group}"));
         }
+
         let own = self.owner_tags.get(key);
-        let payload =
-            &format!("{group} {}", self.restored_groups(own.or(all.first().copied())).join(" "));
+        let restored = self.restored_groups(own.or(all.first().copied()));
+        let payload = &format!("{group} {}", restored.join(" "));
         if payload.len() > MAX_PAYLOAD_BYTES {
             return Err(format!("{id} has too many security groups to save in a tag for undo"));
         }
         if own.is_some_and(|own| own.is_held && own.payload == payload) {
             return Ok(None);
         }
+
         // Any owner may be undone last, so update all their tags with manual group changes.
         let stale =
             all.iter().filter(|owner| owner.key != key.as_str() && owner.payload != payload);
@@ -143,6 +158,7 @@ impl<'a> Interface<'a> {
         Ok(Some(self.owner_tags.write(&owners)))
     }
 
+    /// Returns the next call of an undo: release the tag, settle the groups, then remove the tag.
     fn next_undo_call(&self, key: &ActionKey) -> Result<Ec2Call, String> {
         let own = self.owner_tags.require(key)?;
         let (group, former) =
@@ -150,11 +166,15 @@ impl<'a> Interface<'a> {
         if own.is_held {
             return Ok(self.owner_tags.write(&[OwnerTag { is_held: false, ..own }]));
         }
-        let change = match self.owner_tags.all.iter().any(|owner| owner.is_held) {
-            false => self.set_groups_call(&self.restored_groups(Some(own))),
+
+        let has_other_owner = self.owner_tags.all.iter().any(|owner| owner.is_held);
+        let change = if !has_other_owner {
+            self.set_groups_call(&self.restored_groups(Some(own)))
+        } else if self.groups.join(" ") == former {
             // Another owner joined just before the groups were restored, so quarantine again.
-            true if self.groups.join(" ") == former => self.set_groups_call(&[group]),
-            true => None,
+            self.set_groups_call(&[group])
+        } else {
+            None
         };
         Ok(change.unwrap_or_else(|| self.owner_tags.remove(own)))
     }

@@ -14,6 +14,7 @@ const MAX_CHANGES: usize = 240;
 /// Backoff in seconds while a change is not yet visible. EC2 is eventually consistent.
 const BACKOFF_SECS: [&str; 4] = ["1", "2", "4", "8"];
 
+/// The reason that a replay stopped before the end of the sequence.
 pub(super) enum Interrupt {
     Request(Box<IoRequest>),
     /// The last operation failed and will not take effect.
@@ -49,11 +50,17 @@ pub(super) fn into_progress<T>(result: Result<T, Interrupt>) -> Progress<T> {
 
 /// An EC2 operation and its parameters.
 #[derive(PartialEq)]
-pub(super) struct Ec2Call(pub &'static str, pub Value);
+pub(super) struct Ec2Call {
+    pub operation: &'static str,
+    pub params: Value,
+}
 
 /// A describe operation and the response field that holds its results.
 #[derive(Clone, Copy)]
-pub(super) struct Listing(pub &'static str, pub &'static str);
+pub(super) struct Listing {
+    pub operation: &'static str,
+    pub field: &'static str,
+}
 
 pub(super) struct Ec2Session<'a> {
     aws: &'a Aws,
@@ -75,25 +82,29 @@ impl<'a> Ec2Session<'a> {
         self.replies
     }
 
+    /// Takes the recorded reply to a program, or interrupts the replay to have the program run.
     fn run(&mut self, argv: Vec<String>, mutates: bool) -> Result<&'a IoReply, Interrupt> {
         let request = IoRequest::Program { argv, input: String::new(), mutates };
         self.replies.split_off_first().ok_or_else(|| Interrupt::Request(request.into()))
     }
 
     fn call(&mut self, call: &Ec2Call, mutates: bool) -> Result<&'a IoReply, Interrupt> {
-        let Ec2Call(operation, values) = call;
+        let Ec2Call { operation, params } = call;
         let mut argv = self.aws.program.clone();
         argv.push(format!("--region={}", self.aws.region));
-        argv.extend(self.aws.endpoint.iter().map(|url| format!("--endpoint-url={url}")));
+        if let Some(url) = &self.aws.endpoint {
+            argv.push(format!("--endpoint-url={url}"));
+        }
+
         // JSON stops the CLI from reading values as options, shorthand or `file://` references.
         argv.extend(["--output=json", "ec2", operation, "--cli-input-json"].map(String::from));
-        argv.push(values.to_string());
+        argv.push(params.to_string());
         self.run(argv, mutates)
     }
 
     pub fn list(&mut self, listing: Listing, params: &Value) -> Result<Vec<Value>, Interrupt> {
-        let Listing(operation, field) = listing;
-        let reply = self.call(&Ec2Call(operation, params.clone()), false)?;
+        let Listing { operation, field } = listing;
+        let reply = self.call(&Ec2Call { operation, params: params.clone() }, false)?;
         let body: Value = serde_json::from_str(reply.output()?).unwrap_or_default();
         let found = body[field].as_array().cloned();
         found.ok_or_else(|| format!("the {operation} response has no {field}").into())
@@ -114,31 +125,46 @@ impl<'a> Ec2Session<'a> {
                 return Err(reason.clone().into());
             }
             self.has_changed = true;
+
             let mut pauses = BACKOFF_SECS.into_iter();
             loop {
                 // Read back even after an error: the CLI retries, and others also make changes.
-                next = next_change(&self.list(listing, params).map_err(Interrupt::into_unknown)?)?;
+                let observed = self.list(listing, params).map_err(Interrupt::into_unknown)?;
+                next = next_change(&observed)?;
                 if next.as_ref() != Some(&change) {
                     break;
                 }
-                match (reply.error(), pauses.next()) {
-                    (Some(reason), _) if is_final(&reason) => return Err(reason.into()),
-                    (_, Some(pause)) => self.run(vec!["sleep".into(), pause.into()], false)?,
-                    (reason, None) => {
-                        let reason = reason.as_deref().unwrap_or("the call itself succeeded");
-                        let reason = format!("EC2 shows no change after {}: {reason}", change.0);
-                        return Err(Interrupt::Unknown(reason));
-                    }
-                };
+                self.back_off(change.operation, reply, pauses.next())?;
             }
         }
         Err(Interrupt::Unknown("another client keeps modifying the AWS resource".to_owned()))
+    }
+
+    /// Sleeps while the change of `operation` is not visible. Fails if its `reply` is a final
+    /// rejection, or if no pause is left.
+    fn back_off(
+        &mut self,
+        operation: &str,
+        reply: &IoReply,
+        pause_secs: Option<&str>,
+    ) -> Result<(), Interrupt> {
+        match (reply.error(), pause_secs) {
+            (Some(reason), _) if is_final(&reason) => Err(reason.into()),
+            (_, Some(pause)) => {
+                self.run(vec!["sleep".into(), pause.into()], false)?;
+                Ok(())
+            }
+            (reason, None) => {
+                let reason = reason.as_deref().unwrap_or("the call itself succeeded");
+                Err(Interrupt::Unknown(format!("EC2 shows no change after {operation}: {reason}")))
+            }
+        }
     }
 }
 
 /// Returns the parameters that select resources matching all `filters`.
 pub(super) fn filter_params(filters: &[(&str, &str)]) -> Value {
-    let filters = filters.iter().map(|(name, is)| json!({ "Name": name, "Values": [is] }));
+    let filters = filters.iter().map(|(name, value)| json!({ "Name": name, "Values": [value] }));
     json!({ "Filters": filters.collect::<Value>() })
 }
 

@@ -25,6 +25,7 @@ fn name(key: &str) -> String {
     format!("{PREFIX}{key}")
 }
 
+/// Returns the parameters that select the resources with the tag of `key`.
 pub(super) fn tagged(key: &ActionKey) -> Value {
     filter_params(&[("tag-key", &name(key.as_str()))])
 }
@@ -67,11 +68,13 @@ impl<'a> OwnerTags<'a> {
             let word = if owner.is_held { "held" } else { "left" };
             json!({ "Key": name(owner.key), "Value": format!("{word} {}", owner.payload) })
         });
-        Ec2Call("create-tags", json!({ "Resources": [self.id], "Tags": tags.collect::<Value>() }))
+        let params = json!({ "Resources": [self.id], "Tags": tags.collect::<Value>() });
+        Ec2Call { operation: "create-tags", params }
     }
 
     pub(super) fn remove(&self, owner: OwnerTag<'_>) -> Ec2Call {
         let tags = json!([{ "Key": name(owner.key) }]);
-        Ec2Call("delete-tags", json!({ "Resources": [self.id], "Tags": tags }))
+        let params = json!({ "Resources": [self.id], "Tags": tags });
+        Ec2Call { operation: "delete-tags", params }
     }
 }

@@ -8,7 +8,7 @@ impl Crowdsec {
     fn probe(&self, key: &ActionKey, replies: &[IoReply]) -> Progress<Option<u32>> {
         self.with_token(replies, |token, replies| match replies.first().map(Decisions::read) {
             None => Progress::Request(self.find(token, &by_key(key))),
-            Some(Ok(found)) => Progress::Done(found.0.first().map(|(_, seconds)| *seconds)),
+            Some(Ok(found)) => Progress::Done(found.active.first().map(|ban| ban.remaining_secs)),
             Some(Err(reason)) => Progress::Unknown(reason),
         })
     }
@@ -68,7 +68,7 @@ impl Server {
         let network = network.parse().unwrap();
         let now = run(&["date".into(), "+%s".into()], "");
         let now = Timestamp::from_secs_f64(now.text().trim().parse().unwrap()).unwrap();
-        let put = |r: &[IoReply]| crowdsec().apply(&key(word), network, (seconds, now), r);
+        let put = |r: &[IoReply]| crowdsec().apply(&key(word), network, seconds, now, r);
         run_to_end(put, |request| self.perform(request))
     }
 
@@ -132,7 +132,7 @@ fn mock_reply(request: &IoRequest, alerts: &str) -> IoReply {
 #[test]
 fn unverified_success_is_not_reported_done() {
     let network = "203.0.113.7/32".parse().unwrap();
-    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, (600, NOW), replies);
+    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, 600, NOW, replies);
     assert!(matches!(run_to_end(put, |request| mock_reply(request, "null")), Progress::Failed(_)));
     // Expired decisions are still listed.
     let ended =
@@ -150,7 +150,7 @@ fn unverified_success_is_not_reported_done() {
 #[test]
 fn allowlisted_network_is_not_banned() {
     let network = "203.0.113.0/24".parse().unwrap();
-    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, (600, NOW), replies);
+    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, 600, NOW, replies);
     let ended = run_to_end(put, |request| {
         assert!(!request.is_mutating());
         mock_reply(request, r#"{"allowlisted":true,"reason":"203.0.113.7 from office"}"#)
@@ -161,7 +161,7 @@ fn allowlisted_network_is_not_banned() {
 #[test]
 fn unreadable_allowlist_is_not_taken_for_an_empty_one() {
     let network = "203.0.113.0/24".parse().unwrap();
-    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, (600, NOW), replies);
+    let put = |replies: &[IoReply]| crowdsec().apply(&key("one"), network, 600, NOW, replies);
 
     let ended = run_to_end(put, |request| {
         assert!(!request.is_mutating());

@@ -33,32 +33,56 @@ const VERDICTS: [(&str, &str); 2] = [("allowed", "accept"), ("denied", "drop")];
 pub(super) struct Change<'a> {
     pub rule: &'a FirewallRule,
     pub removed: Vec<&'a Owner>,
-    /// The owner to add, with its timeout in seconds.
-    pub added: Option<(&'a ActionKey, u32)>,
+    pub added: Option<NewOwner<'a>>,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct NewOwner<'a> {
+    pub key: &'a ActionKey,
+    /// Seconds until expiry.
+    pub seconds: u32,
 }
 
 /// Returns the input for `nft -j -f -`, which applies it atomically.
 pub(super) fn transaction(observed: &Table, change: &Change<'_>) -> String {
-    let mut all = Vec::new();
+    let mut commands: Vec<_> = bump_generation(observed).iter().map(Value::to_string).collect();
+    commands.push(SKELETON.clone());
+    commands.extend(update_owners(change).iter().map(Value::to_string));
+    commands.extend(update_lookup(observed, change).iter().map(Value::to_string));
+    format!(r#"{{"nftables":[{}]}}"#, commands.join(","))
+}
+
+fn update_owners(change: &Change<'_>) -> Vec<Value> {
+    let mut commands = Vec::new();
     for owner in &change.removed {
-        all.extend(delete_element(OWNERS, &json!(owner.address)));
+        commands.extend(delete_element(OWNERS, &json!(owner.address)));
     }
-    if let Some((key, seconds)) = change.added {
+    if let Some(NewOwner { key, seconds }) = change.added {
         let value = json!(address_of(key));
-        all.push(element(OWNERS, &value, seconds, Some(&change.rule.to_string())));
+        commands.push(add_element(OWNERS, &value, seconds, Some(&change.rule.to_string())));
     }
-    let remaining = observed.owners_of(change.rule, None).into_iter();
-    let remaining =
-        remaining.filter(|owner| !change.removed.contains(owner)).map(|owner| owner.seconds);
-    let seconds = remaining.chain(change.added.map(|(_, seconds)| seconds)).max();
+    commands
+}
+
+/// Replaces the rule's lookup element with one that expires with its last owner, if it has any.
+fn update_lookup(observed: &Table, change: &Change<'_>) -> Vec<Value> {
+    let longest_timeout = observed
+        .owners_of(change.rule, None)
+        .into_iter()
+        .filter(|owner| !change.removed.contains(owner))
+        .map(|owner| owner.seconds)
+        .chain(change.added.map(|owner| owner.seconds))
+        .max();
+
     let (set, value) = set_element(change.rule);
+    let mut commands = Vec::new();
     if observed.remaining_secs(change.rule).is_some() {
-        all.extend(delete_element(&set, &value));
+        commands.extend(delete_element(&set, &value));
     }
-    all.extend(seconds.map(|seconds| element(&set, &value, seconds, None)));
-    let texts = bump_generation(observed).into_iter().map(|value| value.to_string());
-    let texts = texts.chain([SKELETON.clone()]).chain(all.iter().map(Value::to_string));
-    format!(r#"{{"nftables":[{}]}}"#, texts.collect::<Vec<_>>().join(","))
+    if let Some(seconds) = longest_timeout {
+        commands.push(add_element(&set, &value, seconds, None));
+    }
+    commands
 }
 
 /// Increments the generation, which fails if a concurrent change did so first. The first change
@@ -85,21 +109,23 @@ pub(super) static RULE_COUNT: LazyLock<usize> = LazyLock::new(|| rules().len());
 
 fn skeleton() -> Vec<Value> {
     let owners = json!({ "type": "ipv6_addr", "flags": ["timeout"] });
-    let mut all = vec![json!({ "add": { "set": named(OWNERS, owners) } })];
+    let mut commands = vec![json!({ "add": { "set": named(OWNERS, owners) } })];
     for (verdict, _) in VERDICTS {
         for (set, kinds, flags) in SETS {
             let kind = if let [one] = kinds { json!(one) } else { json!(kinds) };
             let set = named(&format!("{verdict}-{set}"), json!({ "type": kind, "flags": flags }));
-            all.push(json!({ "add": { "set": set } }));
+            commands.push(json!({ "add": { "set": set } }));
         }
     }
+
     for (chain, hook) in CHAINS {
         let hook = json!({ "type": "filter", "hook": hook, "prio": PRIORITY, "policy": "accept" });
         let chain = json!({ "chain": named(chain, hook) });
-        all.extend([json!({ "add": chain }), json!({ "flush": chain })]);
+        commands.extend([json!({ "add": chain }), json!({ "flush": chain })]);
     }
-    all.extend(rules());
-    all
+
+    commands.extend(rules());
+    commands
 }
 
 fn field(protocol: &str, name: &str) -> Value {
@@ -115,27 +141,30 @@ fn rules() -> Vec<Value> {
         field("th", "sport"),
         field("th", "dport"),
     ] });
+
     let mut lookups = vec![("connections", connection)];
     for (set, protocol) in
         [("addresses4", "ip"), ("networks4", "ip"), ("addresses6", "ip6"), ("networks6", "ip6")]
     {
         lookups.extend(["saddr", "daddr"].map(|end| (set, field(protocol, end))));
     }
-    let mut all = Vec::new();
+
+    let mut commands = Vec::new();
     for (chain, _) in CHAINS {
-        for (verdict, then) in VERDICTS {
+        for (verdict, statement) in VERDICTS {
             for (set, left) in &lookups {
                 let right = format!("@{verdict}-{set}");
                 let matches = json!({ "match": { "op": "==", "left": left, "right": right } });
-                let expr = json!([matches, { then: null }]);
+                let expr = json!([matches, { statement: null }]);
                 let rule = json!({ "family": "inet", "table": NAME, "chain": chain, "expr": expr });
-                all.push(json!({ "add": { "rule": rule } }));
+                commands.push(json!({ "add": { "rule": rule } }));
             }
         }
     }
-    all
+    commands
 }
 
+/// Gives `object` a name in Watchfire's table.
 fn named(name: &str, mut object: Value) -> Value {
     object["family"] = json!("inet");
     object["table"] = json!(NAME);
@@ -147,7 +176,7 @@ fn element_of(set: &str, elements: Value) -> Value {
     json!({ "element": named(set, json!({ "elem": elements })) })
 }
 
-fn element(set: &str, value: &Value, seconds: u32, comment: Option<&str>) -> Value {
+fn add_element(set: &str, value: &Value, seconds: u32, comment: Option<&str>) -> Value {
     let mut element = json!({ "val": value, "timeout": seconds.max(1) });
     if let Some(comment) = comment {
         element["comment"] = json!(comment);

@@ -26,6 +26,8 @@ const PRIORITY: i32 = -299;
 /// does not starve the others.
 const RULES: usize = 3;
 
+const DAY_SECS: u32 = 86_400;
+
 /// The objects of one limit.
 #[derive(Default)]
 struct Installed {
@@ -59,15 +61,18 @@ impl LimitRate {
             IpNet::V4(_) => ("ip", "ipv4_addr", "icmp"),
             IpNet::V6(_) => ("ip6", "ipv6_addr", "icmpv6"),
         };
-        let (network, seconds) = (format_net(self.limit.network), self.seconds);
+
+        let network = format_net(self.limit.network);
         // nft rejects a number of seconds with many digits.
-        let timeout = format!("{}d{}s", seconds / 86_400, seconds % 86_400);
+        let timeout = format!("{}d{}s", self.seconds / DAY_SECS, self.seconds % DAY_SECS);
         let mut commands = format!(
             "create set {TABLE} {name} {{ type {kind}; flags interval, timeout; }}\n\
              add element {TABLE} {name} {{ {network} timeout {timeout} }}\n\
              add chain {TABLE} {name} {{ type filter hook prerouting priority {PRIORITY}; }}\n"
         );
-        let (rate, ping) = (self.limit.packets_per_second, format!("{icmp} type echo-request"));
+
+        let rate = self.limit.packets_per_second;
+        let ping = format!("{icmp} type echo-request");
         let kinds: [&str; RULES] = ["tcp flags & (syn | ack) == syn", "meta l4proto udp", &ping];
         for packets in kinds {
             commands += &format!(
@@ -89,6 +94,7 @@ impl Operation for LimitRate {
         if self.seconds == 0 {
             return Progress::Failed(ALREADY_EXPIRED.to_owned());
         }
+
         let description = format!("{}: limit {}", attempt.actuator(), self.limit);
         self.reconcile(attempt.key(), true, replies).map(|left| AppliedEffect {
             expires: Some(attempt.expiry(left)),
@@ -126,13 +132,14 @@ impl Reconciler<Limits, u32> for DesiredLimit<'_> {
                 let seconds = object["set"]["elem"][0]["elem"]["expires"].as_u64();
                 let limit = limits.entry(name.into()).or_default();
                 limit.has_set = true;
-                limit.seconds = seconds.map(|it| u32::try_from(it).unwrap_or(u32::MAX));
+                limit.seconds = seconds.map(|seconds| u32::try_from(seconds).unwrap_or(u32::MAX));
             } else if let Some(name) = object["chain"]["name"].as_str() {
                 limits.entry(name.into()).or_default().has_chain = true;
             } else if let Some(name) = object["rule"]["chain"].as_str() {
                 limits.entry(name.into()).or_default().rules += 1;
             }
         }
+
         // Names return to nft as commands, so only those of this module may remain.
         let is_key = |key: &str| key.bytes().all(|digit| digit.is_ascii_hexdigit());
         limits.retain(|name, _| name.strip_prefix("limit-").is_some_and(is_key));
@@ -157,6 +164,7 @@ impl Reconciler<Limits, u32> for DesiredLimit<'_> {
                 commands += &format!("delete set {TABLE} {name}\n");
             }
         }
+
         if self.is_wanted {
             commands += &self.operation.commands(&self.name);
         }

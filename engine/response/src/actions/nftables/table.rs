@@ -27,9 +27,17 @@ pub(super) struct Table {
     pub generation: Option<u64>,
     /// One entry per action request.
     owners: Vec<Owner>,
-    /// The lookup elements, as set name, value and seconds remaining.
-    elements: Vec<(String, Value, u32)>,
+    elements: Vec<LookupElement>,
     rules: usize,
+}
+
+/// An element of a set in which packets are looked up.
+#[derive(Clone, Debug, PartialEq)]
+struct LookupElement {
+    set: String,
+    value: Value,
+    /// Seconds until expiry.
+    seconds: u32,
 }
 
 /// An action request with an active rule.
@@ -55,6 +63,7 @@ pub(super) fn read_objects(reply: &IoReply) -> Result<Vec<Value>, String> {
     {
         return Ok(Vec::new());
     }
+
     let mut listing: Value = serde_json::from_str(reply.output()?)
         .map_err(|error| format!("cannot parse the nft output as JSON: {error}"))?;
     let objects = listing.get_mut("nftables").and_then(Value::as_array_mut);
@@ -80,20 +89,29 @@ impl Table {
             let value = element.get("val").unwrap_or(element);
             let seconds = element["expires"].as_u64().unwrap_or_default();
             let seconds = u32::try_from(seconds).unwrap_or(u32::MAX);
+
             match name {
                 GENERATION => self.generation = value.as_u64(),
-                OWNERS => self.owners.extend(value.as_str().and_then(|text| {
-                    let rule = element["comment"].as_str()?.to_owned();
-                    Some(Owner { address: text.parse().ok()?, rule, seconds })
-                })),
-                _ => self.elements.push((name.to_owned(), value.clone(), seconds)),
+                OWNERS => {
+                    if let Some(address) = value.as_str().and_then(|text| text.parse().ok())
+                        && let Some(rule) = element["comment"].as_str()
+                    {
+                        self.owners.push(Owner { address, rule: rule.to_owned(), seconds });
+                    }
+                }
+                _ => self.elements.push(LookupElement {
+                    set: name.to_owned(),
+                    value: value.clone(),
+                    seconds,
+                }),
             }
         }
     }
 
     /// Returns the owners of `rule`, restricted to `key` if it is given.
     pub fn owners_of(&self, rule: &FirewallRule, key: Option<&ActionKey>) -> Vec<&Owner> {
-        let (text, address) = (rule.to_string(), key.map(address_of));
+        let text = rule.to_string();
+        let address = key.map(address_of);
         let matches = |owner: &&Owner| {
             owner.rule == text && address.is_none_or(|address| owner.address == address)
         };
@@ -102,17 +120,19 @@ impl Table {
 
     /// Returns the seconds remaining on the lookup element for `rule`.
     pub fn remaining_secs(&self, rule: &FirewallRule) -> Option<u32> {
-        let (set, element) = set_element(rule);
-        let matches = |(name, value, _): &&(String, Value, u32)| *name == set && *value == element;
-        self.elements.iter().find(matches).map(|(_, _, seconds)| *seconds)
+        let (set, value) = set_element(rule);
+        self.elements
+            .iter()
+            .find(|element| element.set == set && element.value == value)
+            .map(|element| element.seconds)
     }
 
     /// Returns the seconds remaining if `key` owns `rule`, its lookup element exists and the chains
     /// are intact.
     pub fn in_force(&self, key: &ActionKey, rule: &FirewallRule) -> Option<u32> {
-        let owner = self.owners_of(rule, Some(key)).first()?.seconds;
+        let owner_secs = self.owners_of(rule, Some(key)).first()?.seconds;
         let is_intact = self.rules == *super::batch::RULE_COUNT;
-        self.remaining_secs(rule).filter(|_| is_intact).map(|seconds| seconds.min(owner))
+        self.remaining_secs(rule).filter(|_| is_intact).map(|seconds| seconds.min(owner_secs))
     }
 }
 
@@ -136,15 +156,17 @@ pub(super) fn set_element(rule: &FirewallRule) -> (String, Value) {
 
 /// Encodes a network as JSON. A single address must be bare, because `nft` lists it that way.
 fn range(network: IpNet) -> Value {
-    match is_single(network) {
-        true => json!(format_net(network)),
-        false => json!({ "prefix": { "addr": network.network(), "len": network.prefix_len() } }),
+    if is_single(network) {
+        json!(format_net(network))
+    } else {
+        json!({ "prefix": { "addr": network.network(), "len": network.prefix_len() } })
     }
 }
 
 fn connection_element(connection: &Connection) -> Value {
     let address = |end: Option<Ipv4Net>| range(end.unwrap_or_default().into());
-    let port = |port: Option<u16>| port.map_or(json!({ "range": [0, u16::MAX] }), |p| json!(p));
+    let port =
+        |port: Option<u16>| port.map_or(json!({ "range": [0, u16::MAX] }), |port| json!(port));
     let protocol = connection
         .protocol
         .map_or(json!({ "range": [0, u8::MAX] }), |protocol| json!(protocol.name()));
