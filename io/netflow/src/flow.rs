@@ -80,10 +80,11 @@ impl FlowRecord {
 
     /// Returns the keys of this record and of its opposite direction, if it can have one.
     pub fn pairing_keys(&self) -> Option<[PairingKey; 2]> {
-        let (src, mut dst) = (self.src, self.dst);
+        let Self { src, mut dst, .. } = *self;
         if self.is_icmp() {
             dst.set_port(echo_counterpart(src.port())?);
         }
+
         let key = |src, dst| (self.exporter, self.protocol, src, dst);
         let is_one_way = self.received.packets.or(self.received.bytes).is_none();
         is_one_way.then_some([key(src, dst), key(dst, src)])
@@ -95,22 +96,26 @@ impl FlowRecord {
         if gap > MAX_REPLY_DELAY_MILLIS || self.sampling_rate != reply.sampling_rate {
             return false;
         }
+
         self.received = reply.sent;
         if self.is_icmp() {
             self.dst.set_port(reply.src.port());
         }
         self.orient(self.start, reply.start);
-        (self.start, self.end) = (self.start.min(reply.start), self.end.max(reply.end));
+        self.start = self.start.min(reply.start);
+        self.end = self.end.max(reply.end);
         true
     }
 
     /// Makes the likelier initiator the source. Exporters may order the ends by address.
     fn orient(&mut self, sent_at: i64, received_at: i64) {
+        // The signs of an initiator, strongest first. ICMP types 8 and 128 are echo requests.
         let rank = |traffic: Traffic, port: u16, start: i64| {
             let is_attempt = traffic.has(SYN) && !traffic.has(ACK);
             let is_client = port >= FIRST_CLIENT_PORT || self.is_icmp() && matches!(port, 8 | 128);
             (traffic.is_seen(), is_attempt, traffic.has(SYN), is_client, -start, port)
         };
+
         let source = rank(self.sent, self.src.port(), sent_at);
         if !self.is_oriented && rank(self.received, self.dst.port(), received_at) > source {
             std::mem::swap(&mut self.src, &mut self.dst);
@@ -182,6 +187,7 @@ impl FlowRecord {
         if self.received.is_seen() && !self.is_icmp() {
             self.orient(0, 0);
         }
+
         let (state, history) = self.state();
         let protocol = match self.protocol {
             TCP => "tcp",
@@ -189,6 +195,7 @@ impl FlowRecord {
             ICMP | ICMPV6 => "icmp",
             _ => "unknown_transport",
         };
+
         let seconds = |millis: i64| millis as f64 / 1e3;
         let mut line = format!(
             "{{\"_path\":\"conn\",\"ts\":{:.3},\"id.orig_h\":\"{}\",\"id.orig_p\":{},\
@@ -202,6 +209,7 @@ impl FlowRecord {
             seconds(self.end - self.start),
             self.exporter,
         );
+
         // Larger numbers would not be read as integers.
         let scale = |count: u64| count.saturating_mul(self.sampling_rate).min(i64::MAX as u64);
         let flags = self.sent.flags.filter(|_| self.protocol == TCP);
@@ -214,9 +222,13 @@ impl FlowRecord {
             ("tcp_flags", flags.map(u64::from)),
             ("sampling_rate", Some(scale(1)).filter(|rate| *rate > 1)),
         ] {
-            line.extend(number.map(|number| format!(",\"{name}\":{number}")));
+            if let Some(number) = number {
+                line += &format!(",\"{name}\":{number}");
+            }
         }
-        line.extend(history.map(|history| format!(",\"history\":\"{history}\"")));
+        if let Some(history) = history {
+            line += &format!(",\"history\":\"{history}\"");
+        }
         line + "}\n"
     }
 }

@@ -48,13 +48,16 @@ impl Collector {
         for mut flow in self.flows.drain(..) {
             flow.sampling_rate = self.sampling_rate.map_or(flow.sampling_rate, NonZeroU64::get);
             if let Some([key, reverse]) = flow.pairing_keys() {
-                if unpaired.remove(&reverse).is_some_and(|at| flows[at].merge_reply(&flow)) {
+                if let Some(earlier) = unpaired.remove(&reverse)
+                    && flows[earlier].merge_reply(&flow)
+                {
                     continue;
                 }
                 unpaired.insert(key, flows.len());
             }
             flows.push(flow);
         }
+
         flows.sort_by_key(|flow| flow.start);
         flows.into_iter().flat_map(|flow| flow.into_line().into_bytes()).collect()
     }
