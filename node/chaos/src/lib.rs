@@ -95,28 +95,35 @@ impl ExperimentRequest {
     }
 
     pub fn with_defaults(experiment: &str) -> Self {
-        let (first, seeds, minutes) =
-            (Self::default_first(), Self::default_seeds(), Self::default_minutes());
-        Self { experiment: experiment.to_owned(), world: None, first, seeds, minutes }
+        Self {
+            experiment: experiment.to_owned(),
+            world: None,
+            first: Self::default_first(),
+            seeds: Self::default_seeds(),
+            minutes: Self::default_minutes(),
+        }
     }
 
     /// Validates the request. Returns the world and the seed range in CLI syntax.
     pub fn validate(&self, available: &[ExperimentInfo]) -> Result<(World, String), Error> {
         let invalid = |message: String| Err(Error::Invalid(message));
-        let Some(experiment) = available.iter().find(|it| it.name == self.experiment) else {
+        let Some(experiment) = available.iter().find(|info| info.name == self.experiment) else {
             return invalid(format!("experiment {:?} not found", self.experiment));
         };
+
         let world = self.world.or(experiment.worlds.first().copied());
         let Some(world) = world.filter(|world| experiment.worlds.contains(world)) else {
             let names: Vec<_> = experiment.worlds.iter().map(|world| world.name()).collect();
             return invalid(format!("`world` must be {} for this experiment", names.join(" or ")));
         };
+
         if !SEEDS.contains(&self.seeds) {
             return invalid(format!("`seeds` must be {} to {}", SEEDS.start(), SEEDS.end()));
         }
         if !MINUTES.contains(&self.minutes) {
             return invalid(format!("`minutes` must be {} to {}", MINUTES.start(), MINUTES.end()));
         }
+
         match self.first.checked_add(self.seeds - 1) {
             Some(last) if self.first > 0 => Ok((world, format!("{}..{last}", self.first))),
             _ => invalid("`first` must be at least 1, and the last seed below 2^64".into()),

@@ -61,7 +61,7 @@ pub struct ExperimentRunner {
 
 struct ProcessOutcome {
     /// The reason it was stopped early.
-    cut: Option<String>,
+    stop_reason: Option<String>,
     /// The captured standard error.
     error: String,
 }
@@ -113,7 +113,8 @@ impl ExperimentRunner {
         by: &str,
     ) -> Result<ExperimentRun, Error> {
         let (world, seeds) = request.validate(&self.catalog)?;
-        let minutes = Duration::from_secs(60 * u64::from(request.minutes));
+        let time_limit = Duration::from_secs(60 * u64::from(request.minutes));
+
         let (number, stop) = self.reserve(None)?;
         let run = ExperimentRun {
             number,
@@ -124,7 +125,9 @@ impl ExperimentRunner {
             abort_reason: None,
             progress: RunProgress::default(),
         };
-        let (threads, out) = (Self::threads().to_string(), self.run_dir(number));
+
+        let threads = Self::threads().to_string();
+        let out = self.run_dir(number);
         let child = self.save(&run).map_err(host_error).and_then(|()| {
             let args = ["run", &run.request.experiment, "--world", world.name(), "--seeds", &seeds];
             spawn(&[&args[..], &["--threads", &threads, "--out"]].concat(), &out)
@@ -135,14 +138,15 @@ impl ExperimentRunner {
             lock(&self.table).active = None;
         })?;
         lock(&self.table).runs.insert(number, run.clone());
-        let all = Arc::clone(self);
+
+        let runner = Arc::clone(self);
         tokio::spawn(async move {
             let on_line = |line: &str| {
                 if let Some(progress) = RunProgress::parse(line) {
-                    all.update(number, |run| run.progress = progress);
+                    runner.update(number, |run| run.progress = progress);
                 }
             };
-            all.finish(number, supervise(child, minutes, stop, on_line).await);
+            runner.finish(number, supervise(child, time_limit, stop, on_line).await);
         });
         Ok(run)
     }
@@ -156,7 +160,8 @@ impl ExperimentRunner {
         let (number, stop) = self.reserve(Some((number, seed)))?;
         let child = spawn(&["replay", "--last", REPLAY_EVENTS], &self.path(&run, seed, "json"));
         let child = child.inspect_err(|_| lock(&self.table).active = None)?;
-        let all = Arc::clone(self);
+
+        let runner = Arc::clone(self);
         tokio::spawn(async move {
             let mut output = String::new();
             let on_line = |line: &str| {
@@ -166,21 +171,24 @@ impl ExperimentRunner {
                 }
             };
             let outcome = supervise(child, REPLAY_TIMEOUT, stop, on_line).await;
-            output += &outcome.cut.unwrap_or(outcome.error);
-            all.update(number, |run| {
-                if let Some(report) = run.progress.reports.iter_mut().find(|it| it.seed == seed) {
+            output += &outcome.stop_reason.unwrap_or(outcome.error);
+
+            runner.update(number, |run| {
+                if let Some(report) =
+                    run.progress.reports.iter_mut().find(|report| report.seed == seed)
+                {
                     report.replay = Some(output);
                 }
             });
-            all.release(number);
+            runner.release(number);
         });
         Ok(())
     }
 
     /// Stops an active run or replay, keeping its results so far.
     pub fn stop(&self, number: u32, by: &str) -> Result<(), Error> {
-        let mut all = lock(&self.table);
-        let active = all.active.as_mut().filter(|active| active.number == number);
+        let mut table = lock(&self.table);
+        let active = table.active.as_mut().filter(|active| active.number == number);
         let active =
             active.ok_or_else(|| Error::Unknown(format!("run {number} is not running")))?;
         if let Some(stop) = active.stop.take() {
@@ -201,6 +209,7 @@ impl ExperimentRunner {
         let run = run.filter(|run| run.progress.reports.iter().any(|report| report.seed == seed));
         let unknown = || Error::Unknown(format!("run {number} has no report for seed {seed}"));
         let run = run.ok_or_else(unknown)?;
+
         let file = fs::read(self.path(&run, seed, kind)).map_err(host_error)?;
         Ok((run, file))
     }
@@ -218,14 +227,15 @@ impl ExperimentRunner {
         &self,
         replay: Option<(u32, u64)>,
     ) -> Result<(u32, oneshot::Receiver<String>), Error> {
-        let mut all = lock(&self.table);
-        if let Some(active) = &all.active {
+        let mut table = lock(&self.table);
+        if let Some(active) = &table.active {
             return Err(Error::Busy(active.number));
         }
-        let next = all.runs.last_key_value().map_or(1, |(last, _)| last + 1);
+
+        let next = table.runs.last_key_value().map_or(1, |(last, _)| last + 1);
         let (number, seed) = replay.map_or((next, None), |(number, seed)| (number, Some(seed)));
         let (stop, stopped) = oneshot::channel();
-        all.active = Some(ActiveRun { number, seed, stop: Some(stop) });
+        table.active = Some(ActiveRun { number, seed, stop: Some(stop) });
         Ok((number, stopped))
     }
 
@@ -236,48 +246,56 @@ impl ExperimentRunner {
     }
 
     /// Records the outcome of a run and prunes old runs.
-    fn finish(&self, number: u32, ProcessOutcome { cut, error }: ProcessOutcome) {
+    fn finish(&self, number: u32, outcome: ProcessOutcome) {
+        let ProcessOutcome { stop_reason, error } = outcome;
         self.update(number, |run| {
             run.running = false;
             let is_complete = run.progress.verdict.is_some();
             run.abort_reason =
-                cut.or_else(|| (!is_complete).then(|| format!("run failed: {error}")));
+                stop_reason.or_else(|| (!is_complete).then(|| format!("run failed: {error}")));
             if run.abort_reason.is_some() && run.progress.verdict.as_deref() == Some("pass") {
                 // The seeds that did not run might have failed.
                 run.progress.verdict = Some("inconclusive".into());
             }
         });
         self.release(number);
-        let mut all = lock(&self.table);
-        while all.runs.len() > 1
-            && (all.runs.len() > MAX_RETAINED_RUNS || disk_usage(&self.dir) > MAX_RETAINED_BYTES)
+        self.prune();
+    }
+
+    /// Deletes the oldest runs while there are too many or they are too large. The newest stays.
+    fn prune(&self) {
+        let mut table = lock(&self.table);
+        while table.runs.len() > 1
+            && (table.runs.len() > MAX_RETAINED_RUNS || disk_usage(&self.dir) > MAX_RETAINED_BYTES)
         {
-            let Some((oldest, _)) = all.runs.pop_first() else { return };
+            let Some((oldest, _)) = table.runs.pop_first() else { return };
             let _left = fs::remove_dir_all(self.run_dir(oldest));
         }
     }
 
     /// Persists the run and releases the execution slot.
     fn release(&self, number: u32) {
-        let mut all = lock(&self.table);
-        all.active = None;
-        if let Some(Err(error)) = all.runs.get(&number).map(|run| self.save(run)) {
+        let mut table = lock(&self.table);
+        table.active = None;
+        if let Some(Err(error)) = table.runs.get(&number).map(|run| self.save(run)) {
             tracing::warn!(run = number, %error, "failed to save the experiment run");
         }
     }
 
     fn save(&self, run: &ExperimentRun) -> Result<(), FileError> {
-        let at = self.run_dir(run.number);
-        create_private_dir(&at)?;
-        write(&at.join(INDEX), &serde_json::to_vec(run).unwrap_or_default(), true)
+        let dir = self.run_dir(run.number);
+        create_private_dir(&dir)?;
+        write(&dir.join(INDEX), &serde_json::to_vec(run).unwrap_or_default(), true)
     }
 }
 
+/// Starts this executable's `simulate` command, with `path` after the `arguments`.
 fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
     // An upgrade may have replaced the executable on disk.
     let own = Path::new("/proc/self/exe");
     let own =
         if own.exists() { own.into() } else { std::env::current_exe().map_err(host_error)? };
+
     let mut command = Command::new(own);
     command.arg0("watchfire").arg("simulate").args(arguments).arg(path).arg("--beside");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -297,10 +315,11 @@ async fn supervise(
     mut stopped: oneshot::Receiver<String>,
     mut on_line: impl FnMut(&str),
 ) -> ProcessOutcome {
-    let (out, error) = (child.stdout.take(), child.stderr.take());
-    let error = tokio::spawn(read_stderr(error));
-    let mut lines = out.map(|out: ChildStdout| BufReader::new(out).lines());
-    let (mut cut, mut deadline) = (None, Instant::now() + limit);
+    let error = tokio::spawn(read_stderr(child.stderr.take()));
+    let mut lines = child.stdout.take().map(|out: ChildStdout| BufReader::new(out).lines());
+    let mut stop_reason = None;
+    let mut deadline = Instant::now() + limit;
+
     while let Some(lines) = &mut lines {
         let reason = tokio::select! {
             line = lines.next_line() => match line {
@@ -310,22 +329,27 @@ async fn supervise(
                 }
                 _ => break,
             },
-            by = &mut stopped, if cut.is_none() => by.unwrap_or_default(),
+            by = &mut stopped, if stop_reason.is_none() => by.unwrap_or_default(),
             () = sleep_until(deadline) => format!("hit the {}-minute limit", limit.as_secs() / 60),
         };
-        if cut.is_some() {
+
+        if stop_reason.is_some() {
             // The grace period has expired.
             let _ended = child.start_kill();
             break;
         }
-        (cut, deadline) = (Some(reason), Instant::now() + STOP_GRACE);
+
+        // A line on standard input asks the process to stop.
+        stop_reason = Some(reason);
+        deadline = Instant::now() + STOP_GRACE;
         if let Some(stdin) = &mut child.stdin {
             // The process may have just exited.
             let _ended = stdin.write_all(b"\n").await;
         }
     }
+
     let _status = child.wait().await;
-    ProcessOutcome { cut, error: error.await.unwrap_or_default() }
+    ProcessOutcome { stop_reason, error: error.await.unwrap_or_default() }
 }
 
 /// Returns the start of standard error, and drains the rest so that the child does not block.
@@ -376,7 +400,7 @@ mod tests {
         let (next, _stop) = all.reserve(None).unwrap();
         assert_eq!(next, last + 1);
         assert!(matches!(all.reserve(None), Err(Error::Busy(active)) if active == next));
-        all.finish(last, ProcessOutcome { cut: None, error: String::new() });
+        all.finish(last, ProcessOutcome { stop_reason: None, error: String::new() });
         assert_eq!(open(data.path()).runs().last().map(|run| run.number), Some(2));
         assert!(matches!(all.report(1, 1, "json"), Err(Error::Unknown(_))));
     }
