@@ -37,25 +37,32 @@ impl Analyst {
     /// Performs the client's `number`-th operation, on a random node or the next that responds.
     pub async fn operate(
         &mut self,
-        (plan, transport): (&Plan, &Transport),
+        plan: &Plan,
+        transport: &Transport,
         number: u32,
         record: impl Fn(JournalEvent),
     ) {
         let op = operation_id(self.client, number);
         let drawn = plan.draw(OPERATION_STREAM, self.client as u64, number.into());
         record(JournalEvent::Invoked { op, operation: Operation::Comment });
-        let (nodes, mut result) = (self.addresses.len(), OperationResult::Failed);
+
+        let nodes = self.addresses.len();
+        let mut result = OperationResult::Failed;
         for node in (0..nodes).map(|attempt| (drawn as usize % nodes + attempt) % nodes) {
             let client = IncidentClient { transport, address: &self.addresses[node] };
             let Ok(Ok(Some(list))) = timeout(REQUEST_TIMEOUT, client.list(None)).await else {
                 sleep(RETRY_DELAY).await;
                 continue;
             };
-            for incident in list.incidents.iter().filter(|it| self.seen.insert((node, it.id))) {
-                let (id, findings) = (incident.id, incident.findings().collect());
-                record(JournalEvent::IncidentShown { id, node, findings });
+
+            for incident in &list.incidents {
+                if self.seen.insert((node, incident.id)) {
+                    let findings = incident.findings().collect();
+                    record(JournalEvent::IncidentShown { id: incident.id, node, findings });
+                }
             }
-            result = comment((client, node), &list, op, mix64(drawn)).await;
+
+            result = comment(client, node, &list, op, mix64(drawn)).await;
             if number.is_multiple_of(REVIEW_INTERVAL)
                 && let Some(shown) = review(client, &list, mix64(!drawn)).await
             {
@@ -63,23 +70,27 @@ impl Analyst {
             }
             break;
         }
+
         record(JournalEvent::Completed { op, result });
     }
 }
 
 /// Writes a comment whose text is the operation's ID. It is sent at most once.
 async fn comment(
-    (client, node): (IncidentClient<'_>, usize),
+    client: IncidentClient<'_>,
+    node: usize,
     list: &IncidentList,
     op: u64,
     drawn: u64,
 ) -> OperationResult {
     let pick = |shift: u32| {
-        Some(list.incidents.get((drawn >> shift) as usize % list.incidents.len().max(1))?.id)
+        let index = (drawn >> shift) as usize % list.incidents.len().max(1);
+        list.incidents.get(index).map(|incident| incident.id)
     };
     let (Some(incident), Some(other)) = (pick(8), pick(32)) else {
         return OperationResult::Refused;
     };
+
     let act = |action| timeout(REQUEST_TIMEOUT, client.act(incident, action, None));
     let result = match act(Action::Comment(op.to_string())).await {
         Ok(Ok(Ok(_))) => OperationResult::Commented { incident, node },

@@ -47,16 +47,23 @@ impl Campaign {
         for reason in &run.inconclusive_reasons {
             *self.inconclusive_reasons.entry(reason.clone()).or_default() += 1;
         }
+
         let OperationCounts { ok, refused, failed, unknown } = run.tally;
         self.tally.ok += ok;
         self.tally.refused += refused;
         self.tally.failed += failed;
         self.tally.unknown += unknown;
+
         match run.verdict() {
             RunVerdict::Pass => self.passed += 1,
             RunVerdict::Inconclusive => self.inconclusive += 1,
             RunVerdict::Fail => self.failed += 1,
         }
+        self.keep_if_representative(run);
+    }
+
+    /// Keeps the runs with the lowest seeds, so that the choice does not depend on thread timing.
+    fn keep_if_representative(&mut self, run: Run) {
         if let Some((id, _)) = run.first_violation() {
             *self.broken.entry(id).or_default() += 1;
             let failures = self.failures.entry(id).or_default();
@@ -64,11 +71,11 @@ impl Campaign {
             while failures.len() > MAX_FAILURES {
                 failures.pop_last();
             }
-        } else if self
-            .examples
-            .get(&run.verdict())
-            .is_none_or(|best| run.plan.seed < best.plan.seed)
-        {
+            return;
+        }
+
+        let example = self.examples.get(&run.verdict());
+        if example.is_none_or(|example| run.plan.seed < example.plan.seed) {
             self.examples.insert(run.verdict(), Box::new(run));
         }
     }
@@ -107,6 +114,7 @@ pub fn run(
 ) -> Campaign {
     let next = AtomicU64::new(seeds.from);
     let campaign = Mutex::new(Campaign::default());
+
     std::thread::scope(|scope| {
         for _ in 0..threads.max(1) {
             scope.spawn(|| {
@@ -115,6 +123,7 @@ pub fn run(
                     if seed - seeds.from >= seeds.count {
                         return;
                     }
+
                     let mut plan = expand(experiment, seed);
                     change(&mut plan);
                     let run = Run::execute(&plan, experiment);
@@ -125,5 +134,6 @@ pub fn run(
             });
         }
     });
+
     campaign.into_inner().unwrap_or_else(PoisonError::into_inner)
 }

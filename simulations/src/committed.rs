@@ -23,6 +23,13 @@ pub fn digest_prefix(hex: &str) -> Option<u64> {
     u64::from_str_radix(hex.get(..16).unwrap_or(hex), 16).ok()
 }
 
+/// The owner of a workload, and the epoch of that ownership.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Assignment {
+    pub owner: Option<u64>,
+    pub epoch: u64,
+}
+
 /// The control log state committed so far.
 #[derive(Debug, Default)]
 pub struct CommittedState {
@@ -30,8 +37,8 @@ pub struct CommittedState {
     chains: Vec<u64>,
     /// Active bundle version and epoch, by region.
     active_bundles: Vec<(u64, u64)>,
-    /// Owner and epoch, by workload.
-    pub owners: BTreeMap<u32, (Option<u64>, u64)>,
+    /// By workload.
+    pub owners: BTreeMap<u32, Assignment>,
     /// Applied writes, and the last value of each key.
     writes: BTreeSet<(Client, u64)>,
     values: BTreeMap<u32, u64>,
@@ -45,7 +52,9 @@ impl CommittedState {
     /// Records an applied entry. Returns `true` if no node has applied it before.
     pub fn is_first(&mut self, index: u64, chain: u64) -> bool {
         let is_first = index > self.last();
-        self.chains.extend(is_first.then_some(chain));
+        if is_first {
+            self.chains.push(chain);
+        }
         is_first
     }
 
@@ -66,51 +75,73 @@ impl CommittedState {
     /// a node ID to its index in the plan.
     pub fn record_applied(
         &mut self,
-        (index, request, reply): (u64, &CommandRequest, &CommandReply),
+        index: u64,
+        request: &CommandRequest,
+        reply: &CommandReply,
         log: &ControlLog,
         regions: &[String],
         index_of: impl Fn(u64) -> Option<usize>,
     ) -> Vec<JournalEvent> {
         let mut events = Vec::new();
-        if let (Command::SetFlag { name, value }, None) = (&request.command, reply.rejection())
-            && let Some(key) = name.strip_prefix(KEY_PREFIX).and_then(|k| k.parse().ok())
+        if reply.rejection().is_none()
+            && let Some(write) = self.record_write(index, request, log)
         {
-            // A retry of an applied request is not a new write.
-            let done = self.writes.insert((request.client, request.sequence));
-            let again = log.settings().flags().get(name) == value.as_ref();
-            let value = value.as_ref().and_then(|v| v.parse().ok());
-            if done || (again && self.values.get(&key).copied() != value) {
-                let value = value.unwrap_or_default();
-                self.values.insert(key, value);
-                events.push(JournalEvent::Set { index, key, value });
-            }
+            events.push(write);
         }
         if !request.command.is_watched() {
             return events;
         }
+
         if let CommandReply::Epoch(epoch) = reply
             && self.epochs.insert((request.client, request.sequence))
         {
             events.push(JournalEvent::Epoch { epoch: *epoch });
         }
+
         self.active_bundles.resize(regions.len(), (0, 0));
         for (region, name) in regions.iter().enumerate() {
-            let bundles = log.bundles();
-            let uses = (bundles.used_in(name).unwrap_or_default(), bundles.epoch());
-            if self.active_bundles[region] != uses {
-                self.active_bundles[region] = uses;
-                events.push(JournalEvent::Uses { region, version: uses.0, epoch: uses.1 });
+            let version = log.bundles().used_in(name).unwrap_or_default();
+            let epoch = log.bundles().epoch();
+            if self.active_bundles[region] != (version, epoch) {
+                self.active_bundles[region] = (version, epoch);
+                events.push(JournalEvent::Uses { region, version, epoch });
             }
         }
+
         if let Command::AssignWorkload { workload, .. } = &request.command
             && let Some(known) = log.workloads().all().get(workload)
         {
-            let now = (known.owner, known.epoch);
-            if self.owners.insert(*workload, now) != Some(now) {
+            let epoch = known.epoch;
+            let assignment = Assignment { owner: known.owner, epoch };
+            if self.owners.insert(*workload, assignment) != Some(assignment) {
                 let owner = known.owner.and_then(index_of);
-                events.push(JournalEvent::Assigned { workload: *workload, owner, epoch: now.1 });
+                events.push(JournalEvent::Assigned { workload: *workload, owner, epoch });
             }
         }
         events
+    }
+
+    /// Returns the event for an accepted request if it writes one of the clients' keys.
+    fn record_write(
+        &mut self,
+        index: u64,
+        request: &CommandRequest,
+        log: &ControlLog,
+    ) -> Option<JournalEvent> {
+        let Command::SetFlag { name, value } = &request.command else { return None };
+        let key = name.strip_prefix(KEY_PREFIX)?.parse().ok()?;
+        let number = value.as_ref().and_then(|text| text.parse().ok());
+
+        // A retry of an applied request is not a new write, unless it has changed the value again.
+        let is_new = self.writes.insert((request.client, request.sequence));
+        let is_stored = log.settings().flags().get(name) == value.as_ref();
+        let has_changed_value = is_stored && self.values.get(&key).copied() != number;
+        if !is_new && !has_changed_value {
+            return None;
+        }
+
+        let value = number.unwrap_or_default();
+        self.values.insert(key, value);
+        Some(JournalEvent::Set { index, key, value })
     }
 }

@@ -35,18 +35,22 @@ pub async fn send(
     transport: &Transport,
     nodes: Vec<String>,
     plan: &Plan,
-    (fault, now): (usize, Micros),
+    fault: usize,
+    now: Micros,
 ) -> Option<JournalEvent> {
     let seed = plan.draw(DAMAGE_STREAM, fault as u64, now);
     let log = log(seed);
     let first = mix64(seed) as usize % nodes.len().max(1);
-    let sending = ingest::sender(transport, plan, (nodes, first), format!("damaged-{seed:x}"));
-    let (mut sent, mut rest) = (SendProgress::default(), Some(&log.bytes));
+    let sending = ingest::sender(transport, plan, nodes, first, format!("damaged-{seed:x}"));
+
+    let mut sent = SendProgress::default();
+    let mut rest = Some(&log.bytes);
     let read = |buf: &mut Vec<u8>| {
         let all = rest.take().map_or(&[][..], Vec::as_slice);
         buf.extend(all);
         Ok(all.len())
     };
+
     match timeout(SEND_TIMEOUT, sending.send(&mut sent, read, |_, _| {})).await {
         Ok(Ok(())) => Some(JournalEvent::Damaged {
             records: log.records,

@@ -245,15 +245,18 @@ impl Experiment {
             let reason = format!("unsupported version {}; expected {FORMAT_VERSION}", self.format);
             return Err(Error::invalid("format", reason));
         }
+
         let plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
         if self.name.is_empty() || !self.name.chars().all(plain) {
             return Err(Error::invalid("name", "use only letters, digits and dashes"));
         }
+
         if self.duration.is_zero() || self.duration + self.heal > MAX_DURATION {
             let reason =
                 format!("must be positive, and `duration` plus `heal` at most {MAX_DURATION:?}");
             return Err(Error::invalid("duration", reason));
         }
+
         self.topology.validate()?;
         for link in &self.links {
             link.validate(&self.topology)?;
@@ -262,6 +265,11 @@ impl Experiment {
             workload.validate(&format!("workload {}", at + 1))?;
         }
         self.invariants.validate()?;
+        self.validate_faults()
+    }
+
+    /// Validates the faults in order, because each may refer only to earlier ones.
+    fn validate_faults(&self) -> Result<(), Error> {
         let mut ids = BTreeSet::new();
         for (at, fault) in self.faults.iter().enumerate() {
             let field = fault.id.clone().unwrap_or_else(|| format!("{}", at + 1));

@@ -28,8 +28,8 @@ use crate::committed::digest_prefix;
 use crate::experiment::Trigger;
 use crate::ingest;
 use crate::intruders::Intruders;
-use crate::journal::JournalEvent;
-use crate::plan::{FaultAction, MILLI, Micros, Plan, PlannedNode, SECOND};
+use crate::journal::{Journal, JournalEvent};
+use crate::plan::{FaultAction, MILLI, Micros, Plan, SECOND};
 use crate::schedule::{self, FaultInjector as _};
 use crate::world::{NodeState, RunOutcome};
 use clients::ClientContext;
@@ -57,10 +57,15 @@ pub const IS_DETERMINISTIC: bool = cfg!(tokio_unstable);
 #[derive(Clone, Copy, Debug)]
 enum ScheduledEvent {
     Fault(schedule::FaultEvent),
-    Restart(usize, u64),
+    /// Starts a node, unless it has been started since this incarnation.
+    Restart {
+        node: usize,
+        incarnation: u64,
+    },
     Resume(usize),
     Heal,
     Poll,
+    /// The next attempt of the `Intruders` or `BadInput` fault with this index.
     Attempt(usize),
     Edge(edge_node::EdgeEvent),
 }
@@ -74,6 +79,7 @@ pub struct InProcessWorld {
     intruders: Option<Intruders>,
     client_context: Option<Arc<ClientContext>>,
     now: Micros,
+    /// Pending events, by their time and then the `order` in which they were scheduled.
     due: BTreeMap<(Micros, u64), ScheduledEvent>,
     order: u64,
     faults: faults::FaultState,
@@ -112,24 +118,19 @@ pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
     let mut world = InProcessWorld::new(plan).map_err(|error| error.to_string())?;
     world.set_up()?;
     world.run_until(until);
-    let state = |(host, planned): (&Host, &PlannedNode)| {
-        let status = host.with_node(|node| node.member.status());
-        let leads = world.leader_terms[host.index].is_some();
-        let lifecycle = match (host.is_up(), host.paused) {
-            (false, _) => "down",
-            (true, Some(_)) => "paused",
-            (true, None) => "up",
-        };
-        let acting = world.acting[host.index];
-        let mut state = NodeState { name: planned.name.clone(), lifecycle, ..NodeState::default() };
-        if let Some(status) = status {
-            let findings = status.threats.records as usize;
-            let (term, applied) = (status.term, status.applied);
-            state = NodeState { term, leads, applied, acting, findings, ..state };
+    Ok(world.hosts.iter().map(|host| world.node_state(host)).collect())
+}
+
+/// Extends the hash of a run's network trace with its journal.
+fn hash_journal(mut trace: u64, journal: &Journal) -> u64 {
+    // Messages are hashed too, so rewording one changes the trace hash of stored reports.
+    for entry in &journal.entries {
+        for chunk in serde_json::to_vec(entry).unwrap_or_default().chunks(8) {
+            let word = chunk.iter().fold(0, |word, byte| word << 8 | u64::from(*byte));
+            trace = mix64(trace ^ word);
         }
-        state
-    };
-    Ok(world.hosts.iter().zip(&plan.nodes).map(state).collect())
+    }
+    trace
 }
 
 impl InProcessWorld {
@@ -140,6 +141,7 @@ impl InProcessWorld {
         let has_intruders = plan.has_fault(|action| matches!(action, FaultAction::Intruders(_)));
         let intruders = has_intruders.then(|| intruders::intruders(&env)).transpose()?;
         let new_host = |at| env.configure(at).map(|config| Host::new(&env, at, config));
+
         Ok(Self {
             clients: ClientHost::new(&env)?,
             intruders,
@@ -161,6 +163,26 @@ impl InProcessWorld {
             edge: None,
             segments_at_healing: BTreeSet::new(),
         })
+    }
+
+    fn node_state(&self, host: &Host) -> NodeState {
+        let name = self.env.plan.nodes[host.index].name.clone();
+        let lifecycle = match (host.is_up(), host.paused) {
+            (false, _) => "down",
+            (true, Some(_)) => "paused",
+            (true, None) => "up",
+        };
+        let state = NodeState { name, lifecycle, ..NodeState::default() };
+
+        let Some(status) = host.with_node(|node| node.member.status()) else { return state };
+        NodeState {
+            term: status.term,
+            leads: self.leader_terms[host.index].is_some(),
+            applied: status.applied,
+            acting: self.acting[host.index],
+            findings: status.threats.records as usize,
+            ..state
+        }
     }
 
     fn push(&mut self, at: Micros, due: ScheduledEvent) {
@@ -188,17 +210,17 @@ impl InProcessWorld {
             ScheduledEvent::Fault(due) => {
                 let Ok(()) = self.handle_fault_event(due);
             }
-            ScheduledEvent::Restart(at, incarnation) => {
-                if self.hosts[at].is_up() || self.hosts[at].incarnation != incarnation {
+            ScheduledEvent::Restart { node, incarnation } => {
+                if self.hosts[node].is_up() || self.hosts[node].incarnation != incarnation {
                     return;
                 }
-                if self.can_start(at) {
-                    self.boot(at);
+                if self.can_start(node) {
+                    self.boot(node);
                 } else {
-                    self.restart_after(at, POLL_INTERVAL);
+                    self.restart_after(node, POLL_INTERVAL);
                 }
             }
-            ScheduledEvent::Resume(at) => self.resume(at),
+            ScheduledEvent::Resume(node) => self.resume(node),
             ScheduledEvent::Heal => {
                 self.start_convergence();
                 self.segments_at_healing = self.copyable_segments();
@@ -214,150 +236,182 @@ impl InProcessWorld {
         }
     }
 
-    fn boot(&mut self, at: usize) {
-        self.hosts[at].boot(&self.env);
-        self.record(at, JournalEvent::Up);
+    fn boot(&mut self, node: usize) {
+        self.hosts[node].boot(&self.env);
+        self.record(node, JournalEvent::Up);
     }
 
-    fn terminate(&mut self, at: usize, power_cut: bool, restart: Option<Micros>) {
-        if !self.hosts[at].is_up() {
+    fn terminate(&mut self, node: usize, power_cut: bool, restart: Option<Micros>) {
+        if !self.hosts[node].is_up() {
             return;
         }
-        let killed = self.hosts[at].kill(power_cut);
+
+        let killed = self.hosts[node].kill(power_cut);
         self.check_harness(killed);
-        self.check_encryption(at);
-        (self.leader_terms[at], self.acting[at]) = (None, 0);
+        self.check_encryption(node);
+
+        self.leader_terms[node] = None;
+        self.acting[node] = 0;
         if let Some(context) = &self.client_context {
-            lock(&context.views)[at] = None;
+            lock(&context.views)[node] = None;
         }
-        self.record(at, JournalEvent::Down);
+
+        self.record(node, JournalEvent::Down);
         if let Some(after) = restart {
-            self.restart_after(at, after);
+            self.restart_after(node, after);
         }
     }
 
-    fn restart_after(&mut self, at: usize, delay: Micros) {
-        self.push(self.now + delay, ScheduledEvent::Restart(at, self.hosts[at].incarnation));
+    fn restart_after(&mut self, node: usize, delay: Micros) {
+        let incarnation = self.hosts[node].incarnation;
+        self.push(self.now + delay, ScheduledEvent::Restart { node, incarnation });
     }
 
     /// Polls all nodes and records changes of leadership and workload ownership.
     fn poll_nodes(&mut self) {
-        for at in 0..self.hosts.len() {
-            if self.hosts[at].paused.is_some() {
-                continue;
+        for node in 0..self.hosts.len() {
+            if self.hosts[node].paused.is_none() {
+                self.poll_node(node);
             }
-            let Some((id, term, acting, view)) = self.hosts[at].with_node(|node| {
-                let view = node.member.reader();
-                let leases = node.member.ownership().active_leases();
-                (node.member.me().id, view.leader_term(), leases, view)
-            }) else {
-                continue;
-            };
-            self.hosts[at].id = Some(id);
-            lock(&self.env.observer).ids[at] = Some(id);
-            if let Some(context) = &self.client_context {
-                lock(&context.views)[at] = Some(view);
-            }
-            if let Some(term) = term.filter(|term| self.leader_terms[at] != Some(*term)) {
-                self.record(at, JournalEvent::Leads { term });
-                self.on_trigger(Trigger::Leader, at);
-            }
-            self.leader_terms[at] = term;
-            self.record_ownership(at, &acting);
         }
         lock(&self.env.observer).are_all_nodes_up =
             self.running_hosts().count() == self.hosts.len();
         self.poll_failed_actors();
+
         let installed = std::mem::take(&mut lock(&self.env.observer).installed);
-        installed.into_iter().for_each(|at| self.on_trigger(Trigger::Snapshot, at));
+        for node in installed {
+            self.on_trigger(Trigger::Snapshot, node);
+        }
     }
 
-    fn record_ownership(&mut self, at: usize, all: &BTreeMap<u32, u64>) {
-        for (&workload, &epoch) in all {
+    fn poll_node(&mut self, node: usize) {
+        let polled = self.hosts[node].with_node(|running| {
+            let view = running.member.reader();
+            let leases = running.member.ownership().active_leases();
+            (running.member.me().id, view.leader_term(), leases, view)
+        });
+        let Some((id, leader_term, leases, view)) = polled else { return };
+
+        self.hosts[node].id = Some(id);
+        lock(&self.env.observer).ids[node] = Some(id);
+        if let Some(context) = &self.client_context {
+            lock(&context.views)[node] = Some(view);
+        }
+
+        if let Some(term) = leader_term
+            && self.leader_terms[node] != leader_term
+        {
+            self.record(node, JournalEvent::Leads { term });
+            self.on_trigger(Trigger::Leader, node);
+        }
+        self.leader_terms[node] = leader_term;
+        self.record_ownership(node, &leases);
+    }
+
+    /// Records one fenced effect for each new lease. `leases` maps workloads to their epochs.
+    fn record_ownership(&mut self, node: usize, leases: &BTreeMap<u32, u64>) {
+        for (&workload, &epoch) in leases {
             let mut observer = lock(&self.env.observer);
-            if observer.committed.acted.insert(workload, (epoch, at)) == Some((epoch, at)) {
+            if observer.committed.acted.insert(workload, (epoch, node)) == Some((epoch, node)) {
                 continue;
             }
-            observer.record(at, JournalEvent::Effect { workload, epoch });
+
+            observer.record(node, JournalEvent::Effect { workload, epoch });
             let accepted = self.fences.admit(workload, epoch).is_ok();
-            observer.record(at, JournalEvent::Received { workload, epoch, accepted });
+            observer.record(node, JournalEvent::Received { workload, epoch, accepted });
             if !accepted {
-                observer.record(at, JournalEvent::Sometimes("stale-owner-refused"));
+                observer.record(node, JournalEvent::Sometimes("stale-owner-refused"));
             }
         }
-        let acting = all.range(..WORKLOADS).count() as u32;
-        self.sites[at] = all.len() as u32 - acting;
-        if acting != self.acting[at] {
-            if acting < self.acting[at] {
-                self.record(at, JournalEvent::Sometimes("lease-lapsed"));
+
+        let acting = leases.range(..WORKLOADS).count() as u32;
+        self.sites[node] = leases.len() as u32 - acting;
+        if acting != self.acting[node] {
+            if acting < self.acting[node] {
+                self.record(node, JournalEvent::Sometimes("lease-lapsed"));
             }
-            let more = acting > self.acting[at];
-            self.acting[at] = acting;
-            self.record(at, JournalEvent::Acts { workloads: acting });
-            if more {
-                self.on_trigger(Trigger::Owner, at);
+            let has_gained = acting > self.acting[node];
+            self.acting[node] = acting;
+            self.record(node, JournalEvent::Acts { workloads: acting });
+            if has_gained {
+                self.on_trigger(Trigger::Owner, node);
+            }
+        }
+    }
+
+    /// Records the digests of a node's control log and findings, unless it is down.
+    fn record_final_state(&self, host: &Host) {
+        let state = host.with_node(|node| {
+            let status = node.member.status();
+            let floor = node.member.replication().status().floor.map(|floor| floor.micros());
+            let finding_ids = self.client_context.iter().flat_map(|context| &context.findings);
+            let last_stamp = |id: &domain::FindingId| {
+                let record = node.member.replication().get(*id)?;
+                Some((*id, record.triage().and_then(TriageState::last_stamp)?))
+            };
+            (status, floor, finding_ids.filter_map(last_stamp).collect::<Vec<_>>())
+        });
+        let Some((status, floor, stamps)) = state else { return };
+
+        let digest = status.digest.as_deref().and_then(digest_prefix).unwrap_or_default();
+        self.record(host.index, JournalEvent::State { index: status.applied, digest });
+        let digest = digest_prefix(&status.threats.digest).unwrap_or_default();
+        let findings = status.threats.records;
+        self.record(host.index, JournalEvent::FindingsDigest { digest, floor, findings });
+        for (finding, stamp) in stamps {
+            self.record(host.index, JournalEvent::LatestTriage { finding, stamp });
+        }
+        for event in ingest::verdict_counts(&self.env.plan, &host.findings()) {
+            self.record(host.index, event);
+        }
+    }
+
+    /// Kills a node and records the verdicts on its disk.
+    fn record_stored_verdicts(&mut self, node: usize) {
+        match self.hosts[node].stored_verdicts(&self.env) {
+            Ok(stored) => {
+                for event in stored {
+                    self.record(node, event);
+                }
+            }
+            Err(error) => {
+                let message = format!("failed to read the event store: {error}");
+                self.record_violation("X3", node, message);
             }
         }
     }
 
     fn finish(mut self) -> RunOutcome {
         for host in &self.hosts {
-            let state = host.with_node(|node| {
-                let status = node.member.status();
-                let floor = node.member.replication().status().floor.map(|f| f.micros());
-                let finding_ids = self.client_context.iter().flat_map(|a| &a.findings);
-                let last_stamp = |id: &domain::FindingId| {
-                    let record = node.member.replication().get(*id)?;
-                    Some((*id, record.triage().and_then(TriageState::last_stamp)?))
-                };
-                (status, floor, finding_ids.filter_map(last_stamp).collect::<Vec<_>>())
-            });
-            let Some((status, floor, stamps)) = state else { continue };
-            let digest = status.digest.as_deref().and_then(digest_prefix).unwrap_or_default();
-            self.record(host.index, JournalEvent::State { index: status.applied, digest });
-            let digest = digest_prefix(&status.threats.digest).unwrap_or_default();
-            let findings = status.threats.records;
-            self.record(host.index, JournalEvent::FindingsDigest { digest, floor, findings });
-            for (finding, stamp) in stamps {
-                self.record(host.index, JournalEvent::LatestTriage { finding, stamp });
-            }
-            let counted = ingest::verdict_counts(&self.env.plan, &host.findings());
-            counted.into_iter().for_each(|event| self.record(host.index, event));
+            self.record_final_state(host);
         }
         self.check_supervision_trees();
         self.check_segment_copies();
+
         let shown = crate::analyst::shown_incidents(&lock(&self.env.observer).journal);
         for host in &self.hosts {
-            host.resolve_incidents(&shown).into_iter().for_each(|it| self.record(host.index, it));
+            for event in host.resolve_incidents(&shown) {
+                self.record(host.index, event);
+            }
         }
         for message in panics::take() {
             self.record(None, JournalEvent::Broken { invariant: "X1", message });
         }
-        for at in 0..self.hosts.len() {
-            self.check_encryption(at);
-            match self.hosts[at].stored_verdicts(&self.env) {
-                Ok(stored) => stored.into_iter().for_each(|event| self.record(at, event)),
-                Err(error) => {
-                    let message = format!("failed to read the event store: {error}");
-                    self.record_violation("X3", at, message);
-                }
-            }
+
+        for node in 0..self.hosts.len() {
+            self.check_encryption(node);
+            self.record_stored_verdicts(node);
         }
-        let (mut trace, steps) = {
-            let net = lock(&self.env.net);
-            (net.trace, net.steps)
-        };
+
+        let trace = lock(&self.env.net).trace;
+        let steps = lock(&self.env.net).steps;
         let checked = lock(&self.env.observer).promises;
         self.record(None, JournalEvent::Promised(checked));
+
         let mut journal = std::mem::take(&mut lock(&self.env.observer).journal);
         // Hosts run one after another within a tick, so their entries may be out of time order.
         journal.entries.sort_by_key(|entry| entry.at);
-        // Messages are hashed too, so rewording one changes the trace hash of stored reports.
-        for entry in &journal.entries {
-            let event = serde_json::to_vec(entry).unwrap_or_default();
-            let word = |part: &[u8]| part.iter().fold(0, |word, b| word << 8 | u64::from(*b));
-            trace = event.chunks(8).fold(trace, |trace, part| mix64(trace ^ word(part)));
-        }
+        let trace = hash_journal(trace, &journal);
         RunOutcome { journal, trace, steps, skipped: Vec::new() }
     }
 

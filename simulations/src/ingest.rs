@@ -57,12 +57,14 @@ impl ClientLog {
     pub async fn send(
         &mut self,
         plan: &Plan,
-        (client, workload): (usize, usize),
+        client: usize,
+        workload: usize,
         transport: &Transport,
         nodes: Vec<String>,
     ) -> OperationResult {
-        let nodes = (nodes, pick_node(plan, client, 0));
-        let sending = sender(transport, plan, nodes, format!("{SOURCE_PREFIX}{client}"));
+        let home = pick_node(plan, client, 0);
+        let sending = sender(transport, plan, nodes, home, format!("{SOURCE_PREFIX}{client}"));
+
         let mut next = self.acknowledged();
         let end = self.lines;
         let read = |buf: &mut Vec<u8>| {
@@ -74,6 +76,7 @@ impl ClientLog {
             next = end;
             Ok(buf.len() - before)
         };
+
         let sent = sending.send(&mut self.sent, read, |_, _| {});
         match timeout(SEND_TIMEOUT, sent).await {
             Ok(Ok(())) => OperationResult::Ingested,
@@ -97,18 +100,23 @@ level: high
 
 /// Formats a successful login, a login to a closed account, or a failed login.
 fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
-    let (minute, second) = (line / 60 % 60, line % 60);
-    let (hour, process) = (10 + line / 3_600 % 10, 100_000 + line % 900_000);
-    let (a, b, c) = (100 + host / 10_000 % 100, 100 + host / 100 % 100, 100 + host % 100);
+    // The offsets give each number a fixed width.
+    let hour = 10 + line / 3_600 % 10;
+    let minute = line / 60 % 60;
+    let second = line % 60;
+    let process = 100_000 + line % 900_000;
+    let port = 10_000 + line % 50_000;
+    let octet = |divisor: u32| 100 + host / divisor % 100;
+    let address = format!("10.{}.{}.{}", octet(10_000), octet(100), octet(1));
     let (word, user) = match truth {
         GroundTruth::Benign => ("Accepted", "jo"),
         GroundTruth::KnownBad => ("Accepted", "ex"),
         GroundTruth::Unusual => ("Failed", "root"),
     };
-    let port = 10_000 + line % 50_000;
+
     format!(
         "Jan 10 {hour}:{minute:02}:{second:02} gate sshd[{process}]: {word} password for {user} \
-         from 10.{a}.{b}.{c} port {port} ssh2\n"
+         from {address} port {port} ssh2\n"
     )
 }
 
@@ -128,13 +136,15 @@ pub fn options() -> parsers::DecoderOptions {
 pub fn sender<'a>(
     transport: &'a Transport,
     plan: &Plan,
-    (nodes, home): (Vec<String>, usize),
+    nodes: Vec<String>,
+    home: usize,
     source: String,
 ) -> SingleLogSender<'a> {
     let region = plan.nodes[home].region;
     let mut nodes: Vec<_> = nodes.into_iter().zip(&plan.nodes).collect();
     nodes.rotate_left(home);
     nodes.sort_by_key(|(_, node)| node.region != region);
+
     // The released programs have no sites.
     let is_upgrade = plan.has_fault(|action| matches!(action, FaultAction::Upgrade(..)));
     SingleLogSender {
@@ -154,19 +164,27 @@ pub fn client_of(source: &str) -> Option<u32> {
 
 /// Returns journal events for the verdicts in a node's store.
 pub fn stored_verdicts(store: &Store) -> store::Result<Vec<JournalEvent>> {
-    let (view, mut all) = (store.view()?, Vec::new());
+    let view = store.view()?;
+    let mut all = Vec::new();
     for name in view.ledger_sources()? {
-        let key = name.split_once('/');
-        let key = key.and_then(|(work, source)| Some((work.parse().ok()?, client_of(source)?)));
-        let Some((workload, source)) = key else { continue };
+        let Some((workload, source)) = name.split_once('/') else { continue };
+        let Ok(workload) = workload.parse() else { continue };
+        let Some(source) = client_of(source) else { continue };
+
         let ledger = view.ledger(&name)?;
         let entries: Vec<LedgerEntry> = ledger.folded.into_iter().chain(ledger.entries).collect();
-        all.extend(entries.iter().map(|entry| {
-            let (start, end, events) = (entry.start / LINE_LEN, entry.end / LINE_LEN, entry.events);
-            JournalEvent::StoredVerdicts { workload, source, start, end, events }
-        }));
-        let end = entries.iter().map(|entry| entry.end / LINE_LEN).max();
-        all.extend(end.map(|end| JournalEvent::Ledger { workload, source, end }));
+        for entry in &entries {
+            all.push(JournalEvent::StoredVerdicts {
+                workload,
+                source,
+                start: entry.start / LINE_LEN,
+                end: entry.end / LINE_LEN,
+                events: entry.events,
+            });
+        }
+        if let Some(end) = entries.iter().map(|entry| entry.end / LINE_LEN).max() {
+            all.push(JournalEvent::Ledger { workload, source, end });
+        }
     }
     Ok(all)
 }
@@ -176,6 +194,7 @@ pub fn verdict_counts(plan: &Plan, findings: &[ReplicatedFinding]) -> Vec<Journa
     let clients: u32 = plan.workloads.iter().map(|work| work.clients).sum();
     let log = |client: u32| hash_bytes(format!("{SOURCE_PREFIX}{client}").as_bytes());
     let logs: BTreeMap<u64, u32> = (0..clients).map(|client| (log(client), client)).collect();
+
     let mut all = Vec::new();
     for finding in findings {
         let host = host_of(&finding.entity);
@@ -191,7 +210,7 @@ pub fn verdict_counts(plan: &Plan, findings: &[ReplicatedFinding]) -> Vec<Journa
 fn host_of(entity: &Entity) -> Option<u32> {
     let Entity::Host(Host::Ip(IpAddr::V4(address))) = entity else { return None };
     let digits = address.octets().into_iter().skip(1);
-    Some(digits.fold(0, |host, two| host * 100 + u32::from(two).saturating_sub(100)))
+    Some(digits.fold(0, |host, octet| host * 100 + u32::from(octet).saturating_sub(100)))
 }
 
 #[cfg(test)]

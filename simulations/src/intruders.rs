@@ -16,8 +16,30 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time since the expired certificate expired.
 const EXPIRED_FOR: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-const CREDENTIAL_KINDS: [&str; 4] =
-    ["no-certificate", "another-authority", "another-cluster", "expired-certificate"];
+/// The ways in which an intruder's credentials are invalid.
+#[derive(Clone, Copy)]
+enum CredentialKind {
+    NoCertificate,
+    AnotherAuthority,
+    AnotherCluster,
+    Expired,
+}
+
+/// Each kind with its name in the journal.
+const CREDENTIAL_KINDS: [(&str, CredentialKind); 4] = [
+    ("no-certificate", CredentialKind::NoCertificate),
+    ("another-authority", CredentialKind::AnotherAuthority),
+    ("another-cluster", CredentialKind::AnotherCluster),
+    ("expired-certificate", CredentialKind::Expired),
+];
+
+/// One request that an intruder is about to make.
+pub struct IntrusionAttempt {
+    pub node: usize,
+    /// The name of the kind of credential.
+    pub credential: &'static str,
+    pub transport: Arc<Transport>,
+}
 
 /// The material from which invalid credentials are built.
 pub struct IntruderConfig<'a> {
@@ -54,27 +76,36 @@ impl Intruders {
         };
         let operator = Identity::operator(cluster, "stranger")?;
         let foreign = Identity::operator(OTHER_CLUSTER, "stranger")?;
-        let all = CREDENTIAL_KINDS.into_iter().map(|kind| {
+
+        let mut transports = Vec::new();
+        for (name, kind) in CREDENTIAL_KINDS {
             let credentials = match kind {
-                "no-certificate" => {
+                CredentialKind::NoCertificate => {
                     issue(own, &operator, now)?.without_certificate(&own.certificate)?
                 }
-                "another-authority" => issue(&authority::create(cluster, now)?, &operator, now)?,
-                "another-cluster" => issue(other, &foreign, now)?.targeting_cluster(cluster)?,
-                _ => issue(own, &operator, now - EXPIRED_FOR - authority::CERTIFICATE_LIFETIME)?,
+                CredentialKind::AnotherAuthority => {
+                    issue(&authority::create(cluster, now)?, &operator, now)?
+                }
+                CredentialKind::AnotherCluster => {
+                    issue(other, &foreign, now)?.targeting_cluster(cluster)?
+                }
+                CredentialKind::Expired => {
+                    issue(own, &operator, now - EXPIRED_FOR - authority::CERTIFICATE_LIFETIME)?
+                }
             };
-            Ok((kind, Arc::new(Transport::new(credentials, Arc::clone(net), None, seed))))
-        });
-        Ok(Self { transports: all.collect::<Result<_, Error>>()?, seed, attempts: 0 })
+            let transport = Transport::new(credentials, Arc::clone(net), None, seed);
+            transports.push((name, Arc::new(transport)));
+        }
+        Ok(Self { transports, seed, attempts: 0 })
     }
 
-    /// Picks the next attempt: the target node, the kind of credential and the transport to use.
-    pub fn next(&mut self, nodes: &[usize]) -> Option<(usize, &'static str, Arc<Transport>)> {
+    /// Picks the next attempt on one of `nodes`.
+    pub fn next(&mut self, nodes: &[usize]) -> Option<IntrusionAttempt> {
         let drawn = mix64(self.seed ^ mix64(self.attempts));
         self.attempts += 1;
-        let (kind, transport) = &self.transports[drawn as usize % self.transports.len()];
+        let (credential, transport) = &self.transports[drawn as usize % self.transports.len()];
         let node = *nodes.get((drawn >> 32) as usize % nodes.len().max(1))?;
-        Some((node, kind, Arc::clone(transport)))
+        Some(IntrusionAttempt { node, credential, transport: Arc::clone(transport) })
     }
 }
 

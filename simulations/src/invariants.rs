@@ -103,6 +103,15 @@ impl CheckResult {
     }
 }
 
+/// What the journal has about one playbook run.
+#[derive(Default)]
+struct PlaybookRun {
+    history: Vec<PlaybookEvent>,
+    /// The positions of these events in the journal.
+    evidence: Vec<usize>,
+    last_event_at: Micros,
+}
+
 impl CheckContext<'_> {
     fn entries(&self) -> impl Iterator<Item = (usize, &JournalEntry)> {
         self.journal.entries.iter().enumerate()
@@ -115,10 +124,10 @@ impl CheckContext<'_> {
         check: impl Fn(&JournalEntry) -> Option<Result<(), String>>,
     ) -> CheckResult {
         let mut checked = 0;
-        for (pos, entry) in self.entries() {
+        for (position, entry) in self.entries() {
             match check(entry) {
                 Some(Ok(())) => checked += 1,
-                Some(Err(message)) => return CheckResult::broken(entry.at, message, [pos]),
+                Some(Err(message)) => return CheckResult::broken(entry.at, message, [position]),
                 None => {}
             }
         }
@@ -128,9 +137,12 @@ impl CheckContext<'_> {
     /// Returns whether lost disks may have held the only copies of some verdicts: two disks, or one
     /// if a region has a single node.
     fn may_have_lost_verdicts(&self) -> bool {
-        let lost = self.entries().filter(|(_, e)| matches!(e.event, JournalEvent::DiskReplaced));
+        let lost =
+            self.entries().filter(|(_, entry)| matches!(entry.event, JournalEvent::DiskReplaced));
         let size = |region| self.plan.nodes.iter().filter(|node| node.region == region).count();
-        lost.count() > usize::from((0..self.plan.regions.len()).all(|region| size(region) > 1))
+        let has_replicas = (0..self.plan.regions.len()).all(|region| size(region) > 1);
+        let tolerated = if has_replicas { 1 } else { 0 };
+        lost.count() > tolerated
     }
 
     /// Returns whether a link loses packets permanently. Updates may then always be in flight.
@@ -144,20 +156,23 @@ impl CheckContext<'_> {
         &self,
         check: impl Fn(&[PlaybookEvent], Micros) -> Option<&'static str>,
     ) -> CheckResult {
-        let mut runs: BTreeMap<u64, (Vec<PlaybookEvent>, Vec<usize>, Micros)> = BTreeMap::new();
+        let mut runs: BTreeMap<u64, PlaybookRun> = BTreeMap::new();
         for (position, entry) in self.entries() {
-            if let JournalEvent::Response(run, event) = entry.event {
-                let (history, evidence, last) = runs.entry(run).or_default();
-                history.push(event);
-                evidence.push(position);
-                *last = entry.at;
+            if let JournalEvent::Response(number, event) = entry.event {
+                let run = runs.entry(number).or_default();
+                run.history.push(event);
+                run.evidence.push(position);
+                run.last_event_at = entry.at;
             }
         }
-        let broken = runs.iter().find_map(|(run, (history, evidence, last))| {
-            let event = format!("playbook run {run} {}", check(history, *last)?);
-            Some(CheckResult::broken(*last, event, evidence.clone()))
-        });
-        broken.unwrap_or(CheckResult::Held(runs.len() as u64))
+
+        for (number, run) in &runs {
+            if let Some(violation) = check(&run.history, run.last_event_at) {
+                let message = format!("playbook run {number} {violation}");
+                return CheckResult::broken(run.last_event_at, message, run.evidence.clone());
+            }
+        }
+        CheckResult::Held(runs.len() as u64)
     }
 
     /// Returns whether the run ends at least one bound after both `since` and the start of the
@@ -167,8 +182,8 @@ impl CheckContext<'_> {
     }
 
     fn healed_at(&self) -> Option<Micros> {
-        let heals = |e: &&JournalEntry| matches!(e.event, JournalEvent::Heals { .. });
-        self.journal.entries.iter().rev().find(heals).map(|e| e.at)
+        let heals = |entry: &&JournalEntry| matches!(entry.event, JournalEvent::Heals { .. });
+        self.journal.entries.iter().rev().find(heals).map(|entry| entry.at)
     }
 
     /// Returns, for each node that is running at the end, the time since which it has run without
@@ -176,7 +191,9 @@ impl CheckContext<'_> {
     fn up_at_end(&self) -> Vec<Option<Micros>> {
         let mut up = vec![None; self.plan.nodes.len()];
         for (_, entry) in self.entries() {
-            let Some(since) = entry.subject.and_then(|n| up.get_mut(n as usize)) else { continue };
+            let Some(since) = entry.subject.and_then(|node| up.get_mut(node as usize)) else {
+                continue;
+            };
             match entry.event {
                 JournalEvent::Up | JournalEvent::Resumed => *since = Some(entry.at),
                 JournalEvent::Down | JournalEvent::Paused => *since = None,
@@ -198,7 +215,7 @@ impl CheckContext<'_> {
     fn settled_nodes(&self) -> BTreeSet<u32> {
         let up = (0u32..).zip(self.up_at_end());
         up.filter(|(_, since)| since.is_some_and(|at| self.is_overdue(at)))
-            .map(|(n, _)| n)
+            .map(|(node, _)| node)
             .collect()
     }
 }
@@ -334,7 +351,7 @@ pub fn check(
     journal: &Journal,
     config: &InvariantConfig,
 ) -> Vec<(&'static str, CheckResult)> {
-    let one = |invariant: &Invariant| {
+    let check_one = |invariant: &Invariant| {
         let bound = config.bound(invariant.id, invariant.bound.unwrap_or_default());
         let bound = bound.as_micros() as Micros;
         if !is_checked(invariant.id, plan.world) {
@@ -342,7 +359,7 @@ pub fn check(
         }
         (invariant.id, (invariant.check)(&CheckContext { plan, journal, bound }))
     };
-    CATALOGUE.iter().map(one).collect()
+    CATALOGUE.iter().map(check_one).collect()
 }
 
 #[cfg(test)]

@@ -355,6 +355,7 @@ impl Journal {
     }
 
     pub fn record(&mut self, at: Micros, subject: impl Into<Option<usize>>, event: JournalEvent) {
-        self.entries.push(JournalEntry { at, subject: subject.into().map(|w| w as u32), event });
+        let subject = subject.into().map(|index| index as u32);
+        self.entries.push(JournalEntry { at, subject, event });
     }
 }

@@ -22,7 +22,9 @@ fn train() -> Result<Arc<Bundle>, String> {
     let mut decoder = parsers::Decoder::new(SourceId(0), ingest::options());
     decoder.push(ingest::benign_log(TRAINING_LOGINS).as_bytes());
     decoder.finish();
-    let (mut cross_shard, mut sample) = (CrossShardState::default(), TrainingSample::default());
+
+    let mut cross_shard = CrossShardState::default();
+    let mut sample = TrainingSample::default();
     let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
     while let Some(batch) = decoder.next_batch(true) {
         let batch = Arc::new(batch);
@@ -30,8 +32,9 @@ fn train() -> Result<Arc<Bundle>, String> {
         let rows = (0..batch.events.len() as u32).collect();
         sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
     }
-    let (version, origin, class_rows) = (1, "logins that worked".to_owned(), CLASS_MIN_ROWS);
-    let settings = TrainingConfig { seed: 1, version, origin, class_rows };
+
+    let origin = "logins that worked".to_owned();
+    let settings = TrainingConfig { seed: 1, version: 1, origin, class_rows: CLASS_MIN_ROWS };
     let bundle = learning::train(sample.blocks(), &settings, None);
     bundle.map(Arc::new).map_err(|error| format!("failed to train the test bundle: {error}"))
 }

@@ -50,7 +50,8 @@ impl AttemptResult {
                 None => OperationResult::At { index: 0, value: None },
             }),
             (ControlResponse::Flags(index, flags), Operation::Read { key }) => {
-                let value = flags.get(&format!("{KEY_PREFIX}{key}")).and_then(|v| v.parse().ok());
+                let value =
+                    flags.get(&format!("{KEY_PREFIX}{key}")).and_then(|text| text.parse().ok());
                 Self::Done(OperationResult::At { index: *index, value })
             }
             (ControlResponse::Flags(..) | ControlResponse::Elsewhere { .. }, _) => Self::Retry,
@@ -66,8 +67,10 @@ pub fn operation_id(client: usize, number: u32) -> u64 {
 
 /// Picks the node for an attempt: the client's home node first, then the others.
 pub fn pick_node(plan: &Plan, client: usize, attempt: u64) -> usize {
-    let (nodes, home) = (plan.nodes.len() as u64, plan.draw(NODE_STREAM, client as u64, 0));
-    ((home + attempt * (1 + home / nodes % 3)) % nodes) as usize
+    let nodes = plan.nodes.len() as u64;
+    let home = plan.draw(NODE_STREAM, client as u64, 0);
+    let stride = 1 + home / nodes % 3;
+    ((home + attempt * stride) % nodes) as usize
 }
 
 /// Returns the host and ground truth of a client's event. All events of a batch share their host.
@@ -119,39 +122,43 @@ pub fn write(key: u32, value: u64) -> Command {
 pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command> {
     let bundles = log.bundles();
     let expected_epoch = bundles.epoch();
+    // One in four steps is a rollback. The others advance the bundle that is furthest along.
     if drawn >> 8 & 3 == 0
         && let Some(version) = bundles.active()
     {
         return Some(Command::RollbackBundle { version, expected_epoch, evidence: evidence() });
     }
+
     let all = bundles.all();
-    let canary = all.iter().find(|(_, b)| matches!(b.stage, BundleStage::Canary(_)));
+    let canary = all.iter().find(|(_, bundle)| matches!(bundle.stage, BundleStage::Canary(_)));
     if let Some((&version, _)) = canary {
         return Some(Command::ActivateBundle { version, expected_epoch, evidence: evidence() });
     }
+
     let region = plan.regions[drawn as usize % plan.regions.len()].as_str().into();
-    let shadow = all.iter().find(|(_, b)| b.stage == BundleStage::Shadow);
+    let shadow = all.iter().find(|(_, bundle)| bundle.stage == BundleStage::Shadow);
     if let Some((&version, _)) = shadow {
         return Some(Command::CanaryBundle { version, region, evidence: evidence() });
     }
+
     let is_idle =
         |stage: &BundleStage| matches!(stage, BundleStage::RolledBack | BundleStage::Registered);
-    let (&version, _) = all.iter().find(|(_, b)| is_idle(&b.stage))?;
+    let (&version, _) = all.iter().find(|(_, bundle)| is_idle(&bundle.stage))?;
     Some(Command::ShadowBundle { version, evidence: evidence() })
 }
 
 /// Maps `unit` in `[0, 1)` to a Zipf-distributed key index.
 pub fn zipf_key(unit: f64, planned: &PlannedWorkload) -> u32 {
     let keys = f64::from(planned.keys);
-    let s = planned.zipf;
-    let at = if s <= 0.0 {
+    let exponent = planned.zipf;
+    let rank = if exponent <= 0.0 {
         unit * keys
-    } else if (s - 1.0).abs() < 1e-9 {
+    } else if (exponent - 1.0).abs() < 1e-9 {
         keys.powf(unit) - 1.0
     } else {
-        ((keys.powf(1.0 - s) - 1.0) * unit + 1.0).powf(1.0 / (1.0 - s)) - 1.0
+        ((keys.powf(1.0 - exponent) - 1.0) * unit + 1.0).powf(1.0 / (1.0 - exponent)) - 1.0
     };
-    (at.max(0.0) as u32).min(planned.keys - 1)
+    (rank.max(0.0) as u32).min(planned.keys - 1)
 }
 
 pub fn triage_update(drawn: u64) -> TriageUpdate {
@@ -177,7 +184,8 @@ pub async fn remove_member(
     addresses: &[String],
     name: &str,
 ) -> Result<(), String> {
-    let (request, mut last_error) = (ControlRequest::Remove(name.into()), String::new());
+    let request = ControlRequest::Remove(name.into());
+    let mut last_error = String::new();
     for _ in 0..MAX_REMOVAL_ATTEMPTS {
         match call_leader(transport, addresses, &request, REMOVAL_TIMEOUT).await {
             Ok(ControlResponse::Done) => return Ok(()),

@@ -208,7 +208,7 @@ pub struct Plan {
 impl Plan {
     /// Enables the plan's mutant on this thread, or disables all mutants if the plan has none.
     pub(crate) fn activate_mutant(&self) {
-        let named = |m: &&Mutant| self.mutant.as_deref() == Some(m.name());
+        let named = |mutant: &&Mutant| self.mutant.as_deref() == Some(mutant.name());
         domain::mutants::set_live(Mutant::ALL.iter().find(named).copied());
     }
 

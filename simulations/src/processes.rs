@@ -131,10 +131,12 @@ pub fn run(plan: &Plan, options: &ProcessOptions<'_>) -> Result<ProcessRun, Erro
         // reported where the bundle is used.
         let _bundle = crate::learnt::trained_bundle();
     }
+
     let program = options.older.as_ref().unwrap_or(&options.executable);
     let mut cluster = Cluster::start(plan, program, &capabilities)?;
     cluster.dir.keep = options.keep;
     let set_up = since.elapsed();
+
     (options.on_progress)(&Progress {
         seed: plan.seed,
         phase: "waiting for the cluster",
@@ -145,17 +147,22 @@ pub fn run(plan: &Plan, options: &ProcessOptions<'_>) -> Result<ProcessRun, Erro
     });
     cluster.wait_ready(plan, options.stop)?;
     let ready = since.elapsed() - set_up;
+
     let mut harness = Harness::new(plan, options, &mut cluster, capabilities);
     harness.run()?;
-    let (shared, paused) = (std::sync::Arc::clone(&harness.shared), harness.paused.clone());
+
+    let shared = std::sync::Arc::clone(&harness.shared);
+    let paused = harness.paused.clone();
     let corrupted = std::mem::take(&mut harness.bad_disks.corrupted);
     final_state::query_nodes(&cluster, &shared, &paused, plan.end())?;
     final_state::inspect_disks(&mut cluster, &shared, &corrupted, plan)?;
     let steps = cluster.emulator.queue().delivered();
     let dir = options.keep.then(|| cluster.dir.path.clone());
+
     let since = Instant::now();
     drop(cluster);
     let tear_down = since.elapsed();
+
     let outcome = RunOutcome { journal: shared.recorder.take(), steps, ..RunOutcome::default() };
     Ok(ProcessRun { outcome, set_up, ready, tear_down, dir })
 }

@@ -113,7 +113,9 @@ pub fn name(plan: &Plan, subject: u32) -> String {
 /// Builds the report of a run. `control` is the run of the same seed without faults.
 pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunReport {
     let plan = &run.plan;
-    let measures = |run: &Run| run.measures.iter().map(|(k, v)| ((*k).into(), *v)).collect();
+    let measures =
+        |run: &Run| run.measures.iter().map(|(name, value)| ((*name).into(), *value)).collect();
+
     RunReport {
         format: FORMAT_VERSION,
         version: env!("CARGO_PKG_VERSION").into(),
@@ -125,7 +127,11 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
         plan: plan.clone(),
         experiment: experiment.clone(),
         operations: run.tally,
-        invariants: run.results.iter().map(|found| invariant_report(run, found)).collect(),
+        invariants: run
+            .results
+            .iter()
+            .map(|(id, result)| invariant_report(run, id, result))
+            .collect(),
         sometimes: run.sometimes.iter().map(|goal| (*goal).into()).collect(),
         measures: measures(run),
         control: control.map(|control| ControlRun {
@@ -138,9 +144,9 @@ pub fn build(run: &Run, experiment: &Experiment, control: Option<&Run>) -> RunRe
     }
 }
 
-fn invariant_report(run: &Run, (id, result): &(&str, CheckResult)) -> InvariantReport {
+fn invariant_report(run: &Run, id: &str, result: &CheckResult) -> InvariantReport {
     let plain = |held, checked| InvariantReport {
-        id: (*id).into(),
+        id: id.into(),
         description: invariants::description(id).into(),
         held,
         not_checked: !held,
@@ -149,6 +155,7 @@ fn invariant_report(run: &Run, (id, result): &(&str, CheckResult)) -> InvariantR
         message: None,
         evidence: Vec::new(),
     };
+
     match result {
         CheckResult::Held(checked) => plain(true, *checked),
         CheckResult::NotChecked => plain(false, 0),
@@ -156,8 +163,13 @@ fn invariant_report(run: &Run, (id, result): &(&str, CheckResult)) -> InvariantR
             let entries = &run.journal.entries;
             let evidence = evidence.iter().filter_map(|index| Some((*index, entries.get(*index)?)));
             let evidence = evidence.map(|(index, entry)| line(&run.plan, index, entry)).collect();
-            let (at, message) = (Some(*at), Some(message.clone()));
-            InvariantReport { at, message, evidence, not_checked: false, ..plain(false, 0) }
+            InvariantReport {
+                at: Some(*at),
+                message: Some(message.clone()),
+                evidence,
+                not_checked: false,
+                ..plain(false, 0)
+            }
         }
     }
 }
@@ -165,46 +177,54 @@ fn invariant_report(run: &Run, (id, result): &(&str, CheckResult)) -> InvariantR
 /// Returns the entries shown in the timeline, and those just before the first violation.
 fn lines(run: &Run) -> Vec<ReportEntry> {
     let first = run.first_violation().and_then(|(_, result)| result.broken_at());
-    let all = run.journal.entries.iter().enumerate();
-    let end = first.map_or(0, |at| run.journal.entries.partition_point(|e| e.at <= at));
-    let selected = all.filter(|(index, entry)| {
-        let shown = matches!(
-            entry.event,
-            JournalEvent::FaultBegins { .. }
-                | JournalEvent::FaultEnds { .. }
-                | JournalEvent::FaultMissed { .. }
-                | JournalEvent::Heals { .. }
-                | JournalEvent::Up
-                | JournalEvent::Down
-                | JournalEvent::Paused
-                | JournalEvent::Resumed
-                | JournalEvent::DiskReplaced
-                | JournalEvent::Leads { .. }
-                | JournalEvent::Acts { .. }
-                | JournalEvent::ActorDown { .. }
-                | JournalEvent::Broken { .. }
-                | JournalEvent::Inconclusive(_)
-        );
-        shown || (*index < end && index + CONTEXT_ENTRIES >= end)
-    });
-    selected.map(|(index, entry)| line(&run.plan, index, entry)).collect()
+    let entries = &run.journal.entries;
+    let end = first.map_or(0, |at| entries.partition_point(|entry| entry.at <= at));
+    let context = end.saturating_sub(CONTEXT_ENTRIES)..end;
+
+    entries
+        .iter()
+        .enumerate()
+        .filter(|(index, entry)| is_in_timeline(&entry.event) || context.contains(index))
+        .map(|(index, entry)| line(&run.plan, index, entry))
+        .collect()
+}
+
+const fn is_in_timeline(event: &JournalEvent) -> bool {
+    matches!(
+        event,
+        JournalEvent::FaultBegins { .. }
+            | JournalEvent::FaultEnds { .. }
+            | JournalEvent::FaultMissed { .. }
+            | JournalEvent::Heals { .. }
+            | JournalEvent::Up
+            | JournalEvent::Down
+            | JournalEvent::Paused
+            | JournalEvent::Resumed
+            | JournalEvent::DiskReplaced
+            | JournalEvent::Leads { .. }
+            | JournalEvent::Acts { .. }
+            | JournalEvent::ActorDown { .. }
+            | JournalEvent::Broken { .. }
+            | JournalEvent::Inconclusive(_)
+    )
 }
 
 /// Computes the time after each fault until every workload had an active owner again.
 fn recovery(run: &Run) -> Vec<Recovery> {
     let acting = timeline::acting(run);
     let all = coordination::spread::WORKLOADS;
+
     let mut faults = Vec::new();
     for entry in &run.journal.entries {
         let JournalEvent::FaultBegins { fault, .. } = entry.event else { continue };
-        let after = acting.iter().filter(|(at, _)| *at >= entry.at);
-        let lost = after.clone().find(|(_, acts)| *acts < all).map(|(at, _)| *at);
-        let back = lost.and_then(|lost| {
-            let again = acting.iter().find(|(at, acts)| *at > lost && *acts >= all);
+        let lost = acting.iter().find(|(at, acts)| *at >= entry.at && *acts < all);
+        let disturbed_ms = lost.and_then(|(lost_at, _)| {
+            let again = acting.iter().find(|(at, acts)| at > lost_at && *acts >= all);
             again.map(|(at, _)| (at - entry.at) / 1_000)
         });
+
         let fault = run.plan.faults[fault].id.clone();
-        faults.push(Recovery { fault, at: entry.at, disturbed_ms: back });
+        faults.push(Recovery { fault, at: entry.at, disturbed_ms });
     }
     faults
 }

@@ -1,15 +1,15 @@
 //! Runs one plan and evaluates the result.
 
+mod measures;
 mod service_levels;
 
 use crate::experiment::{Experiment, ProbeMode, Threshold, WorkloadKind, WorldKind};
 use crate::in_process;
 use crate::invariants::{self, CheckResult};
-use crate::journal::{
-    GroundTruth, Journal, JournalEntry, JournalEvent, Operation, OperationResult,
-};
-use crate::plan::{FaultAction, Micros, Plan};
+use crate::journal::{Journal, JournalEntry, JournalEvent, OperationResult};
+use crate::plan::{FaultAction, Plan};
 use crate::world::{RunOutcome, VirtualWorld};
+use measures::measure;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -63,6 +63,7 @@ impl Run {
             }),
             _ => VirtualWorld::new(plan).run(),
         }));
+
         let outcome = ran.unwrap_or_else(|panic| {
             let mut journal = Journal::default();
             let message = format!("panic: {}", panic_message(panic.as_ref()));
@@ -77,6 +78,7 @@ impl Run {
         let mut inconclusive_reasons = inconclusive_reasons(plan, &journal, experiment);
         inconclusive_reasons.extend(skipped);
         let measures = Threshold::MEASURES.map(|name| (name, measure(&journal, name, plan.end())));
+
         Self {
             plan: plan.clone(),
             trace,
@@ -109,7 +111,7 @@ impl Run {
 }
 
 fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {
-    let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
+    let text = panic.downcast_ref::<&str>().map(|text| (*text).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());
     text.unwrap_or_else(|| "no message".into())
 }
@@ -117,7 +119,9 @@ fn panic_message(panic: &(dyn std::any::Any + Send)) -> String {
 /// Returns the coverage goals reached, whether recorded directly or derived from other entries.
 fn goals(journal: &Journal) -> BTreeSet<&'static str> {
     let mut goals = BTreeSet::new();
-    let (mut leader, mut terms) = (None, 0);
+    let mut leader = None;
+    let mut last_term = 0;
+
     for entry in &journal.entries {
         match &entry.event {
             JournalEvent::Sometimes(goal) => {
@@ -127,10 +131,11 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
                 if leader.is_some() && leader != entry.subject {
                     goals.insert("leader-changed");
                 }
-                if leader.is_some() && *term > terms + 1 {
+                if leader.is_some() && *term > last_term + 1 {
                     goals.insert("split-vote");
                 }
-                (leader, terms) = (entry.subject, *term);
+                leader = entry.subject;
+                last_term = *term;
             }
             JournalEvent::Verdict(verdict) if verdict.by == crate::journal::Decider::Rules => {
                 goals.insert("rules-decided");
@@ -142,6 +147,14 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
 }
 
 fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
+    let mut reasons = unsupported_workloads(plan);
+    add_fault_reasons(plan, journal, experiment, &mut reasons);
+    reasons.extend(failed_probes(plan, journal, experiment));
+    reasons
+}
+
+/// Describes each workload that the plan's world cannot run.
+fn unsupported_workloads(plan: &Plan) -> Vec<String> {
     let mut reasons = Vec::new();
     for workload in &plan.workloads {
         if workload.kind.needs_in_process() && plan.world != WorldKind::InProcess {
@@ -155,15 +168,23 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
     if plan.has_workload(WorkloadKind::Incidents) && plan.world == WorldKind::Virtual {
         reasons.push("the `incidents` workload requires --world in-process or processes".into());
     }
+    reasons
+}
+
+/// Adds the reasons in the journal, and one for each of the experiment's faults without effect.
+fn add_fault_reasons(
+    plan: &Plan,
+    journal: &Journal,
+    experiment: &Experiment,
+    reasons: &mut Vec<String>,
+) {
     let mut started = BTreeSet::new();
-    let mut first = plan.duration;
     for entry in &journal.entries {
         match &entry.event {
             JournalEvent::FaultBegins { fault, .. } => {
                 started.insert(*fault);
-                first = first.min(entry.at);
             }
-            JournalEvent::Inconclusive(event) => reasons.push(event.clone()),
+            JournalEvent::Inconclusive(reason) => reasons.push(reason.clone()),
             // A random fault may miss, but a fault listed in the file must be applied.
             JournalEvent::FaultMissed { fault } if *fault < experiment.faults.len() => {
                 let missed = &plan.faults[*fault];
@@ -175,9 +196,11 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             _ => {}
         }
     }
+
     let named = experiment.faults.len().min(plan.faults.len());
-    let seen =
-        |predicate: fn(&JournalEvent) -> bool| journal.entries.iter().any(|e| predicate(&e.event));
+    let seen = |predicate: fn(&JournalEvent) -> bool| {
+        journal.entries.iter().any(|entry| predicate(&entry.event))
+    };
     for (at, fault) in plan.faults.iter().enumerate().take(named) {
         let took_effect = match fault.action {
             FaultAction::BadInput => seen(|event| matches!(event, JournalEvent::Damaged { .. })),
@@ -186,6 +209,7 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             }
             _ => true,
         };
+
         if reasons.iter().any(|reason| reason.contains(&fault.id)) {
             continue;
         }
@@ -195,11 +219,23 @@ fn inconclusive_reasons(plan: &Plan, journal: &Journal, experiment: &Experiment)
             reasons.push(format!("fault `{}` had no effect", fault.id));
         }
     }
+}
+
+/// Describes each steady-state probe that exceeded its bound.
+fn failed_probes(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
+    let fault_starts = journal
+        .entries
+        .iter()
+        .filter(|entry| matches!(entry.event, JournalEvent::FaultBegins { .. }));
+    let first_fault = fault_starts.map(|entry| entry.at).fold(plan.duration, u64::min);
+
+    let mut reasons = Vec::new();
     for probe in &experiment.steady_state.probes {
-        let until = if probe.mode == ProbeMode::Edge { first } else { plan.end() };
+        let until = if probe.mode == ProbeMode::Edge { first_fault } else { plan.end() };
         let found = measure(journal, &probe.check.measure, until);
         if found >= probe.check.below {
-            let (id, check) = (&probe.id, &probe.check);
+            let id = &probe.id;
+            let check = &probe.check;
             let is_share = check.measure.ends_with("_share");
             let (value, unit) = if is_share { (found, "%") } else { (found / 1e3, " ms") };
             reasons.push(format!("steady state `{id}`: expected {check}, got {value:.1}{unit}"));
@@ -224,92 +260,6 @@ fn tally<'a>(entries: impl IntoIterator<Item = &'a JournalEntry>) -> OperationCo
         }
     }
     tally
-}
-
-/// Returns the longest time from first sending a known attack until a node flags it.
-fn detection_delay<'a>(entries: impl Iterator<Item = &'a JournalEntry>) -> f64 {
-    let (mut sent, mut delays) = (BTreeMap::new(), BTreeMap::new());
-    for entry in entries {
-        match entry.event {
-            JournalEvent::Invoked { operation: Operation::Ingest { source, end, .. }, .. } => {
-                sent.entry((source, end)).or_insert(entry.at);
-            }
-            JournalEvent::Verdict(it) if it.truth == GroundTruth::KnownBad => {
-                let key = (it.source, it.offset);
-                let since = sent.range(key..).next().filter(|_| it.flagged);
-                let delay = since.map_or(f64::INFINITY, |(_, at)| (entry.at - at) as f64);
-                let shortest = delays.entry(key).or_insert(delay);
-                *shortest = delay.min(*shortest);
-            }
-            _ => {}
-        }
-    }
-    delays.into_values().reduce(f64::max).unwrap_or(f64::INFINITY)
-}
-
-/// Computes the metric `name` over the journal up to `until`.
-fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
-    let entries = || journal.entries.iter().take_while(|e| e.at <= until);
-    if let Some(value) = service_levels::measure(name, entries()) {
-        return value;
-    }
-    match name {
-        "verdict_gap_max" => {
-            let mut last = None;
-            let mut gap = 0;
-            // In worlds where verdicts are not observable, use acknowledgements instead.
-            let seen = journal.entries.iter().any(|e| matches!(e.event, JournalEvent::Verdict(_)));
-            let verdict = |event: &JournalEvent| match event {
-                JournalEvent::Verdict(_) => true,
-                JournalEvent::Completed { result, .. } => {
-                    !seen && *result == OperationResult::Ingested
-                }
-                _ => false,
-            };
-            for entry in entries().filter(|e| verdict(&e.event)) {
-                gap = gap.max(entry.at - last.unwrap_or(entry.at));
-                last = Some(entry.at);
-            }
-            gap as f64
-        }
-        "detection_delay_max" => detection_delay(entries()),
-        "convergence_time" => {
-            let at = |is_wanted: fn(&JournalEvent) -> bool| {
-                journal.entries.iter().find(|entry| is_wanted(&entry.event)).map(|entry| entry.at)
-            };
-            let healed = at(|event| matches!(event, JournalEvent::Heals { .. }));
-            let converged = at(|event| matches!(event, JournalEvent::Converged));
-            healed.zip(converged).map_or(f64::INFINITY, |(from, to)| to.saturating_sub(from) as f64)
-        }
-        "failed_share" => {
-            let OperationCounts { ok, refused, failed, unknown } = tally(entries());
-            (failed + unknown) as f64 * 100.0 / (ok + refused + failed + unknown).max(1) as f64
-        }
-        _ => {
-            let events = name.starts_with("verdict");
-            let mut invoked = BTreeMap::new();
-            let mut latencies: Vec<Micros> = Vec::new();
-            for entry in entries() {
-                match &entry.event {
-                    JournalEvent::Invoked { op, operation } => {
-                        let is_ingest = matches!(operation, Operation::Ingest { .. });
-                        let is_command =
-                            matches!(operation, Operation::Write { .. } | Operation::Activate);
-                        if (events && is_ingest) || (!events && is_command) {
-                            invoked.insert(*op, entry.at);
-                        }
-                    }
-                    JournalEvent::Completed { op, .. } => {
-                        latencies.extend(invoked.remove(op).map(|since| entry.at - since));
-                    }
-                    _ => {}
-                }
-            }
-            latencies.sort_unstable();
-            let at = (latencies.len() * 99 / 100).min(latencies.len().saturating_sub(1));
-            latencies.get(at).copied().unwrap_or_default() as f64
-        }
-    }
 }
 
 #[cfg(test)]

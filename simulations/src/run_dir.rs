@@ -38,9 +38,10 @@ pub fn sweep(root: &Path, remove: fn(&Path) -> io::Result<()>) {
     if !Path::new("/proc/self").exists() {
         return;
     }
+
     for entry in std::fs::read_dir(root).into_iter().flatten().flatten() {
         let name = entry.file_name();
-        let owner = name.to_str().and_then(|n| n.strip_prefix(DIR_PREFIX)?.split('-').next());
+        let owner = name.to_str().and_then(|name| name.strip_prefix(DIR_PREFIX)?.split('-').next());
         if owner.is_some_and(|process| !Path::new("/proc").join(process).exists()) {
             let _gone = remove(&entry.path());
         }

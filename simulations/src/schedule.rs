@@ -63,7 +63,7 @@ impl Schedule {
     }
 
     pub fn active(&self) -> impl Iterator<Item = (usize, &FaultAction, &[usize])> {
-        self.active.iter().map(|(at, nodes)| (*at, &self.faults[*at].action, &nodes[..]))
+        self.active.iter().map(|(fault, nodes)| (*fault, &self.faults[*fault].action, &nodes[..]))
     }
 
     pub fn actions_on(&self, node: usize) -> impl Iterator<Item = &FaultAction> {
@@ -71,16 +71,16 @@ impl Schedule {
     }
 
     /// Returns the nodes of a fault, if it is active.
-    pub fn affected_nodes(&self, at: usize) -> Option<Vec<usize>> {
-        self.active.get(&at).cloned()
+    pub fn affected_nodes(&self, fault: usize) -> Option<Vec<usize>> {
+        self.active.get(&fault).cloned()
     }
 
     /// Returns the combined effect of all active faults on each link.
     pub fn link_faults(&self) -> BTreeMap<(usize, usize), LinkFaults> {
         let mut all: BTreeMap<(usize, usize), LinkFaults> = BTreeMap::new();
-        for (at, pairs) in self.links.iter().filter(|(at, _)| !self.flap_up.contains(at)) {
+        for (fault, pairs) in self.links.iter().filter(|(fault, _)| !self.flap_up.contains(fault)) {
             for pair in pairs {
-                all.entry(*pair).or_default().add(&self.faults[*at].action);
+                all.entry(*pair).or_default().add(&self.faults[*fault].action);
             }
         }
         all
@@ -103,19 +103,22 @@ impl Schedule {
 
     /// Marks a fault as started on `nodes`. Returns the changes to schedule, with their delays.
     fn start(&mut self, at: usize, nodes: &[usize]) -> Vec<(Micros, FaultEvent)> {
-        let (fault, mut next) = (&self.faults[at], Vec::new());
+        let fault = &self.faults[at];
+        let mut next = Vec::new();
         if let FaultAction::Flap(.., period) = fault.action {
             next.push((period, FaultEvent::Flap(at, true)));
         }
+
         if fault.lasts > 0 {
             // A triggered fault may start again while active. The first end then applies to all its
             // nodes.
-            let hit = self.active.entry(at).or_default();
-            hit.extend(nodes);
-            hit.sort_unstable();
-            hit.dedup();
+            let affected = self.active.entry(at).or_default();
+            affected.extend(nodes);
+            affected.sort_unstable();
+            affected.dedup();
             next.push((fault.lasts, FaultEvent::End(at)));
         }
+
         for (other, fault) in self.faults.iter().enumerate() {
             if let FaultStart::After(first, plus) = fault.when
                 && first == at
@@ -126,35 +129,42 @@ impl Schedule {
         next
     }
 
-    fn end(&mut self, at: usize) -> Option<Vec<usize>> {
-        self.links.remove(&at);
-        self.flap_up.remove(&at);
-        self.active.remove(&at)
+    fn end(&mut self, fault: usize) -> Option<Vec<usize>> {
+        self.links.remove(&fault);
+        self.flap_up.remove(&fault);
+        self.active.remove(&fault)
     }
 
     /// Toggles a flapping link if its fault is still active. Returns the next toggle.
-    fn flap(&mut self, at: usize, up: bool) -> Option<(Micros, FaultEvent)> {
-        let FaultAction::Flap(.., period) = self.faults[at].action else { return None };
-        self.links.get(&at)?;
+    fn flap(&mut self, fault: usize, up: bool) -> Option<(Micros, FaultEvent)> {
+        let FaultAction::Flap(.., period) = self.faults[fault].action else { return None };
+        if !self.links.contains_key(&fault) {
+            return None;
+        }
+
         if up {
-            self.flap_up.insert(at)
+            self.flap_up.insert(fault);
         } else {
-            self.flap_up.remove(&at)
-        };
-        Some((period, FaultEvent::Flap(at, !up)))
+            self.flap_up.remove(&fault);
+        }
+        Some((period, FaultEvent::Flap(fault, !up)))
     }
 
     /// Enters the liveness phase. Returns the faults that must end for `core` to be healthy.
     fn start_healing(&mut self, core: &[usize]) -> Vec<usize> {
         self.healing = true;
-        let ends = |(at, action, nodes): (usize, &FaultAction, &[usize])| {
+
+        let mut ending = Vec::new();
+        for (fault, action, nodes) in self.active() {
             // These always end, because a starved node or a zombie would be mistaken for a healthy
             // one.
-            let ends = matches!(action, FaultAction::CpuLimit(..) | FaultAction::Zombie(_));
-            let concerns = nodes.is_empty() || nodes.iter().any(|node| core.contains(node));
-            (ends || concerns).then_some(at)
-        };
-        self.active().filter_map(ends).collect()
+            let always_ends = matches!(action, FaultAction::CpuLimit(..) | FaultAction::Zombie(_));
+            let concerns_core = nodes.is_empty() || nodes.iter().any(|node| core.contains(node));
+            if always_ends || concerns_core {
+                ending.push(fault);
+            }
+        }
+        ending
     }
 }
 
@@ -194,9 +204,9 @@ pub trait FaultInjector: TargetResolver {
 
     /// Injects a fault. Returns the affected nodes, or `None` if there is no target or this world
     /// does not support the fault.
-    fn inject(&mut self, at: usize) -> Result<Option<Vec<usize>>, Self::Error>;
+    fn inject(&mut self, fault: usize) -> Result<Option<Vec<usize>>, Self::Error>;
 
-    fn revert(&mut self, at: usize, nodes: &[usize]) -> Result<(), Self::Error>;
+    fn revert(&mut self, fault: usize, nodes: &[usize]) -> Result<(), Self::Error>;
 
     /// Applies [`Schedule::link_faults`] to the network.
     fn set_links(&mut self);
@@ -212,10 +222,13 @@ pub trait FaultInjector: TargetResolver {
                     self.record_fault(JournalEvent::FaultMissed { fault });
                     return Ok(());
                 };
+
                 let next = self.schedule().start(fault, &nodes);
                 self.set_machines();
                 self.record_fault(JournalEvent::FaultBegins { fault, nodes });
-                next.into_iter().for_each(|(time, due)| self.schedule_after(time, due));
+                for (time, due) in next {
+                    self.schedule_after(time, due);
+                }
             }
             FaultEvent::End(fault) => {
                 let Some(nodes) = self.schedule().end(fault) else { return Ok(()) };
@@ -237,39 +250,44 @@ pub trait FaultInjector: TargetResolver {
     /// Starts the faults that are triggered by `trigger` on `node`.
     fn on_trigger(&mut self, trigger: Trigger, node: usize) {
         if self.now() >= SECOND && !self.schedule().healing {
-            let next = self.schedule().on_trigger(trigger, node);
-            next.into_iter().for_each(|(time, due)| self.schedule_after(time, due));
+            for (time, due) in self.schedule().on_trigger(trigger, node) {
+                self.schedule_after(time, due);
+            }
         }
     }
 
     /// Enters the liveness phase: ends all link faults and all faults that affect `core`.
     fn end_faults(&mut self, core: &[usize]) -> Result<(), Self::Error> {
-        let ending = self.schedule().start_healing(core);
-        ending.into_iter().try_for_each(|fault| self.handle_fault_event(FaultEvent::End(fault)))
+        for fault in self.schedule().start_healing(core) {
+            self.handle_fault_event(FaultEvent::End(fault))?;
+        }
+        Ok(())
     }
 
     /// Returns the running nodes that match a fault's target, or `None` if there are none.
-    fn running_targets(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
-        let subject = self.schedule().triggered.get(&at).map(|(_, subject)| *subject);
-        let mut nodes = self.targets(at, target, subject);
+    fn running_targets(&mut self, fault: usize, target: &Target) -> Option<Vec<usize>> {
+        let subject = self.schedule().triggered.get(&fault).map(|(_, subject)| *subject);
+        let mut nodes = self.targets(fault, target, subject);
         nodes.retain(|node| self.is_up(*node));
         (!nodes.is_empty()).then_some(nodes)
     }
 
     /// Returns the directed node pairs that a link fault applies to.
-    fn pairs(&mut self, at: usize) -> Vec<(usize, usize)> {
-        let subject = self.schedule().triggered.get(&at).map(|(_, subject)| *subject);
-        let links = self.plan().faults[at].action.links();
-        links.map_or_else(Vec::new, |(scope, direction)| self.links(at, scope, direction, subject))
+    fn pairs(&mut self, fault: usize) -> Vec<(usize, usize)> {
+        let subject = self.schedule().triggered.get(&fault).map(|(_, subject)| *subject);
+        let links = self.plan().faults[fault].action.links();
+        links.map_or_else(Vec::new, |(scope, direction)| {
+            self.links(fault, scope, direction, subject)
+        })
     }
 
     /// Applies a link fault until it ends.
-    fn apply_link_fault(&mut self, at: usize) -> Option<Vec<usize>> {
-        let pairs = self.pairs(at);
+    fn apply_link_fault(&mut self, fault: usize) -> Option<Vec<usize>> {
+        let pairs = self.pairs(fault);
         if pairs.is_empty() {
             return None;
         }
-        self.schedule().links.insert(at, pairs);
+        self.schedule().links.insert(fault, pairs);
         self.set_links();
         Some(Vec::new())
     }

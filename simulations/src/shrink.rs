@@ -49,9 +49,11 @@ impl Search<'_> {
         if self.runs >= self.max_runs {
             return false;
         }
+
         self.runs += 1;
         let run = Run::execute(&plan, self.experiment);
-        let same = run.results.iter().any(|(id, f)| *id == self.invariant && f.is_broken());
+        let same =
+            run.results.iter().any(|(id, result)| *id == self.invariant && result.is_broken());
         if same {
             self.best = plan;
         }
@@ -66,6 +68,7 @@ impl Search<'_> {
         if !retained.is_empty() && self.try_plan(with_only(&from, &[])) {
             return;
         }
+
         let mut parts = 2;
         while retained.len() >= 2 && self.runs < self.max_runs {
             let size = retained.len().div_ceil(parts);
@@ -74,7 +77,10 @@ impl Search<'_> {
             };
             let mut candidates = (0..retained.len()).step_by(size).map(without);
             match candidates.find(|rest| self.try_plan(with_only(&from, rest))) {
-                Some(rest) => (retained, parts) = (rest, (parts - 1).max(2)),
+                Some(rest) => {
+                    retained = rest;
+                    parts = (parts - 1).max(2);
+                }
                 None if size == 1 => break,
                 None => parts = (parts * 2).min(retained.len()),
             }
@@ -87,6 +93,7 @@ impl Search<'_> {
 pub fn shrink(plan: &Plan, experiment: &Experiment, max_runs: u64) -> Option<ShrinkResult> {
     let run = Run::execute(plan, experiment);
     let (invariant, _) = run.first_violation()?;
+
     let mut search = Search { experiment, invariant, best: plan.clone(), runs: 1, max_runs };
     shrink_faults(&mut search);
     shrink_tuning(&mut search);
@@ -94,9 +101,10 @@ pub fn shrink(plan: &Plan, experiment: &Experiment, max_runs: u64) -> Option<Shr
     shrink_operations(&mut search);
     shrink_durations(&mut search);
     shrink_faults(&mut search);
+
     let entries = Run::execute(&search.best, experiment).journal.entries;
     let operations =
-        entries.iter().filter(|e| matches!(e.event, JournalEvent::Invoked { .. })).count();
+        entries.iter().filter(|entry| matches!(entry.event, JournalEvent::Invoked { .. })).count();
     let Search { best, runs, .. } = search;
     Some(ShrinkResult { plan: best, invariant, runs, operations })
 }
@@ -104,7 +112,7 @@ pub fn shrink(plan: &Plan, experiment: &Experiment, max_runs: u64) -> Option<Shr
 /// Returns the plan with only the `retained` faults. A fault that depends on a removed one gets the
 /// equivalent fixed start time.
 fn only_faults(plan: &Plan, retained: &[usize]) -> Plan {
-    let new_index = |old: usize| retained.iter().position(|k| *k == old);
+    let new_index = |old: usize| retained.iter().position(|index| *index == old);
     let fault = |at: &usize| {
         let fault = plan.faults[*at].clone();
         let when = match fault.when {
@@ -146,26 +154,38 @@ fn shrink_workloads(search: &mut Search<'_>) {
     });
 }
 
+/// An operation that a client has performed.
+struct Invocation {
+    workload: usize,
+    /// The client's index within the workload.
+    client: u32,
+    number: u32,
+}
+
 /// Minimizes the operations that clients actually performed.
 fn shrink_operations(search: &mut Search<'_>) {
     let run = Run::execute(&search.best, search.experiment);
     search.runs += 1;
+
     let nodes = search.best.nodes.len() as u32;
     let clients: Vec<(usize, u32)> = search.best.clients().collect();
     let invoked = run.journal.entries.iter().filter_map(|entry| match entry.event {
         JournalEvent::Invoked { op, .. } => {
             let client = entry.subject?.checked_sub(nodes)? as usize;
-            let (workload, owned) = clients.get(client).copied()?;
-            Some((workload, owned, op as u32))
+            let (workload, client) = clients.get(client).copied()?;
+            // The low half of an operation's ID is its number.
+            Some(Invocation { workload, client, number: op as u32 })
         }
         _ => None,
     });
-    let all: Vec<(usize, u32, u32)> = invoked.collect();
+    let all: Vec<Invocation> = invoked.collect();
+
     search.ddmin(all.len(), |plan, retained| {
         let mut plan = plan.clone();
         for (at, workload) in plan.workloads.iter_mut().enumerate() {
-            let owned = retained.iter().map(|k| all[*k]).filter(|(w, ..)| *w == at);
-            workload.only = Some(owned.map(|(_, client, number)| (client, number)).collect());
+            let own =
+                retained.iter().map(|index| &all[*index]).filter(|invoked| invoked.workload == at);
+            workload.only = Some(own.map(|invoked| (invoked.client, invoked.number)).collect());
         }
         plan
     });
@@ -182,6 +202,7 @@ fn shrink_durations(search: &mut Search<'_>) {
             }
         }
     }
+
     for _ in 0..3 {
         let mut plan = search.best.clone();
         plan.duration = plan.duration * 2 / 3;

@@ -19,7 +19,7 @@ pub trait TargetResolver {
     /// to `lost`. Data that a majority has lost cannot be recovered.
     fn can_spare_disk(&self, node: usize, lost: &BTreeSet<usize>) -> bool {
         let voters = self.plan().voters();
-        let intact = voters.iter().filter(|v| **v != node && !lost.contains(v)).count();
+        let intact = voters.iter().filter(|voter| **voter != node && !lost.contains(voter)).count();
         intact > voters.len() / 2
     }
 
@@ -29,14 +29,18 @@ pub trait TargetResolver {
         let plan = self.plan();
         let all = 0..plan.nodes.len();
         match target {
-            Target::Node(name) => all.filter(|n| plan.nodes[*n].name == *name).collect(),
+            Target::Node(name) => all.filter(|node| plan.nodes[*node].name == *name).collect(),
             Target::Region(name) => {
-                all.filter(|n| plan.regions[plan.nodes[*n].region] == *name).collect()
+                all.filter(|node| plan.regions[plan.nodes[*node].region] == *name).collect()
             }
             Target::Role(Role::Leader) => self.leader().into_iter().collect(),
             Target::Role(Role::Owner(workload)) => self.owner(*workload).into_iter().collect(),
-            Target::Role(Role::Voter) => all.filter(|n| plan.nodes[*n].voter).take(1).collect(),
-            Target::Role(Role::Learner) => all.filter(|n| !plan.nodes[*n].voter).take(1).collect(),
+            Target::Role(Role::Voter) => {
+                all.filter(|node| plan.nodes[*node].voter).take(1).collect()
+            }
+            Target::Role(Role::Learner) => {
+                all.filter(|node| !plan.nodes[*node].voter).take(1).collect()
+            }
             Target::Any(count) => self.random_nodes(fault, *count as usize),
             Target::Percent(percent) => {
                 let count = (plan.nodes.len() * *percent as usize).div_ceil(100);
@@ -49,7 +53,7 @@ pub trait TargetResolver {
 
     fn random_nodes(&self, fault: usize, count: usize) -> Vec<usize> {
         let mut nodes: Vec<usize> = (0..self.plan().nodes.len()).collect();
-        nodes.sort_by_key(|n| self.plan().draw(TARGET_STREAM, fault as u64, *n as u64));
+        nodes.sort_by_key(|node| self.plan().draw(TARGET_STREAM, fault as u64, *node as u64));
         nodes.truncate(count);
         nodes.sort_unstable();
         nodes
@@ -65,10 +69,12 @@ pub trait TargetResolver {
     ) -> Vec<(usize, usize)> {
         let all: Vec<usize> = (0..self.plan().nodes.len()).collect();
         let cut_off = |selected: Vec<usize>| {
-            let others = all.iter().copied().filter(|n| !selected.contains(n)).collect();
+            let others = all.iter().copied().filter(|node| !selected.contains(node)).collect();
             pairs(&[selected, others], direction)
         };
-        let mesh = || pairs(&all.iter().map(|n| vec![*n]).collect::<Vec<_>>(), Direction::Both);
+        let mesh =
+            || pairs(&all.iter().map(|node| vec![*node]).collect::<Vec<_>>(), Direction::Both);
+
         match scope {
             LinkScope::Sides(sides) => pairs(sides, direction),
             LinkScope::Of(None) => mesh(),
@@ -90,12 +96,12 @@ pub trait TargetResolver {
                 let order = self.random_nodes(fault, all.len() / 2);
                 // The first node is the bridge and reaches both halves.
                 let Some((_, half)) = order.split_first() else { return Vec::new() };
-                let rest = all.iter().filter(|n| !order.contains(n)).copied().collect();
+                let rest = all.iter().filter(|node| !order.contains(node)).copied().collect();
                 pairs(&[half.to_vec(), rest], direction)
             }
             LinkScope::Shape(PartitionShape::Ring, _) => {
                 let is_far = |distance: usize| distance > 1 && distance + 1 < all.len();
-                mesh().into_iter().filter(|(a, b)| is_far(a.abs_diff(*b))).collect()
+                mesh().into_iter().filter(|(from, to)| is_far(from.abs_diff(*to))).collect()
             }
         }
     }
@@ -109,11 +115,13 @@ pub fn healthy_core(plan: &Plan, lost: impl Fn(usize) -> bool) -> Vec<usize> {
     if plan.core == HealthyCore::All {
         return all;
     }
-    all.sort_by_key(|n| plan.draw(CORE_STREAM, *n as u64, 0));
-    let intact_voters = all.iter().copied().filter(|n| plan.nodes[*n].voter && !lost(*n));
+
+    all.sort_by_key(|node| plan.draw(CORE_STREAM, *node as u64, 0));
+    let intact_voters = all.iter().copied().filter(|node| plan.nodes[*node].voter && !lost(*node));
     let mut core: BTreeSet<usize> = intact_voters.take(plan.voters().len() / 2 + 1).collect();
+
     for region in 0..plan.regions.len() {
-        let here = all.iter().copied().filter(|n| plan.nodes[*n].region == region);
+        let here = all.iter().copied().filter(|node| plan.nodes[*node].region == region);
         core.extend(here.clone().take(here.count() / 2 + 1));
     }
     core.into_iter().collect()
@@ -123,14 +131,14 @@ pub fn healthy_core(plan: &Plan, lost: impl Fn(usize) -> bool) -> Vec<usize> {
 fn pairs(sides: &[Vec<usize>], direction: Direction) -> Vec<(usize, usize)> {
     let mut pairs = Vec::new();
     for (at, side) in sides.iter().enumerate() {
-        for (other_at, other) in sides.iter().enumerate().filter(|(o, _)| *o != at) {
-            let hit = match direction {
+        for (other_at, other) in sides.iter().enumerate().filter(|(index, _)| *index != at) {
+            let is_affected = match direction {
                 Direction::Both => true,
                 Direction::Out => other_at != 0,
                 Direction::In => at != 0,
             };
-            if hit {
-                pairs.extend(side.iter().flat_map(|a| other.iter().map(|b| (*a, *b))));
+            if is_affected {
+                pairs.extend(side.iter().flat_map(|from| other.iter().map(|to| (*from, *to))));
             }
         }
     }

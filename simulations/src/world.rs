@@ -51,6 +51,18 @@ pub const START_TIME: i64 = 1_790_000_000_000_000;
 /// run.
 const MAX_EVENT_RATE: u64 = 20_000;
 
+/// The kinds of events in the trace hash. Stored reports depend on their numbers.
+#[derive(Clone, Copy)]
+enum TraceKind {
+    Delivery = 1,
+    Timer = 2,
+    Request = 3,
+    Response = 4,
+    Operation = 5,
+    Fault = 6,
+    Restart = 7,
+}
+
 pub struct VirtualWorld<'a> {
     plan: &'a Plan,
     now: Micros,
@@ -107,7 +119,7 @@ impl<'a> VirtualWorld<'a> {
             trace: mix64(plan.seed),
             steps: 0,
             raft_config: raft::RaftConfig::new(nodes, plan.voters(), plan.tuning.clone()),
-            nodes: (0..nodes).map(|n| Node::new(plan, n)).collect(),
+            nodes: (0..nodes).map(|node| Node::new(plan, node)).collect(),
             net: VirtualNetwork::new(nodes),
             clients: Vec::new(),
             journal: Journal::preallocated(),
@@ -125,6 +137,7 @@ impl<'a> VirtualWorld<'a> {
             acting: Vec::new(),
             acts: 0,
         };
+
         for node in 0..nodes {
             world.boot(node);
         }
@@ -144,6 +157,7 @@ impl<'a> VirtualWorld<'a> {
     pub fn run_until(&mut self, end: Micros) -> bool {
         let max_steps =
             MAX_EVENT_RATE * self.nodes.len() as u64 * (self.plan.end() / crate::plan::SECOND + 1);
+
         while !self.stopped
             && let Some((at, event)) = self.queue.pop(end)
         {
@@ -156,6 +170,7 @@ impl<'a> VirtualWorld<'a> {
             }
             self.step(event);
         }
+
         self.now = self.now.max(end.min(self.plan.end()));
         !self.stopped && !self.queue.is_empty()
     }
@@ -172,9 +187,10 @@ impl<'a> VirtualWorld<'a> {
         self.record(node, JournalEvent::Broken { invariant, message });
     }
 
-    fn trace(&mut self, kind: u64, a: usize, b: u64) {
-        self.trace =
-            mix64(self.trace ^ self.now.rotate_left(20) ^ kind << 56 ^ (a as u64) << 40 ^ b);
+    /// Adds an event of a node, client or fault to the trace hash.
+    fn trace(&mut self, kind: TraceKind, subject: usize, detail: u64) {
+        let event = (kind as u64) << 56 ^ (subject as u64) << 40 ^ detail;
+        self.trace = mix64(self.trace ^ self.now.rotate_left(20) ^ event);
     }
 
     fn step(&mut self, event: Event) {
@@ -192,7 +208,8 @@ impl<'a> VirtualWorld<'a> {
                     let event = Event::Deliver { to, from, incarnation, sent_at, body };
                     return self.nodes[to].held.push(event);
                 }
-                self.trace(1, to, from as u64);
+
+                self.trace(TraceKind::Delivery, to, from as u64);
                 self.with_node(to, |world, run| world.deliver(run, from, body));
             }
             Event::Timer { node, incarnation, timer } => {
@@ -202,7 +219,8 @@ impl<'a> VirtualWorld<'a> {
                 if self.nodes[node].paused.is_some() {
                     return self.nodes[node].held.push(Event::Timer { node, incarnation, timer });
                 }
-                self.trace(2, node, 0);
+
+                self.trace(TraceKind::Timer, node, 0);
                 self.with_node(node, |world, run| world.on_timer(run, timer));
             }
             Event::FromClient { client, node, ticket, request } => {
@@ -210,29 +228,30 @@ impl<'a> VirtualWorld<'a> {
                     let event = Event::FromClient { client, node, ticket, request };
                     return self.nodes[node].held.push(event);
                 }
-                self.trace(3, node, client as u64);
+
+                self.trace(TraceKind::Request, node, client as u64);
                 self.on_client_request(client, node, ticket, request);
             }
             Event::ToClient { client, ticket, response } => {
-                self.trace(4, client, ticket);
+                self.trace(TraceKind::Response, client, ticket);
                 self.on_client_response(client, ticket, response);
             }
             Event::StartOperation { client, number } => {
-                self.trace(5, client, u64::from(number));
+                self.trace(TraceKind::Operation, client, u64::from(number));
                 self.start_operation(client, number);
             }
             Event::ClientTimeout { client, ticket } => self.on_client_timeout(client, ticket),
             Event::Fault(due) => {
                 match due {
-                    FaultEvent::Start(fault) => self.trace(6, fault, 1),
-                    FaultEvent::End(fault) => self.trace(6, fault, 0),
+                    FaultEvent::Start(fault) => self.trace(TraceKind::Fault, fault, 1),
+                    FaultEvent::End(fault) => self.trace(TraceKind::Fault, fault, 0),
                     FaultEvent::Flap(..) => {}
                 }
                 let Ok(()) = self.handle_fault_event(due);
             }
             Event::Restart { node, incarnation } => {
                 if self.nodes[node].incarnation == incarnation && self.nodes[node].run.is_none() {
-                    self.trace(7, node, 0);
+                    self.trace(TraceKind::Restart, node, 0);
                     self.boot(node);
                 }
             }
@@ -249,6 +268,7 @@ impl<'a> VirtualWorld<'a> {
         let incarnation = self.nodes[node].incarnation;
         run.clocks.set(self.nodes[node].local(self.now));
         act(self, &mut run);
+
         // A node that terminated during `act` stays down.
         if self.nodes[node].incarnation == incarnation && !self.nodes[node].down {
             self.nodes[node].run = Some(run);
@@ -273,13 +293,13 @@ impl<'a> VirtualWorld<'a> {
                 self.on_forwarded_response(run, ticket, response)
             }
             NodeMessage::Records { batch, floor, records } => {
-                self.on_records(run, (from, batch), floor, &records);
+                self.on_records(run, from, batch, floor, &records);
             }
             NodeMessage::Stored { batch, accepted } => self.on_stored(run, batch, accepted),
             NodeMessage::Compare { ticket, floor, message } => {
-                self.on_compare(run, from, (floor, ticket), message)
+                self.on_compare(run, from, floor, ticket, message)
             }
-            NodeMessage::Compared(ticket, reply) => self.on_compared(run, from, (ticket, reply)),
+            NodeMessage::Compared(ticket, reply) => self.on_compared(run, from, ticket, reply),
             NodeMessage::Part(part) => self.on_part(run, from, &part),
             NodeMessage::PartResponse(ticket, result) => self.on_part_response(run, ticket, result),
             NodeMessage::Replicate(ticket, copies) => {

@@ -98,6 +98,7 @@ impl FromStr for Threshold {
                 Self::MEASURES.join(", ")
             ));
         }
+
         let below = below.trim();
         let below = if measure.ends_with("_share") {
             let percent = below.strip_suffix('%').and_then(|number| number.parse().ok());
@@ -159,6 +160,7 @@ impl InvariantConfig {
             units::parse(bound)
                 .map_err(|reason| Error::invalid(format!("invariants.{id}"), reason))?;
         }
+
         for goal in &self.sometimes {
             if !SOMETIMES.iter().any(|(id, _)| id == goal) {
                 let all = SOMETIMES.map(|(id, _)| id).join(", ");

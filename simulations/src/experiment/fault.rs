@@ -107,7 +107,7 @@ impl FaultOptions {
     ) -> Result<(), Error> {
         let invalid = |reason: String| Err(Error::invalid(field, reason));
         let triggers = [self.at.is_some(), self.after.is_some(), self.on.is_some()];
-        if triggers.iter().filter(|w| **w).count() != 1 {
+        if triggers.iter().filter(|is_set| **is_set).count() != 1 {
             return invalid("set exactly one of `at`, `after` and `on`".into());
         }
         if let Some(after) = self.after.as_ref().filter(|id| !known.contains(*id)) {
@@ -120,6 +120,7 @@ impl FaultOptions {
             let needs = if self.lasts.is_some() { "does not accept" } else { "needs" };
             return invalid(format!("{} {needs} a duration (the `for` key)", self.kind.name()));
         }
+
         self.check_options().or_else(&invalid)?;
         self.check_names(topology).or_else(invalid)
     }
@@ -128,14 +129,16 @@ impl FaultOptions {
         let need = |present: bool, reason: &str| {
             if present { Ok(()) } else { Err(format!("{} needs {reason}", self.kind.name())) }
         };
-        let has_percent = self.percent.is_some_and(|p| p > 0.0 && p <= 100.0);
-        let actors = matches!(self.target, Some(Target::Actor(_)));
-        let need_nodes = || need(self.target.is_some() && !actors, "a node `target`");
+        let has_percent = self.percent.is_some_and(|percent| percent > 0.0 && percent <= 100.0);
+        let targets_actors = matches!(self.target, Some(Target::Actor(_)));
+        let need_nodes = || need(self.target.is_some() && !targets_actors, "a node `target`");
+
         match self.kind {
             FaultKind::Partition => {
-                let (sides, shape) = (self.sides.len() > 1, self.shape.is_some());
-                let one = sides != shape || (!sides && self.target.is_some());
-                need(one, "at least two `sides`, a `shape` or a `target`")?;
+                let has_sides = self.sides.len() > 1;
+                let is_defined =
+                    has_sides != self.shape.is_some() || (!has_sides && self.target.is_some());
+                need(is_defined, "at least two `sides`, a `shape` or a `target`")?;
                 let isolate = self.shape == Some(PartitionShape::Isolate);
                 need(!isolate || self.target.is_some(), "a `target` to isolate")
             }
@@ -152,16 +155,19 @@ impl FaultOptions {
             FaultKind::Bandwidth => need(self.kbit > Some(0), "`kbit` (per second) above 0"),
             FaultKind::MemoryLimit => need(self.mib > Some(0), "`mib` above 0").and(need_nodes()),
             FaultKind::ActorKill | FaultKind::ActorHang => {
-                need(actors, "a `target` such as \"actor:detection/**/sequence\"")
+                need(targets_actors, "a `target` such as \"actor:detection/**/sequence\"")
             }
             FaultKind::ClockStep => {
                 let by = self.by.as_deref().ok_or("clock-step needs `by`")?;
                 super::units::parse_micros(by).map(drop)
             }
-            FaultKind::ClockDrift => {
-                need(self.ppm.is_some_and(|p| p.abs() <= 50_000.0), "`ppm` from -50000 to 50000")
+            FaultKind::ClockDrift => need(
+                self.ppm.is_some_and(|ppm| ppm.abs() <= 50_000.0),
+                "`ppm` from -50000 to 50000",
+            ),
+            FaultKind::Burst => {
+                need(self.factor.is_some_and(|factor| factor > 1.0), "a `factor` above 1")
             }
-            FaultKind::Burst => need(self.factor.is_some_and(|f| f > 1.0), "a `factor` above 1"),
             FaultKind::BadInput | FaultKind::Reset | FaultKind::HalfOpen => Ok(()),
             FaultKind::Drain | FaultKind::BrokenModel => {
                 need(matches!(self.target, Some(Target::Region(_))), "`target = \"region:..\"`")
@@ -183,23 +189,25 @@ impl FaultOptions {
     }
 
     fn check_names(&self, topology: &Topology) -> Result<(), String> {
-        let region = |name: &str| topology.regions.contains_key(name);
-        let node = |name: &str| {
-            name.rsplit_once('-').is_some_and(|(prefix, n)| {
+        let is_region = |name: &str| topology.regions.contains_key(name);
+        let is_node = |name: &str| {
+            name.rsplit_once('-').is_some_and(|(prefix, number)| {
                 let count = topology.regions.get(prefix).copied().unwrap_or_default();
-                n.parse::<u32>().is_ok_and(|n| n >= 1 && n <= count)
+                number.parse::<u32>().is_ok_and(|number| number >= 1 && number <= count)
             })
         };
+
         // A side may be empty, for example "all other regions" in a single-region cluster.
         let sides = self.sides.iter().filter(|side| !side.is_empty());
         for name in sides.flat_map(|side| side.split('+')) {
-            if !region(name) && !node(name) {
+            if !is_region(name) && !is_node(name) {
                 return Err(format!("the topology has no region or node `{name}`"));
             }
         }
+
         match &self.target {
-            Some(Target::Region(name)) if !region(name) => Err(format!("no region `{name}`")),
-            Some(Target::Node(name)) if !node(name) => Err(format!("no node `{name}`")),
+            Some(Target::Region(name)) if !is_region(name) => Err(format!("no region `{name}`")),
+            Some(Target::Node(name)) if !is_node(name) => Err(format!("no node `{name}`")),
             _ => Ok(()),
         }
     }

@@ -43,6 +43,7 @@ impl FromStr for Target {
                  role:raft-leader|voter|learner|owner:WORKLOAD, actor:PATH, subject or all"
             )
         };
+
         Ok(match text.split_once(':') {
             None if text == "all" => Self::All,
             None if text == "subject" => Self::Subject,
@@ -55,10 +56,10 @@ impl FromStr for Target {
                 let workload = name.strip_prefix("owner:").ok_or_else(invalid)?;
                 Self::Role(Role::Owner(number(workload)?))
             }
-            Some(("any", n)) => Self::Any(number(n)?),
-            Some(("percent", p)) => match number(p)? {
-                p @ 0..=100 => Self::Percent(p),
-                p => return Err(format!("percentage {p} exceeds 100")),
+            Some(("any", count)) => Self::Any(number(count)?),
+            Some(("percent", percent)) => match number(percent)? {
+                percent @ 0..=100 => Self::Percent(percent),
+                percent => return Err(format!("percentage {percent} exceeds 100")),
             },
             Some(("actor", path)) => Self::Actor(path.into()),
             _ => return Err(invalid()),
@@ -75,8 +76,8 @@ impl fmt::Display for Target {
             Self::Role(Role::Owner(workload)) => write!(f, "role:owner:{workload}"),
             Self::Role(Role::Voter) => f.write_str("role:voter"),
             Self::Role(Role::Learner) => f.write_str("role:learner"),
-            Self::Any(n) => write!(f, "any:{n}"),
-            Self::Percent(p) => write!(f, "percent:{p}"),
+            Self::Any(count) => write!(f, "any:{count}"),
+            Self::Percent(percent) => write!(f, "percent:{percent}"),
             Self::Subject => f.write_str("subject"),
             Self::All => f.write_str("all"),
             Self::Actor(path) => write!(f, "actor:{path}"),
@@ -93,7 +94,7 @@ pub fn matches(pattern: &str, path: &str) -> bool {
             (None, None) => true,
             (Some((&"**", rest)), _) => {
                 match_segments(rest, path)
-                    || path.split_first().is_some_and(|(_, p)| match_segments(pattern, p))
+                    || path.split_first().is_some_and(|(_, deeper)| match_segments(pattern, deeper))
             }
             (Some((want, rest)), Some((have, more))) => {
                 (*want == "*" || want == have) && match_segments(rest, more)
@@ -101,7 +102,8 @@ pub fn matches(pattern: &str, path: &str) -> bool {
             _ => false,
         }
     }
-    let (pattern, path): (Vec<&str>, Vec<&str>) =
-        (pattern.split('/').collect(), path.split('/').collect());
+
+    let pattern: Vec<&str> = pattern.split('/').collect();
+    let path: Vec<&str> = path.split('/').collect();
     match_segments(&pattern, &path)
 }

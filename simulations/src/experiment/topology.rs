@@ -27,11 +27,13 @@ impl Topology {
         if !self.voters.is_empty() {
             return self.voters.clone();
         }
+
         let want = match self.nodes() {
             0..=2 => 1,
             3..=4 => 3,
             _ => 5,
         };
+
         let mut votes: BTreeMap<String, u32> = BTreeMap::new();
         for round in 0..want {
             for (region, nodes) in &self.regions {
@@ -50,6 +52,7 @@ impl Topology {
             let reason = format!("expected 1 to {MAX_NODES} nodes, found {nodes}");
             return Err(Error::invalid("topology.regions", reason));
         }
+
         let plain = |name: &String| {
             !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || c == '_')
         };
@@ -57,6 +60,7 @@ impl Topology {
             let reason = format!("invalid name `{name}`; use only letters, digits and `_`");
             return Err(Error::invalid("topology.regions", reason));
         }
+
         for (region, votes) in &self.voters {
             let count = self.regions.get(region).copied().unwrap_or_default();
             if *votes > count {
@@ -64,6 +68,7 @@ impl Topology {
                 return Err(Error::invalid("topology.voters", reason));
             }
         }
+
         let votes: u32 = self.voters_by_region().values().sum();
         if !matches!(votes, 1 | 3 | 5 | 7) {
             let reason = format!("expected 1, 3, 5 or 7 voters in total, found {votes}");

@@ -22,12 +22,15 @@ pub fn parse_micros(text: &str) -> Result<i64, String> {
     let unsigned = text.trim_start_matches(['-', '+']);
     let digits = unsigned.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(unsigned.len());
     let (number, unit) = unsigned.split_at(digits);
+
     let invalid = || format!("`{text}` is not a duration such as 40ms, 2s or 1m");
     let (_, scale) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(invalid)?;
     let value: f64 = number.parse().map_err(|_| invalid())?;
+    // Only zero may omit its unit.
     if *scale == 0 && value != 0.0 || !value.is_finite() || value < 0.0 {
         return Err(invalid());
     }
+
     let total = value * *scale as f64;
     if total > 1e15 {
         return Err(format!("`{text}` is longer than 30 years"));
@@ -44,22 +47,24 @@ pub fn parse(text: &str) -> Result<Duration, String> {
 /// Formats a duration in the largest of `s`, `ms` and `us` that represents it exactly.
 pub fn format(duration: Duration) -> String {
     let micros = duration.as_micros() as u64;
-    match micros {
-        m if m % 1_000_000 == 0 => format!("{}s", m / 1_000_000),
-        m if m % 1_000 == 0 => format!("{}ms", m / 1_000),
-        m => format!("{m}us"),
+    if micros.is_multiple_of(SECOND) {
+        format!("{}s", micros / SECOND)
+    } else if micros.is_multiple_of(MILLI) {
+        format!("{}ms", micros / MILLI)
+    } else {
+        format!("{micros}us")
     }
 }
 
 pub mod duration {
     use super::{Deserialize, Deserializer, Duration, Serializer, de};
 
-    pub fn serialize<S: Serializer>(value: &Duration, s: S) -> Result<S::Ok, S::Error> {
-        s.serialize_str(&super::format(*value))
+    pub fn serialize<S: Serializer>(value: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&super::format(*value))
     }
 
-    pub fn deserialize<'de, D: Deserializer<'de>>(d: D) -> Result<Duration, D::Error> {
-        let text = String::deserialize(d)?;
+    pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Duration, D::Error> {
+        let text = String::deserialize(deserializer)?;
         super::parse(&text).map_err(de::Error::custom)
     }
 }
@@ -81,7 +86,8 @@ impl DurationRange {
     /// Samples a duration. Wide ranges are sampled log-uniformly, so that short durations are as
     /// likely as long ones.
     pub fn sample(&self, rng: &mut Rng) -> Duration {
-        let (from, to) = (self.from.as_micros() as f64, self.to.as_micros() as f64);
+        let from = self.from.as_micros() as f64;
+        let to = self.to.as_micros() as f64;
         let micros = if from > 0.0 && to / from > 10.0 {
             (rng.range(from.ln(), to.ln())).exp()
         } else {
@@ -128,7 +134,8 @@ impl<T: RangeValue> FromStr for ValueRange<T> {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let (from, to) = text.split_once("..").unwrap_or((text, text));
-        let (from, to) = (T::read(from)?, T::read(to)?);
+        let from = T::read(from)?;
+        let to = T::read(to)?;
         if from > to {
             Err(format!("range `{text}` ends before it starts"))
         } else {
@@ -174,22 +181,24 @@ serde_as_text!(ValueRange<u32>);
 pub struct Rate(pub f64);
 
 impl Serialize for Rate {
-    fn serialize<S: Serializer>(&self, s: S) -> Result<S::Ok, S::Error> {
-        s.collect_str(&format_args!("{}/s", self.0))
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(&format_args!("{}/s", self.0))
     }
 }
 
 impl<'de> Deserialize<'de> for Rate {
-    fn deserialize<D: Deserializer<'de>>(d: D) -> Result<Self, D::Error> {
-        let text = String::deserialize(d)?;
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = String::deserialize(deserializer)?;
         let invalid = || de::Error::custom(format!("`{text}` is not a rate such as 20/s or 30/m"));
         let (number, unit) = text.split_once('/').ok_or_else(invalid)?;
+
         let per = match unit.trim() {
             "s" => 1.0,
             "m" => 60.0,
             "h" => 3_600.0,
             _ => return Err(invalid()),
         };
+
         let number: f64 = number.trim().parse().map_err(|_| invalid())?;
         if !(number.is_finite() && number > 0.0) {
             return Err(invalid());

@@ -117,11 +117,13 @@ impl Workload {
         if self.rate.0 > 100_000.0 {
             return Err(Error::invalid(format!("{field}.rate"), "must be at most 100000/s"));
         }
+
         let OperationMix { benign, known_bad, unusual, read, write, cas } = self.mix;
         let weights = [benign, known_bad, unusual, read, write, cas];
-        if weights.iter().any(|s| !(s.is_finite() && *s >= 0.0)) {
+        if weights.iter().any(|weight| !(weight.is_finite() && *weight >= 0.0)) {
             return Err(Error::invalid(format!("{field}.mix"), "weights must not be negative"));
         }
+
         let total: f64 = match self.kind {
             WorkloadKind::Ingest => benign + known_bad + unusual,
             WorkloadKind::Control => read + write + cas,

@@ -71,30 +71,32 @@ fn directory(host: &Host) -> Option<Directory> {
 impl InProcessWorld {
     /// Selects a random `share` of the detectors that match `pattern`.
     pub(super) fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<Detector> {
-        let drawn = |at: usize, kind: DetectorKind| {
-            let which = mix64((at * DetectorKind::PER_EVENT.len() + kind as usize) as u64);
+        let drawn = |node: usize, kind: DetectorKind| {
+            let which = mix64((node * DetectorKind::PER_EVENT.len() + kind as usize) as u64);
             unit(self.env.plan.draw(ACTOR_STREAM, fault as u64, which))
         };
+
         let all =
-            (0..self.hosts.len()).flat_map(|at| DetectorKind::PER_EVENT.map(|kind| (at, kind)));
+            (0..self.hosts.len()).flat_map(|node| DetectorKind::PER_EVENT.map(|kind| (node, kind)));
         let named =
             all.filter(|(_, kind)| crate::experiment::matches(pattern, experiment_path(*kind)));
-        named.filter(|(at, kind)| drawn(*at, *kind) < share).collect()
+        named.filter(|(node, kind)| drawn(*node, *kind) < share).collect()
     }
 
     /// Kills the selected detectors. Returns the affected nodes.
     pub(super) fn kill_actors(&mut self, detectors: Vec<Detector>) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
-        for (at, kind) in detectors {
+        for (node, kind) in detectors {
             let path = directory_path(kind);
-            let Some(directory) = directory(&self.hosts[at]) else { continue };
+            let Some(directory) = directory(&self.hosts[node]) else { continue };
             let Some(actor) = directory.actor(&path) else { continue };
-            let restarts = restarts(&directory, &path).map_or(0, |(restarts, _)| restarts);
-            if self.failed.insert((at, kind), restarts).is_none() {
-                self.record(at, JournalEvent::ActorDown { path: experiment_path(kind) });
+
+            let restarts = actor_state(&directory, &path).map_or(0, |state| state.restarts);
+            if self.failed.insert((node, kind), restarts).is_none() {
+                self.record(node, JournalEvent::ActorDown { path: experiment_path(kind) });
             }
-            self.hosts[at].with_node(|_| actor.kill());
-            nodes.insert(at);
+            self.hosts[node].with_node(|_| actor.kill());
+            nodes.insert(node);
         }
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
     }
@@ -102,11 +104,11 @@ impl InProcessWorld {
     /// Hangs the selected detectors until the fault ends. Returns the affected nodes.
     pub(super) fn hang_actors(&self, detectors: Vec<Detector>) -> Option<Vec<usize>> {
         let mut nodes = BTreeSet::new();
-        for (at, kind) in detectors {
-            if directory(&self.hosts[at]).is_some() {
+        for (node, kind) in detectors {
+            if directory(&self.hosts[node]).is_some() {
                 let [_, _, stuck, _] = fault_points(kind);
-                self.hosts[at].fault_points.enable(stuck);
-                nodes.insert(at);
+                self.hosts[node].fault_points.enable(stuck);
+                nodes.insert(node);
             }
         }
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
@@ -114,17 +116,18 @@ impl InProcessWorld {
 
     /// Records the failed actors that have restarted.
     pub(super) fn poll_failed_actors(&mut self) {
-        for ((at, kind), before) in std::mem::take(&mut self.failed) {
+        for ((node, kind), before) in std::mem::take(&mut self.failed) {
             // A node that is down has no actors to wait for.
-            if !self.hosts[at].is_up() {
+            if !self.hosts[node].is_up() {
                 continue;
             }
-            let found =
-                directory(&self.hosts[at]).and_then(|d| restarts(&d, &directory_path(kind)));
-            if found.is_some_and(|(restarts, up)| up && restarts > before) {
-                self.record(at, JournalEvent::ActorUp { path: experiment_path(kind) });
+
+            let state = directory(&self.hosts[node])
+                .and_then(|directory| actor_state(&directory, &directory_path(kind)));
+            if state.is_some_and(|state| state.is_up && state.restarts > before) {
+                self.record(node, JournalEvent::ActorUp { path: experiment_path(kind) });
             } else {
-                self.failed.insert((at, kind), before);
+                self.failed.insert((node, kind), before);
             }
         }
     }
@@ -141,8 +144,12 @@ impl InProcessWorld {
     }
 }
 
-/// Returns an actor's restart count and whether it is up.
-fn restarts(directory: &Directory, path: &str) -> Option<(u64, bool)> {
+struct ActorState {
+    restarts: u64,
+    is_up: bool,
+}
+
+fn actor_state(directory: &Directory, path: &str) -> Option<ActorState> {
     let found = directory.list().into_iter().find(|listing| listing.path == path)?;
-    Some((found.restarts, found.status == LifecycleStatus::Up))
+    Some(ActorState { restarts: found.restarts, is_up: found.status == LifecycleStatus::Up })
 }

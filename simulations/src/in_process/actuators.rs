@@ -69,6 +69,7 @@ fn handle(request: &Request, observer: &mut Observer) -> Reply {
     let event = match &*request.method {
         _ if is_request_lost => None,
         "DELETE" => active.remove(&(run, action)).then_some(PlaybookEvent::Reverted(action)),
+        // Blocking is idempotent, but each request opens another ticket.
         _ => (active.insert((run, action)) || !is_block).then_some(PlaybookEvent::Applied(action)),
     };
     if let Some(event) = event {

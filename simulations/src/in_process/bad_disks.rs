@@ -136,10 +136,12 @@ impl InProcessWorld {
     /// Removes a node's old identity from the cluster, which must happen before it can rejoin.
     fn remove(&mut self, node: usize) {
         let all: Vec<String> = self.env.plan.node_names();
-        let (name, removed) = (all[node].clone(), Arc::new(AtomicBool::new(false)));
+        let name = all[node].clone();
+        let removed = Arc::new(AtomicBool::new(false));
         self.faults.bad_disks.leaving.insert(node, Arc::clone(&removed));
-        let (transport, observer) =
-            (Arc::clone(&self.clients.transport), Arc::clone(&self.env.observer));
+
+        let transport = Arc::clone(&self.clients.transport);
+        let observer = Arc::clone(&self.env.observer);
         self.clients.process.spawn(async move {
             match remove_member(&transport, &all, &name).await {
                 Ok(()) => removed.store(true, Ordering::Relaxed),
@@ -154,10 +156,10 @@ impl InProcessWorld {
     /// Returns whether a node may start. After a disk loss, its old identity must be removed first.
     pub(super) fn can_start(&mut self, node: usize) -> bool {
         let leaving = self.faults.bad_disks.leaving.get(&node);
-        let may = leaving.is_none_or(|removed| removed.load(Ordering::Relaxed));
-        if may {
+        let is_removed = leaving.is_none_or(|removed| removed.load(Ordering::Relaxed));
+        if is_removed {
             self.faults.bad_disks.leaving.remove(&node);
         }
-        may
+        is_removed
     }
 }

@@ -71,13 +71,16 @@ impl Client {
         let mut due = Instant::now() + Duration::from_micros(first);
         let mut log = ClientLog::default();
         let mut analyst = Analyst::new(self.client, plan.node_names());
+
         for number in 0u32.. {
             sleep_until(due).await;
             if self.now() > plan.end().saturating_sub(QUIET_PERIOD) {
                 return;
             }
+
             let burst = self.context.burst.load(Ordering::Relaxed).max(1);
             due += Duration::from_micros((planned.every * 100 / burst).max(MILLI));
+
             let only = planned.only.as_ref();
             if only.is_none_or(|only| only.contains(&(self.index_in_workload, number))) {
                 match planned.kind {
@@ -85,13 +88,14 @@ impl Client {
                     WorkloadKind::Responses => self.respond(number),
                     WorkloadKind::Incidents => {
                         let record = |event| self.record(event);
-                        analyst.operate((&plan, &self.context.transport), number, record).await;
+                        analyst.operate(&plan, &self.context.transport, number, record).await;
                     }
                     WorkloadKind::Control | WorkloadKind::Threats => self.operate(number).await,
                     // The others are scenarios, which have no clients.
                     _ => return,
                 }
             }
+
             // Operations are sequential, so missed slots are skipped.
             due = due.max(Instant::now());
         }
@@ -111,29 +115,31 @@ impl Client {
         let op = operation_id(self.client, number);
         let operation = log.append(self.client, plan.workloads[self.workload].batch);
         self.record(JournalEvent::Invoked { op, operation });
-        let result =
-            log.send(plan, (self.client, self.workload), transport, plan.node_names()).await;
+        let result = log.send(plan, self.client, self.workload, transport, plan.node_names()).await;
         self.record(JournalEvent::Completed { op, result });
     }
 
     async fn operate(&self, number: u32) {
         let Some((message, operation)) = self.operation(number) else { return };
         let op = operation_id(self.client, number);
-        let once = matches!(operation, Operation::Triage { .. });
+        let is_triage = matches!(operation, Operation::Triage { .. });
         self.record(JournalEvent::Invoked { op, operation: operation.clone() });
+
         let since = self.now();
-        let (mut attempt, mut unknown) = (0, false);
+        let mut attempt = 0;
+        let mut unknown = false;
         let result = loop {
             match self.attempt(&message, &operation, attempt).await {
                 AttemptResult::Done(result) => break result,
                 AttemptResult::Retry => {}
                 AttemptResult::Unknown => unknown = true,
             }
+
             let now = self.now();
             let late = now > since + OPERATION_TIMEOUT || now + SECOND > self.context.plan.end();
             // An analyst would check the current state before writing again, so triage is not
             // retried blindly.
-            if late || (once && unknown) {
+            if late || (is_triage && unknown) {
                 break if unknown { OperationResult::Unknown } else { OperationResult::Failed };
             }
             attempt += 1;
@@ -142,11 +148,13 @@ impl Client {
         self.record(JournalEvent::Completed { op, result });
     }
 
+    /// Derives the client's `number`-th request, and its description for the journal.
     fn operation(&self, number: u32) -> Option<(ControlRequest, Operation)> {
         let plan = &self.context.plan;
         let planned = &plan.workloads[self.workload];
         let drawn = plan.draw(OPERATION_STREAM, self.client as u64, number.into());
         let key = zipf_key(unit(mix64(drawn)), planned);
+
         if planned.kind == WorkloadKind::Threats {
             let findings = &self.context.findings;
             let id = *findings.get(key as usize % findings.len().max(1))?;
@@ -155,6 +163,7 @@ impl Client {
             let message = ControlRequest::Handle { id, update: Box::new(update) };
             return Some((message, Operation::Triage { finding: id, closes }));
         }
+
         let mix = planned.mix;
         let roll = unit(drawn) * (mix.read + mix.write + mix.cas);
         if roll < mix.read {
@@ -168,10 +177,12 @@ impl Client {
             let view = views[pick_node(plan, self.client, 0)].clone()?;
             (view.read(|log| bundle_step(plan, log, drawn)).flatten()?, Operation::Activate)
         };
+
         let request = request(self.client, number, command);
         Some((ControlRequest::Propose(Box::new(request)), operation))
     }
 
+    /// Sends a request to one node, and follows a redirect to the leader.
     async fn attempt(
         &self,
         message: &ControlRequest,
@@ -180,11 +191,13 @@ impl Client {
     ) -> AttemptResult {
         let plan = &self.context.plan;
         let node = pick_node(plan, self.client, attempt);
-        let (transport, address) = (&self.context.transport, &plan.nodes[node].name);
+        let transport = &self.context.transport;
+        let address = &plan.nodes[node].name;
         let mut response = control::call(transport, address, message, REQUEST_TIMEOUT).await;
         if let Ok(ControlResponse::Elsewhere { leader: Some(leader) }) = &response {
             response = control::call(transport, leader, message, REQUEST_TIMEOUT).await;
         }
+
         match response {
             Ok(ControlResponse::Threat(record)) => {
                 let Some(stamp) = record.triage().and_then(TriageState::last_stamp) else {

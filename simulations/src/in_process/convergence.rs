@@ -17,11 +17,16 @@ impl InProcessWorld {
     /// Records convergence once no record from the time of healing would change any node's copy.
     pub(super) fn poll_convergence(&mut self) {
         let Some(mut records) = self.unconverged.take() else { return };
-        let has = |host: &Host, record: &ReplicatedFinding| {
+        let has_merged = |host: &Host, record: &ReplicatedFinding| {
             let own = host.with_node(|node| node.member.replication().get(record.id)).flatten();
             own.is_some_and(|mut own| own.join(record).is_ok_and(|is_changed| !is_changed))
         };
-        while records.pop_if(|record| self.running_hosts().all(|it| has(it, record))).is_some() {}
+        while let Some(record) = records.last()
+            && self.running_hosts().all(|host| has_merged(host, record))
+        {
+            records.pop();
+        }
+
         if records.is_empty() {
             self.record(None, JournalEvent::Converged);
         } else {

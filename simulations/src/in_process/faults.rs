@@ -31,12 +31,12 @@ impl TargetResolver for InProcessWorld {
 
     fn leader(&self) -> Option<usize> {
         let terms = self.leader_terms.iter().enumerate();
-        terms.filter_map(|(at, term)| Some(((*term)?, at))).max().map(|(_, at)| at)
+        terms.filter_map(|(node, term)| Some(((*term)?, node))).max().map(|(_, node)| node)
     }
 
     fn owner(&self, workload: u32) -> Option<usize> {
         let observer = lock(&self.env.observer);
-        observer.index_of(observer.committed.owners.get(&workload)?.0?)
+        observer.index_of(observer.committed.owners.get(&workload)?.owner?)
     }
 }
 
@@ -63,27 +63,23 @@ impl FaultInjector for InProcessWorld {
         self.hosts[node].is_up()
     }
 
-    fn inject(&mut self, at: usize) -> Result<Option<Vec<usize>>, Infallible> {
+    fn inject(&mut self, fault: usize) -> Result<Option<Vec<usize>>, Infallible> {
         let plan = Arc::clone(&self.env.plan);
-        Ok(self.start_fault(at, &plan.faults[at].action))
+        Ok(self.start_fault(fault, &plan.faults[fault].action))
     }
 
-    fn revert(&mut self, at: usize, nodes: &[usize]) -> Result<(), Infallible> {
+    fn revert(&mut self, fault: usize, nodes: &[usize]) -> Result<(), Infallible> {
         let plan = Arc::clone(&self.env.plan);
-        match &plan.faults[at].action {
-            FaultAction::ClockDrift(..) => nodes.iter().for_each(|n| self.hosts[*n].rate = 1.0),
-            FaultAction::DiskSlow(..) | FaultAction::DiskFull(_) => {
-                nodes.iter().for_each(|n| self.recover_disk(*n));
-            }
-            FaultAction::ActorHang(..) => {
-                nodes.iter().for_each(|n| self.hosts[*n].fault_points.clear())
-            }
-            FaultAction::Zombie(_) => nodes.iter().for_each(|n| self.replace_zombie(*n)),
+        match &plan.faults[fault].action {
             FaultAction::Burst(_) => drop(self.burst(1.0)),
             FaultAction::Drain(Target::Region(name)) => {
                 self.propose(directives::command(name, None))
             }
-            _ => {}
+            action => {
+                for &node in nodes {
+                    self.revert_on_node(node, action);
+                }
+            }
         }
         Ok(())
     }
@@ -103,68 +99,97 @@ impl InProcessWorld {
     pub(super) fn schedule_faults(&mut self) {
         let (schedule, first) = Schedule::new(&self.env.plan);
         self.faults.schedule = schedule;
-        first.into_iter().for_each(|(time, due)| self.push(time, ScheduledEvent::Fault(due)));
+        for (time, due) in first {
+            self.push(time, ScheduledEvent::Fault(due));
+        }
     }
 
-    fn start_fault(&mut self, at: usize, action: &FaultAction) -> Option<Vec<usize>> {
+    fn revert_on_node(&mut self, node: usize, action: &FaultAction) {
+        match action {
+            FaultAction::ClockDrift(..) => self.hosts[node].rate = 1.0,
+            FaultAction::DiskSlow(..) | FaultAction::DiskFull(_) => self.recover_disk(node),
+            FaultAction::ActorHang(..) => self.hosts[node].fault_points.clear(),
+            FaultAction::Zombie(_) => self.replace_zombie(node),
+            _ => {}
+        }
+    }
+
+    /// Starts a fault. Returns the affected nodes, or `None` if it has no effect.
+    fn start_fault(&mut self, fault: usize, action: &FaultAction) -> Option<Vec<usize>> {
         match action {
             FaultAction::Partition(..)
             | FaultAction::Flap(..)
             | FaultAction::Delay(..)
             | FaultAction::Loss(..)
             | FaultAction::Bandwidth(..)
-            | FaultAction::Clog(_) => self.apply_link_fault(at),
+            | FaultAction::Clog(_) => self.apply_link_fault(fault),
             FaultAction::Reset(_) | FaultAction::HalfOpen(_) => {
-                let (pairs, reset) = (self.pairs(at), matches!(action, FaultAction::Reset(_)));
+                let pairs = self.pairs(fault);
+                let reset = matches!(action, FaultAction::Reset(_));
                 let mut net = lock(&self.env.net);
                 (!pairs.is_empty() && net.forget_connections(&pairs, reset)).then(Vec::new)
             }
             FaultAction::Burst(factor) => self.burst(*factor),
             FaultAction::BadInput if self.env.has_ingest() => {
-                self.push(self.now, ScheduledEvent::Attempt(at));
+                self.push(self.now, ScheduledEvent::Attempt(fault));
                 Some(Vec::new())
             }
             FaultAction::ActorKill(Target::Actor(pattern), share) => {
-                self.kill_actors(self.detectors(at, pattern, *share))
+                self.kill_actors(self.detectors(fault, pattern, *share))
             }
             FaultAction::ActorHang(Target::Actor(pattern), share) => {
-                self.hang_actors(self.detectors(at, pattern, *share))
+                self.hang_actors(self.detectors(fault, pattern, *share))
             }
-            _ => self.start_node_fault(at, action),
+            _ => self.start_node_fault(fault, action),
         }
     }
 
-    fn start_node_fault(&mut self, at: usize, action: &FaultAction) -> Option<Vec<usize>> {
-        let mut nodes = self.running_targets(at, action.target()?)?;
+    fn start_node_fault(&mut self, fault: usize, action: &FaultAction) -> Option<Vec<usize>> {
+        let mut nodes = self.running_targets(fault, action.target()?)?;
         match action {
             FaultAction::Kill(_, restart) | FaultAction::PowerCut(_, restart) => {
-                let power = matches!(action, FaultAction::PowerCut(..));
-                nodes.iter().for_each(|n| self.terminate(*n, power, *restart));
+                let power_cut = matches!(action, FaultAction::PowerCut(..));
+                for &node in &nodes {
+                    self.terminate(node, power_cut, *restart);
+                }
             }
             FaultAction::DiskError(_, restart) => {
-                nodes.iter().for_each(|n| self.hosts[*n].fail_sync());
-                self.faults.disk_restart.extend(nodes.iter().map(|n| (*n, *restart)));
+                for &node in &nodes {
+                    self.hosts[node].fail_sync();
+                    self.faults.disk_restart.insert(node, *restart);
+                }
             }
             FaultAction::DiskLost(_, restart) => self.damage_disks(&mut nodes, false, *restart),
             FaultAction::DiskRot(_, restart) => self.damage_disks(&mut nodes, true, *restart),
             FaultAction::Zombie(_) => self.make_zombies(&mut nodes),
-            FaultAction::Pause(_) => nodes.iter().for_each(|n| self.pause(at, *n)),
+            FaultAction::Pause(_) => {
+                for &node in &nodes {
+                    self.pause(fault, node);
+                }
+            }
             FaultAction::ClockDrift(_, ppm) => {
-                nodes.iter().for_each(|n| self.hosts[*n].rate = 1.0 + ppm / 1e6)
+                for &node in &nodes {
+                    self.hosts[node].rate = 1.0 + ppm / 1e6;
+                }
             }
             FaultAction::DiskSlow(..) | FaultAction::DiskFull(_) => {
-                nodes.iter().for_each(|n| self.hosts[*n].apply_disk_fault(&self.env.plan, action));
+                for &node in &nodes {
+                    self.hosts[node].apply_disk_fault(&self.env.plan, action);
+                }
             }
             FaultAction::ClockStep(_, by) => {
-                let clocks = nodes.iter().map(|n| &self.hosts[*n].machine.epoch);
-                clocks.for_each(|clock| _ = clock.fetch_add(*by, Ordering::Relaxed));
+                for &node in &nodes {
+                    self.hosts[node].machine.epoch.fetch_add(*by, Ordering::Relaxed);
+                }
             }
             FaultAction::Drain(Target::Region(name)) => {
                 self.propose(directives::command(name, Some(RegionDirective::Drain)))
             }
-            FaultAction::Intruders(_) => self.push(self.now, ScheduledEvent::Attempt(at)),
+            FaultAction::Intruders(_) => self.push(self.now, ScheduledEvent::Attempt(fault)),
             FaultAction::NewCertificates(_) => {
-                nodes.iter().for_each(|n| self.rotate_certificate(*n))
+                for &node in &nodes {
+                    self.rotate_certificate(node);
+                }
             }
             // Not supported here: streams hide duplicated, reordered and corrupted packets,
             // computation takes no simulated time, and all nodes run one binary with one bundle.
@@ -196,23 +221,25 @@ impl InProcessWorld {
 
     /// Makes the next unauthenticated connection attempt, or sends the next corrupted log, while
     /// the fault is active.
-    pub(super) fn next_attempt(&mut self, at: usize) {
-        if let Some(nodes) = self.faults.schedule.affected_nodes(at) {
-            let damaged = matches!(self.env.plan.faults[at].action, FaultAction::BadInput);
+    pub(super) fn next_attempt(&mut self, fault: usize) {
+        if let Some(nodes) = self.faults.schedule.affected_nodes(fault) {
+            let damaged = matches!(self.env.plan.faults[fault].action, FaultAction::BadInput);
             let interval =
-                if damaged { self.send_damaged(at) } else { self.attempt_intrusion(&nodes) };
-            self.push(self.now + interval, ScheduledEvent::Attempt(at));
+                if damaged { self.send_damaged(fault) } else { self.attempt_intrusion(&nodes) };
+            self.push(self.now + interval, ScheduledEvent::Attempt(fault));
         }
     }
 
     /// Sends one corrupted log in the background. Returns the delay until the next one.
-    fn send_damaged(&self, at: usize) -> Micros {
-        let (plan, now) = (Arc::clone(&self.env.plan), self.now);
-        let (transport, observer) =
-            (Arc::clone(&self.clients.transport), Arc::clone(&self.env.observer));
+    fn send_damaged(&self, fault: usize) -> Micros {
+        let plan = Arc::clone(&self.env.plan);
+        let now = self.now;
+        let transport = Arc::clone(&self.clients.transport);
+        let observer = Arc::clone(&self.env.observer);
+
         self.clients.process.spawn(async move {
             if let Some(event) =
-                damaged_logs::send(&transport, plan.node_names(), &plan, (at, now)).await
+                damaged_logs::send(&transport, plan.node_names(), &plan, fault, now).await
             {
                 lock(&observer).record(None, event);
             }
@@ -220,10 +247,10 @@ impl InProcessWorld {
         damaged_logs::SEND_INTERVAL
     }
 
-    pub(super) fn resume(&mut self, at: usize) {
-        if self.hosts[at].paused.is_some_and(|until| until <= self.now) {
-            self.hosts[at].resume();
-            self.record(at, JournalEvent::Resumed);
+    pub(super) fn resume(&mut self, node: usize) {
+        if self.hosts[node].paused.is_some_and(|until| until <= self.now) {
+            self.hosts[node].resume();
+            self.record(node, JournalEvent::Resumed);
         }
     }
 
@@ -235,6 +262,7 @@ impl InProcessWorld {
         for host in &self.hosts {
             lock(&host.disk).power_cut_after = None;
         }
+
         for &node in &core {
             // A node with a pending disk error still exits, but restarts immediately.
             if let Some(restart) = self.faults.disk_restart.get_mut(&node) {
@@ -247,6 +275,7 @@ impl InProcessWorld {
                 self.resume(node);
             }
         }
+
         self.record(None, JournalEvent::Heals { core });
     }
 }

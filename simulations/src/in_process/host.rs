@@ -51,7 +51,8 @@ fn new_disk(plan: &Plan, index: usize, incarnation: u64) -> Disk {
 }
 
 fn sync_latency(plan: &Plan, extra: Micros) -> Duration {
-    Duration::from_micros(plan.tuning.sync.1 + extra)
+    let (_, slowest) = plan.tuning.sync;
+    Duration::from_micros(slowest + extra)
 }
 
 impl Host {
@@ -121,7 +122,9 @@ impl Host {
 
     /// Runs the process up to simulation time `to`.
     pub fn step(&mut self, to: Micros) {
-        if let (Some(process), None) = (&mut self.process, self.paused) {
+        if let Some(process) = &mut self.process
+            && self.paused.is_none()
+        {
             process.step(to, self.rate);
         }
     }
@@ -212,6 +215,7 @@ impl Host {
         let snapshot =
             running.and_then(|(process, node)| process.block_on(node.incidents()?.snapshot()).ok());
         let Some(snapshot) = snapshot else { return Vec::new() };
+
         let resolve = |id: &IncidentId| {
             let to = snapshot.list.resolve(*id)?.id;
             Some(analyst::resolution(*id, to, &snapshot.history(to)))
@@ -226,6 +230,7 @@ impl Host {
         if !path.exists() {
             return Ok(Vec::new());
         }
+
         let _inspector = env.inspector().enter();
         let _vault = open_vault(&self.config, false)?;
         let store = store::Store::open(&path)?;

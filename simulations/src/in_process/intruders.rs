@@ -3,7 +3,7 @@
 use super::InProcessWorld;
 use super::auth::{CLUSTER, start_time};
 use super::environment::SharedEnv;
-use crate::intruders::{ATTEMPT_INTERVAL, IntruderConfig, Intruders, is_served};
+use crate::intruders::{ATTEMPT_INTERVAL, IntruderConfig, Intruders, IntrusionAttempt, is_served};
 use crate::journal::JournalEvent;
 use crate::plan::Micros;
 use cluster::tcp::TcpConnector;
@@ -29,7 +29,10 @@ impl InProcessWorld {
     /// Makes one connection attempt to one of `nodes`. Returns the delay until the next one.
     pub(super) fn attempt_intrusion(&mut self, nodes: &[usize]) -> Micros {
         let next = self.intruders.as_mut().and_then(|peers| peers.next(nodes));
-        let Some((node, credential, transport)) = next else { return ATTEMPT_INTERVAL };
+        let Some(IntrusionAttempt { node, credential, transport }) = next else {
+            return ATTEMPT_INTERVAL;
+        };
+
         let address = self.env.plan.nodes[node].name.clone();
         let observer = Arc::clone(&self.env.observer);
         self.clients.process.spawn(async move {

@@ -89,8 +89,10 @@ impl Observer {
     ) {
         for (request, reply) in requests.iter().zip(replies) {
             let index_of = |id| self.ids.iter().position(|known| *known == Some(id));
-            let (entry, regions) = ((index, request, reply), &self.plan.regions);
-            for event in self.committed.record_applied(entry, log, regions, index_of) {
+            let regions = &self.plan.regions;
+            let events =
+                self.committed.record_applied(index, request, reply, log, regions, index_of);
+            for event in events {
                 self.record(None, event);
             }
         }
@@ -150,8 +152,14 @@ impl LogObserver {
         files: RaftFiles,
     ) -> Self {
         let chain = Mutex::new(lock(&observer).committed.chain_at(applied));
-        let (promised, inspected) = (AtomicU64::new(0), Mutex::default());
-        Self { observer, node, chain, files, promised, inspected }
+        Self {
+            observer,
+            node,
+            chain,
+            files,
+            promised: AtomicU64::new(0),
+            inspected: Mutex::default(),
+        }
     }
 
     /// Checks R4: the promised state would survive an immediate power cut.
@@ -193,8 +201,10 @@ impl RaftObserver for LogObserver {
             *chain = 0;
             return;
         }
+
         // An entry must be durable before it is applied, regardless of its term.
         self.on_promise(Promise::Log { term: u64::MAX, index });
+
         let mut observer = lock(&self.observer);
         observer.record(self.node, JournalEvent::Applied { index, chain: *chain });
         if observer.committed.is_first(index, *chain) {

@@ -86,18 +86,22 @@ struct VerdictRecorder {
 impl VerdictObserver for VerdictRecorder {
     fn on_verdicts(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
         let batch = &features.batch;
-        let mut seen = lock(&self.observer);
-        let (plan, now) = (Arc::clone(&seen.plan), seen.now());
+        let mut observer = lock(&self.observer);
+        let plan = Arc::clone(&observer.plan);
+        let now = observer.now();
+
         let epoch = self.view.analysis_epochs().get(&batch.site.0.into()).copied();
         // Events are in order only within a part of one layout.
         let site = u32::from(batch.site.0);
         let slice = Layout::containing(&*self.view, site)
             .map_or(site, |(layout, index)| layout.slice(index));
+
         for verdict in verdicts {
             let source = self.sources.get(batch.source_of(verdict.event));
-            let Some(client) = source.and_then(|s| client_of(&s)) else { continue };
+            let Some(client) = source.and_then(|name| client_of(&name)) else { continue };
             let Some((workload, _)) = plan.clients().nth(client as usize) else { continue };
             let Some(event) = batch.events.get(verdict.event as usize) else { continue };
+
             let line = event.position.offset / LINE_LEN;
             let (host, truth) =
                 describe_event(&plan, client as usize, &plan.workloads[workload], line);
@@ -118,9 +122,10 @@ impl VerdictObserver for VerdictRecorder {
                 by: verdict.source.into(),
                 flagged: verdict.flagged,
             };
-            seen.record(self.node, JournalEvent::Verdict(record));
+
+            observer.record(self.node, JournalEvent::Verdict(record));
             if verdict.flagged && self.view.is_detached() {
-                seen.record(self.node, JournalEvent::Sometimes("detected-while-detached"));
+                observer.record(self.node, JournalEvent::Sometimes("detected-while-detached"));
             }
         }
     }

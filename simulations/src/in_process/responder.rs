@@ -34,18 +34,37 @@ impl Responder {
     }
 
     pub async fn drive(mut self) {
+        self.start().await;
+
+        // Undo half of all runs, after a random number of polls or when they finish.
+        let undo_after = Some(self.draw(0) % 16).filter(|polls| *polls < 8);
+        self.follow(undo_after.unwrap_or(u64::MAX)).await;
+        if undo_after.is_some() {
+            self.undo().await;
+        }
+    }
+
+    /// Requests the run until a node confirms that it has started.
+    async fn start(&mut self) {
         let id = self.run.to_string();
         let values = BTreeMap::from([("__number__".into(), id.clone())]);
-        let (id, playbook) = (Some(id), PLAYBOOK.into());
-        let start = StartRunRequest { id, playbook, values, ..StartRunRequest::default() };
+        let start = StartRunRequest {
+            id: Some(id),
+            playbook: PLAYBOOK.into(),
+            values,
+            ..StartRunRequest::default()
+        };
         let start = PlaybookRequest::Start(start, String::new());
+
         while !matches!(self.call(&start).await, Some(PlaybookResponse::Started(_))) {
             sleep(POLL_INTERVAL).await;
         }
         self.record(PlaybookEvent::Started);
-        // Undo half of all runs, after a random number of polls or when they finish.
-        let undo_after = Some(self.draw(0) % 16).filter(|polls| *polls < 8);
-        for _ in 0..undo_after.unwrap_or(u64::MAX) {
+    }
+
+    /// Answers the run's questions until it ends, or for `max_polls` polls.
+    async fn follow(&mut self, max_polls: u64) {
+        for _ in 0..max_polls {
             let Some(run) = self.poll().await else { continue };
             let end = match &*run.summary.status {
                 "succeeded" => PlaybookEvent::Succeeded,
@@ -58,34 +77,40 @@ impl Responder {
             self.record(end);
             break;
         }
-        if undo_after.is_some() {
-            self.undo().await;
-        }
+    }
+
+    /// Looks up in the integration whether the step with an unknown outcome has taken effect.
+    fn has_taken_effect(&self, run: &RunDetail) -> bool {
+        let is_block =
+            run.steps.iter().any(|step| step.name == "block" && step.status == "unknown");
+        let action = if is_block { PlaybookAction::Block } else { PlaybookAction::Ticket };
+
+        let mut observer = lock(&self.context.observer);
+        observer.record(None, JournalEvent::Sometimes("outcome-unknown"));
+        observer.effects.active.contains(&(self.run, action))
     }
 
     async fn answer_prompt(&mut self, run: &RunDetail) {
         let Some(question) = run.questions.first() else { return };
         let answer = if question.answers.contains(&AnswerKind::Again) {
-            let is_block = run.steps.iter().any(|s| s.name == "block" && s.status == "unknown");
-            let action = if is_block { PlaybookAction::Block } else { PlaybookAction::Ticket };
-            let mut seen = lock(&self.context.observer);
-            seen.record(None, JournalEvent::Sometimes("outcome-unknown"));
-            if seen.effects.active.contains(&(self.run, action)) {
-                AnswerKind::Done
-            } else {
-                AnswerKind::Again
-            }
+            if self.has_taken_effect(run) { AnswerKind::Done } else { AnswerKind::Again }
         } else if self.draw(1).is_multiple_of(8) {
             AnswerKind::Reject
         } else {
             self.record(PlaybookEvent::Approves);
             AnswerKind::Approve
         };
-        let (question, values) = (Some(question.key.clone()), BTreeMap::new());
-        let reply = AnswerRequest { question, answer, reason: String::new(), values };
+
+        let reply = AnswerRequest {
+            question: Some(question.key.clone()),
+            answer,
+            reason: String::new(),
+            values: BTreeMap::new(),
+        };
         let answer =
             PlaybookRequest::Answer { run: self.run.to_string(), reply, by: String::new() };
         self.call(&answer).await;
+
         // A second user sees the same prompt and sends the same reply a little later.
         if self.draw(2).is_multiple_of(2) {
             sleep(POLL_INTERVAL * 3).await;
@@ -100,10 +125,11 @@ impl Responder {
             self.call(&PlaybookRequest::Stop { run: self.run.to_string(), by: String::new() })
                 .await;
             sleep(POLL_INTERVAL * 4).await;
-            let run = self.poll().await;
-            if run.is_some_and(|run| {
-                run.summary.status == "stopped" && !run.summary.has_remaining_effects
-            }) {
+
+            if let Some(run) = self.poll().await
+                && run.summary.status == "stopped"
+                && !run.summary.has_remaining_effects
+            {
                 return self.record(PlaybookEvent::Undone);
             }
         }

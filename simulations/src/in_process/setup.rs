@@ -44,6 +44,7 @@ impl InProcessWorld {
             self.wait_until("a node to receive its ID", |world| world.hosts[at].id.is_some())?;
         }
         self.wait_until("all nodes to join", |world| world.is_formed())?;
+
         if self.env.plan.has_workload(WorkloadKind::Control) {
             self.register_bundles()?;
         }
@@ -55,6 +56,8 @@ impl InProcessWorld {
         let findings = self.seed_findings();
         let settled = self.now + SECOND;
         self.wait_until("findings to replicate", |world| world.now >= settled)?;
+
+        // The run's time starts now.
         lock(&self.env.observer).started = Some(lock(&self.env.net).now());
         self.now = 0;
         self.due.clear();
@@ -62,6 +65,7 @@ impl InProcessWorld {
         self.schedule_edge_outage();
         self.push(self.env.plan.duration, ScheduledEvent::Heal);
         self.push(0, ScheduledEvent::Poll);
+
         self.start_clients(findings.iter().map(|record| record.id).collect());
         for scenario in scenarios {
             self.clients.process.spawn(scenario);
@@ -74,6 +78,7 @@ impl InProcessWorld {
             let key = self.create_key(EDGE_NODE, Role::Edge)?;
             self.start_edge_node(&key)?;
         }
+
         let context = scenarios::Context {
             plan: Arc::clone(&self.env.plan),
             observer: Arc::clone(&self.env.observer),
@@ -87,10 +92,9 @@ impl InProcessWorld {
     fn create_key(&mut self, name: &'static str, role: Role) -> Result<String, String> {
         let cluster = self.cluster_client();
         self.prepare("an API key", async move {
-            Ok(cluster
-                .create_token(TokenKind::Key, name, role, KEY_LIFETIME_SECS, &[])
-                .await?
-                .secret)
+            let token =
+                cluster.create_token(TokenKind::Key, name, role, KEY_LIFETIME_SECS, &[]).await?;
+            Ok(token.secret)
         })
     }
 
@@ -104,6 +108,7 @@ impl InProcessWorld {
             for _ in 0..20 {
                 self.tick();
             }
+
             self.poll_nodes();
             if condition(self) {
                 return Ok(());
@@ -141,7 +146,10 @@ impl InProcessWorld {
     /// [`crate::world`].
     fn register_bundles(&mut self) -> Result<(), String> {
         let ids: Vec<u64> = self.hosts.iter().filter_map(|host| host.id).collect();
-        prepare_bundles(&ids).into_iter().for_each(|command| self.propose(command));
+        for command in prepare_bundles(&ids) {
+            self.propose(command);
+        }
+
         let transport = Arc::clone(&self.clients.transport);
         let nodes = self.env.plan.node_names();
         self.prepare("the bundles", async move {
@@ -174,15 +182,17 @@ impl InProcessWorld {
         self.requests += 1;
         let request = CommandRequest { client: HARNESS_CLIENT, sequence: self.requests, command };
         let request = ControlRequest::Propose(Box::new(request));
+
         let transport = Arc::clone(&self.clients.transport);
-        let all: Vec<String> = self.env.plan.node_names();
+        let nodes: Vec<String> = self.env.plan.node_names();
         let (answered, next) = oneshot::channel();
         let previous = self.last_proposal.replace(next);
+
         self.clients.process.spawn(async move {
             if let Some(previous) = previous {
                 let _closed = previous.await;
             }
-            let call = || control::call_leader(&transport, &all, &request, COMMIT_TIMEOUT);
+            let call = || control::call_leader(&transport, &nodes, &request, COMMIT_TIMEOUT);
             while !matches!(call().await, Ok(control::ControlResponse::Reply(_))) {
                 tokio::time::sleep(PROPOSAL_RETRY_DELAY).await;
             }
@@ -197,19 +207,21 @@ impl InProcessWorld {
             matches!(workload.kind, WorkloadKind::Threats | WorkloadKind::Incidents)
         });
         let keys = triaging.map(|workload| workload.keys).max().unwrap_or_default();
-        let mut all = Vec::new();
+
+        let mut findings = Vec::new();
         for key in 0..keys.min(MAX_FINDINGS) {
             let at = key as usize % self.hosts.len();
             let count = SourceCount { source: u64::from(key), segment: 0, offset: 1, verdicts: 1 };
             let wall = START_TIME + (self.now / MILLI * MILLI) as i64;
             let record = finding_record(key, GroundTruth::KnownBad, wall, count);
-            all.push(record.clone());
+            findings.push(record.clone());
+
             self.hosts[at].with_node(|node| {
                 let replication = Arc::clone(node.member.replication());
                 // If this fails, the finding stays unknown and triage updates to it are refused.
                 tokio::spawn(async move { _ = replication.merge(vec![record]).await });
             });
         }
-        all
+        findings
     }
 }

@@ -13,43 +13,48 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The position of each failed actor's failure, by node and path.
     let mut down: BTreeMap<(Option<u32>, &str), usize> = BTreeMap::new();
     let mut last_pause: BTreeMap<Option<u32>, u64> = BTreeMap::new();
-    let (mut checked, settled) = (0, case.settled_nodes());
-    let late = |since: usize, now: u64, last_pause: &BTreeMap<Option<u32>, u64>| {
+    let mut checked = 0;
+    let settled = case.settled_nodes();
+    // A pause of the node restarts the bound.
+    let is_late = |since: usize, now: u64, last_pause: &BTreeMap<Option<u32>, u64>| {
         let entry = &case.journal.entries[since];
         let from = entry.at.max(last_pause.get(&entry.subject).copied().unwrap_or_default());
         now.saturating_sub(from) > case.bound
     };
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Down => down.retain(|(node, _), _| *node != entry.subject),
             JournalEvent::Paused | JournalEvent::Resumed => {
                 last_pause.insert(entry.subject, entry.at);
             }
             JournalEvent::ActorDown { path } => {
-                down.entry((entry.subject, path)).or_insert(pos);
+                down.entry((entry.subject, path)).or_insert(position);
             }
             JournalEvent::ActorUp { path } => {
                 let since = down.remove(&(entry.subject, path));
-                if let Some(since) = since.filter(|since| late(*since, entry.at, &last_pause)) {
+                if let Some(since) = since.filter(|since| is_late(*since, entry.at, &last_pause)) {
                     let message = format!("actor {path} failed and took too long to restart");
-                    return CheckResult::broken(entry.at, message, [since, pos]);
+                    return CheckResult::broken(entry.at, message, [since, position]);
                 }
                 checked += 1;
             }
             JournalEvent::TreeDiffers(ref difference)
                 if entry.subject.is_some_and(|id| settled.contains(&id)) =>
             {
-                return CheckResult::broken(entry.at, difference.as_str(), [pos]);
+                return CheckResult::broken(entry.at, difference.as_str(), [position]);
             }
             _ => {}
         }
     }
+
     let up = case.up_at_end();
     for ((node, path), since) in &down {
-        let runs = node.and_then(|n| up.get(n as usize)).is_some_and(Option::is_some);
-        if runs && late(*since, case.plan.end(), &last_pause) {
+        let is_running = node.and_then(|node| up.get(node as usize)).is_some_and(Option::is_some);
+        if is_running && is_late(*since, case.plan.end(), &last_pause) {
             let message = format!("actor {path} failed and did not restart");
             return CheckResult::broken(case.plan.end(), message, [*since]);
         }

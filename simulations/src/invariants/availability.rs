@@ -33,30 +33,37 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let deadline = (healed + case.bound).min(case.plan.end());
     // Some workloads may have no owner until then.
     let owned = healed + one_owner::trust_delay(case);
+
     let mut open = BTreeMap::new();
+    // The number of operations of each kind that count, and the position of the first.
     let mut invoked: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
     let mut succeeded: BTreeMap<&str, u64> = BTreeMap::new();
-    for (pos, entry) in case.entries().filter(|(_, e)| e.at <= deadline) {
+    for (position, entry) in case.entries().filter(|(_, entry)| entry.at <= deadline) {
         match &entry.event {
             JournalEvent::Invoked { op, operation } => {
                 open.insert(*op, kind(operation));
                 let earliest =
                     if matches!(operation, Operation::Ingest { .. }) { owned } else { healed };
                 if entry.at > healed && entry.at.max(earliest) + GRACE_PERIOD <= deadline {
-                    invoked.entry(kind(operation)).or_insert((0, pos)).0 += 1;
+                    let (count, _) = invoked.entry(kind(operation)).or_insert((0, position));
+                    *count += 1;
                     // An earlier success is no evidence for this operation.
                     succeeded.remove(kind(operation));
                 }
             }
             JournalEvent::Completed { op, result } => {
                 let completed = !result.is_failed_or_unknown();
-                if let Some(kind) = open.remove(op).filter(|_| completed && entry.at > healed) {
+                if let Some(kind) = open.remove(op)
+                    && completed
+                    && entry.at > healed
+                {
                     *succeeded.entry(kind).or_default() += 1;
                 }
             }
             _ => {}
         }
     }
+
     for (kind, (count, first)) in &invoked {
         if !succeeded.contains_key(kind) {
             let message =

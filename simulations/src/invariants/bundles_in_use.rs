@@ -23,27 +23,29 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut current: BTreeMap<usize, (u64, u64)> = BTreeMap::new();
     let mut until: BTreeMap<(usize, u64), Micros> = BTreeMap::new();
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Uses { region, version, epoch } => {
-                let before = current.insert(region, (version, epoch)).unwrap_or_default();
-                if epoch < before.1 {
+                let (old_version, old_epoch) =
+                    current.insert(region, (version, epoch)).unwrap_or_default();
+                if epoch < old_epoch {
                     let message = format!(
-                        "a region's model activation epoch fell from {} to {epoch}",
-                        before.1
+                        "a region's model activation epoch fell from {old_epoch} to {epoch}"
                     );
-                    return CheckResult::broken(entry.at, message, [pos]);
+                    return CheckResult::broken(entry.at, message, [position]);
                 }
-                until.insert((region, before.0), entry.at);
+                until.insert((region, old_version), entry.at);
             }
             JournalEvent::Verdict(verdict) => {
-                let node = entry.subject.map_or(0, |w| w as usize);
+                let node = entry.subject.map_or(0, |node| node as usize);
                 let region = case.plan.nodes[node].region;
-                let used = current.get(&region).map_or(0, |c| c.0);
+                let used = current.get(&region).map_or(0, |&(version, _)| version);
                 let ended = until.get(&(region, verdict.bundle)).copied();
-                let ok = used == verdict.bundle
+
+                let is_permitted = used == verdict.bundle
                     || ended.is_some_and(|ended| ended + lease >= verdict.dispatched);
-                if !ok {
+                if !is_permitted {
                     let message = format!(
                         "bundle {} scored an event at {} µs, but region {region} was using \
                          bundle {used}{}",
@@ -51,7 +53,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                         verdict.dispatched,
                         ended.map_or(String::new(), |at| format!(" since {at} µs"))
                     );
-                    return CheckResult::broken(entry.at, message, [pos]);
+                    return CheckResult::broken(entry.at, message, [position]);
                 }
                 checked += 1;
             }

@@ -13,26 +13,29 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let (mut changed, mut applied) = (BTreeMap::new(), BTreeMap::new());
-    for (pos, entry) in case.entries() {
+    let mut changed = BTreeMap::new();
+    let mut applied = BTreeMap::new();
+    for (position, entry) in case.entries() {
+        let Some(node) = entry.subject else { continue };
         match &entry.event {
             JournalEvent::CertificateChanged { applied } => {
-                changed.extend(entry.subject.map(|id| (id, (*applied, pos))));
+                changed.insert(node, (*applied, position));
             }
             JournalEvent::Applied { index, .. } | JournalEvent::Installed { index, .. } => {
-                applied.extend(entry.subject.map(|id| (id, *index)));
+                applied.insert(node, *index);
             }
             _ => {}
         }
     }
+
     let settled = case.settled_nodes();
     let last = applied.values().copied().max().unwrap_or_default();
-    for (node, (before, pos)) in &changed {
+    for (node, (before, position)) in &changed {
         // If nothing was committed since the rotation, there is nothing to apply.
-        let ok = last <= *before || applied.get(node).is_some_and(|applied| applied > before);
-        if settled.contains(node) && !ok {
+        let keeps_up = last <= *before || applied.get(node).is_some_and(|applied| applied > before);
+        if settled.contains(node) && !keeps_up {
             let message = format!("node {node} stopped replicating after certificate rotation");
-            return CheckResult::broken(case.plan.end(), message, [*pos]);
+            return CheckResult::broken(case.plan.end(), message, [*position]);
         }
     }
     CheckResult::Held(changed.len() as u64)

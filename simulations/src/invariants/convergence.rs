@@ -16,15 +16,19 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     if case.is_lossy() || !case.must_converge() {
         return CheckResult::Held(0);
     }
+
     // A node that returns late may bring updates that have no time to spread.
-    let is_return = |e: &&JournalEntry| matches!(e.event, JournalEvent::Up | JournalEvent::Resumed);
-    let last = case.journal.entries.iter().rev().find(is_return).map(|e| e.at);
+    let is_return =
+        |entry: &&JournalEntry| matches!(entry.event, JournalEvent::Up | JournalEvent::Resumed);
+    let last = case.journal.entries.iter().rev().find(is_return).map(|entry| entry.at);
     if last.is_some_and(|last| last + case.bound > case.plan.end()) {
         return CheckResult::Held(0);
     }
+
     let settled = case.settled_nodes();
-    let (mut digests, mut checked): (BTreeMap<_, (u64, usize)>, _) = (BTreeMap::new(), 0);
-    for (pos, entry) in case.entries() {
+    let mut digests = BTreeMap::new();
+    let mut checked = 0;
+    for (position, entry) in case.entries() {
         let JournalEvent::FindingsDigest { digest, floor, findings } = entry.event else {
             continue;
         };
@@ -32,12 +36,13 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             continue;
         }
         checked += 1;
+
         // Compare only nodes with the same GC floor. Others differ by the findings between their
         // floors.
-        let (first, before) = *digests.entry(floor).or_insert((digest, pos));
+        let (first, before) = *digests.entry(floor).or_insert((digest, position));
         if first != digest {
             let message = format!("two nodes have different findings (one has {findings})");
-            return CheckResult::broken(entry.at, message, [before, pos]);
+            return CheckResult::broken(entry.at, message, [before, position]);
         }
     }
     CheckResult::Held(checked)

@@ -14,12 +14,15 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The offsets of the flagged events, by host, `known_bad` and source.
     let mut scored: BTreeMap<(Option<u32>, bool, u32), BTreeSet<u64>> = BTreeMap::new();
+    // By node and source.
     let mut counted: BTreeMap<(Option<u32>, u32), u64> = BTreeMap::new();
     // A virtual node can count a verdict and crash before the verdict is journaled.
     let slack = if case.plan.world == WorldKind::InProcess { 0 } else { in_flight(case) };
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Verdict(verdict) if verdict.flagged => {
                 // Real nodes have several finding classes per host, which do not map to the ground
@@ -35,7 +38,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let events = scored.get(&(host, known_bad, source)).map_or(0, BTreeSet::len);
                 if verdicts > events as u64 + slack {
                     let message = format!("findings count {verdicts} events instead of {events}");
-                    return CheckResult::broken(entry.at, message, [pos]);
+                    return CheckResult::broken(entry.at, message, [position]);
                 }
                 *counted.entry((entry.subject, source)).or_default() += verdicts;
                 checked += 1;
@@ -43,22 +46,33 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => {}
         }
     }
+
+    find_undercount(case, &counted).unwrap_or(CheckResult::Held(checked))
+}
+
+/// Returns a violation if a settled node has `counted` fewer events of a source than it must.
+fn find_undercount(
+    case: &CheckContext<'_>,
+    counted: &BTreeMap<(Option<u32>, u32), u64>,
+) -> Option<CheckResult> {
     let settled = case.settled_nodes();
     let is_settled = |node: Option<u32>| node.is_some_and(|node| settled.contains(&node));
+
     for (source, min) in min_counts(case) {
-        let knows =
-            case.entries().filter(|(_, e)| matches!(e.event, JournalEvent::FindingsDigest { .. }));
-        for (pos, entry) in knows.filter(|(_, entry)| is_settled(entry.subject)) {
+        let digests = case
+            .entries()
+            .filter(|(_, entry)| matches!(entry.event, JournalEvent::FindingsDigest { .. }));
+        for (position, entry) in digests.filter(|(_, entry)| is_settled(entry.subject)) {
             let verdicts = counted.get(&(entry.subject, source)).copied().unwrap_or_default();
             if verdicts < min {
                 let message = format!(
                     "findings count only {verdicts} of source {source}'s {min} acknowledged events"
                 );
-                return CheckResult::broken(entry.at, message, [pos]);
+                return Some(CheckResult::broken(entry.at, message, [position]));
             }
         }
     }
-    CheckResult::Held(checked)
+    None
 }
 
 /// Returns a lower bound on each source's verdict count: the events that were acknowledged at least
@@ -70,6 +84,7 @@ fn min_counts(case: &CheckContext<'_>) -> BTreeMap<u32, u64> {
     if case.plan.world != WorldKind::InProcess {
         return BTreeMap::new();
     }
+
     let mut requests = BTreeMap::new();
     let mut acknowledged: BTreeMap<u32, u64> = BTreeMap::new();
     let mut flagged: BTreeMap<(u32, u64), bool> = BTreeMap::new();
@@ -93,6 +108,7 @@ fn min_counts(case: &CheckContext<'_>) -> BTreeMap<u32, u64> {
             _ => {}
         }
     }
+
     let mut counts = BTreeMap::new();
     for ((source, offset), is_flagged) in flagged {
         if is_flagged && acknowledged.get(&source).is_some_and(|end| offset <= *end) {
@@ -105,9 +121,10 @@ fn min_counts(case: &CheckContext<'_>) -> BTreeMap<u32, u64> {
 /// Returns the number of events that may have been counted but not journaled because a node crashed
 /// in between.
 fn in_flight(case: &CheckContext<'_>) -> u64 {
-    let ends = |event: &JournalEvent| matches!(event, JournalEvent::Down);
-    let downs = case.journal.entries.iter().filter(|e| ends(&e.event)).count() as u64;
-    let batch = case.plan.workloads.iter().map(|w| u64::from(w.batch)).max().unwrap_or(1);
+    let downs =
+        case.entries().filter(|(_, entry)| entry.event == JournalEvent::Down).count() as u64;
+    let batch =
+        case.plan.workloads.iter().map(|workload| u64::from(workload.batch)).max().unwrap_or(1);
     // One more batch may be in flight at the end of the run.
     (downs + 1) * batch
 }

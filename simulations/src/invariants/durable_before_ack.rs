@@ -13,10 +13,10 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut verified = 0;
-    for (pos, entry) in case.entries() {
+    for (position, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Broken { invariant: "R4", message } => {
-                return CheckResult::broken(entry.at, message.clone(), [pos]);
+                return CheckResult::broken(entry.at, message.clone(), [position]);
             }
             JournalEvent::Promised(checked) => verified += checked,
             _ => {}

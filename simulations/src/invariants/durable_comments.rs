@@ -14,7 +14,10 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let (end, mut requested, mut checked) = (FinalIncidents::new(case), BTreeMap::new(), 0);
+    let end = FinalIncidents::new(case);
+    let mut requested = BTreeMap::new();
+    let mut checked = 0;
+
     for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Invoked { op, operation: Operation::Comment } => {
@@ -27,7 +30,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 let since = requested.get(&op).copied().unwrap_or(entry.at);
                 for node in end.holders(incident, node, since) {
                     let comments = end.resolved.get(&(node, incident)).copied().unwrap_or_default();
-                    let copies = comments.iter().filter(|it| **it == op).count();
+                    let copies = comments.iter().filter(|comment| **comment == op).count();
                     if copies != 1 {
                         let message =
                             format!("node {node} has {copies} copies of a comment on {incident}");

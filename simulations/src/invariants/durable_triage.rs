@@ -15,14 +15,26 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
+/// An acknowledged triage update.
+struct Update {
+    /// The write happened between this time and the response.
+    requested_at: Micros,
+    /// The position of the response in the journal.
+    position: usize,
+    finding: FindingId,
+    stamp: Stamp,
+    writer: u32,
+}
+
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let settled = case.settled_nodes();
-    let (mut requests, mut disk_lost_at) = (BTreeMap::new(), BTreeMap::<u32, Micros>::new());
+    let mut requests = BTreeMap::new();
+    let mut disk_lost_at = BTreeMap::new();
     // The latest triage stamp that was garbage-collected, by finding.
     let mut collected: BTreeMap<FindingId, Stamp> = BTreeMap::new();
     let mut final_stamps = BTreeMap::new();
-    let mut updates: Vec<(Micros, usize, _, _, usize)> = Vec::new();
-    for (at, entry) in case.entries() {
+    let mut updates = Vec::new();
+
+    for (position, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Invoked { op, operation: Operation::Triage { finding, .. } } => {
                 requests.insert(*op, (entry.at, *finding));
@@ -33,15 +45,17 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             } => {
                 if !is_latest {
                     let message = "a triage update had no effect because its timestamp was stale";
-                    return CheckResult::broken(entry.at, message, [at]);
+                    return CheckResult::broken(entry.at, message, [position]);
                 }
-                if let Some((since, finding)) = requests.get(op) {
-                    // The write happened between the request and its response.
-                    updates.push((*since, at, *finding, *stamp, *node));
+                if let Some(&(requested_at, finding)) = requests.get(op) {
+                    let writer = *node as u32;
+                    updates.push(Update { requested_at, position, finding, stamp: *stamp, writer });
                 }
             }
             JournalEvent::DiskReplaced => {
-                disk_lost_at.extend(entry.subject.map(|subject| (subject, entry.at)));
+                if let Some(node) = entry.subject {
+                    disk_lost_at.insert(node, entry.at);
+                }
             }
             JournalEvent::LatestTriage { finding, stamp } => {
                 final_stamps.insert((entry.subject, *finding), *stamp);
@@ -53,23 +67,25 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => {}
         }
     }
+
+    let settled = case.settled_nodes();
     let cutoff =
         if case.is_lossy() { case.plan.end().saturating_sub(case.bound) } else { Micros::MAX };
-    for (when, at, finding, stamp, node) in &updates {
-        let writer = *node as u32;
-        let gone = disk_lost_at.get(&writer).is_some_and(|lost| lost >= when);
-        if gone || !settled.contains(&writer) {
+    for Update { requested_at, position, finding, stamp, writer } in &updates {
+        let has_lost_disk = disk_lost_at.get(writer).is_some_and(|lost| lost >= requested_at);
+        if has_lost_disk || !settled.contains(writer) {
             // The writer may have held the only copy.
             continue;
         }
-        let spreads = case.must_converge() && *when <= cutoff;
-        for node in settled.iter().filter(|node| spreads || **node == writer) {
+
+        let spreads = case.must_converge() && *requested_at <= cutoff;
+        for node in settled.iter().filter(|node| spreads || *node == writer) {
             // A closed finding is collected together with its updates, and a returning node may
             // reintroduce it without the later ones.
             let latest = final_stamps.get(&(Some(*node), *finding)).max(collected.get(finding));
             if latest < Some(stamp) {
                 let message = format!("node {node} lacks a triage update of finding {finding}");
-                return CheckResult::broken(case.plan.end(), message, [*at]);
+                return CheckResult::broken(case.plan.end(), message, [*position]);
             }
         }
     }

@@ -12,11 +12,19 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-fn check(case: &CheckContext<'_>) -> CheckResult {
+/// What clients were promised, and what the disks hold.
+struct Ledgers {
+    /// By source: the last acknowledged offset, and the journal entry that acknowledged it.
+    acknowledged: BTreeMap<u32, (u64, usize)>,
+    /// By source and workload.
+    stored: BTreeMap<(u32, u32), Vec<Range>>,
+}
+
+fn read_ledgers(case: &CheckContext<'_>) -> Ledgers {
     let mut requests = BTreeMap::new();
-    let mut acknowledged: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
-    // By source and workload.
-    let mut stored: BTreeMap<(u32, u32), Vec<Range>> = BTreeMap::new();
+    let mut acknowledged = BTreeMap::new();
+    let mut stored: BTreeMap<_, Vec<Range>> = BTreeMap::new();
+
     for (at, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Invoked { op, operation: Operation::Ingest { source, end, .. } } => {
@@ -34,6 +42,11 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => {}
         }
     }
+    Ledgers { acknowledged, stored }
+}
+
+fn check(case: &CheckContext<'_>) -> CheckResult {
+    let Ledgers { mut acknowledged, stored } = read_ledgers(case);
     let rescored = rescored_in_other_slices(case);
     let rescored_in = |source: u32, start: u64, end: u64| {
         let range = (source, start + 1)..=(source, end);
@@ -57,13 +70,19 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             }
         }
     }
+
     let may_lack = case.may_have_lost_verdicts();
     let mut checked = 0;
     for (source, (end, at)) in acknowledged {
-        let bounds =
-            verdicts.get(&source).into_iter().flatten().map(|counts| count_bounds(counts, end));
-        let (min, max) = bounds.fold((0, 0), |sum, (min, max)| (sum.0 + min, sum.1 + max));
-        let min = min - rescored_in(source, 0, end);
+        let mut min = 0;
+        let mut max = 0;
+        for counts in verdicts.get(&source).into_iter().flatten() {
+            let (at_least, at_most) = count_bounds(counts, end);
+            min += at_least;
+            max += at_most;
+        }
+        min -= rescored_in(source, 0, end);
+
         if min > end as i64 || (max < end as i64 && !may_lack) {
             let found = if max < end as i64 { max } else { min };
             let message = format!(
@@ -116,12 +135,15 @@ struct CumulativeCount {
 /// Overlapping ranges therefore do not imply duplicates, but they must agree on the count at every
 /// shared offset.
 fn cumulative_counts(ranges: &[Range]) -> Result<BTreeMap<u64, CumulativeCount>, Range> {
+    // Each range connects its two offsets, with the difference of their counts.
     let mut edges: BTreeMap<u64, Vec<(u64, i64, Range)>> = BTreeMap::new();
     for range in ranges {
         let events = range.events as i64;
         edges.entry(range.start).or_default().push((range.end, events, *range));
         edges.entry(range.end).or_default().push((range.start, -events, *range));
     }
+
+    // Traverse each connected component from its lowest offset.
     let mut counts: BTreeMap<u64, CumulativeCount> = BTreeMap::new();
     for from in edges.keys() {
         if counts.contains_key(from) {
@@ -153,7 +175,10 @@ fn count_bounds(counts: &BTreeMap<u64, CumulativeCount>, end: u64) -> (i64, i64)
     for (offset, counted) in counts.range(..=end) {
         components.insert(counted.from, (*offset, counted.events));
     }
-    let (mut min, mut max, mut covered) = (0, 0, 0);
+
+    let mut min = 0;
+    let mut max = 0;
+    let mut covered = 0;
     for (from, (to, events)) in components {
         max += events;
         if from >= covered {

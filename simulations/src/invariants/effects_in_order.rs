@@ -18,7 +18,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut started: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
     let mut accepted: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         let (latest, workload, epoch, verb) = match entry.event {
             JournalEvent::Effect { workload, epoch } => (&mut started, workload, epoch, "started"),
             JournalEvent::Received { workload, epoch, accepted: true } => {
@@ -27,13 +28,16 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => continue,
         };
         checked += 1;
-        let before = latest.insert(workload, (epoch, pos));
-        if let Some((higher, first)) = before.filter(|(e, _)| *e > epoch) {
+
+        let before = latest.insert(workload, (epoch, position));
+        if let Some((higher, first)) = before
+            && higher > epoch
+        {
             let message = format!(
                 "workload {workload}: an action of a former owner (epoch {epoch}) was {verb} \
                  after an action of a later owner (epoch {higher})"
             );
-            return CheckResult::broken(entry.at, message, [first, pos]);
+            return CheckResult::broken(entry.at, message, [first, position]);
         }
     }
     CheckResult::Held(checked)

@@ -14,16 +14,19 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut last: BTreeMap<(Option<u32>, u32, u32), (u64, usize)> = BTreeMap::new();
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Up => last.retain(|(node, ..), _| *node != entry.subject),
             JournalEvent::Verdict(verdict) => {
                 let key = (entry.subject, verdict.workload, verdict.source);
-                let before = last.insert(key, (verdict.offset, pos));
-                if let Some((offset, first)) = before.filter(|(o, _)| *o >= verdict.offset) {
+                let before = last.insert(key, (verdict.offset, position));
+                if let Some((offset, first)) = before
+                    && offset >= verdict.offset
+                {
                     let message =
                         format!("event {} was scored after event {offset}", verdict.offset);
-                    return CheckResult::broken(entry.at, message, [first, pos]);
+                    return CheckResult::broken(entry.at, message, [first, position]);
                 }
                 checked += 1;
             }

@@ -12,12 +12,15 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The workload of each scored event, by source and offset.
     let mut scored: BTreeMap<(u32, u64), u32> = BTreeMap::new();
     let mut requests = BTreeMap::new();
+    // The last acknowledged and the last stored offset, by workload and source.
     let mut acknowledged: BTreeMap<(u32, u32), (u64, usize)> = BTreeMap::new();
     let mut ledger: BTreeMap<(u32, u32), u64> = BTreeMap::new();
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Verdict(verdict) => {
                 scored.insert((verdict.source, verdict.offset), verdict.workload);
@@ -30,9 +33,9 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 for offset in start + 1..=end {
                     let Some(workload) = scored.get(&(source, offset)) else {
                         let message = format!("event {offset} of source {source} was not scored");
-                        return CheckResult::broken(entry.at, message, [pos]);
+                        return CheckResult::broken(entry.at, message, [position]);
                     };
-                    acknowledged.insert((*workload, source), (offset, pos));
+                    acknowledged.insert((*workload, source), (offset, position));
                     checked += 1;
                 }
             }
@@ -43,10 +46,12 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
             _ => {}
         }
     }
+
     if case.may_have_lost_verdicts() {
         return CheckResult::Held(checked);
     }
-    for ((workload, source), (offset, pos)) in acknowledged {
+
+    for ((workload, source), (offset, position)) in acknowledged {
         // A site's entries also cover the events of its divisions.
         let end_in = |slice: u32| ledger.get(&(slice, source)).copied().unwrap_or_default();
         let ledger_end = end_in(workload).max(end_in(datapath::WHOLE_SOURCE));
@@ -55,7 +60,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 "event {offset} of source {source} was acknowledged, but the stored results \
                  end at event {ledger_end}"
             );
-            return CheckResult::broken(case.plan.end(), message, [pos]);
+            return CheckResult::broken(case.plan.end(), message, [position]);
         }
     }
     CheckResult::Held(checked)

@@ -13,23 +13,25 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let (mut used, mut rolled_back) = (BTreeMap::new(), 0);
-    for (pos, entry) in case.entries() {
+    let mut used = BTreeMap::new();
+    let mut rolled_back = 0;
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::BadModels(version) => {
-                used.insert(version, pos);
+                used.insert(version, position);
             }
             JournalEvent::BadModelsGone(version) => {
                 let Some(since) = used.remove(&version) else { continue };
                 if entry.at - case.journal.entries[since].at > case.bound {
                     let message = format!("broken model bundle {version} was rolled back too late");
-                    return CheckResult::broken(entry.at, message, [since, pos]);
+                    return CheckResult::broken(entry.at, message, [since, position]);
                 }
                 rolled_back += 1;
             }
             _ => {}
         }
     }
+
     let end = case.plan.end();
     let late = |since: &usize| case.journal.entries[*since].at + case.bound <= end;
     match used.into_iter().find(|(_, since)| late(since)) {

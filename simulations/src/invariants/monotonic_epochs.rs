@@ -11,15 +11,19 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let (mut last, mut checked) = ((0, 0), 0);
-    for (pos, entry) in case.entries() {
-        if let JournalEvent::Epoch { epoch } = entry.event {
-            if epoch <= last.0 {
-                let message = format!("the epoch did not increase: {epoch} followed {}", last.0);
-                return CheckResult::broken(entry.at, message, [last.1, pos]);
-            }
-            (last, checked) = ((epoch, pos), checked + 1);
+    let mut last_epoch = 0;
+    let mut last_position = 0;
+    let mut checked = 0;
+
+    for (position, entry) in case.entries() {
+        let JournalEvent::Epoch { epoch } = entry.event else { continue };
+        if epoch <= last_epoch {
+            let message = format!("the epoch did not increase: {epoch} followed {last_epoch}");
+            return CheckResult::broken(entry.at, message, [last_position, position]);
         }
+        last_epoch = epoch;
+        last_position = position;
+        checked += 1;
     }
     CheckResult::Held(checked)
 }

@@ -11,12 +11,12 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    for (pos, entry) in case.entries() {
+    for (position, entry) in case.entries() {
         // These invariants report their inline checks themselves.
         if let JournalEvent::Broken { invariant, message } = &entry.event
             && !["R4", "S1", "S2", "N1", "Q1", "Q2", "V1", "V2", "G1"].contains(invariant)
         {
-            return CheckResult::broken(entry.at, format!("{invariant}: {message}"), [pos]);
+            return CheckResult::broken(entry.at, format!("{invariant}: {message}"), [position]);
         }
     }
     CheckResult::Held(1)

@@ -13,42 +13,50 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let (mut requests, mut acknowledged) = (BTreeMap::new(), BTreeMap::new());
-    let (mut written, mut ends) = (BTreeMap::new(), BTreeMap::new());
-    for (pos, entry) in case.entries() {
+    let mut requests = BTreeMap::new();
+    // Each write has its own value, which is the key of these two maps.
+    let mut acknowledged = BTreeMap::new();
+    let mut written = BTreeMap::new();
+    let mut log_ends = BTreeMap::new();
+
+    for (position, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Invoked { op, operation: Operation::Write { value, .. } } => {
                 requests.insert(*op, *value);
             }
             JournalEvent::Completed { op, result: OperationResult::At { .. } } => {
                 if let Some(value) = requests.get(op) {
-                    acknowledged.insert(*value, pos);
+                    acknowledged.insert(*value, position);
                 }
             }
             JournalEvent::Set { value, index, .. } => {
                 written.entry(*value).or_insert(*index);
             }
             JournalEvent::State { index, .. } => {
-                ends.insert(entry.subject, (*index, pos));
+                log_ends.insert(entry.subject, (*index, position));
             }
             _ => {}
         }
     }
+
     let missing = acknowledged.iter().find(|(value, _)| !written.contains_key(value));
-    if let Some((value, pos)) = missing {
+    if let Some((value, position)) = missing {
         let message = format!("an acknowledged write (value {value}) is not in the control log");
-        return CheckResult::broken(case.journal.entries[*pos].at, message, [*pos]);
+        return CheckResult::broken(case.journal.entries[*position].at, message, [*position]);
     }
-    let last =
-        acknowledged.iter().filter_map(|(value, pos)| Some((written.get(value)?, pos))).max();
+
+    let last = acknowledged
+        .iter()
+        .filter_map(|(value, position)| Some((written.get(value)?, position)))
+        .max();
     let Some((last, acknowledged_at)) = last else { return CheckResult::Held(0) };
     let settled = case.settled_nodes();
-    for (node, (index, pos)) in &ends {
+    for (node, (index, position)) in &log_ends {
         if let Some(node) = node.filter(|node| settled.contains(node) && index < last) {
             let message = format!(
                 "node {node}'s log ends at entry {index}, but entry {last} was acknowledged"
             );
-            return CheckResult::broken(case.plan.end(), message, [*acknowledged_at, *pos]);
+            return CheckResult::broken(case.plan.end(), message, [*acknowledged_at, *position]);
         }
     }
     CheckResult::Held(acknowledged.len() as u64)

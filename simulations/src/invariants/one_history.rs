@@ -17,48 +17,51 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The first leader, hash and digest seen for a term or index, with its position in the journal.
     let mut leaders: BTreeMap<u64, (Option<u32>, usize)> = BTreeMap::new();
     let mut chains: Vec<Option<(u64, usize)>> = Vec::new();
-    let mut last: BTreeMap<Option<u32>, u64> = BTreeMap::new();
     let mut states: BTreeMap<u64, (u64, usize)> = BTreeMap::new();
+    let mut last_applied: BTreeMap<Option<u32>, u64> = BTreeMap::new();
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Leads { term } if case.plan.world == WorldKind::Virtual => {
-                let first = *leaders.entry(term).or_insert((entry.subject, pos));
-                if first.0 != entry.subject {
+                let (leader, first) = *leaders.entry(term).or_insert((entry.subject, position));
+                if leader != entry.subject {
                     let message = format!("Raft term {term} has two leaders");
-                    return CheckResult::broken(entry.at, message, [first.1, pos]);
+                    return CheckResult::broken(entry.at, message, [first, position]);
                 }
             }
             JournalEvent::Up => {
-                last.remove(&entry.subject);
+                last_applied.remove(&entry.subject);
             }
             JournalEvent::Applied { index, chain } | JournalEvent::Installed { index, chain } => {
-                let before = last.insert(entry.subject, index);
-                let next = matches!(entry.event, JournalEvent::Installed { .. })
+                let before = last_applied.insert(entry.subject, index);
+                let is_in_order = matches!(entry.event, JournalEvent::Installed { .. })
                     || before.is_none_or(|before| index == before + 1);
-                if !next {
+                if !is_in_order {
                     let before = before.unwrap_or_default();
                     let message = format!("log entry {index} was applied after entry {before}");
-                    return CheckResult::broken(entry.at, message, [pos]);
+                    return CheckResult::broken(entry.at, message, [position]);
                 }
+
                 let slot = index as usize;
                 if chains.len() <= slot {
                     chains.resize(slot + 1, None);
                 }
-                let expected = *chains[slot].get_or_insert((chain, pos));
-                if expected.0 != chain {
+                let (expected, first) = *chains[slot].get_or_insert((chain, position));
+                if expected != chain {
                     let message = format!("log entry {index} differs between two nodes");
-                    return CheckResult::broken(entry.at, message, [expected.1, pos]);
+                    return CheckResult::broken(entry.at, message, [first, position]);
                 }
                 checked += 1;
             }
             JournalEvent::State { index, digest } => {
-                let expected = *states.entry(index).or_insert((digest, pos));
-                if expected.0 != digest {
+                let (expected, first) = *states.entry(index).or_insert((digest, position));
+                if expected != digest {
                     let message = format!("two nodes have different state after log entry {index}");
-                    return CheckResult::broken(entry.at, message, [expected.1, pos]);
+                    return CheckResult::broken(entry.at, message, [first, position]);
                 }
             }
             _ => {}

@@ -4,6 +4,7 @@ use super::{CheckContext, CheckResult, Invariant};
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
 use cluster::coordinator::limits::{HEARTBEAT_INTERVAL, QUIET_PERIOD, ROUND_TIMEOUT};
+use coordination::spread::WORKLOADS;
 use std::time::Duration;
 
 pub(super) const INVARIANT: Invariant = Invariant {
@@ -18,52 +19,79 @@ const HANDOVER_TIMEOUT: Micros = 8 * SECOND;
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
-    let deadline = healed
-        + case.bound
-        + quorum_delay(case, healed).max(trust_delay(case).saturating_sub(case.bound));
+    let delay = quorum_delay(case, healed).max(trust_delay(case).saturating_sub(case.bound));
+    let deadline = healed + case.bound + delay;
     if deadline > case.plan.end() {
         return CheckResult::Held(0);
     }
-    let all = coordination::spread::WORKLOADS;
+
+    let Ownership { peak, shortfall } = track_ownership(case, healed, deadline);
+    if let Some(Shortfall { since, owned }) = shortfall
+        && since + HANDOVER_TIMEOUT < case.plan.end()
+    {
+        let message =
+            format!("workloads lost their owner for too long: {owned} of {WORKLOADS} have one");
+        return CheckResult::broken(since, message, []);
+    }
+    if peak < WORKLOADS {
+        let message = format!("only {peak} of {WORKLOADS} workloads have an active owner");
+        return CheckResult::broken(deadline, message, []);
+    }
+    CheckResult::Held(1)
+}
+
+/// How many workloads had an active owner after healing.
+struct Ownership {
+    peak: u32,
+    /// The shortfall that lasts until the end, if any.
+    shortfall: Option<Shortfall>,
+}
+
+/// A period with unowned workloads, after all of them had an owner.
+#[derive(Clone, Copy)]
+struct Shortfall {
+    since: Micros,
+    owned: u32,
+}
+
+/// Follows the journal to its end, or only to `deadline` if workloads have lacked an owner so far.
+fn track_ownership(case: &CheckContext<'_>, healed: Micros, deadline: Micros) -> Ownership {
     let mut acts = vec![0; case.plan.nodes.len()];
     let mut paused = vec![false; case.plan.nodes.len()];
-    let (mut peak, mut last) = (0, healed);
-    // The start of the current period with unowned workloads, and the number still owned.
-    let mut shortfall: Option<(Micros, u32)> = None;
+    let mut peak = 0;
+    let mut shortfall: Option<Shortfall> = None;
+    let mut previous_entry_at = healed;
+
     for (_, entry) in case.entries() {
         if entry.at > healed {
-            let ran = acts.iter().zip(&paused).filter(|(_, paused)| !**paused);
-            let now = ran.map(|(acts, _)| *acts).sum();
-            peak = peak.max(now);
-            let since = shortfall.map_or(last.max(healed), |(since, _)| since);
-            shortfall = (peak >= all && now < all).then_some((since, now));
+            let running = acts.iter().zip(&paused).filter(|(_, paused)| !**paused);
+            let owned = running.map(|(acts, _)| *acts).sum();
+            peak = peak.max(owned);
+            let since = shortfall.map_or(previous_entry_at.max(healed), |ongoing| ongoing.since);
+            shortfall =
+                (peak >= WORKLOADS && owned < WORKLOADS).then_some(Shortfall { since, owned });
         }
-        if entry.at > deadline && peak < all {
+        if entry.at > deadline && peak < WORKLOADS {
             break;
         }
-        last = entry.at;
-        let Some(node) = entry.subject.map(|w| w as usize).filter(|w| *w < acts.len()) else {
+        previous_entry_at = entry.at;
+
+        let Some(node) = entry.subject.map(|node| node as usize).filter(|node| *node < acts.len())
+        else {
             continue;
         };
         match entry.event {
             JournalEvent::Acts { workloads } => acts[node] = workloads,
-            JournalEvent::Down => (acts[node], paused[node]) = (0, false),
+            JournalEvent::Down => {
+                acts[node] = 0;
+                paused[node] = false;
+            }
             JournalEvent::Paused => paused[node] = true,
             JournalEvent::Resumed => paused[node] = false,
             _ => {}
         }
     }
-    if let Some((since, now)) =
-        shortfall.filter(|(since, _)| since + HANDOVER_TIMEOUT < case.plan.end())
-    {
-        let message = format!("workloads lost their owner for too long: {now} of {all} have one");
-        return CheckResult::broken(since, message, []);
-    }
-    if peak >= all {
-        return CheckResult::Held(1);
-    }
-    let message = format!("only {peak} of {all} workloads have an active owner");
-    CheckResult::broken(deadline, message, [])
+    Ownership { peak, shortfall }
 }
 
 /// Returns the extra time needed to commit node failures after voters have lost their disks.
@@ -72,8 +100,11 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
 /// few heartbeats, and the leader then waits once more in case others return.
 fn quorum_delay(case: &CheckContext<'_>, healed: Micros) -> Micros {
     let voters = case.plan.voters();
-    let votes = |subject: Option<u32>| subject.is_some_and(|n| voters.contains(&(n as usize)));
-    let (mut lost, mut started) = (false, false);
+    let votes =
+        |subject: Option<u32>| subject.is_some_and(|node| voters.contains(&(node as usize)));
+
+    let mut lost = false;
+    let mut started = false;
     for (_, entry) in case.entries().filter(|(_, entry)| votes(entry.subject)) {
         match entry.event {
             JournalEvent::DiskReplaced => lost = true,

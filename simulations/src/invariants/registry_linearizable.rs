@@ -12,68 +12,109 @@ use std::collections::BTreeMap;
 pub(super) const INVARIANT: Invariant =
     Invariant { id: "R1", description: "the control log is linearizable", bound: None, check };
 
+/// The writes in the control log.
+#[derive(Default)]
+struct Writes {
+    /// The log index and value of each key's writes, in log order.
+    by_key: BTreeMap<u32, Vec<(u64, u64)>>,
+    index_by_value: BTreeMap<u64, u64>,
+}
+
+impl Writes {
+    /// Returns the log index of an acknowledged write, which must follow `floor`.
+    fn check_write(&self, value: u64, floor: u64) -> Result<u64, String> {
+        let Some(&index) = self.index_by_value.get(&value) else {
+            return Err(format!("acknowledged value {value} was lost"));
+        };
+        if index <= floor {
+            return Err(format!(
+                "a new write became log entry {index}, but entry {floor} was already acknowledged"
+            ));
+        }
+        Ok(index)
+    }
+
+    /// Checks that a read saw the log up to `floor` at least, and the key's value at `index`.
+    fn check_read(
+        &self,
+        key: u32,
+        value: Option<u64>,
+        index: u64,
+        floor: u64,
+    ) -> Result<(), String> {
+        if index < floor {
+            return Err(format!(
+                "a read saw the log only up to entry {index}, but entry {floor} was already \
+                 acknowledged"
+            ));
+        }
+
+        let writes = self.by_key.get(&key).map_or(&[][..], Vec::as_slice);
+        let last =
+            writes.iter().rfind(|(written_at, _)| *written_at <= index).map(|&(_, value)| value);
+        if last != value {
+            return Err(format!("a read of key {key} returned {value:?}; expected {last:?}"));
+        }
+        Ok(())
+    }
+}
+
+/// The highest acknowledged log index so far, and the journal entry that acknowledged it.
+#[derive(Clone, Copy, Default)]
+struct Floor {
+    index: u64,
+    position: usize,
+}
+
+/// An operation that has not completed yet.
+struct Invocation<'a> {
+    position: usize,
+    floor: Floor,
+    operation: &'a Operation,
+}
+
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let mut sets: BTreeMap<u32, Vec<(u64, u64)>> = BTreeMap::new();
-    let mut written: BTreeMap<u64, u64> = BTreeMap::new();
-    for (pos, entry) in case.entries() {
+    let mut writes = Writes::default();
+    for (position, entry) in case.entries() {
         if let JournalEvent::Set { index, key, value } = entry.event {
-            sets.entry(key).or_default().push((index, value));
-            if written.insert(value, index).is_some() {
+            writes.by_key.entry(key).or_default().push((index, value));
+            if writes.index_by_value.insert(value, index).is_some() {
                 let message = format!("log entry {index} repeats an earlier write (value {value})");
-                return CheckResult::broken(entry.at, message, [pos]);
+                return CheckResult::broken(entry.at, message, [position]);
             }
         }
     }
-    // The highest acknowledged log index so far, and the journal entry that acknowledged it.
-    let mut floor = (0, 0);
-    let mut open: BTreeMap<u64, (usize, (u64, usize), &Operation)> = BTreeMap::new();
+
+    let mut floor = Floor::default();
+    let mut open = BTreeMap::new();
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+    for (position, entry) in case.entries() {
         match &entry.event {
             JournalEvent::Invoked { op, operation } => {
-                open.insert(*op, (pos, floor, operation));
+                open.insert(*op, Invocation { position, floor, operation });
             }
             JournalEvent::Completed { op, result } => {
-                let Some((invoked, before, operation)) = open.remove(op) else { continue };
+                let Some(invoked) = open.remove(op) else { continue };
                 let OperationResult::At { index, value } = *result else { continue };
-                let (floor_index, floor_pos) = before;
-                let broken =
-                    |message| CheckResult::broken(entry.at, message, [floor_pos, invoked, pos]);
-                let index = match operation {
-                    Operation::Write { value, .. } => match written.get(value) {
-                        None => {
-                            return broken(format!("acknowledged value {value} was lost"));
-                        }
-                        Some(index) if *index <= floor_index => {
-                            return broken(format!(
-                                "a new write became log entry {index}, but entry {floor_index} \
-                                 was already acknowledged"
-                            ));
-                        }
-                        Some(index) => *index,
-                    },
-                    Operation::Read { .. } if index < floor_index => {
-                        return broken(format!(
-                            "a read saw the log only up to entry {index}, but entry \
-                             {floor_index} was already acknowledged"
-                        ));
+                let linearized = match *invoked.operation {
+                    Operation::Write { value, .. } => {
+                        writes.check_write(value, invoked.floor.index)
                     }
                     Operation::Read { key } => {
-                        let all = sets.get(key).map_or(&[][..], Vec::as_slice);
-                        let last = all.iter().rev().find(|(pos, _)| *pos <= index).map(|s| s.1);
-                        if last != value {
-                            return broken(format!(
-                                "a read of key {key} returned {value:?}; expected {last:?}"
-                            ));
-                        }
-                        index
+                        writes.check_read(key, value, index, invoked.floor.index).map(|()| index)
                     }
                     _ => continue,
                 };
-                checked += 1;
-                if index > floor.0 {
-                    floor = (index, pos);
+
+                match linearized {
+                    Ok(index) if index > floor.index => floor = Floor { index, position },
+                    Ok(_) => {}
+                    Err(message) => {
+                        let evidence = [invoked.floor.position, invoked.position, position];
+                        return CheckResult::broken(entry.at, message, evidence);
+                    }
                 }
+                checked += 1;
             }
             _ => {}
         }

@@ -16,24 +16,30 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut paused: Vec<Micros> = vec![0; case.plan.nodes.len()];
     let mut checked = 0;
-    for (pos, entry) in case.entries() {
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Paused | JournalEvent::Resumed => {
-                if let Some(last) = entry.subject.and_then(|w| paused.get_mut(w as usize)) {
+                if let Some(last) = entry.subject.and_then(|node| paused.get_mut(node as usize)) {
                     *last = entry.at;
                 }
             }
             JournalEvent::Verdict(verdict) => {
                 checked += 1;
                 if verdict.truth == GroundTruth::KnownBad && !verdict.flagged {
-                    return CheckResult::broken(entry.at, "a known-bad event was missed", [pos]);
+                    return CheckResult::broken(
+                        entry.at,
+                        "a known-bad event was missed",
+                        [position],
+                    );
                 }
-                let was_paused = entry.subject.and_then(|w| paused.get(w as usize)).copied();
-                let was_paused = was_paused.unwrap_or_default() >= verdict.dispatched;
+
+                let last_pause = entry.subject.and_then(|node| paused.get(node as usize)).copied();
+                let was_paused = last_pause.unwrap_or_default() >= verdict.dispatched;
                 let waited = verdict.decided.saturating_sub(verdict.dispatched);
                 if waited > case.bound && !was_paused {
                     let message = format!("an event waited {} ms for detectors", waited / 1_000);
-                    return CheckResult::broken(entry.at, message, [pos]);
+                    return CheckResult::broken(entry.at, message, [position]);
                 }
             }
             _ => {}

@@ -14,18 +14,21 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut incarnations: BTreeMap<Option<u32>, u32> = BTreeMap::new();
-    let (mut seen, mut checked) = (BTreeMap::new(), 0);
-    for (pos, entry) in case.entries() {
+    let mut seen = BTreeMap::new();
+    let mut checked = 0;
+
+    for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Up => *incarnations.entry(entry.subject).or_default() += 1,
             JournalEvent::Verdict(verdict) => {
                 let scorer = (entry.subject, incarnations.get(&entry.subject).copied());
-                if let Some(first) = seen.insert((scorer, verdict.source, verdict.offset), pos) {
+                if let Some(first) = seen.insert((scorer, verdict.source, verdict.offset), position)
+                {
                     let message = format!(
                         "event {} of source {} was scored twice by one node",
                         verdict.offset, verdict.source
                     );
-                    return CheckResult::broken(entry.at, message, [first, pos]);
+                    return CheckResult::broken(entry.at, message, [first, position]);
                 }
                 checked += 1;
             }

@@ -28,8 +28,10 @@ pub(super) struct FinalIncidents<'a> {
 
 impl<'a> FinalIncidents<'a> {
     pub(super) fn new(case: &CheckContext<'a>) -> Self {
-        let (mut resolved, mut disk_lost_at) = (BTreeMap::new(), BTreeMap::new());
-        let (mut collected, mut shown) = (BTreeSet::new(), Vec::new());
+        let mut resolved = BTreeMap::new();
+        let mut disk_lost_at = BTreeMap::new();
+        let mut collected = BTreeSet::new();
+        let mut shown = Vec::new();
         for entry in &case.journal.entries {
             match (&entry.event, entry.subject) {
                 (JournalEvent::IncidentResolved { id, comments, .. }, Some(node)) => {
@@ -41,7 +43,8 @@ impl<'a> FinalIncidents<'a> {
                 _ => {}
             }
         }
-        shown.retain(|(_, findings)| findings.iter().any(|it| collected.contains(it)));
+
+        shown.retain(|(_, findings)| findings.iter().any(|finding| collected.contains(finding)));
         let expired = shown.into_iter().map(|(id, _)| *id).collect();
         let cutoff = case.must_converge().then(|| case.plan.end().saturating_sub(case.bound));
         Self { settled: case.settled_nodes(), resolved, expired, disk_lost_at, cutoff }
@@ -55,15 +58,18 @@ impl<'a> FinalIncidents<'a> {
         if is_lost || !self.settled.contains(&origin) || self.expired.contains(&id) {
             return Vec::new();
         }
+
         let spreads = self.cutoff.is_some_and(|cutoff| at <= cutoff);
         self.settled.iter().copied().filter(|node| spreads || *node == origin).collect()
     }
 }
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
-    let (end, mut checked) = (FinalIncidents::new(case), 0);
+    let end = FinalIncidents::new(case);
+    let mut checked = 0;
     // The time of each client's latest request. The node built its list after that.
     let mut requested = BTreeMap::new();
+
     for (position, entry) in case.entries() {
         match entry.event {
             JournalEvent::Invoked { .. } => _ = requested.insert(entry.subject, entry.at),

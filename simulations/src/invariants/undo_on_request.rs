@@ -19,13 +19,13 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         if before_request.any(|event| matches!(event, Reverted(_))) {
             return Some("was undone without a request");
         }
+
         let latest = |event| history.iter().rposition(|one| *one == event);
         let remains = |action| latest(Applied(action)) > latest(Reverted(action));
-        match history.contains(&Undone) {
-            true => (remains(Block) || remains(Ticket)).then_some("was only partly undone"),
-            false => (history.contains(&UndoRequested) && case.is_overdue(last))
-                .then_some("was not undone"),
+        if history.contains(&Undone) {
+            return (remains(Block) || remains(Ticket)).then_some("was only partly undone");
         }
+        (history.contains(&UndoRequested) && case.is_overdue(last)).then_some("was not undone")
     })
 }
 

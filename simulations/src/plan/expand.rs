@@ -25,12 +25,13 @@ fn micros(duration: Duration) -> Micros {
 pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
     let mut rng = Rng::fork(seed, "plan");
     let swarm = experiment.swarm.as_ref();
-    let sizes = swarm.is_some_and(|s| s.sizes);
+    let sizes = swarm.is_some_and(|swarm| swarm.sizes);
     let topology = if sizes { swarm::topology(&mut rng) } else { experiment.topology.clone() };
     let regions: Vec<String> = topology.regions.keys().cloned().collect();
     let links = links(&regions, &experiment.links, &mut Rng::fork(seed, "links"));
     let default_tuning = || Tuning { consensus: profile(&links), ..Tuning::default() };
     let tuning = experiment.tuning.clone().unwrap_or_else(default_tuning);
+
     let mut plan = Plan {
         experiment: experiment.name.clone(),
         seed,
@@ -49,6 +50,7 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
         tuning,
         mutant: experiment.mutant.clone(),
     };
+
     let mut ids = BTreeMap::new();
     for (at, options) in experiment.faults.iter().enumerate() {
         let id = options.id.clone().unwrap_or_else(|| format!("fault-{}", at + 1));
@@ -58,6 +60,7 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
             plan.faults.push(fault);
         }
     }
+
     if let Some(swarm) = swarm {
         if swarm.loads {
             swarm::scale_loads(&mut plan, &mut Rng::fork(seed, "loads"));
@@ -70,7 +73,8 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
 
 /// Picks the Raft timeouts for the slowest link, as a real cluster would.
 fn profile(links: &[Vec<PlannedLink>]) -> (Micros, Micros, Micros) {
-    let slowest = links.iter().flatten().map(|l| l.delay + l.jitter).max().unwrap_or_default();
+    let slowest =
+        links.iter().flatten().map(|link| link.delay + link.jitter).max().unwrap_or_default();
     let millis = |heartbeat, min, max| (heartbeat * MILLI, min * MILLI, max * MILLI);
     match slowest * 2 / MILLI {
         0..=25 => millis(50, 200, 400),
@@ -81,25 +85,28 @@ fn profile(links: &[Vec<PlannedLink>]) -> (Micros, Micros, Micros) {
 
 fn nodes(topology: &Topology, regions: &[String]) -> Vec<PlannedNode> {
     let votes = topology.voters_by_region();
-    let region_nodes = |(region, name): (usize, &String)| {
+    let mut nodes = Vec::new();
+    for (region, name) in regions.iter().enumerate() {
         let voters = votes.get(name).copied().unwrap_or_default();
         let count = topology.regions.get(name).copied().unwrap_or_default();
-        let name = name.clone();
-        (0..count).map(move |n| PlannedNode {
-            name: format!("{name}-{}", n + 1),
-            region,
-            voter: n < voters,
-        })
-    };
-    regions.iter().enumerate().flat_map(region_nodes).collect()
+        for number in 1..=count {
+            nodes.push(PlannedNode {
+                name: format!("{name}-{number}"),
+                region,
+                voter: number <= voters,
+            });
+        }
+    }
+    nodes
 }
 
 fn links(regions: &[String], configured: &[Link], rng: &mut Rng) -> Vec<Vec<PlannedLink>> {
-    let index_of = |name: &String| regions.iter().position(|r| r == name);
+    let index_of = |name: &String| regions.iter().position(|region| region == name);
     let row =
         |from| (0..regions.len()).map(move |to| if from == to { LOCAL_LINK } else { METRO_LINK });
     let mut links: Vec<Vec<PlannedLink>> =
         (0..regions.len()).map(|from| row(from).collect()).collect();
+
     for link in configured {
         let delay = micros(link.delay.sample(rng));
         let (Some(from), Some(to)) = (index_of(&link.from), index_of(&link.to)) else { continue };
@@ -129,6 +136,18 @@ fn resolve_nodes(plan: &Plan, name: &str) -> Vec<usize> {
     plan.nodes.iter().enumerate().filter(|(_, node)| fits(node)).map(|(at, _)| at).collect()
 }
 
+fn link_scope(plan: &Plan, options: &FaultOptions) -> LinkScope {
+    let resolve_side =
+        |side: &String| side.split('+').flat_map(|name| resolve_nodes(plan, name)).collect();
+    match options.shape {
+        Some(shape) => LinkScope::Shape(shape, options.target.clone()),
+        None if options.sides.is_empty() => LinkScope::Of(options.target.clone()),
+        None => LinkScope::Sides(options.sides.iter().map(resolve_side).collect()),
+    }
+}
+
+/// Samples a fault's ranges. `ids` maps earlier faults to their indices. Returns `None` if a
+/// required option is missing.
 fn fault(
     plan: &Plan,
     ids: &BTreeMap<String, usize>,
@@ -136,7 +155,7 @@ fn fault(
     options: &FaultOptions,
     rng: &mut Rng,
 ) -> Option<PlannedFault> {
-    let mut draw = |span: Option<DurationRange>| span.map(|s| micros(s.sample(rng)));
+    let mut draw = |span: Option<DurationRange>| span.map(|span| micros(span.sample(rng)));
     let plus = draw(options.plus).unwrap_or_default();
     let when = match (&options.on, &options.after) {
         (Some(moment), _) => FaultStart::On(*moment, plus, options.times.unwrap_or(1)),
@@ -144,17 +163,12 @@ fn fault(
         _ => FaultStart::At(draw(options.at)? + plus),
     };
     let lasts = draw(options.lasts).unwrap_or_default();
-    let (delay, period) = (draw(options.delay), draw(options.period));
+    let delay = draw(options.delay);
+    let period = draw(options.period);
     let restart = draw(options.restart);
     let fraction = options.percent.unwrap_or(100.0) / 100.0;
-    let side = |s: &String| s.split('+').flat_map(|name| resolve_nodes(plan, name)).collect();
-    let scope = match options.shape {
-        Some(shape) => LinkScope::Shape(shape, options.target.clone()),
-        None if !options.sides.is_empty() => {
-            LinkScope::Sides(options.sides.iter().map(side).collect())
-        }
-        None => LinkScope::Of(options.target.clone()),
-    };
+
+    let scope = link_scope(plan, options);
     let target = options.target.clone().unwrap_or(Target::All);
     let action = match options.kind {
         FaultKind::Partition => FaultAction::Partition(scope, options.direction),

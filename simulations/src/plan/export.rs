@@ -3,8 +3,7 @@
 
 use super::expand::{LOCAL_LINK, METRO_LINK, client_interval};
 use super::{
-    FaultAction, FaultStart, LinkScope, Micros, Plan, PlannedFault, PlannedLink, PlannedWorkload,
-    expand,
+    FaultAction, FaultStart, LinkScope, Micros, Plan, PlannedFault, PlannedWorkload, expand,
 };
 use crate::experiment::{
     DurationRange, Experiment, FaultKind, FaultOptions, Link, Rate, SeedRange, Topology, Workload,
@@ -27,28 +26,32 @@ pub fn to_experiment(plan: &Plan, original: &Experiment) -> Result<Experiment, S
         topology,
         links: links(plan),
         workloads: plan.workloads.iter().map(workload).collect(),
-        faults: plan.faults.iter().map(|f| fault(plan, f)).collect(),
+        faults: plan.faults.iter().map(|planned| fault(plan, planned)).collect(),
         swarm: None,
         tuning: Some(plan.tuning.clone()),
         mutant: plan.mutant.clone(),
         ..original.clone()
     };
+
     experiment.validate().map_err(|error| error.to_string())?;
     let expanded = expand(&experiment, plan.seed);
     if expanded == *plan { Ok(experiment) } else { Err(difference(plan, &expanded)) }
 }
 
+/// Describes the first part in which two plans differ.
 fn difference(plan: &Plan, expanded: &Plan) -> String {
-    let faults = plan.faults.iter().zip(&expanded.faults);
-    let differs = [
-        ("nodes", plan.nodes != expanded.nodes || plan.regions != expanded.regions),
-        ("network links", plan.links != expanded.links),
-        ("workloads", plan.workloads != expanded.workloads),
-    ];
-    let names = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| (*name).to_owned());
-    let faults =
-        faults.filter(|(one, other)| one != other).map(|(f, _)| format!("fault `{}`", f.id));
-    let part = names.chain(faults).next().unwrap_or_else(|| "settings".into());
+    let mut faults = plan.faults.iter().zip(&expanded.faults);
+    let part = if plan.nodes != expanded.nodes || plan.regions != expanded.regions {
+        "nodes".to_owned()
+    } else if plan.links != expanded.links {
+        "network links".to_owned()
+    } else if plan.workloads != expanded.workloads {
+        "workloads".to_owned()
+    } else if let Some((fault, _)) = faults.find(|(one, other)| one != other) {
+        format!("fault `{}`", fault.id)
+    } else {
+        "settings".to_owned()
+    };
     format!("cannot write this run as an experiment file: its {part} would differ")
 }
 
@@ -71,21 +74,27 @@ fn topology(plan: &Plan) -> Result<Topology, String> {
     Ok(topology)
 }
 
+/// Returns the links that differ from the defaults.
 fn links(plan: &Plan) -> Vec<Link> {
-    let rows = plan.links.iter().enumerate();
-    let pairs =
-        rows.flat_map(|(from, row)| row.iter().enumerate().map(move |(to, link)| (from, to, link)));
-    let link = |(from, to, link): (usize, usize, &PlannedLink)| Link {
-        from: plan.regions[from].clone(),
-        to: plan.regions[to].clone(),
-        both: false,
-        delay: span(link.delay),
-        jitter: time(link.jitter),
-        loss: percent(link.loss),
-    };
-    // Omit links that have the default values.
-    let default_link = |from: usize, to: usize| if from == to { LOCAL_LINK } else { METRO_LINK };
-    pairs.filter(|(from, to, link)| **link != default_link(*from, *to)).map(link).collect()
+    let mut links = Vec::new();
+    for (from, row) in plan.links.iter().enumerate() {
+        for (to, link) in row.iter().enumerate() {
+            let default = if from == to { LOCAL_LINK } else { METRO_LINK };
+            if *link == default {
+                continue;
+            }
+
+            links.push(Link {
+                from: plan.regions[from].clone(),
+                to: plan.regions[to].clone(),
+                both: false,
+                delay: span(link.delay),
+                jitter: time(link.jitter),
+                loss: percent(link.loss),
+            });
+        }
+    }
+    links
 }
 
 /// Returns the percentage that parses back to exactly `fraction`. Sampled values are multiples of
@@ -109,14 +118,16 @@ fn fault(plan: &Plan, planned: &PlannedFault) -> FaultOptions {
     match planned.when {
         FaultStart::At(at) => options.at = Some(span(at)),
         FaultStart::After(first, plus) => {
-            options.after = plan.faults.get(first).map(|f| f.id.clone());
+            options.after = plan.faults.get(first).map(|earlier| earlier.id.clone());
             options.plus = Some(span(plus));
         }
         FaultStart::On(moment, plus, times) => {
-            (options.on, options.plus, options.times) =
-                (Some(moment), Some(span(plus)), Some(times));
+            options.on = Some(moment);
+            options.plus = Some(span(plus));
+            options.times = Some(times);
         }
     }
+
     set_action(plan, &planned.action, &mut options);
     if !options.kind.is_instant() {
         options.lasts = Some(span(planned.lasts));
@@ -170,6 +181,7 @@ fn set_action(plan: &Plan, action: &FaultAction, options: &mut FaultOptions) {
         options.direction = direction;
         set_scope(plan, scope, options);
     }
+
     match *action {
         FaultAction::Flap(_, _, period) => options.period = Some(span(period)),
         FaultAction::Delay(_, by) | FaultAction::DiskSlow(_, by) => options.delay = Some(span(by)),
@@ -205,7 +217,8 @@ fn set_scope(plan: &Plan, scope: &LinkScope, options: &mut FaultOptions) {
             options.sides = sides.iter().map(names).collect();
         }
         LinkScope::Shape(shape, target) => {
-            (options.shape, options.target) = (Some(*shape), target.clone());
+            options.shape = Some(*shape);
+            options.target.clone_from(target);
         }
         LinkScope::Of(target) => options.target.clone_from(target),
     }

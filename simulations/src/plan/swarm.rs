@@ -44,15 +44,15 @@ pub(super) fn add_random_faults(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut 
     if rng.chance(0.5) {
         plan.core = HealthyCore::RandomMajority;
     }
+
     let mut kinds = FaultKind::ALL.to_vec();
     kinds.retain(|kind| swarm.enable.contains(&kind.family()) && kind.is_sampled_in(plan.world));
     kinds.retain(|kind| {
-        rng.chance(if kind.family() == FaultFamily::Access {
-            ACCESS_FAULT_PROBABILITY
-        } else {
-            0.5
-        })
+        let is_access = kind.family() == FaultFamily::Access;
+        rng.chance(if is_access { ACCESS_FAULT_PROBABILITY } else { 0.5 })
     });
+
+    // The faults of a lane follow each other, and the lanes overlap.
     let lanes = swarm.intensity.sample(rng);
     for lane in 0..lanes {
         // Leave the first seconds for the steady state.
@@ -67,6 +67,7 @@ pub(super) fn add_random_faults(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut 
                 }
                 None => (target(plan, rng), FaultStart::At(at)),
             };
+
             let action = action(plan, kind, target, rng);
             let lasts = if kind.is_instant() { 0 } else { lasts };
             plan.faults.push(PlannedFault { id, when, lasts, action });
@@ -83,14 +84,18 @@ pub(super) fn scale_loads(plan: &mut Plan, rng: &mut Rng) {
     }
 }
 
+/// Adds a fault that starts at a fixed time.
+fn add_fault(plan: &mut Plan, id: &str, at: Micros, lasts: Micros, action: FaultAction) {
+    plan.faults.push(PlannedFault { id: id.into(), when: FaultStart::At(at), lasts, action });
+}
+
 /// Adds important scenarios to some plans, because random sampling rarely produces them.
 pub(super) fn add_scenarios(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng) {
     let has = |family| swarm.enable.contains(&family);
     if has(FaultFamily::Access) && rng.chance(0.25) {
         let at = between(rng, 5 * SECOND, plan.duration.max(6 * SECOND));
-        let (id, when, lasts) = ("strangers".into(), FaultStart::At(at), 5 * SECOND);
         let action = FaultAction::Intruders(target(plan, rng));
-        plan.faults.push(PlannedFault { id, when, lasts, action });
+        add_fault(plan, "strangers", at, 5 * SECOND, action);
     }
     if has(FaultFamily::Load) && rng.chance(0.15) {
         overload(plan, rng);
@@ -110,27 +115,23 @@ pub(super) fn add_scenarios(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng)
 /// Overloads the pipeline so that events are shed.
 fn overload(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
-    let (id, when, lasts) = ("no-room".into(), FaultStart::At(at), 3 * SECOND);
     plan.tuning.room = 1;
-    plan.faults.push(PlannedFault { id, when, lasts, action: FaultAction::Burst(40.0) });
+    add_fault(plan, "no-room", at, 3 * SECOND, FaultAction::Burst(40.0));
 }
 
 /// Hangs all ensemble voters for long enough to open the circuit breakers.
 fn voters_hang(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
-    let (id, when, lasts) = ("voters-hang".into(), FaultStart::At(at), 5 * SECOND);
     let action = FaultAction::ActorHang(Target::Actor("detection/**".into()), 1.0);
-    plan.faults.push(PlannedFault { id, when, lasts, action });
+    add_fault(plan, "voters-hang", at, 5 * SECOND, action);
 }
 
 /// Makes nodes lag behind a busy control log while they keep scoring.
 fn slow_followers(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
     let slow = FaultAction::DiskSlow(Target::Any(2), between(rng, 300 * MILLI, SECOND));
-    for (id, action) in [("slow-followers", slow), ("many-commands", FaultAction::Burst(15.0))] {
-        let (when, lasts) = (FaultStart::At(at), 15 * SECOND);
-        plan.faults.push(PlannedFault { id: id.into(), when, lasts, action });
-    }
+    add_fault(plan, "slow-followers", at, 15 * SECOND, slow);
+    add_fault(plan, "many-commands", at, 15 * SECOND, FaultAction::Burst(15.0));
 }
 
 /// Adds the worst case for lease safety, a combination that rarely occurs by chance.
@@ -141,11 +142,13 @@ fn drained_while_clocks_drift(plan: &mut Plan, rng: &mut Rng) {
     // possible. A node failure would take longer to detect than a drain.
     let region = || Target::Region(named.clone());
     let at = between(rng, 6 * SECOND, plan.duration.saturating_sub(10 * SECOND).max(7 * SECOND));
+
     let slow = plan.faults.len();
     let slow_clocks = FaultAction::ClockDrift(region(), -45_000.0);
     let fast_clock = FaultAction::ClockDrift(Target::Role(Role::Leader), 45_000.0);
     let isolated = LinkScope::Shape(PartitionShape::Isolate, Some(region()));
     let cut = FaultAction::Partition(isolated, Direction::Both);
+
     let then = |after: Micros| FaultStart::After(slow, 3 * SECOND + after);
     let all = [
         ("slow-region", FaultStart::At(at), 20 * SECOND, slow_clocks),
@@ -168,8 +171,11 @@ fn trigger(kind: FaultKind, rng: &mut Rng) -> Option<(Trigger, Micros)> {
     if !fits || rng.chance(0.66) {
         return None;
     }
+
     let all = [Trigger::Leader, Trigger::Vote, Trigger::Owner, Trigger::Snapshot];
-    Some((*rng.pick(&all)?, if rng.chance(0.5) { 0 } else { between(rng, 100, 3 * SECOND) }))
+    let trigger = *rng.pick(&all)?;
+    let delay = if rng.chance(0.5) { 0 } else { between(rng, 100, 3 * SECOND) };
+    Some((trigger, delay))
 }
 
 fn target(plan: &Plan, rng: &mut Rng) -> Target {
@@ -200,7 +206,7 @@ fn scope(plan: &Plan, target: Target, rng: &mut Rng) -> LinkScope {
         1 => {
             let region = rng.below(plan.regions.len());
             let all = 0..plan.nodes.len();
-            let (inside, others) = all.partition(|n| plan.nodes[*n].region == region);
+            let (inside, others) = all.partition(|node| plan.nodes[*node].region == region);
             LinkScope::Sides(vec![inside, others])
         }
         _ => LinkScope::Shape(shapes[rng.below(shapes.len())], Some(target)),
@@ -214,6 +220,7 @@ fn action(plan: &Plan, kind: FaultKind, target: Target, rng: &mut Rng) -> FaultA
         1 => between(rng, 50 * MILLI, 3 * SECOND),
         _ => between(rng, 3 * SECOND, 30 * SECOND),
     });
+
     match kind {
         FaultKind::Partition => FaultAction::Partition(scope(plan, target, rng), direction),
         FaultKind::Flap => {
@@ -287,7 +294,8 @@ fn tuning(base: &Tuning, rng: &mut Rng) -> Tuning {
     let mut tuning = base.clone();
     if rng.chance(0.1) {
         // All nodes start elections at about the same time.
-        tuning.consensus.2 = tuning.consensus.1 + 40 * MILLI;
+        let (heartbeat, election_min, _) = tuning.consensus;
+        tuning.consensus = (heartbeat, election_min, election_min + 40 * MILLI);
     }
     if rng.chance(0.25) {
         tuning.snapshot_entries = 5 + rng.below(50) as u64;

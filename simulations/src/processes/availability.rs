@@ -108,11 +108,12 @@ impl Prober {
             if self.client.shared.recorder.now() > self.client.until {
                 return;
             }
-            let attack = number.is_multiple_of(PROBES_PER_ATTACK).then_some(Service::Notification);
-            for service in
-                [Service::Ingest, Service::Search, Service::Api].into_iter().chain(attack)
-            {
+
+            for service in [Service::Ingest, Service::Search, Service::Api] {
                 tokio::spawn(Arc::clone(&self).probe(service, number));
+            }
+            if number.is_multiple_of(PROBES_PER_ATTACK) {
+                tokio::spawn(Arc::clone(&self).probe(Service::Notification, number));
             }
         }
     }

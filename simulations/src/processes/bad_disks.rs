@@ -38,6 +38,7 @@ impl Harness<'_> {
         if !self.stop_for_disk_loss(node) {
             return Ok(false);
         }
+
         match action {
             FaultAction::DiskRot(_, restart) => {
                 let incarnation = self.cluster.nodes[node].incarnation;
@@ -95,14 +96,15 @@ impl Harness<'_> {
     /// node restarts once that is done and `restart` has elapsed.
     fn remove(&self, node: usize, restart: Option<Micros>) -> Result<(), Error> {
         let name = self.cluster.nodes[node].name.clone();
-        let (transport, addresses) =
-            (self.cluster.new_transport()?, Arc::clone(&self.cluster.addresses));
+        let transport = self.cluster.new_transport()?;
+        let addresses = Arc::clone(&self.cluster.addresses);
         let shared = Arc::clone(&self.shared);
         let incarnation = self.cluster.nodes[node].incarnation;
         // A node without a restart delay still comes back for the liveness phase.
         let restart_at =
             restart.map_or(self.plan.duration, |after| self.shared.recorder.now() + after);
         let restarts = self.restarts.clone();
+
         self.cluster.clients.spawn(async move {
             if let Err(reason) = remove_member(&transport, &addresses, &name).await {
                 let message = format!("failed to remove lost node {name}: {reason}");

@@ -25,32 +25,38 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 
 impl Harness<'_> {
     /// Sends the next corrupted log if the fault is still active.
-    pub(super) fn send_damaged(&mut self, at: usize) -> Result<(), Error> {
-        if self.schedule.affected_nodes(at).is_none() {
+    pub(super) fn send_damaged(&mut self, fault: usize) -> Result<(), Error> {
+        if self.schedule.affected_nodes(fault).is_none() {
             return Ok(());
         }
-        let (transport, nodes) = (self.cluster.new_transport()?, self.cluster.addresses.to_vec());
-        let (shared, plan) = (Arc::clone(&self.shared), self.plan.clone());
+
+        let transport = self.cluster.new_transport()?;
+        let nodes = self.cluster.addresses.to_vec();
+        let shared = Arc::clone(&self.shared);
+        let plan = self.plan.clone();
         let now = shared.recorder.now();
         self.cluster.clients.spawn(async move {
-            if let Some(event) = damaged_logs::send(&transport, nodes, &plan, (at, now)).await {
+            if let Some(event) = damaged_logs::send(&transport, nodes, &plan, fault, now).await {
                 shared.recorder.record(None, event);
             }
         });
-        self.after(damaged_logs::SEND_INTERVAL, HarnessEvent::Attempt(at));
+
+        self.after(damaged_logs::SEND_INTERVAL, HarnessEvent::Attempt(fault));
         Ok(())
     }
 
     /// Deploys a broken bundle to a region, as an operator would, and waits in the background for
     /// its rollback.
-    pub(super) fn break_models(&self, at: usize, region: &Target) -> Result<(), Error> {
+    pub(super) fn break_models(&self, fault: usize, region: &Target) -> Result<(), Error> {
         let Target::Region(region) = region else { return Ok(()) };
-        let (transport, addresses) =
-            (self.cluster.new_transport()?, Arc::clone(&self.cluster.addresses));
-        let (shared, region) = (Arc::clone(&self.shared), Text::from(region.as_str()));
+        let transport = self.cluster.new_transport()?;
+        let addresses = Arc::clone(&self.cluster.addresses);
+        let shared = Arc::clone(&self.shared);
+        let region = Text::from(region.as_str());
         let encoded = learnt::trained_bundle().and_then(|bundle| learnt::broken_bundle(&bundle));
+
         self.cluster.clients.spawn(async move {
-            let used = match encoded {
+            let deployed = match encoded {
                 Ok(bytes) => {
                     let rollout = roll_out(&transport, &addresses, &bytes, region);
                     // A bundle that was rolled back in the shadow stage is never accepted.
@@ -59,7 +65,8 @@ impl Harness<'_> {
                 }
                 Err(error) => Err(error),
             };
-            match used {
+
+            match deployed {
                 Ok(version) => {
                     shared.recorder.record(None, JournalEvent::BadModels(version));
                     wait_for_rollback(&transport, &addresses, version).await;
@@ -68,7 +75,7 @@ impl Harness<'_> {
                 Err(error) => {
                     let message = format!("failed to deploy the broken bundle: {error}");
                     shared.recorder.record(None, JournalEvent::Inconclusive(message));
-                    shared.recorder.record(None, JournalEvent::FaultMissed { fault: at });
+                    shared.recorder.record(None, JournalEvent::FaultMissed { fault });
                 }
             }
         });
@@ -86,11 +93,13 @@ async fn roll_out(
     let first = addresses.first().ok_or("the cluster has no nodes")?;
     let version = register(transport, first, bytes, Provenance::Unsigned, false)
         .await
-        .map_err(|e| e.to_string())?;
+        .map_err(|error| error.to_string())?;
+
     let shadow = Command::ShadowBundle { version, evidence: evidence() };
     if !propose(transport, addresses, shadow).await {
         return Err("the cluster refused to start the bundle's shadow stage".into());
     }
+
     // Retry until the nodes have fetched and tested the bundle.
     let canary = Command::CanaryBundle { version, region, evidence: evidence() };
     while !propose(transport, addresses, canary.clone()).await {
@@ -104,7 +113,7 @@ async fn wait_for_rollback(transport: &Transport, addresses: &[String], version:
         let response =
             timeout(REQUEST_TIMEOUT, call(transport, address, &ModelRequest::Status, &[])).await;
         if let Ok(Ok(ModelResponse::Status(status))) = response
-            && status.bundles.get(&version).is_some_and(|b| b.stage == "rolled back")
+            && status.bundles.get(&version).is_some_and(|bundle| bundle.stage == "rolled back")
         {
             return;
         }

@@ -30,29 +30,30 @@ const fn needs_disk(action: &FaultAction) -> bool {
     )
 }
 
+const fn needs_sync_delay(action: &FaultAction) -> bool {
+    matches!(action, FaultAction::DiskSlow(..))
+}
+
+const fn needs_cgroup(action: &FaultAction) -> bool {
+    matches!(action, FaultAction::CpuLimit(..))
+}
+
 impl HostCapabilities {
     /// Probes the capabilities that `plan` needs. `has_older` is whether there is a binary to
     /// upgrade from.
     pub fn probe(plan: &Plan, has_older: bool) -> Self {
-        let any = |needs: fn(&FaultAction) -> bool| plan.has_fault(needs);
-        let mut capabilities = Self::default();
-        let disks = if any(needs_disk) { probe::disks() } else { Ok(()) };
-        capabilities.disks = any(needs_disk) && disks.is_ok();
-        let slow = |action: &FaultAction| matches!(action, FaultAction::DiskSlow(..));
-        let syncs = if any(slow) { probe::syncs() } else { Ok(()) };
-        capabilities.syncs = any(slow) && syncs.is_ok();
-        let limits_cpu = |action: &FaultAction| matches!(action, FaultAction::CpuLimit(..));
-        let cores = if any(limits_cpu) { probe::cores() } else { Ok(()) };
-        capabilities.cores = any(limits_cpu) && cores.is_ok();
-        if any(needs_clock) {
-            capabilities.clock = probe::clock_library();
-        }
+        let disks = plan.has_fault(needs_disk).then(probe::disks);
+        let syncs = plan.has_fault(needs_sync_delay).then(probe::syncs);
+        let cores = plan.has_fault(needs_cgroup).then(probe::cores);
+        let clock = if plan.has_fault(needs_clock) { probe::clock_library() } else { None };
+
+        let mut missing = Vec::new();
         for (at, fault) in plan.faults.iter().enumerate() {
             let reason = match &fault.action {
-                action if needs_disk(action) => disks.as_ref().err().cloned(),
-                action if slow(action) => syncs.as_ref().err().cloned(),
-                action if limits_cpu(action) => cores.as_ref().err().cloned(),
-                action if needs_clock(action) && capabilities.clock.is_none() => {
+                action if needs_disk(action) => disks.clone().and_then(Result::err),
+                action if needs_sync_delay(action) => syncs.clone().and_then(Result::err),
+                action if needs_cgroup(action) => cores.clone().and_then(Result::err),
+                action if needs_clock(action) && clock.is_none() => {
                     Some("libfaketime is not installed (`apt-get install libfaketime`)".into())
                 }
                 FaultAction::Upgrade(..) if !has_older => {
@@ -63,13 +64,18 @@ impl HostCapabilities {
                 }
                 _ => None,
             };
-            let unobservable =
-                matches!(fault.when, FaultStart::On(Trigger::Vote | Trigger::Snapshot, ..));
-            let hint = "`on = \"vote\"` and `on = \"snapshot\"` do not work with --world processes";
-            let unobservable = unobservable.then(|| hint.into());
-            capabilities.missing.extend(reason.or(unobservable).map(|reason| (at, reason)));
+
+            if let Some(reason) = reason {
+                missing.push((at, reason));
+            } else if matches!(fault.when, FaultStart::On(Trigger::Vote | Trigger::Snapshot, ..)) {
+                let hint =
+                    "`on = \"vote\"` and `on = \"snapshot\"` do not work with --world processes";
+                missing.push((at, hint.into()));
+            }
         }
-        capabilities
+
+        let works = |probed: Option<Result<(), String>>| probed == Some(Ok(()));
+        Self { disks: works(disks), syncs: works(syncs), cores: works(cores), clock, missing }
     }
 
     /// Returns the environment variables that put a node's wall clock under the harness's control.

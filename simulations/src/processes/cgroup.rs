@@ -28,10 +28,11 @@ impl CpuCgroup {
     pub fn new(name: &str) -> Result<Self, Error> {
         let (parent, unified) = own_parent();
         let group = parent.join(format!("{DIR_PREFIX}{}-{name}", std::process::id()));
-        let made = std::fs::create_dir(&group).map(|()| Self { group, unified });
-        let cores = made.map_err(|e| Error::host("create a cgroup", e))?;
-        cores.limit(None)?;
-        Ok(cores)
+        std::fs::create_dir(&group).map_err(|error| Error::host("create a cgroup", error))?;
+
+        let cgroup = Self { group, unified };
+        cgroup.limit(None)?;
+        Ok(cgroup)
     }
 
     /// Adds a process and its future children to the cgroup.
@@ -56,7 +57,7 @@ impl CpuCgroup {
 
     fn write(&self, file: &str, text: &str) -> Result<(), Error> {
         let written = std::fs::write(self.group.join(file), text);
-        written.map_err(|e| Error::host("configure a cgroup", e))
+        written.map_err(|error| Error::host("configure a cgroup", error))
     }
 }
 
@@ -75,7 +76,8 @@ impl Drop for CpuCgroup {
 
 /// Removes the cgroups of killed harnesses.
 pub fn remove_stale() {
-    sweep(&own_parent().0, |group| std::fs::remove_dir(group));
+    let (parent, _) = own_parent();
+    sweep(&parent, |group| std::fs::remove_dir(group));
 }
 
 fn own_parent() -> (PathBuf, bool) {
@@ -93,8 +95,10 @@ fn parent(root: &Path, membership: &str) -> (PathBuf, bool) {
     if !cpu.exists() {
         return (root.to_owned(), true);
     }
+
     let own = membership.lines().find_map(|line| {
-        let (kinds, path) = line.split_once(':')?.1.split_once(':')?;
+        let (_hierarchy, rest) = line.split_once(':')?;
+        let (kinds, path) = rest.split_once(':')?;
         kinds.split(',').any(|kind| kind == "cpu").then(|| path.trim_start_matches('/'))
     });
     // In a container, the reported path may not be visible.

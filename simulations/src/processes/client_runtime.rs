@@ -23,9 +23,11 @@ impl ClientRuntime {
     pub fn open(address: Ipv4Addr) -> Result<(Self, OwnedFd), Error> {
         let namespace = Namespace::open("clients", false)?;
         let device = namespace.try_run("create a TUN device", move || sys::tun(address))?;
+
         let runtime = Builder::new_current_thread().enable_all().build();
-        let runtime = runtime.map_err(|e| Error::host("start a runtime", e))?;
+        let runtime = runtime.map_err(|error| Error::host("start a runtime", error))?;
         let handle = runtime.handle().clone();
+
         let (stop, stopped) = oneshot::channel::<()>();
         namespace.run(move || {
             let _dropped = runtime.block_on(stopped);

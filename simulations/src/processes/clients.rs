@@ -43,15 +43,18 @@ impl Client {
         let mut analyst = Analyst::new(self.number, self.addresses.to_vec());
         let every = self.work().every;
         let mut at = SECOND / 4 + self.plan.draw(START_STREAM, self.number as u64, 0) % every;
+
         for number in 0u32.. {
             sleep(self.shared.recorder.until(at)).await;
             if at + QUIET_PERIOD >= self.plan.end() {
                 return;
             }
+
             let only = self.work().only.as_ref();
             if only.is_none_or(|only| only.contains(&(self.index_in_workload, number))) {
                 self.operate(number, &mut log, &mut analyst).await;
             }
+
             // Operations are sequential, so missed slots are skipped.
             let every = ((every as f64 / self.shared.observed().burst) as Micros).max(MILLI);
             let late = self.shared.recorder.now().saturating_sub(at);
@@ -65,11 +68,12 @@ impl Client {
         let record_invocation = |operation: Operation| {
             self.shared.recorder.record(subject, JournalEvent::Invoked { op, operation })
         };
+
         let result = match self.work().kind {
             WorkloadKind::Ingest => {
                 record_invocation(log.append(self.number, self.work().batch));
-                let (origin, nodes) = ((self.number, self.workload), self.addresses.to_vec());
-                log.send(&self.plan, origin, &self.transport, nodes).await
+                let nodes = self.addresses.to_vec();
+                log.send(&self.plan, self.number, self.workload, &self.transport, nodes).await
             }
             WorkloadKind::Control => {
                 let (request, operation) = self.command(number);
@@ -87,7 +91,7 @@ impl Client {
             | WorkloadKind::Availability => return,
             WorkloadKind::Incidents => {
                 let record = |event| self.shared.recorder.record(subject, event);
-                return analyst.operate((&self.plan, &self.transport), number, record).await;
+                return analyst.operate(&self.plan, &self.transport, number, record).await;
             }
             WorkloadKind::Threats => {
                 let drawn = self.plan.draw(OPERATION_STREAM, self.number as u64, number.into());
@@ -110,6 +114,7 @@ impl Client {
         if unit(drawn) * (mix.read + mix.write + mix.cas) < mix.read {
             return (ControlRequest::Flags { linearizable: true }, Operation::Read { key });
         }
+
         let value = operation_id(self.number, number);
         let request = request(self.number, number, write(key, value));
         (ControlRequest::Propose(Box::new(request)), Operation::Write { key, value })
@@ -126,6 +131,7 @@ impl Client {
                 AttemptResult::Retry => {}
                 AttemptResult::Unknown => unknown = true,
             }
+
             if self.shared.recorder.now() > since + OPERATION_TIMEOUT {
                 break;
             }
@@ -144,6 +150,7 @@ impl Client {
         if let Ok(ControlResponse::Elsewhere { leader: Some(leader) }) = &response {
             response = call(&self.transport, leader, request, REQUEST_TIMEOUT).await;
         }
+
         match response {
             Ok(ControlResponse::Refused(_)) => AttemptResult::Retry,
             Ok(response) => AttemptResult::from_response(&response, operation),
@@ -166,8 +173,8 @@ impl Client {
             match call(&self.transport, &self.addresses[node], &request, REQUEST_TIMEOUT).await {
                 Ok(ControlResponse::Threat(record)) => {
                     let last = record.triage().and_then(TriageState::last_stamp);
-                    let (stamp, is_latest) = (last.unwrap_or(MIN_STAMP), last.is_some());
-                    return OperationResult::Triaged { stamp, is_latest, node };
+                    let stamp = last.unwrap_or(MIN_STAMP);
+                    return OperationResult::Triaged { stamp, is_latest: last.is_some(), node };
                 }
                 // The node may not know the finding yet.
                 Ok(ControlResponse::Refused(_)) => {}

@@ -64,49 +64,44 @@ impl Cluster {
     ) -> Result<Self, Error> {
         sweep(&std::env::temp_dir(), |dir| std::fs::remove_dir_all(dir));
         cgroup::remove_stale();
-        let dir = RunDir::create(plan.seed).map_err(|e| Error::host("create a directory", e))?;
+
+        let dir =
+            RunDir::create(plan.seed).map_err(|error| Error::host("create a directory", error))?;
         let key = authority::create(CLUSTER_NAME, now()).map_err(Error::certificate)?;
         let root = &dir.path;
         files::write(&root.join("ca.pem"), key.certificate.as_bytes(), false)?;
-        let ends = 0..plan.nodes.len();
+
         let made: Result<Vec<(NodeProcess, OwnedFd)>, Error> = std::thread::scope(|scope| {
-            let make = |index: usize| {
-                let key = &key.key;
-                scope.spawn(move || {
-                    let name = &plan.nodes[index].name;
-                    let namespace = Arc::new(Namespace::open(name, capabilities.disks)?);
-                    let device = namespace
-                        .try_run("create a TUN device", move || sys::tun(address(index)))?;
-                    let disk = Disk::create(&namespace, root.join(name), capabilities.disks)?;
-                    configure(plan, index, root, key)?;
-                    let syncs =
-                        capabilities.syncs.then(|| SyncDelay::install(&namespace)).transpose()?;
-                    let mut node = NodeProcess::new(name, namespace, disk, executable);
-                    (node.syncs, node.environment) = (syncs, capabilities.environment(root, name));
-                    node.cgroup = capabilities.cores.then(|| CpuCgroup::new(name)).transpose()?;
-                    Ok((node, device))
-                })
+            let key = &key.key;
+            let spawn = |index| {
+                scope.spawn(move || create_node(plan, index, root, key, executable, capabilities))
             };
-            let threads: Vec<_> = ends.clone().map(make).collect();
+            let threads: Vec<_> = (0..plan.nodes.len()).map(spawn).collect();
             // A panic in a setup thread becomes an error.
-            threads.into_iter().map(|t| t.join().unwrap_or(Err(Error::ThreadExited))).collect()
+            threads
+                .into_iter()
+                .map(|thread| thread.join().unwrap_or(Err(Error::ThreadExited)))
+                .collect()
         });
         let (nodes, mut devices): (Vec<NodeProcess>, Vec<OwnedFd>) = made?.into_iter().unzip();
         let (clients, device) = ClientRuntime::open(address(plan.nodes.len()))?;
         devices.push(device);
+
         let identity = Identity::operator(CLUSTER_NAME, "operator");
         write_certificate(root, "operator", &identity, &key.key)?;
-        let addresses: Vec<String> = ends.map(|n| format!("{}:{PORT}", address(n))).collect();
+        let addresses: Vec<String> = (0..plan.nodes.len()).map(socket_address).collect();
         files::write(&root.join("operator.toml"), operator_config(&addresses).as_bytes(), false)?;
+
         let link = |from, to| plan.link(from, to).unwrap_or(CLIENT_LINK);
         let queue = PacketQueue::new(devices.len(), plan.seed, link);
-        let emulator =
-            Emulator::start(queue, devices).map_err(|e| Error::host("start a thread", e))?;
+        let emulator = Emulator::start(queue, devices)
+            .map_err(|error| Error::host("start a thread", error))?;
+
         let addresses = Arc::new(addresses);
         let mut cluster = Self { nodes, clients, emulator, addresses, authority: key, dir };
         let first = bootstrap_node(plan);
         cluster.nodes[first].start(true)?;
-        for index in (0..cluster.nodes.len()).filter(|n| *n != first) {
+        for index in (0..cluster.nodes.len()).filter(|other| *other != first) {
             cluster.nodes[index].start(false)?;
         }
         Ok(cluster)
@@ -116,7 +111,8 @@ impl Cluster {
     pub fn new_transport(&self) -> Result<Arc<Transport>, Error> {
         let config = self.dir.path.join("operator.toml");
         let made = self.clients.block_on(async move { operator(&config) })?;
-        Ok(Arc::new(made.map_err(|e| Error::Certificate(e.to_string()))?.0))
+        let (transport, _) = made.map_err(Error::certificate)?;
+        Ok(Arc::new(transport))
     }
 
     /// Issues a new certificate and key for a node, and sends it `SIGHUP` to reload them.
@@ -146,6 +142,7 @@ impl Cluster {
         let since = Instant::now();
         let voters = plan.voters().len();
         let count = self.nodes.len();
+
         loop {
             if stop.load(Ordering::Relaxed) {
                 return Err(Error::Interrupted);
@@ -156,15 +153,12 @@ impl Cluster {
                     return Err(Error::NodeExited { name: node.name.clone(), last_line });
                 }
             }
-            let (transport, addresses) = (Arc::clone(&transport), Arc::clone(&self.addresses));
-            let (ready, acting) = self.clients.block_on(async move {
-                let (mut ready, mut acting) = (0, 0);
-                for address in addresses.iter() {
-                    let (is_ready, acts) = node_readiness(&transport, address, voters, count).await;
-                    (ready, acting) = (ready + usize::from(is_ready), acting + acts);
-                }
-                (ready, acting)
-            })?;
+
+            let transport = Arc::clone(&transport);
+            let addresses = Arc::clone(&self.addresses);
+            let poll = async move { poll_readiness(&transport, &addresses, voters).await };
+            let Readiness { ready, acting } = self.clients.block_on(poll)?;
+
             if ready == count && acting >= coordination::spread::WORKLOADS as usize {
                 return Ok(());
             }
@@ -176,52 +170,93 @@ impl Cluster {
     }
 }
 
+fn socket_address(node: usize) -> String {
+    format!("{}:{PORT}", address(node))
+}
+
+/// Prepares a stopped node in its own namespace, and returns it with its TUN device.
+fn create_node(
+    plan: &Plan,
+    index: usize,
+    root: &Path,
+    authority_key: &str,
+    executable: &Path,
+    capabilities: &HostCapabilities,
+) -> Result<(NodeProcess, OwnedFd), Error> {
+    let name = &plan.nodes[index].name;
+    let namespace = Arc::new(Namespace::open(name, capabilities.disks)?);
+    let device = namespace.try_run("create a TUN device", move || sys::tun(address(index)))?;
+    let disk = Disk::create(&namespace, root.join(name), capabilities.disks)?;
+    configure(plan, index, root, authority_key)?;
+    let syncs = capabilities.syncs.then(|| SyncDelay::install(&namespace)).transpose()?;
+
+    let mut node = NodeProcess::new(name, namespace, disk, executable);
+    node.syncs = syncs;
+    node.environment = capabilities.environment(root, name);
+    node.cgroup = capabilities.cores.then(|| CpuCgroup::new(name)).transpose()?;
+    Ok((node, device))
+}
+
 /// Picks a random voter to bootstrap the cluster. It is also the first leader.
 fn bootstrap_node(plan: &Plan) -> usize {
     let voters = plan.voters().into_iter();
-    voters.min_by_key(|n| plan.draw(BOOTSTRAP_STREAM, *n as u64, 0)).unwrap_or_default()
+    voters.min_by_key(|other| plan.draw(BOOTSTRAP_STREAM, *other as u64, 0)).unwrap_or_default()
 }
 
-async fn node_readiness(
-    transport: &Transport,
-    address: &str,
-    voters: usize,
-    count: usize,
-) -> (bool, usize) {
+/// How far a cluster has formed.
+#[derive(Default)]
+struct Readiness {
+    /// The number of nodes that know all members and voters.
+    ready: usize,
+    /// The number of workloads with an active owner.
+    acting: usize,
+}
+
+async fn poll_readiness(transport: &Transport, addresses: &[String], voters: usize) -> Readiness {
     let timeout = Duration::from_secs(1);
-    let response =
-        call(transport, address, &ControlRequest::Status { digest: false }, timeout).await;
-    let is_ready = |s: &NodeStatus| {
-        let members = s.members.values().filter(|m| m.admitted).count();
-        s.durable && s.voters.len() == voters && members == count
+    let is_ready = |status: &NodeStatus| {
+        let members = status.members.values().filter(|member| member.admitted).count();
+        status.durable && status.voters.len() == voters && members == addresses.len()
     };
-    let ready = matches!(&response, Ok(ControlResponse::Status(status)) if is_ready(status));
-    let response = call(transport, address, &ControlRequest::Regions, timeout).await;
-    let acts = match response {
-        Ok(ControlResponse::Regions(view)) => super::watch::active_workloads(&view) as usize,
-        _ => 0,
-    };
-    (ready, acts)
+
+    let mut readiness = Readiness::default();
+    for address in addresses {
+        let response =
+            call(transport, address, &ControlRequest::Status { digest: false }, timeout).await;
+        if let Ok(ControlResponse::Status(status)) = response
+            && is_ready(&status)
+        {
+            readiness.ready += 1;
+        }
+
+        let response = call(transport, address, &ControlRequest::Regions, timeout).await;
+        if let Ok(ControlResponse::Regions(view)) = response {
+            readiness.acting += super::watch::active_workloads(&view) as usize;
+        }
+    }
+    readiness
 }
 
 fn configure(plan: &Plan, index: usize, dir: &Path, key: &str) -> Result<(), Error> {
     let node = &plan.nodes[index];
     write_node_certificate(plan, index, dir, key)?;
-    let listen = format!("{}:{PORT}", address(index));
-    let others = (0..plan.nodes.len()).filter(|n| *n != index);
+
+    let (heartbeat, ..) = plan.tuning.consensus;
+    let others = (0..plan.nodes.len()).filter(|other| *other != index);
     let template = NodeConfigTemplate {
         cluster: CLUSTER_NAME.into(),
         region: plan.regions[node.region].clone(),
         name: node.name.clone(),
-        listen,
+        listen: socket_address(index),
         advertise: None,
         data: node.name.clone().into(),
         // The bootstrap node needs seeds too, to rejoin after losing its disk.
-        seeds: others.map(|n| format!("{}:{PORT}", address(n))).collect(),
+        seeds: others.map(socket_address).collect(),
         votes: node.voter,
-        profile: profile(plan.tuning.consensus.0).into(),
+        profile: profile(heartbeat).into(),
         wan_ms: 0,
     };
+
     let path = dir.join(format!("{}.toml", node.name));
     Ok(files::write(&path, template.text().as_bytes(), false)?)
 }
@@ -247,7 +282,8 @@ fn write_certificate<E: Display>(
     identity: &Result<Identity, E>,
     key: &str,
 ) -> Result<(), Error> {
-    let identity = identity.as_ref().map_err(|e| Error::Certificate(format!("{name}: {e}")))?;
+    let identity =
+        identity.as_ref().map_err(|error| Error::Certificate(format!("{name}: {error}")))?;
     let made =
         authority::issue(key, identity, now(), CERTIFICATE_LIFETIME).map_err(Error::certificate)?;
     let path = |extension: &str| dir.join(format!("{name}.{extension}"));

@@ -40,7 +40,7 @@ impl Disk {
     /// Creates a node's disk. With `own_fs`, it gets a file system that is visible only in
     /// `namespace`.
     pub fn create(namespace: &Arc<Namespace>, dir: PathBuf, own_fs: bool) -> Result<Self, Error> {
-        std::fs::create_dir_all(&dir).map_err(|e| Error::host("create a directory", e))?;
+        std::fs::create_dir_all(&dir).map_err(|error| Error::host("create a directory", error))?;
         let image = own_fs.then(|| dir.with_extension("img"));
         let disk = Self { dir, image, namespace: Arc::clone(namespace) };
         disk.format()?;
@@ -50,11 +50,12 @@ impl Disk {
     fn format(&self) -> Result<(), Error> {
         let Some(image) = &self.image else { return Ok(()) };
         let made = File::create(image).and_then(|file| file.set_len(SIZE));
-        made.map_err(|e| Error::host("create a disk image", e))?;
+        made.map_err(|error| Error::host("create a disk image", error))?;
+
         let mut command = Command::new("mkfs.ext4");
         // Skip zeroing the inode tables and discarding blocks.
         command.args(["-q", "-F", "-E", "lazy_itable_init=1,nodiscard"]).arg(image);
-        run(&mut command).map_err(|e| Error::host("run mkfs.ext4", e))?;
+        run(&mut command).map_err(|error| Error::host("run mkfs.ext4", error))?;
         self.mount()
     }
 
@@ -96,7 +97,8 @@ impl Disk {
         let file = self.dir.join(FILL_FILE);
         let fill = move || {
             let file = File::create(file)?;
-            let (mut offset, mut len) = (0, SIZE);
+            let mut offset = 0;
+            let mut len = SIZE;
             // The free space cannot be allocated in one call, because the extent tree takes some of
             // it.
             while len >= BLOCK {
@@ -128,13 +130,16 @@ impl Disk {
     pub fn rot(&self, seed: u64) -> Result<(), Error> {
         let dir = self.dir.clone();
         let rot = move || {
-            let all = std::fs::read_dir(dir)?.collect::<io::Result<Vec<_>>>()?;
-            let mut all: Vec<PathBuf> = all.iter().map(DirEntry::path).collect();
+            let files = std::fs::read_dir(dir)?.collect::<io::Result<Vec<_>>>()?;
+            let mut files: Vec<PathBuf> = files.iter().map(DirEntry::path).collect();
             let extensions = ["redb", "journal", "json"].map(Some);
-            all.retain(|path| extensions.contains(&path.extension().and_then(|e| e.to_str())));
-            all.sort();
-            let path = all.get(seed as usize % all.len().max(1));
+            files.retain(|path| {
+                extensions.contains(&path.extension().and_then(|name| name.to_str()))
+            });
+            files.sort();
+            let path = files.get(seed as usize % files.len().max(1));
             let path = path.ok_or_else(|| io::Error::other("the node has no data files"))?;
+
             let mut bytes = std::fs::read(path)?;
             let mut drawn = seed;
             for _ in 0..CORRUPT_BITS.min(bytes.len()) {
@@ -155,7 +160,7 @@ impl Disk {
         }
         let empty =
             std::fs::remove_dir_all(&self.dir).and_then(|()| std::fs::create_dir(&self.dir));
-        empty.map_err(|e| Error::host("empty the data directory", e))
+        empty.map_err(|error| Error::host("empty the data directory", error))
     }
 }
 

@@ -57,8 +57,10 @@ pub struct Emulator {
 impl Emulator {
     /// Starts forwarding packets between `devices`, one for each endpoint of the queue.
     pub fn start(queue: PacketQueue, devices: Vec<OwnedFd>) -> std::io::Result<Self> {
-        let (queue, stopped) = (Mutex::new(queue), AtomicBool::new(false));
+        let queue = Mutex::new(queue);
+        let stopped = AtomicBool::new(false);
         let shared = Arc::new(EmulatorState { queue, stopped, start: Instant::now() });
+
         let own = Arc::clone(&shared);
         let carry = move || {
             // Without this privilege, packets are merely late under load.
@@ -102,12 +104,14 @@ fn forward(shared: &EmulatorState, devices: &[OwnedFd]) {
         let next = queue.next_arrival().map_or(POLL_INTERVAL, |at| at.saturating_sub(shared.now()));
         next.min(POLL_INTERVAL)
     };
+
     let mut fds: Vec<PollFd<'_>> =
         devices.iter().map(|device| PollFd::new(device, PollFlags::IN)).collect();
     let wait = Timespec { tv_sec: 0, tv_nsec: (wait * 1_000) as _ };
     if poll(&mut fds, Some(&wait)).unwrap_or(0) == 0 {
         return;
     }
+
     let ready: Vec<usize> =
         (0..fds.len()).filter(|at| fds[*at].revents().contains(PollFlags::IN)).collect();
     let mut buffer = [0; MTU];
@@ -117,7 +121,7 @@ fn forward(shared: &EmulatorState, devices: &[OwnedFd]) {
             let mut queue = lock(&shared.queue);
             if let Some(to) = destination(packet).filter(|to| *to < queue.endpoints()) {
                 let now = shared.now();
-                queue.send(now, (from, to), packet.to_vec());
+                queue.send(now, from, to, packet.to_vec());
             }
         }
     }

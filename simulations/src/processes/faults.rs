@@ -5,7 +5,7 @@ use super::harness::{Harness, HarnessEvent};
 use super::machines::DRIFT_STEP;
 use super::orders::propose;
 use crate::experiment::Target;
-use crate::intruders;
+use crate::intruders::{self, IntrusionAttempt};
 use crate::journal::JournalEvent;
 use crate::operations::OPERATION_TIMEOUT;
 use crate::plan::{FaultAction, Micros, Plan, SECOND};
@@ -59,39 +59,47 @@ impl FaultInjector for Harness<'_> {
         self.cluster.nodes[node].is_alive()
     }
 
-    fn inject(&mut self, at: usize) -> Result<Option<Vec<usize>>, Error> {
-        if self.missing.iter().any(|(missing, _)| *missing == at) {
+    fn inject(&mut self, fault: usize) -> Result<Option<Vec<usize>>, Error> {
+        if self.missing.iter().any(|(missing, _)| *missing == fault) {
             return Ok(None);
         }
-        let action = &self.plan.faults[at].action;
+        let action = &self.plan.faults[fault].action;
         match action {
-            FaultAction::Reset(_) | FaultAction::HalfOpen(_) => Ok(self.forget_connections(at)),
+            FaultAction::Reset(_) | FaultAction::HalfOpen(_) => Ok(self.forget_connections(fault)),
             FaultAction::Burst(_) | FaultAction::BadInput | FaultAction::BrokenModel(_) => {
-                self.start_client_fault(at, action).map(Some)
+                self.start_client_fault(fault, action).map(Some)
             }
-            _ if action.links().is_some() => Ok(self.apply_link_fault(at)),
-            _ => self.start_node_fault(at, action),
+            _ if action.links().is_some() => Ok(self.apply_link_fault(fault)),
+            _ => self.start_node_fault(fault, action),
         }
     }
 
-    fn revert(&mut self, at: usize, nodes: &[usize]) -> Result<(), Error> {
-        let throttled = self.throttled_at_start.remove(&at);
-        match &self.plan.faults[at].action {
-            FaultAction::Pause(_) => nodes.iter().for_each(|n| self.resume(*n)),
+    fn revert(&mut self, fault: usize, nodes: &[usize]) -> Result<(), Error> {
+        let throttled = self.throttled_at_start.remove(&fault);
+        match &self.plan.faults[fault].action {
+            FaultAction::Pause(_) => {
+                for &node in nodes {
+                    self.resume(node);
+                }
+            }
             // Nodes that were never throttled did not experience the fault.
             FaultAction::CpuLimit(..) if throttled == Some(self.throttled_periods(nodes)) => {
-                self.record(None, JournalEvent::FaultMissed { fault: at });
+                self.record(None, JournalEvent::FaultMissed { fault });
             }
             FaultAction::DiskFull(_) => {
                 for &node in nodes {
-                    if !self.has_fault(node, |a| matches!(a, FaultAction::DiskFull(_))) {
+                    if !self.has_fault(node, |action| matches!(action, FaultAction::DiskFull(_))) {
                         self.free_space(node);
                     }
                 }
             }
             FaultAction::Burst(_) => self.shared.observed().burst = 1.0,
             FaultAction::Drain(Target::Region(name)) => self.set_directive(name, None),
-            FaultAction::Zombie(_) => nodes.iter().try_for_each(|n| self.replace_zombie(*n))?,
+            FaultAction::Zombie(_) => {
+                for &node in nodes {
+                    self.replace_zombie(node)?;
+                }
+            }
             _ => {}
         }
         Ok(())
@@ -117,28 +125,28 @@ impl Harness<'_> {
     /// Starts a node fault. Returns the affected nodes, or `None` if there are none.
     fn start_node_fault(
         &mut self,
-        at: usize,
+        fault: usize,
         action: &FaultAction,
     ) -> Result<Option<Vec<usize>>, Error> {
         let Some(target) = action.target() else { return Ok(None) };
-        let Some(mut nodes) = self.running_targets(at, target) else { return Ok(None) };
-        self.apply_to_nodes(at, action, &mut nodes)?;
+        let Some(mut nodes) = self.running_targets(fault, target) else { return Ok(None) };
+        self.apply_to_nodes(fault, action, &mut nodes)?;
         if nodes.is_empty() {
             return Ok(None);
         }
-        let active = self.schedule.affected_nodes(at);
+
+        let active = self.schedule.affected_nodes(fault);
         let is_new = active.is_none();
         match action {
-            FaultAction::Intruders(_) if is_new => self.after(0, HarnessEvent::Attempt(at)),
+            FaultAction::Intruders(_) if is_new => self.after(0, HarnessEvent::Attempt(fault)),
             FaultAction::ClockDrift(..) if is_new => {
-                self.after(DRIFT_STEP, HarnessEvent::Drift(at, self.shared.recorder.now()));
+                self.after(DRIFT_STEP, HarnessEvent::Drift(fault, self.shared.recorder.now()));
             }
             FaultAction::CpuLimit(..) => {
-                let new = nodes
-                    .iter()
-                    .filter(|n| !active.as_ref().is_some_and(|active| active.contains(n)));
-                let new: Vec<usize> = new.copied().collect();
-                *self.throttled_at_start.entry(at).or_default() += self.throttled_periods(&new);
+                let limited = active.unwrap_or_default();
+                let new: Vec<usize> =
+                    nodes.iter().copied().filter(|node| !limited.contains(node)).collect();
+                *self.throttled_at_start.entry(fault).or_default() += self.throttled_periods(&new);
             }
             _ => {}
         }
@@ -146,27 +154,34 @@ impl Harness<'_> {
     }
 
     /// Starts a fault that is caused by clients or operators. Returns the affected nodes.
-    fn start_client_fault(&mut self, at: usize, action: &FaultAction) -> Result<Vec<usize>, Error> {
+    fn start_client_fault(
+        &mut self,
+        fault: usize,
+        action: &FaultAction,
+    ) -> Result<Vec<usize>, Error> {
         match action {
             FaultAction::Burst(factor) => self.shared.observed().burst = *factor,
             FaultAction::BrokenModel(region) => {
-                self.break_models(at, region)?;
-                return Ok(self.targets(at, region, None));
+                self.break_models(fault, region)?;
+                return Ok(self.targets(fault, region, None));
             }
-            _ => self.after(0, HarnessEvent::Attempt(at)),
+            _ => self.after(0, HarnessEvent::Attempt(fault)),
         }
         Ok(Vec::new())
     }
 
+    /// Applies a fault to `nodes`, and retains those that it affects.
     fn apply_to_nodes(
         &mut self,
-        at: usize,
+        fault: usize,
         action: &FaultAction,
         nodes: &mut Vec<usize>,
     ) -> Result<(), Error> {
         match action {
             FaultAction::Kill(_, restart) => {
-                nodes.iter().for_each(|n| self.kill(*n));
+                for &node in &*nodes {
+                    self.kill(node);
+                }
                 self.restart_all(nodes, *restart);
             }
             FaultAction::PowerCut(_, restart) => {
@@ -194,27 +209,33 @@ impl Harness<'_> {
             }
             FaultAction::Pause(_) => {
                 for &node in &*nodes {
-                    self.cluster.nodes[node].signal(Signal::STOP);
-                    self.paused.push(node);
-                    self.record(node, JournalEvent::Paused);
+                    self.pause(node);
                 }
             }
             FaultAction::ClockStep(_, by) => {
-                nodes.iter().try_for_each(|n| self.step_clock(*n, *by as f64))?;
+                for &node in &*nodes {
+                    self.step_clock(node, *by as f64)?;
+                }
             }
             FaultAction::NewCertificates(_) => {
                 // Skip nodes that are still starting, since they may load either certificate.
-                nodes.retain(|n| self.shared.observed().nodes[*n].applied > 0);
-                nodes.iter().try_for_each(|n| self.rotate_certificate(*n))?;
+                nodes.retain(|node| self.shared.observed().nodes[*node].applied > 0);
+                for &node in &*nodes {
+                    self.rotate_certificate(node)?;
+                }
             }
             FaultAction::Drain(Target::Region(name)) => {
                 self.set_directive(name, Some(RegionDirective::Drain))
             }
             FaultAction::Upgrade(_, restart) => {
-                nodes.iter().for_each(|n| self.upgrade(*n, *restart));
+                for &node in &*nodes {
+                    self.upgrade(node, *restart);
+                }
             }
             FaultAction::DoubleStart(_) => {
-                nodes.iter().try_for_each(|n| self.start_second(at, *n))?;
+                for &node in &*nodes {
+                    self.start_second(fault, node)?;
+                }
             }
             FaultAction::Intruders(_)
             | FaultAction::DiskSlow(..)
@@ -228,18 +249,19 @@ impl Harness<'_> {
 
     /// Makes the next unauthenticated connection attempt, or sends the next corrupted log, while
     /// the fault is active.
-    pub(super) fn next_attempt(&mut self, at: usize) -> Result<(), Error> {
-        if let FaultAction::BadInput = self.plan.faults[at].action {
-            return self.send_damaged(at);
+    pub(super) fn next_attempt(&mut self, fault: usize) -> Result<(), Error> {
+        if let FaultAction::BadInput = self.plan.faults[fault].action {
+            return self.send_damaged(fault);
         }
-        let Some(nodes) = self.schedule.affected_nodes(at) else {
+        let Some(nodes) = self.schedule.affected_nodes(fault) else {
             return Ok(());
         };
+
         if self.intruders.is_none() {
             self.intruders = Some(self.cluster.intruders(self.plan.seed)?);
         }
         let next = self.intruders.as_mut().and_then(|all| all.next(&nodes));
-        if let Some((node, credential, transport)) = next {
+        if let Some(IntrusionAttempt { node, credential, transport }) = next {
             let address = self.cluster.addresses[node].clone();
             let shared = Arc::clone(&self.shared);
             self.cluster.clients.spawn(async move {
@@ -247,7 +269,8 @@ impl Harness<'_> {
                 shared.recorder.record(node, JournalEvent::Intrusion { credential, served });
             });
         }
-        self.after(intruders::ATTEMPT_INTERVAL, HarnessEvent::Attempt(at));
+
+        self.after(intruders::ATTEMPT_INTERVAL, HarnessEvent::Attempt(fault));
         Ok(())
     }
 
@@ -262,7 +285,8 @@ impl Harness<'_> {
     /// arrived under the old one.
     pub(super) fn on_certificate_loaded(&self, node: usize, incarnation: u32) {
         if self.cluster.nodes[node].is_running_as(incarnation) {
-            let applied = self.shared.observed().nodes.iter().map(|n| n.applied).max().unwrap_or(0);
+            let applied =
+                self.shared.observed().nodes.iter().map(|node| node.applied).max().unwrap_or(0);
             self.record(node, JournalEvent::CertificateChanged { applied });
         }
     }
@@ -270,7 +294,9 @@ impl Harness<'_> {
     fn set_directive(&self, region: &str, directive: Option<RegionDirective>) {
         let Ok(transport) = self.cluster.new_transport() else { return };
         let addresses = Arc::clone(&self.cluster.addresses);
-        let (shared, region) = (Arc::clone(&self.shared), region.to_owned());
+        let shared = Arc::clone(&self.shared);
+        let region = region.to_owned();
+
         self.cluster.clients.spawn(async move {
             let commit = propose(&transport, &addresses, directives::command(&region, directive));
             if timeout(Duration::from_micros(2 * OPERATION_TIMEOUT), commit).await != Ok(true) {
@@ -280,12 +306,18 @@ impl Harness<'_> {
         });
     }
 
-    fn forget_connections(&mut self, at: usize) -> Option<Vec<usize>> {
-        let mut pairs = self.pairs(at);
+    fn forget_connections(&mut self, fault: usize) -> Option<Vec<usize>> {
+        let mut pairs = self.pairs(fault);
         pairs.retain(|(from, to)| self.is_up(*from) && self.is_up(*to));
-        let reset = matches!(self.plan.faults[at].action, FaultAction::Reset(_));
+        let reset = matches!(self.plan.faults[fault].action, FaultAction::Reset(_));
         self.cluster.emulator.queue().firewall.forget(&pairs, reset);
         (!pairs.is_empty()).then(Vec::new)
+    }
+
+    fn pause(&mut self, node: usize) {
+        self.cluster.nodes[node].signal(Signal::STOP);
+        self.paused.push(node);
+        self.record(node, JournalEvent::Paused);
     }
 
     /// Resumes a node, unless another fault still pauses it.

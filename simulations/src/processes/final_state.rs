@@ -17,6 +17,7 @@ use cluster::transport::Transport;
 use coordination::control_log::{Client, Command, CommandReply, ControlLog};
 use coordination::findings::TriageState;
 use domain::entropy::mix64;
+use incidents::IncidentId;
 use rustix::process::Signal;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -43,26 +44,28 @@ pub fn query_nodes(
     end: Micros,
 ) -> Result<(), Error> {
     let transport = cluster.new_transport()?;
-    let (mut answered, mut silent) = (Vec::new(), Vec::new());
+    let mut answered = Vec::new();
+    let mut silent = Vec::new();
     for (index, _) in cluster.nodes.iter().enumerate().filter(|(_, node)| node.is_alive()) {
-        let (transport, record) = (Arc::clone(&transport), Arc::clone(shared));
+        // The checkers must treat a node whose state is unknown as down.
+        if paused.contains(&index) {
+            shared.recorder.record_at(end, index, JournalEvent::Down);
+            continue;
+        }
+
+        let transport = Arc::clone(&transport);
+        let state = Arc::clone(shared);
         let address = cluster.addresses[index].clone();
-        let result = if paused.contains(&index) {
-            Err(None)
-        } else {
-            let query =
-                async move { query_node(&transport, &address, &record, (index, end)).await };
-            cluster.clients.block_on(query)?.map_err(Some)
-        };
-        match result {
+        let query = async move { query_node(&transport, &address, &state, index, end).await };
+        match cluster.clients.block_on(query)? {
             Ok(()) => answered.push(index),
-            // The node's state is unknown, so the checkers must treat it as down.
             Err(reason) => {
                 shared.recorder.record_at(end, index, JournalEvent::Down);
-                silent.extend(reason.map(|reason| (index, reason)));
+                silent.push((index, reason));
             }
         }
     }
+
     for (index, reason) in silent {
         let event = if is_hung(cluster, &transport, index, &answered)? {
             let message = format!("the node is unresponsive while all others respond: {reason}");
@@ -85,11 +88,13 @@ fn is_hung(
     others: &[usize],
 ) -> Result<bool, Error> {
     let responds = |index: usize, timeout: Duration| {
-        let (transport, address) = (Arc::clone(transport), cluster.addresses[index].clone());
+        let transport = Arc::clone(transport);
+        let address = cluster.addresses[index].clone();
         let request = ControlRequest::Status { digest: false };
         let probe = async move { call(&transport, &address, &request, timeout).await.is_ok() };
         cluster.clients.block_on(probe)
     };
+
     for index in others {
         if !responds(*index, PROMPT_RESPONSE)? {
             return Ok(false);
@@ -102,14 +107,29 @@ async fn query_node(
     transport: &Transport,
     address: &str,
     shared: &SharedState,
-    (index, end): (usize, Micros),
+    index: usize,
+    end: Micros,
 ) -> Result<(), String> {
     let emit = |event| shared.recorder.record_at(end, index, event);
+    query_digests(transport, address, emit).await?;
+    query_triage(transport, address, emit).await?;
+
+    let shown = shown_incidents(&shared.recorder.lock());
+    query_incidents(transport, address, shown, emit).await
+}
+
+/// Emits the digests of a node's control log and findings.
+async fn query_digests(
+    transport: &Transport,
+    address: &str,
+    emit: impl Fn(JournalEvent),
+) -> Result<(), String> {
     let request = ControlRequest::Status { digest: true };
     let status = match call_with_retry(transport, address, &request).await? {
         ControlResponse::Status(status) => status,
         other => return Err(format!("expected a status, got {other:?}")),
     };
+
     if let Some(digest) = status.digest.as_deref().and_then(digest_prefix) {
         emit(JournalEvent::State { index: status.applied, digest });
     }
@@ -118,6 +138,15 @@ async fn query_node(
     if let Some(digest) = digest_prefix(&findings.digest) {
         emit(JournalEvent::FindingsDigest { digest, floor, findings: findings.records });
     }
+    Ok(())
+}
+
+/// Emits the latest triage stamp of each finding on a node.
+async fn query_triage(
+    transport: &Transport,
+    address: &str,
+    emit: impl Fn(JournalEvent),
+) -> Result<(), String> {
     let mut query = FindingQuery::default();
     loop {
         let request = ControlRequest::Threats(Box::new(query.clone()));
@@ -130,15 +159,25 @@ async fn query_node(
                 emit(JournalEvent::LatestTriage { finding: record.id, stamp });
             }
         }
+
         query.after = page.records.last().map(FindingRank::from_record);
         if page.records.is_empty() || page.matching <= page.records.len() as u64 {
-            break;
+            return Ok(());
         }
     }
-    let shown = shown_incidents(&shared.recorder.lock());
+}
+
+/// Emits how a node resolves each of the `shown` IDs.
+async fn query_incidents(
+    transport: &Transport,
+    address: &str,
+    shown: BTreeSet<IncidentId>,
+    emit: impl Fn(JournalEvent),
+) -> Result<(), String> {
     if shown.is_empty() {
         return Ok(());
     }
+
     let client = IncidentClient { transport, address };
     let list = client.list(None).await.map_err(|error| error.to_string())?.unwrap_or_default();
     for (id, to) in shown.into_iter().filter_map(|id| Some((id, list.resolve(id)?.id))) {
@@ -156,8 +195,9 @@ async fn call_with_retry(
 ) -> Result<ControlResponse, String> {
     let mut response = Err("no request was sent".into());
     for _ in 0..MAX_ATTEMPTS {
-        response =
-            call(transport, address, request, REQUEST_TIMEOUT).await.map_err(|e| e.to_string());
+        response = call(transport, address, request, REQUEST_TIMEOUT)
+            .await
+            .map_err(|error| error.to_string());
         if !matches!(response, Err(_) | Ok(ControlResponse::Unknown(_))) {
             break;
         }
@@ -179,6 +219,7 @@ pub fn inspect_disks(
         node.signal(Signal::CONT);
         node.signal(Signal::TERM);
     }
+
     let mut histories = Vec::new();
     for (index, node) in cluster.nodes.iter_mut().enumerate() {
         let broken =
@@ -186,25 +227,31 @@ pub fn inspect_disks(
         if node.is_alive() && !node.wait_for_exit() {
             broken("X1", "the node did not exit within 15 s of SIGTERM".into());
         }
+
         // Older and newer binaries both log the second marker when a certificate reload fails.
         let markers = ["panicked at", "the old certificates"];
         let is_failure = |line: &&str| markers.iter().any(|marker| line.contains(marker));
         if let Some(line) = node.read_log().lines().find(is_failure) {
             broken("X1", line.trim().to_owned());
         }
+
         let peak = shared.observed().nodes[index].memory.div_ceil(1 << 20);
         let name = "resident memory (MiB)";
         emit(Some(index), JournalEvent::Queue { name, peak, limit: MAX_MEMORY_MIB });
+
         let dir = node.disk.dir.clone();
         match node.namespace.run(move || read(&dir)).get()? {
             Ok((history, stored)) => {
                 histories.push((index, history));
-                stored.into_iter().for_each(|event| emit(Some(index), event));
+                for event in stored {
+                    emit(Some(index), event);
+                }
             }
             Err(_) if corrupted.contains(&index) => emit(Some(index), JournalEvent::DiskReplaced),
             Err(error) => broken("X3", format!("failed to read the node's disk: {error}")),
         }
     }
+
     record_histories(&histories, emit, shared, plan);
     Ok(())
 }
@@ -215,15 +262,17 @@ fn read(dir: &Path) -> Result<(LogHistory, Vec<JournalEvent>), String> {
     if !dir.join("node.json").exists() {
         return Ok((LogHistory::default(), Vec::new()));
     }
+
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let history = runtime.map_err(|e| e.to_string())?.block_on(LogHistory::read(dir));
+    let history = runtime.map_err(|error| error.to_string())?.block_on(LogHistory::read(dir));
+
     let path = dir.join("events.redb");
-    let mut all = Vec::new();
+    let mut verdicts = Vec::new();
     if path.exists() {
         let read = Store::open(&path).and_then(|store| stored_verdicts(&store));
-        all = read.map_err(|e| format!("{}: {e}", path.display()))?;
+        verdicts = read.map_err(|error| format!("{}: {error}", path.display()))?;
     }
-    Ok((history.map_err(|e| e.to_string())?, all))
+    Ok((history.map_err(|error| error.to_string())?, verdicts))
 }
 
 /// Records every node's applied log, and the state derived from it.
@@ -235,38 +284,43 @@ fn record_histories(
 ) {
     let mut merged: BTreeMap<u64, &HistoryEntry> = BTreeMap::new();
     for (_, history) in histories {
-        let committed = history.entries.iter().filter(|e| e.index <= history.applied);
+        let committed = history.entries.iter().filter(|entry| entry.index <= history.applied);
         merged.extend(committed.map(|entry| (entry.index, entry)));
     }
+
     let first = merged.keys().next().copied().unwrap_or_default();
-    let gap = merged.keys().zip(first..).find(|(is, should)| **is != *should);
+    let has_gap = merged.keys().zip(first..).any(|(index, expected)| *index != expected);
     // The nodes' logs and states can be compared without the start of the log. Only the reads and
     // writes of the `control` workload need all of it.
     let is_compacted = first > 1;
     let needs_start = plan.workloads.iter().any(|workload| workload.kind == WorkloadKind::Control);
-    if merged.is_empty() || gap.is_some() || (is_compacted && needs_start) {
-        let event =
+    if merged.is_empty() || has_gap || (is_compacted && needs_start) {
+        let reason =
             "the control log was compacted before the check; shorten the run or lower `rate`";
-        return emit(None, JournalEvent::Inconclusive(event.into()));
+        return emit(None, JournalEvent::Inconclusive(reason.into()));
     }
+
     let mut chains = BTreeMap::new();
     let mut chain = 0;
     for (index, entry) in &merged {
         chain = mix64(chain ^ hash(entry));
         chains.insert(*index, chain);
     }
+
     for (node, history) in histories {
+        // A compacted log continues the common hash chain, as if it had installed a snapshot.
         let first_index = history.entries.first().map_or(0, |entry| entry.index);
         let before = first_index.checked_sub(1).and_then(|index| chains.get(&index).copied());
         let mut own = before.unwrap_or_default();
         if let Some(chain) = before {
             emit(Some(*node), JournalEvent::Installed { index: first_index - 1, chain });
         }
-        for entry in history.entries.iter().filter(|e| e.index <= history.applied) {
+        for entry in history.entries.iter().filter(|entry| entry.index <= history.applied) {
             own = mix64(own ^ hash(entry));
             emit(Some(*node), JournalEvent::Applied { index: entry.index, chain: own });
         }
     }
+
     if !is_compacted {
         replay_log(&merged, emit, shared);
     }
@@ -291,6 +345,7 @@ fn replay_log(
     };
     let reported: BTreeSet<u64> =
         shared.recorder.lock().entries.iter().filter_map(state_index).collect();
+
     let mut log = ControlLog::default();
     let mut seen: BTreeSet<(Client, u64)> = BTreeSet::new();
     for (index, entry) in merged {
@@ -299,17 +354,19 @@ fn replay_log(
             if !seen.insert((request.client, request.sequence)) {
                 continue;
             }
+
             if let CommandReply::Epoch(epoch) = reply {
                 emit(None, JournalEvent::Epoch { epoch });
             }
-            if let (Command::SetFlag { name, value: Some(value) }, None) =
-                (&request.command, reply.rejection())
-                && let Some(key) = name.strip_prefix(KEY_PREFIX).and_then(|k| k.parse().ok())
+            if let Command::SetFlag { name, value: Some(value) } = &request.command
+                && reply.rejection().is_none()
+                && let Some(key) = name.strip_prefix(KEY_PREFIX).and_then(|key| key.parse().ok())
                 && let Ok(value) = value.parse()
             {
                 emit(None, JournalEvent::Set { index: *index, key, value });
             }
         }
+
         if reported.contains(index)
             && let Ok(digest) = log.digest()
             && let Some(prefix) = digest.first_chunk()

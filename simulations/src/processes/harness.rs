@@ -111,6 +111,7 @@ impl<'a> Harness<'a> {
             restarts,
             restarting,
         };
+
         for (time, due) in first {
             harness.schedule_at(time, HarnessEvent::Fault(due));
         }
@@ -151,6 +152,7 @@ impl<'a> Harness<'a> {
             self.record(node, JournalEvent::Up);
         }
         self.start_tasks()?;
+
         let mut next_report = 0;
         loop {
             let now = self.shared.recorder.now();
@@ -160,11 +162,13 @@ impl<'a> Harness<'a> {
                 self.due.pop();
                 self.handle(due)?;
             }
+
             self.poll_processes()?;
             self.poll_triggers();
             while let Ok((node, incarnation)) = self.restarting.try_recv() {
                 self.handle(HarnessEvent::Restart(node, incarnation))?;
             }
+
             if self.options.stop.load(Ordering::Relaxed) {
                 return Err(Error::Interrupted);
             }
@@ -172,6 +176,7 @@ impl<'a> Harness<'a> {
                 self.recover_disks();
                 return Ok(());
             }
+
             if now >= next_report {
                 next_report = now + SECOND / 2;
                 self.report_progress();
@@ -184,10 +189,11 @@ impl<'a> Harness<'a> {
     fn report_progress(&self) {
         let active = self.schedule.active();
         let faults = active.map(|(at, ..)| self.plan.faults[at].id.as_str()).collect();
-        let (now, end) = (self.shared.recorder.now(), self.plan.end());
+        let now = self.shared.recorder.now();
+        let end = self.plan.end();
         let phase = if self.schedule.healing { "healing" } else { "faults" };
         let memory =
-            self.shared.observed().nodes.iter().map(|n| n.memory).max().unwrap_or_default();
+            self.shared.observed().nodes.iter().map(|node| node.memory).max().unwrap_or_default();
         let seed = self.plan.seed;
         (self.options.on_progress)(&Progress { seed, phase, now, end, faults, memory });
     }
@@ -195,9 +201,11 @@ impl<'a> Harness<'a> {
     fn start_tasks(&self) -> Result<(), Error> {
         let watchers = self.cluster.new_transport()?;
         for (index, address) in self.cluster.addresses.iter().enumerate() {
-            let (shared, transport) = (Arc::clone(&self.shared), Arc::clone(&watchers));
+            let shared = Arc::clone(&self.shared);
+            let transport = Arc::clone(&watchers);
             self.cluster.clients.spawn(watch(shared, transport, index, address.clone()));
         }
+
         let plan = Arc::new(self.plan.clone());
         let mut transport = self.cluster.new_transport()?;
         for (number, (workload, index_in_workload)) in plan.clients().enumerate() {
@@ -273,7 +281,9 @@ impl<'a> Harness<'a> {
         self.paused.retain(|paused| *paused != node);
         let mut observed = self.shared.observed();
         let state = &mut observed.nodes[node];
-        (state.pid, state.acts, state.applied) = (None, 0, 0);
+        state.pid = None;
+        state.acts = 0;
+        state.applied = 0;
         self.shared.recorder.record(node, JournalEvent::Down);
     }
 
@@ -299,6 +309,7 @@ impl<'a> Harness<'a> {
             self.set_links();
         }
         self.upgrading.remove(&node);
+
         self.cluster.nodes[node].start(false)?;
         self.set_memory();
         self.shared.observed().nodes[node].pid = self.cluster.nodes[node].pid();
@@ -311,6 +322,7 @@ impl<'a> Harness<'a> {
         for node in 0..self.cluster.nodes.len() {
             let Some(status) = self.cluster.nodes[node].try_wait() else { continue };
             self.mark_down(node);
+
             if let Some(restart) = self.upgrading.remove(&node).filter(|_| status.success()) {
                 self.restart_all(&[node], restart);
                 continue;
@@ -318,22 +330,28 @@ impl<'a> Harness<'a> {
             if self.replace_corrupted_disk(node)? {
                 continue;
             }
+
             let now = self.shared.recorder.now();
             let full = self.full.get(&node).is_some_and(|until| now < *until);
-            match self.failing.get(&node).copied().or(full.then_some(Some(SECOND))) {
-                Some(restart) => {
-                    self.record(node, JournalEvent::Sometimes("disk-error-ended-node"));
-                    self.restart_all(&[node], restart);
+            let restart = match self.failing.get(&node) {
+                Some(&restart) => restart,
+                None if full => Some(SECOND),
+                None => {
+                    self.on_unexpected_exit(node, status);
+                    continue;
                 }
-                None => self.on_unexpected_exit(node, status),
-            }
+            };
+            self.record(node, JournalEvent::Sometimes("disk-error-ended-node"));
+            self.restart_all(&[node], restart);
         }
         Ok(())
     }
 
     fn poll_triggers(&mut self) {
         let triggers = std::mem::take(&mut self.shared.observed().triggers);
-        triggers.into_iter().for_each(|(trigger, node)| self.on_trigger(trigger, node));
+        for (trigger, node) in triggers {
+            self.on_trigger(trigger, node);
+        }
     }
 
     /// Starts the liveness phase: restores all links and heals the core nodes.
@@ -341,6 +359,7 @@ impl<'a> Harness<'a> {
         let core = targeting::healthy_core(self.plan, |node| self.bad_disks.lost.contains(&node));
         self.end_faults(&core)?;
         self.cluster.emulator.queue().firewall.reset_half_open();
+
         for &node in &core {
             if self.failing.contains_key(&node) && self.cluster.nodes[node].is_alive() {
                 let message = "the node did not exit although all its disk writes fail".into();
@@ -352,6 +371,7 @@ impl<'a> Harness<'a> {
                 self.restart_all(&[node], Some(MILLI));
             }
         }
+
         self.record(None, JournalEvent::Heals { core });
         Ok(())
     }

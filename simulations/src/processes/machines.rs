@@ -17,9 +17,17 @@ impl Harness<'_> {
     pub(super) fn cut_power(&mut self, nodes: &[usize]) -> Result<(), Error> {
         self.powered_off.extend(nodes);
         self.set_links();
-        nodes.iter().for_each(|n| self.kill(*n));
-        nodes.iter().try_for_each(|n| self.disk(*n).fail())?;
-        nodes.iter().try_for_each(|n| self.disk(*n).remount())
+
+        for &node in nodes {
+            self.kill(node);
+        }
+        for &node in nodes {
+            self.disk(node).fail()?;
+        }
+        for &node in nodes {
+            self.disk(node).remount()?;
+        }
+        Ok(())
     }
 
     pub(super) fn has_fault(&self, node: usize, kind: impl Fn(&FaultAction) -> bool) -> bool {
@@ -32,9 +40,12 @@ impl Harness<'_> {
         for syncs in self.cluster.nodes.iter().filter_map(|node| node.syncs.as_ref()) {
             syncs.set(0);
         }
+
         let full = self.full.iter().filter(|(_, until)| **until == Micros::MAX);
         let full: Vec<usize> = full.map(|(node, _)| *node).collect();
-        full.into_iter().for_each(|node| self.free_space(node));
+        for node in full {
+            self.free_space(node);
+        }
     }
 
     pub(super) fn set_disks(&self) {
@@ -44,16 +55,15 @@ impl Harness<'_> {
                 _ => None,
             };
             if let Some(syncs) = &node.syncs {
-                syncs.set(
-                    self.schedule.actions_on(index).filter_map(slow).max().unwrap_or_default(),
-                );
+                let delay = self.schedule.actions_on(index).filter_map(slow).max();
+                syncs.set(delay.unwrap_or_default());
             }
         }
     }
 
     pub(super) fn throttled_periods(&self, nodes: &[usize]) -> u64 {
-        let cores = nodes.iter().filter_map(|n| self.cluster.nodes[*n].cgroup.as_ref());
-        cores.map(CpuCgroup::throttled_periods).sum()
+        let cgroups = nodes.iter().filter_map(|node| self.cluster.nodes[*node].cgroup.as_ref());
+        cgroups.map(CpuCgroup::throttled_periods).sum()
     }
 
     pub(super) fn set_cpu_limits(&self) {
@@ -63,8 +73,9 @@ impl Harness<'_> {
                 _ => None,
             };
             let limit = self.schedule.actions_on(index).filter_map(share).min_by(f64::total_cmp);
-            let set = node.cgroup.as_ref().map_or(Ok(()), |cores| cores.limit(limit));
-            if let Err(error) = set {
+            if let Some(cgroup) = &node.cgroup
+                && let Err(error) = cgroup.limit(limit)
+            {
                 self.record(index, JournalEvent::Inconclusive(error.to_string()));
             }
         }
@@ -74,6 +85,7 @@ impl Harness<'_> {
         if !self.plan.has_fault(|action| matches!(action, FaultAction::MemoryLimit(..))) {
             return;
         }
+
         for (index, node) in self.cluster.nodes.iter().enumerate() {
             let limit = |action: &FaultAction| match action {
                 FaultAction::MemoryLimit(_, mib) => Some(*mib),
@@ -84,15 +96,18 @@ impl Harness<'_> {
     }
 
     /// Applies the clock drift accumulated since `since`, if the fault is still active.
-    pub(super) fn drift(&mut self, at: usize, since: Micros) -> Result<(), Error> {
-        let Some(nodes) = self.schedule.affected_nodes(at) else {
+    pub(super) fn drift(&mut self, fault: usize, since: Micros) -> Result<(), Error> {
+        let Some(nodes) = self.schedule.affected_nodes(fault) else {
             return Ok(());
         };
-        let FaultAction::ClockDrift(_, ppm) = self.plan.faults[at].action else { return Ok(()) };
+        let FaultAction::ClockDrift(_, ppm) = self.plan.faults[fault].action else { return Ok(()) };
+
         let now = self.shared.recorder.now();
         let by = (now - since) as f64 * ppm / 1e6;
-        nodes.iter().try_for_each(|n| self.step_clock(*n, by))?;
-        self.after(DRIFT_STEP, HarnessEvent::Drift(at, now));
+        for node in nodes {
+            self.step_clock(node, by)?;
+        }
+        self.after(DRIFT_STEP, HarnessEvent::Drift(fault, now));
         Ok(())
     }
 
@@ -102,9 +117,10 @@ impl Harness<'_> {
         *offset += by;
         let text = format!("{:+.6}", *offset / 1e6);
         let file = clock_file(&self.cluster.dir.path, &self.cluster.nodes[node].name);
+
         // Replace the file atomically, because the node may be reading it.
         let new = file.with_extension("next");
         let written = std::fs::write(&new, text).and_then(|()| std::fs::rename(&new, &file));
-        written.map_err(|e| Error::host("write a clock offset file", e))
+        written.map_err(|error| Error::host("write a clock offset file", error))
     }
 }

@@ -29,10 +29,15 @@ impl Namespace {
     /// Creates a network namespace, and also a mount namespace if `mounts` is set.
     pub fn open(name: &str, mounts: bool) -> Result<Self, Error> {
         let (jobs, todo) = mpsc::channel::<Job>();
-        let work = move || todo.into_iter().for_each(|job| job());
+        let work = move || {
+            for job in todo {
+                job();
+            }
+        };
         let host = |error| Error::host("start a thread", error);
         let thread = std::thread::Builder::new().name(name.into()).spawn(work).map_err(host)?;
         let namespace = Self { jobs: Some(jobs), thread: Some(thread) };
+
         namespace.try_run("create a network namespace", move || {
             sys::unshare(mounts)?;
             if mounts {

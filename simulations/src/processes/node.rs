@@ -56,7 +56,7 @@ impl NodeProcess {
         let child = self.spawn(bootstrap, &self.log_path())?;
         let child = self.child.insert(child);
         self.incarnation += 1;
-        self.cgroup.as_ref().map_or(Ok(()), |cores| cores.add_process(child.id()))
+        self.cgroup.as_ref().map_or(Ok(()), |cgroup| cgroup.add_process(child.id()))
     }
 
     /// Starts a second process with the same configuration, which is expected to exit with an
@@ -67,13 +67,15 @@ impl NodeProcess {
 
     fn spawn(&self, bootstrap: bool, log: &Path) -> Result<Child, Error> {
         let log = File::options().create(true).append(true).open(log);
-        let log = log.map_err(|e| Error::host("open a node's log", e))?;
-        let errors = log.try_clone().map_err(|e| Error::host("open a node's log", e))?;
+        let log = log.map_err(|error| Error::host("open a node's log", error))?;
+        let errors = log.try_clone().map_err(|error| Error::host("open a node's log", error))?;
+
         let mut command = Command::new(&self.executable);
         command.arg("node").arg("--config").arg(self.dir.join(format!("{}.toml", self.name)));
         if bootstrap {
             command.arg("--found");
         }
+
         // Otherwise the allocator maps 1 GiB as writable at once, which a memory limit would count.
         command.env("MIMALLOC_ARENA_EAGER_COMMIT", "0");
         command.envs(self.environment.iter().cloned());
@@ -81,6 +83,7 @@ impl NodeProcess {
         // Ctrl-C must reach only the harness, which then stops its nodes.
         command.process_group(0);
         sys::kill_with_parent(&mut command);
+
         self.namespace.try_run("start a node", move || command.spawn())
     }
 

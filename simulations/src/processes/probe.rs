@@ -30,7 +30,8 @@ const FAKETIME_PATHS: [&str; 5] = [
 const SHIFT: u64 = 86_400;
 
 /// Memory and disk space needed for a run with nine nodes, in MiB.
-const REQUIRED_MIB: (u64, u64) = (2_048, 2_048);
+const REQUIRED_MEMORY_MIB: u64 = 2_048;
+const REQUIRED_DISK_MIB: u64 = 2_048;
 
 #[derive(Clone, Debug, Serialize)]
 pub struct Capability {
@@ -56,6 +57,7 @@ pub fn all() -> Vec<Capability> {
     let every = "all runs with --world processes";
     let network = "partition, flap, delay, loss, duplicate, reorder, bandwidth, corrupt, clog";
     let kernel = "kernel support; containers need CAP_SYS_ADMIN and /dev/net/tun";
+
     vec![
         capability("root", root(), every, "run with sudo"),
         capability("network namespaces", namespaces(), every, kernel),
@@ -108,7 +110,7 @@ fn namespaces() -> Result<String, String> {
 fn devices() -> Result<String, String> {
     let namespace = Namespace::open("probe", false).map_err(describe)?;
     let device = namespace.run(|| sys::tun(address(0))).get().map_err(describe)?;
-    device.map(|_| format!("created at {}", address(0))).map_err(|e| e.to_string())
+    device.map(|_| format!("created at {}", address(0))).map_err(|error| error.to_string())
 }
 
 /// Formats an error without its hint to run this very command.
@@ -122,7 +124,9 @@ fn describe(error: super::Error) -> String {
 fn pauses() -> Result<String, String> {
     let mut child = Command::new("sleep");
     sys::kill_with_parent(&mut child);
-    let child = child.arg("10").stdin(Stdio::null()).spawn().map_err(|e| format!("sleep: {e}"))?;
+    let child =
+        child.arg("10").stdin(Stdio::null()).spawn().map_err(|error| format!("sleep: {error}"))?;
+
     let process = Pid::from_raw(child.id() as i32);
     let mut seen = Err("SIGSTOP had no effect".into());
     if let Some(process) = process
@@ -139,13 +143,14 @@ fn pauses() -> Result<String, String> {
             std::thread::sleep(Duration::from_millis(2));
         }
     }
+
     sys::kill_and_wait(child);
     seen
 }
 
 /// Checks that a simulated power cut preserves synced data and loses unsynced data.
 pub fn disks() -> Result<(), String> {
-    let temp = RunDir::create("disk").map_err(|e| e.to_string())?;
+    let temp = RunDir::create("disk").map_err(|error| error.to_string())?;
     let namespace = Arc::new(Namespace::open("probe", true).map_err(describe)?);
     let tried = || -> Result<(bool, bool), super::Error> {
         let disk = Disk::create(&namespace, temp.path.join("data"), true)?;
@@ -158,33 +163,39 @@ pub fn disks() -> Result<(), String> {
             File::create(dir.join("gone"))?.write_all(b"gone")
         };
         namespace.try_run("write a test file", write)?;
+
         disk.fail()?;
         disk.remount()?;
         let dir = disk.dir.clone();
         let read = move |name: &str| std::fs::read(dir.join(name)).unwrap_or_default();
         namespace.run(move || (read("kept") == b"kept", read("gone") == b"gone")).get()
     };
-    match tried().map_err(describe)? {
-        (true, false) => Ok(()),
-        (false, _) => Err("synced data was lost in the power cut".into()),
-        (true, true) => Err("unsynced data survived the power cut".into()),
+
+    let (has_synced, has_unsynced) = tried().map_err(describe)?;
+    if !has_synced {
+        return Err("synced data was lost in the power cut".into());
     }
+    if has_unsynced {
+        return Err("unsynced data survived the power cut".into());
+    }
+    Ok(())
 }
 
 /// Checks that an fsync can be delayed.
 pub fn syncs() -> Result<(), String> {
-    let temp = RunDir::create("syncs").map_err(|e| e.to_string())?;
+    let temp = RunDir::create("syncs").map_err(|error| error.to_string())?;
     let namespace = Namespace::open("probe", false).map_err(describe)?;
     let syncs = SyncDelay::install(&namespace).map_err(describe)?;
     let time = Duration::from_millis(20);
     syncs.set(time.as_micros() as u64);
+
     let file = temp.path.join("file");
     let sync = move || {
         let file = File::create(file)?;
         let since = Instant::now();
         file.sync_all().map(|()| since.elapsed())
     };
-    let took = namespace.run(sync).get().map_err(describe)?.map_err(|e| e.to_string())?;
+    let took = namespace.run(sync).get().map_err(describe)?.map_err(|error| error.to_string())?;
     if took >= time { Ok(()) } else { Err(format!("a delayed fsync took only {took:?}")) }
 }
 
@@ -201,14 +212,16 @@ fn clocks() -> Result<String, String> {
 
 /// Checks that `library` shifts a child process's clock.
 fn check_faketime(library: &Path) -> Result<(), String> {
-    let temp = RunDir::create("clock").map_err(|e| e.to_string())?;
+    let temp = RunDir::create("clock").map_err(|error| error.to_string())?;
     let file = temp.path.join("clock");
-    std::fs::write(&file, format!("+{SHIFT}.0")).map_err(|e| e.to_string())?;
+    std::fs::write(&file, format!("+{SHIFT}.0")).map_err(|error| error.to_string())?;
+
     let mut date = Command::new("date");
     date.arg("+%s").env("LD_PRELOAD", library).env("FAKETIME_TIMESTAMP_FILE", &file);
-    let output = date.stdin(Stdio::null()).output().map_err(|e| format!("date: {e}"))?;
+    let output = date.stdin(Stdio::null()).output().map_err(|error| format!("date: {error}"))?;
     let reported: u64 = String::from_utf8_lossy(&output.stdout).trim().parse().unwrap_or_default();
-    let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |d| d.as_secs());
+
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
     let off = reported.saturating_sub(now).abs_diff(SHIFT);
     if off < 60 { Ok(()) } else { Err(format!("the test clock shift was off by {off} s")) }
 }
@@ -217,10 +230,12 @@ fn check_faketime(library: &Path) -> Result<(), String> {
 pub fn cores() -> Result<(), String> {
     let cores = CpuCgroup::new("probe").map_err(describe)?;
     cores.limit(Some(0.05)).map_err(describe)?;
+
     let mut child = Command::new("sh");
     sys::kill_with_parent(&mut child);
     let child = child.args(["-c", "while :; do :; done"]).stdin(Stdio::null()).spawn();
-    let child = child.map_err(|e| format!("sh: {e}"))?;
+    let child = child.map_err(|error| format!("sh: {error}"))?;
+
     let mut seen = cores.add_process(child.id()).map_err(describe);
     let since = Instant::now();
     while seen.is_ok() && cores.throttled_periods() == 0 {
@@ -229,6 +244,7 @@ pub fn cores() -> Result<(), String> {
         }
         std::thread::sleep(Duration::from_millis(10));
     }
+
     sys::kill_and_wait(child);
     seen
 }
@@ -236,18 +252,18 @@ pub fn cores() -> Result<(), String> {
 fn traces() -> Result<String, String> {
     let mut trace = Command::new("strace");
     trace.args(["-o", "/dev/null", "-e", "trace=fsync", "true"]);
-    run(&mut trace).map(|()| "traced a child process".into()).map_err(|e| e.to_string())
+    run(&mut trace).map(|()| "traced a child process".into()).map_err(|error| error.to_string())
 }
 
 fn memory() -> Result<String, String> {
     let free = host_available_memory().ok_or("no MemAvailable in /proc/meminfo")?;
-    enough(free >> 20, REQUIRED_MIB.0)
+    enough(free >> 20, REQUIRED_MEMORY_MIB)
 }
 
 fn disk_space() -> Result<String, String> {
     let at = std::env::temp_dir();
-    let seen = rustix::fs::statvfs(&at).map_err(|e| format!("{}: {e}", at.display()))?;
-    enough((seen.f_bavail * seen.f_frsize) >> 20, REQUIRED_MIB.1)
+    let seen = rustix::fs::statvfs(&at).map_err(|error| format!("{}: {error}", at.display()))?;
+    enough((seen.f_bavail * seen.f_frsize) >> 20, REQUIRED_DISK_MIB)
 }
 
 fn enough(free: u64, needed: u64) -> Result<String, String> {

@@ -16,7 +16,8 @@ impl Harness<'_> {
     pub(super) fn on_unexpected_exit(&self, node: usize, status: ExitStatus) {
         let log = self.cluster.nodes[node].read_log();
         let last = log.lines().next_back().unwrap_or_default().trim().to_owned();
-        let is_limited = self.has_fault(node, |a| matches!(a, FaultAction::MemoryLimit(..)));
+        let is_limited =
+            self.has_fault(node, |action| matches!(action, FaultAction::MemoryLimit(..)));
         let invariant = if is_limited { "M1" } else { "X1" };
         let message = format!("the node exited unexpectedly ({status}): {last}");
         self.record(node, JournalEvent::Broken { invariant, message });
@@ -40,6 +41,7 @@ impl Harness<'_> {
         if !self.cluster.nodes[node].is_running_as(incarnation) {
             return;
         }
+
         let hindered = |action: &FaultAction| {
             matches!(
                 action,
@@ -49,6 +51,7 @@ impl Harness<'_> {
         if self.has_fault(node, hindered) {
             return self.set_exit_deadline(node);
         }
+
         let message = format!("the node did not exit within {SHUTDOWN_TIMEOUT:?} of SIGTERM");
         self.record(node, JournalEvent::Broken { invariant: "X1", message });
         self.kill(node);
@@ -75,6 +78,7 @@ impl Harness<'_> {
         if status.is_some_and(|status| !status.success()) {
             return;
         }
+
         if self.cluster.nodes[node].is_running_as(incarnation) {
             let message = "a second process could start on a running node's data directory".into();
             self.record(node, JournalEvent::Broken { invariant: "X3", message });

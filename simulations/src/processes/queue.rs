@@ -89,48 +89,58 @@ impl PacketQueue {
     }
 
     /// Enqueues a packet and applies its link's faults.
-    pub fn send(&mut self, now: Micros, (from, to): (usize, usize), mut packet: Vec<u8>) {
+    pub fn send(&mut self, now: Micros, from: usize, to: usize, mut packet: Vec<u8>) {
         let link = from * self.endpoints + to;
         let number = self.sent[link];
         self.sent[link] += 1;
-        let (base_link, fault) = (self.links[link], self.faults[link]);
+        let base_link = self.links[link];
+        let fault = self.faults[link];
+
         let seed = self.seed;
         let draw = |stream: u64| mix64(mix64(mix64(seed ^ stream) ^ link as u64) ^ number);
-        let loss = base_link.loss.max(fault.loss);
-        let lost = loss > 0.0 && unit(draw(LOSS_STREAM)) < loss;
+        let happens =
+            |stream: u64, probability: f64| probability > 0.0 && unit(draw(stream)) < probability;
+
+        let lost = happens(LOSS_STREAM, base_link.loss.max(fault.loss));
         if fault.cut || lost || self.in_flight.len() >= MAX_IN_FLIGHT {
             return;
         }
-        match self.firewall.filter((from, to), &mut packet) {
+
+        match self.firewall.filter(from, to, &mut packet) {
             FilterResult::Pass => {}
             FilterResult::Drop => return,
             FilterResult::Reset => {
                 self.order += 1;
-                let (at, order) = (now + base_link.delay, self.order);
-                self.in_flight.push(Reverse(InFlight { at, order, from: to, to: from, packet }));
+                let at = now + base_link.delay;
+                let reset = InFlight { at, order: self.order, from: to, to: from, packet };
+                self.in_flight.push(Reverse(reset));
                 return;
             }
         }
-        if fault.corrupt > 0.0 && unit(draw(CORRUPT_STREAM)) < fault.corrupt {
+        if happens(CORRUPT_STREAM, fault.corrupt) {
             corrupt(&mut packet, draw(CORRUPT_STREAM + 1));
         }
+
         let Some(departure) = self.departure_time(now, link, packet.len()) else { return };
         let drawn = draw(JITTER_STREAM);
         let at = departure + base_link.delay + drawn % (base_link.jitter + 1) + fault.extra_delay;
         let mut at = at.max(self.last[link]);
         self.last[link] = at;
-        if fault.reorder > 0.0 && unit(draw(REORDER_STREAM)) < fault.reorder {
+        if happens(REORDER_STREAM, fault.reorder) {
             at += MILLI + draw(REORDER_STREAM + 1) % MAX_REORDER_DELAY;
         }
+
         self.order += 1;
         let in_flight = InFlight { at, order: self.order, from, to, packet };
         if fault.clogged {
-            if self.held.iter().filter(|h| (h.from, h.to) == (from, to)).count() < MAX_HELD {
+            let held = self.held.iter().filter(|held| held.from == from && held.to == to);
+            if held.count() < MAX_HELD {
                 self.held.push(in_flight);
             }
             return;
         }
-        if fault.duplicate > 0.0 && unit(draw(DUPLICATE_STREAM)) < fault.duplicate {
+
+        if happens(DUPLICATE_STREAM, fault.duplicate) {
             self.order += 1;
             let at = at + MILLI + drawn % (50 * MILLI);
             let again =
@@ -175,6 +185,7 @@ impl PacketQueue {
         for at in 0..self.faults.len() {
             self.faults[at] = fault(at / self.endpoints, at % self.endpoints);
         }
+
         for held in std::mem::take(&mut self.held) {
             if self.faults[held.from * self.endpoints + held.to].clogged {
                 self.held.push(held);
@@ -209,7 +220,7 @@ mod tests {
             |from, to| if (from, to) == (0, 1) { fault } else { LinkFaults::default() },
         );
         for n in 0..200 {
-            queue.send(u64::from(n) * MILLI, (0, 1), vec![n]);
+            queue.send(u64::from(n) * MILLI, 0, 1, vec![n]);
         }
         arrivals(&mut queue, Micros::MAX)
     }
@@ -256,13 +267,13 @@ mod tests {
         queue.set_faults(0, |_, _| LinkFaults { kbit: Some(80), ..LinkFaults::default() });
         // Each packet takes 100 ms, so eleven fit within the one-second buffer.
         for n in 0..20 {
-            queue.send(0, (0, 1), vec![n; 1_000]);
+            queue.send(0, 0, 1, vec![n; 1_000]);
         }
         let all = arrivals(&mut queue, Micros::MAX);
         let expected = (0..11).map(|n| ((u64::from(n) + 1) * 100 * MILLI + 10 * MILLI, 1, n));
         assert_eq!(all, expected.collect::<Vec<_>>());
         queue.set_faults(2 * SECOND, |_, _| LinkFaults::default());
-        queue.send(2 * SECOND, (0, 1), vec![20; 1_000]);
+        queue.send(2 * SECOND, 0, 1, vec![20; 1_000]);
         assert_eq!(arrivals(&mut queue, Micros::MAX), [(2_010 * MILLI, 1, 20)]);
     }
 
@@ -270,13 +281,13 @@ mod tests {
     fn cut_is_directional_and_drops_packets_in_flight() {
         let cut = LinkFaults { cut: true, ..LinkFaults::default() };
         let mut queue = PacketQueue::new(2, 1, |_, _| LINK);
-        queue.send(0, (0, 1), vec![1]);
+        queue.send(0, 0, 1, vec![1]);
         queue.set_faults(5 * MILLI, |from, _| if from == 0 { cut } else { LinkFaults::default() });
-        queue.send(6 * MILLI, (0, 1), vec![2]);
-        queue.send(6 * MILLI, (1, 0), vec![3]);
+        queue.send(6 * MILLI, 0, 1, vec![2]);
+        queue.send(6 * MILLI, 1, 0, vec![3]);
         assert_eq!(arrivals(&mut queue, Micros::MAX), [(16 * MILLI, 0, 3)]);
         queue.set_faults(20 * MILLI, |_, _| LinkFaults::default());
-        queue.send(20 * MILLI, (0, 1), vec![4]);
+        queue.send(20 * MILLI, 0, 1, vec![4]);
         assert_eq!(arrivals(&mut queue, Micros::MAX), [(30 * MILLI, 1, 4)]);
         assert_eq!(queue.delivered(), 2);
     }
@@ -287,7 +298,7 @@ mod tests {
         let mut queue = PacketQueue::new(2, 1, |_, _| LINK);
         queue.set_faults(0, |_, _| clogged);
         for n in 0..MAX_HELD + 10 {
-            queue.send(n as u64, (0, 1), vec![(n % 251) as u8]);
+            queue.send(n as u64, 0, 1, vec![(n % 251) as u8]);
         }
         assert!(arrivals(&mut queue, Micros::MAX).is_empty());
         queue.set_faults(90 * MILLI, |_, _| LinkFaults::default());

@@ -20,6 +20,7 @@ impl SyncDelay {
     pub fn install(namespace: &Namespace) -> Result<Self, Error> {
         let host = |error| Error::host("install a seccomp filter", error);
         let syncs = namespace.run(sys::hold_syncs).get()?.map_err(host)?;
+
         let delay = Arc::new(AtomicU64::new(0));
         let own = Arc::clone(&delay);
         let thread = std::thread::Builder::new().name("syncs".into());
@@ -41,10 +42,12 @@ fn release_loop(syncs: &OwnedFd, delay: &AtomicU64) {
             waiting.pop_first();
             let _killed = sys::resume_sync(syncs, id);
         }
+
         let next = waiting.first().map(|(until, _)| until.duration_since(now));
         let next = next.and_then(|time| Timespec::try_from(time).ok());
         let mut fds = [PollFd::new(syncs, PollFlags::IN)];
         let _interrupted = poll(&mut fds, next.as_ref());
+
         let events = fds[0].revents();
         if events.contains(PollFlags::HUP) {
             return;

@@ -60,9 +60,10 @@ impl IfReq {
 
     /// Builds a request that holds `address` as a `struct sockaddr_in`.
     fn address(name: &[u8], address: Ipv4Addr) -> Self {
-        let [a, b] = AF_INET.to_ne_bytes();
-        let [w, x, y, z] = address.octets();
-        Self::new(name, &[a, b, 0, 0, w, x, y, z])
+        let mut data = [0; 8];
+        data[..2].copy_from_slice(&AF_INET.to_ne_bytes());
+        data[4..].copy_from_slice(&address.octets());
+        Self::new(name, &data)
     }
 }
 
@@ -111,6 +112,7 @@ pub fn tun(address: Ipv4Addr) -> io::Result<OwnedFd> {
     let flags = OFlags::RDWR | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let device = rustix::fs::open("/dev/net/tun", flags, Mode::empty())?;
     set::<SET_TUN, _>(&device, IfReq::new(NAME, &TUN.to_ne_bytes()))?;
+
     let socket = UdpSocket::bind("0.0.0.0:0")?;
     set::<SET_ADDRESS, _>(&socket, IfReq::address(NAME, address))?;
     set::<SET_MASK, _>(&socket, IfReq::address(NAME, Ipv4Addr::new(255, 255, 0, 0)))?;
@@ -145,8 +147,10 @@ pub fn hold_syncs() -> io::Result<OwnedFd> {
         step(ret, 0, libc::SECCOMP_RET_ALLOW),
         step(ret, 0, libc::SECCOMP_RET_USER_NOTIF),
     ];
+
     let filter = libc::sock_fprog { len: steps.len() as u16, filter: steps.as_mut_ptr() };
-    let (set, flags) = (libc::SECCOMP_SET_MODE_FILTER, libc::SECCOMP_FILTER_FLAG_NEW_LISTENER);
+    let set = libc::SECCOMP_SET_MODE_FILTER;
+    let flags = libc::SECCOMP_FILTER_FLAG_NEW_LISTENER;
     // SAFETY: the kernel copies the filter program, which outlives the call.
     let fd = unsafe { libc::syscall(libc::SYS_seccomp, set, flags, &raw const filter) };
     if fd < 0 {

@@ -10,9 +10,14 @@ const RST_ACK: u8 = 0x14;
 
 /// Returns the offsets of the TCP header and the payload in an IPv4 packet.
 fn offsets(packet: &[u8]) -> Option<(usize, usize)> {
-    let byte = |at: usize| packet.get(at).copied().map(usize::from);
-    let tcp = (byte(0)? & 15) * 4;
-    let data = tcp + (byte(tcp + 12).filter(|_| packet[9] == 6)? >> 4) * 4;
+    const TCP: u8 = 6;
+    if *packet.get(9)? != TCP {
+        return None;
+    }
+
+    // Both headers give their length in words of four bytes.
+    let tcp = usize::from(packet[0] & 15) * 4;
+    let data = tcp + usize::from(packet.get(tcp + 12)? >> 4) * 4;
     (tcp + 20 <= data && data <= packet.len()).then_some((tcp, data))
 }
 
@@ -20,8 +25,10 @@ fn offsets(packet: &[u8]) -> Option<(usize, usize)> {
 fn set_byte(packet: &mut [u8], tcp: usize, at: usize, to: u8) {
     // A byte is either the high or the low half of its 16-bit word.
     let word = |byte: u8| if (at - tcp).is_multiple_of(2) { [byte, 0] } else { [0, byte] };
-    let [before, after] = [packet[at], to].map(|byte| u16::from_be_bytes(word(byte)));
+    let before = u16::from_be_bytes(word(packet[at]));
+    let after = u16::from_be_bytes(word(to));
     packet[at] = to;
+
     let sum = !u16::from_be_bytes([packet[tcp + 16], packet[tcp + 17]]);
     let sum = [!before, after].into_iter().fold(sum, |sum, more| {
         let (sum, carry) = sum.overflowing_add(more);
@@ -37,6 +44,18 @@ pub fn corrupt(packet: &mut [u8], drawn: u64) {
     };
     let at = data + (drawn >> 3) as usize % (packet.len() - data);
     set_byte(packet, tcp, at, packet[at] ^ 1 << (drawn % 8));
+}
+
+/// Rewrites a segment into a reset for its sender.
+fn turn_into_reset(packet: &mut [u8], tcp: usize) {
+    // Swapping addresses, ports and sequence numbers leaves the checksums valid. It also yields the
+    // sequence number that the sender expects, without which it would ignore the reset.
+    for (one, other, bytes) in [(12, 16, 4), (tcp, tcp + 2, 2), (tcp + 4, tcp + 8, 4)] {
+        for byte in 0..bytes {
+            packet.swap(one + byte, other + byte);
+        }
+    }
+    set_byte(packet, tcp, tcp + FLAGS, RST_ACK);
 }
 
 /// The connections between two endpoints that were opened after the table was lost.
@@ -71,33 +90,32 @@ impl Firewall {
 
     /// From now on, answers packets of forgotten connections with a reset.
     pub fn reset_half_open(&mut self) {
-        self.0.values_mut().for_each(|flows| flows.reset = true);
+        for flows in self.0.values_mut() {
+            flows.reset = true;
+        }
     }
 
     /// Filters a packet. Packets of forgotten connections do not pass.
-    pub fn filter(&mut self, (from, to): (usize, usize), packet: &mut [u8]) -> FilterResult {
+    pub fn filter(&mut self, from: usize, to: usize, packet: &mut [u8]) -> FilterResult {
         let Some(flows) = self.0.get_mut(&(from.min(to), from.max(to))) else {
             return FilterResult::Pass;
         };
         let Some((tcp, _)) = offsets(packet) else { return FilterResult::Pass };
+
         let port = |at: usize| u16::from_be_bytes([packet[tcp + at], packet[tcp + at + 1]]);
         let ports = if from < to { (port(0), port(2)) } else { (port(2), port(0)) };
         if packet[tcp + FLAGS] & SYN != 0 {
             flows.ports.insert(ports);
-        } else if !flows.ports.contains(&ports) {
-            if !flows.reset {
-                return FilterResult::Drop;
-            }
-            // Swapping addresses, ports and sequence numbers leaves the checksums valid. It also
-            // yields the sequence number that the sender expects, without which it would ignore the
-            // reset.
-            for (one, other, bytes) in [(12, 16, 4), (tcp, tcp + 2, 2), (tcp + 4, tcp + 8, 4)] {
-                (0..bytes).for_each(|byte| packet.swap(one + byte, other + byte));
-            }
-            set_byte(packet, tcp, tcp + FLAGS, RST_ACK);
-            return FilterResult::Reset;
         }
-        FilterResult::Pass
+
+        if flows.ports.contains(&ports) {
+            FilterResult::Pass
+        } else if flows.reset {
+            turn_into_reset(packet, tcp);
+            FilterResult::Reset
+        } else {
+            FilterResult::Drop
+        }
     }
 }
 
@@ -161,7 +179,8 @@ mod tests {
             let mut firewall = Firewall::default();
             let filter = |firewall: &mut Firewall, direction, ports, flags| {
                 let mut packet = between(ports, flags);
-                let result = firewall.filter(direction, &mut packet);
+                let (from, to) = direction;
+                let result = firewall.filter(from, to, &mut packet);
                 assert_eq!(sum(&packet[20..]), 0xffff);
                 (result, [packet[21], packet[23]], packet[33])
             };

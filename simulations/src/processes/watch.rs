@@ -24,32 +24,22 @@ pub async fn watch(
     index: usize,
     address: String,
 ) {
-    let (transport, address) = (&transport, &address);
+    let transport = &transport;
+    let address = &address;
     let send = |request| async move { call(transport, address, &request, REQUEST_TIMEOUT).await };
+
     let mut polls = 0u32;
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         record_memory(&shared, index);
+
         let response = send(ControlRequest::Status { digest: false }).await;
         let Ok(ControlResponse::Status(status)) = response else { continue };
         record_status(&shared, index, &status);
         if let Ok(ControlResponse::Regions(view)) = send(ControlRequest::Regions).await {
-            let acts = active_workloads(&view);
-            let owners = view.workloads.iter().filter_map(|(n, w)| Some((*n, w.owner?)));
-            let mut observed = shared.observed();
-            // The leader has the most recent view.
-            if view.leads {
-                observed.owners = owners.collect();
-            }
-            // A node that was killed in the meantime owns nothing.
-            if observed.nodes[index].pid.is_some() && observed.nodes[index].acts != acts {
-                if acts > observed.nodes[index].acts {
-                    observed.triggers.push((Trigger::Owner, index));
-                }
-                observed.nodes[index].acts = acts;
-                shared.recorder.record(index, JournalEvent::Acts { workloads: acts });
-            }
+            record_placement(&shared, index, &view);
         }
+
         polls += 1;
         if polls % 4 == 1 {
             let query = FindingQuery { limit: MAX_FINDINGS, ..FindingQuery::default() };
@@ -68,12 +58,34 @@ pub fn active_workloads(view: &PlacementStatus) -> u32 {
     view.leases.range(..WORKLOADS).filter(|(_, lease)| lease.left_ms > 0).count() as u32
 }
 
+fn record_placement(shared: &SharedState, index: usize, view: &PlacementStatus) {
+    let mut observed = shared.observed();
+    // The leader has the most recent view.
+    if view.leads {
+        let owners =
+            view.workloads.iter().filter_map(|(number, workload)| Some((*number, workload.owner?)));
+        observed.owners = owners.collect();
+    }
+
+    let acts = active_workloads(view);
+    // A node that was killed in the meantime owns nothing.
+    if observed.nodes[index].pid.is_some() && observed.nodes[index].acts != acts {
+        if acts > observed.nodes[index].acts {
+            observed.triggers.push((Trigger::Owner, index));
+        }
+        observed.nodes[index].acts = acts;
+        shared.recorder.record(index, JournalEvent::Acts { workloads: acts });
+    }
+}
+
 fn record_status(shared: &SharedState, index: usize, status: &NodeStatus) {
     let mut observed = shared.observed();
     if observed.nodes[index].pid.is_none() {
         return;
     }
-    (observed.nodes[index].id, observed.nodes[index].applied) = (status.id, status.applied);
+    observed.nodes[index].id = status.id;
+    observed.nodes[index].applied = status.applied;
+
     if status.role == "leader" && observed.nodes[index].led < status.term {
         observed.nodes[index].led = status.term;
         if observed.leader.is_none_or(|(term, _)| term < status.term) {

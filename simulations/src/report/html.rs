@@ -18,6 +18,7 @@ pub fn page(run: &Run, file: &RunReport) -> String {
         "default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; \
          base-uri 'none'; form-action 'none'"
     );
+
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -64,6 +65,7 @@ fn seconds(at: Micros) -> String {
 fn head(file: &RunReport) -> Markup {
     let replay = format!("watchfire simulate replay {}-{}.json", file.plan.experiment, file.seed);
     let verdict = verdict_label(file.verdict);
+
     html! {
         header {
             h1 {
@@ -71,7 +73,7 @@ fn head(file: &RunReport) -> Markup {
                 span.verdict.(verdict) { (verdict) }
             }
             p.soft { (file.experiment.about) }
-            @for found in file.invariants.iter().filter(|f| f.message.is_some()) {
+            @for found in file.invariants.iter().filter(|found| found.message.is_some()) {
                 p.broken {
                     (found.id) " violated at " (seconds(found.at.unwrap_or_default())) ": "
                     (found.message.as_deref().unwrap_or_default())
@@ -128,7 +130,7 @@ fn invariants(file: &RunReport) -> Markup {
                 }
             }
         }
-        @for found in file.invariants.iter().filter(|f| !f.evidence.is_empty()) {
+        @for found in file.invariants.iter().filter(|found| !found.evidence.is_empty()) {
             h2 { "Evidence for " (found.id) }
             (log(&found.evidence))
         }
@@ -163,15 +165,19 @@ fn numbers(file: &RunReport) -> Markup {
     let operations = &file.operations;
     let control = file.control.as_ref();
     let rows = [
-        ("Successful operations", operations.ok, control.map(|c| c.operations.ok)),
-        ("Refused operations", operations.refused, control.map(|c| c.operations.refused)),
-        ("Failed operations", operations.failed, control.map(|c| c.operations.failed)),
-        ("Outcome unknown", operations.unknown, control.map(|c| c.operations.unknown)),
+        ("Successful operations", operations.ok, control.map(|run| run.operations.ok)),
+        ("Refused operations", operations.refused, control.map(|run| run.operations.refused)),
+        ("Failed operations", operations.failed, control.map(|run| run.operations.failed)),
+        ("Outcome unknown", operations.unknown, control.map(|run| run.operations.unknown)),
     ];
-    let measure = |name: &str, value: f64| match name {
-        _ if name.ends_with("_share") => format!("{value:.2} %"),
-        _ => format!("{:.1} ms", value / 1e3),
+    let measure = |name: &str, value: f64| {
+        if name.ends_with("_share") {
+            format!("{value:.2} %")
+        } else {
+            format!("{:.1} ms", value / 1e3)
+        }
     };
+
     html! {
         h2 { "Comparison with the fault-free run" }
         table {
@@ -188,7 +194,7 @@ fn numbers(file: &RunReport) -> Markup {
                     td { (name) }
                     td.n { (measure(name, *value)) }
                     td.n {
-                        @if let Some(there) = control.and_then(|c| c.measures.get(name)) {
+                        @if let Some(there) = control.and_then(|run| run.measures.get(name)) {
                             (measure(name, *there))
                         }
                     }

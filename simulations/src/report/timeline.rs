@@ -12,8 +12,12 @@ pub fn by_node<T: Clone>(
 ) -> Vec<Vec<(Micros, T)>> {
     let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
     for entry in &run.journal.entries {
-        let Some(node) = entry.subject.and_then(|w| nodes.get_mut(w as usize)) else { continue };
-        node.extend(value_after(&entry.event).map(|value| (entry.at, value)));
+        let Some(node) = entry.subject.and_then(|index| nodes.get_mut(index as usize)) else {
+            continue;
+        };
+        if let Some(value) = value_after(&entry.event) {
+            node.push((entry.at, value));
+        }
     }
     nodes
 }
@@ -35,25 +39,34 @@ pub fn active_workloads(event: &JournalEvent) -> Option<u32> {
     }
 }
 
-/// Returns the leadership periods as `(node, from, to)`. A period ends at the next election or when
-/// the leader goes down.
-pub fn leaders(run: &Run) -> Vec<(usize, Micros, Micros)> {
-    let mut led: Vec<(usize, Micros, Micros)> = Vec::new();
+/// A period in which a node was the leader.
+pub struct Leadership {
+    pub node: usize,
+    pub from: Micros,
+    pub to: Micros,
+}
+
+/// Returns the leadership periods. A period ends at the next election or when the leader goes down.
+pub fn leaders(run: &Run) -> Vec<Leadership> {
+    let mut led = Vec::new();
     let mut leader: Option<(usize, Micros)> = None;
     for entry in &run.journal.entries {
         let ended = match entry.event {
             JournalEvent::Leads { .. } => true,
-            JournalEvent::Down => entry.subject == leader.map(|(l, _)| l as u32),
+            JournalEvent::Down => entry.subject == leader.map(|(node, _)| node as u32),
             _ => false,
         };
         if ended && let Some((node, since)) = leader.take() {
-            led.push((node, since, entry.at));
+            led.push(Leadership { node, from: since, to: entry.at });
         }
         if let (JournalEvent::Leads { .. }, Some(node)) = (&entry.event, entry.subject) {
             leader = Some((node as usize, entry.at));
         }
     }
-    led.extend(leader.map(|(node, since)| (node, since, run.plan.end())));
+
+    if let Some((node, since)) = leader {
+        led.push(Leadership { node, from: since, to: run.plan.end() });
+    }
     led
 }
 
@@ -62,7 +75,9 @@ pub fn acting(run: &Run) -> Vec<(Micros, u32)> {
     let mut acts = vec![0u32; run.plan.nodes.len()];
     let mut changes = Vec::new();
     for entry in &run.journal.entries {
-        let Some(node) = entry.subject.and_then(|w| acts.get_mut(w as usize)) else { continue };
+        let Some(node) = entry.subject.and_then(|index| acts.get_mut(index as usize)) else {
+            continue;
+        };
         let Some(workloads) = active_workloads(&entry.event) else { continue };
         *node = workloads;
         changes.push((entry.at, acts.iter().sum()));
@@ -88,12 +103,14 @@ pub fn seconds(run: &Run) -> Vec<SecondStats> {
     let mut seconds = vec![SecondStats::default(); count];
     let mut open: BTreeMap<u64, Micros> = BTreeMap::new();
     let mut at = 0;
+
     for entry in &run.journal.entries {
         let now = ((entry.at / SECOND) as usize).min(count - 1);
         while at < now {
             seconds[at].open = open.len() as u64;
             at += 1;
         }
+
         let second = &mut seconds[now];
         match &entry.event {
             JournalEvent::Invoked { op, .. } => {

@@ -134,9 +134,10 @@ impl Disk {
             let rate = self.survival_rate();
             let current = file.metadata()?.len();
             lengths.push(current);
-            let length = match is_appended {
-                true => lengths[0] + (current.saturating_sub(lengths[0]) as f64 * rate) as u64,
-                false => lengths[self.rng.below(lengths.len())],
+            let length = if is_appended {
+                lengths[0] + (current.saturating_sub(lengths[0]) as f64 * rate) as u64
+            } else {
+                lengths[self.rng.below(lengths.len())]
             };
 
             for (offset, sector) in sectors {

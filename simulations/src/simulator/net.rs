@@ -102,6 +102,15 @@ struct Link {
     busy_until: Micros,
 }
 
+/// The span of simulation time for which a host is running.
+#[derive(Clone, Copy)]
+struct HostStep {
+    from: Micros,
+    to: Micros,
+    /// The start on that host's own clock.
+    started: Instant,
+}
+
 /// Tracks the hosts that must be stepped in the current tick.
 #[derive(Default)]
 struct StepSet {
@@ -124,6 +133,7 @@ pub fn advance(net: &SharedNetwork, now: Micros, mut step: impl FnMut(usize, Mic
         step(late, now);
         hosts.current.push(late);
     }
+
     for host in hosts.reached {
         step(host, now + TICK);
     }
@@ -142,8 +152,7 @@ pub enum ConnectState {
 pub struct SimNetwork {
     seed: u64,
     now: Micros,
-    /// The simulation time span of the current host step, and its start on that host's clock.
-    current_step: Option<((Micros, Micros), Instant)>,
+    current_step: Option<HostStep>,
     ports: BTreeMap<u16, Port>,
     /// The addresses that have no port number.
     names: BTreeMap<String, u16>,
@@ -175,9 +184,9 @@ impl SimNetwork {
         self.links.entry((from, to)).or_default().planned = Some(planned);
     }
 
-    /// Starts a host step that covers `span` of simulation time.
-    pub fn start_step(&mut self, span: (Micros, Micros)) {
-        self.current_step = Some((span, Instant::now()));
+    /// Starts a host step that covers this span of simulation time.
+    pub fn start_step(&mut self, from: Micros, to: Micros) {
+        self.current_step = Some(HostStep { from, to, started: Instant::now() });
     }
 
     pub fn end_step(&mut self) {
@@ -186,8 +195,8 @@ impl SimNetwork {
 
     /// Returns the simulation time, including progress within the current host step.
     pub fn now(&self) -> Micros {
-        let Some(((from, to), since)) = self.current_step else { return self.now };
-        (from + since.elapsed().as_micros() as Micros).min(to - 1)
+        let Some(step) = self.current_step else { return self.now };
+        (step.from + step.started.elapsed().as_micros() as Micros).min(step.to - 1)
     }
 
     fn is_blocked(&self, pipe: &Pipe) -> bool {
@@ -197,7 +206,9 @@ impl SimNetwork {
 
     /// Replaces the active link faults, keyed by `(from, to)`.
     pub fn set_faults(&mut self, faults: &BTreeMap<(usize, usize), LinkFaults>) {
-        self.links.values_mut().for_each(|link| link.faults = LinkFaults::default());
+        for link in self.links.values_mut() {
+            link.faults = LinkFaults::default();
+        }
         for (hosts, faults) in faults {
             self.links.entry(*hosts).or_default().faults = *faults;
         }
@@ -226,14 +237,15 @@ impl SimNetwork {
     }
 
     fn send(&mut self, pipe: u64, segment: Segment) {
-        let Some(state) = self.pipes.get(&pipe) else { return };
-        let (from, to, last) = (state.from, state.to, state.last_arrival);
+        let Some(&Pipe { from, to, last_arrival, .. }) = self.pipes.get(&pipe) else { return };
         if self.silent.contains(&from) {
             return;
         }
+
         let sent = self.now();
-        let at =
-            (self.departure_time(sent, pipe, &segment) + self.sample_latency(from, to)).max(last);
+        let departure = self.departure_time(sent, pipe, &segment);
+        let at = (departure + self.sample_latency(from, to)).max(last_arrival);
+
         self.order += 1;
         if let Some(pipe) = self.pipes.get_mut(&pipe) {
             pipe.last_arrival = at;
@@ -255,12 +267,14 @@ impl SimNetwork {
                 }
                 hosts.reached.push(host);
             }
+
             let Some(Reverse(flight)) = self.queue.pop() else { break };
             let Some(pipe) = self.pipes.get(&flight.pipe) else { continue };
             if self.is_blocked(pipe) {
                 self.held.push(flight);
                 continue;
             }
+
             self.steps += 1;
             // The length is not hashed, because signatures vary in length even for one key.
             self.trace = mix64(self.trace ^ flight.at.rotate_left(24) ^ flight.pipe);
@@ -279,11 +293,14 @@ impl SimNetwork {
                 self.held.push(flight);
                 continue;
             }
-            let (mut at, mut rto) = (flight.sent, MIN_RTO);
+
+            let mut at = flight.sent;
+            let mut rto = MIN_RTO;
             while at < self.now {
                 at += rto;
                 rto = (rto * 2).min(MAX_RTO);
             }
+
             let Some(pipe) = self.pipes.get_mut(&flight.pipe) else { continue };
             flight.at = (at + TICK).max(pipe.last_arrival);
             pipe.last_arrival = flight.at;
@@ -298,6 +315,7 @@ impl SimNetwork {
         if self.silent.contains(&to) || lost {
             return;
         }
+
         match segment {
             Segment::Open(number) => match self.ports.get_mut(&number) {
                 Some(port) if port.is_listening && port.host == to => {
@@ -343,7 +361,7 @@ impl SimNetwork {
 
     /// Removes a connection once both sides have dropped it.
     fn remove_if_closed(&mut self, id: u64) {
-        let gone = |pipe: Option<&Pipe>| pipe.is_none_or(|p| p.reader_dropped);
+        let gone = |pipe: Option<&Pipe>| pipe.is_none_or(|pipe| pipe.reader_dropped);
         if gone(self.pipes.get(&id)) && gone(self.pipes.get(&(id ^ 1))) {
             self.pipes.remove(&id);
             self.pipes.remove(&(id ^ 1));

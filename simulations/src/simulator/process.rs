@@ -168,7 +168,9 @@ impl Simulation for Kernel {
             OutputStream::Stdout => &self.environment.stdout,
             OutputStream::Stderr => &self.environment.stderr,
         };
-        if let (Some(sink), Ok(())) = (sink, self.check_running()) {
+        if let Some(sink) = sink
+            && self.check_running().is_ok()
+        {
             let _closed = lock(sink).write_all(bytes);
         }
     }
@@ -252,7 +254,7 @@ impl Process {
 
         let net = &self.kernel.machine.net;
         self.block_on(async {
-            lock(net).start_step((from, to));
+            lock(net).start_step(from, to);
             tokio::time::sleep(Duration::from_millis(millis)).await;
         });
         lock(net).end_step();
@@ -264,7 +266,7 @@ impl Process {
         let now = lock(net).now();
         let pause = now.saturating_sub(std::mem::replace(&mut self.stepped_to, now));
         self.block_on(async {
-            lock(net).start_step((now, now + TICK));
+            lock(net).start_step(now, now + TICK);
             tokio::time::advance(Duration::from_micros(pause)).await;
         });
         lock(net).end_step();

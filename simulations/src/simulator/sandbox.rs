@@ -171,7 +171,9 @@ impl Sandbox {
     fn tick(&mut self) {
         self.now += TICK;
         if self.now.is_multiple_of(MAX_LAG) {
-            self.programs.values_mut().for_each(|program| program.step(self.now));
+            for program in self.programs.values_mut() {
+                program.step(self.now);
+            }
             self.test.step(self.now, 1.0);
         }
 

@@ -17,7 +17,8 @@ impl VirtualWorld<'_> {
         &mut self,
         run: &mut RunningNode,
         pattern: &str,
-        (share, seed): (f64, u64),
+        share: f64,
+        seed: u64,
         hang: bool,
     ) -> usize {
         let mut hit = 0;
@@ -29,9 +30,11 @@ impl VirtualWorld<'_> {
             {
                 continue;
             }
+
             hit += 1;
             if hang {
-                (run.detection.voters[index], run.detection.hang[index]) = (VoterState::Hung, true);
+                run.detection.voters[index] = VoterState::Hung;
+                run.detection.hang[index] = true;
                 self.set_timer(run, 100 * MILLI, Timer::Detection);
             } else {
                 self.on_actor_exit(run, index, ExitReason::Failed("a fault".into()));
@@ -58,11 +61,14 @@ impl VirtualWorld<'_> {
             self.record(run.index, JournalEvent::ActorDown { path: PATHS[index] });
         }
         run.detection.voters[index] = VoterState::Down;
-        let mut ended = vec![index];
-        let (now, mut out) = (self.clock(run), Vec::new());
+
+        let now = self.clock(run);
+        let mut actions = Vec::new();
         let input = flow::supervision::SupervisionInput::ChildExited { child: index, reason };
-        run.detection.supervision.step(now, input, &mut out);
-        for action in out {
+        run.detection.supervision.step(now, input, &mut actions);
+
+        let mut ended = vec![index];
+        for action in actions {
             match action {
                 SupervisionAction::Stop { .. } => {}
                 SupervisionAction::Restart { children, after } => {
@@ -70,30 +76,35 @@ impl VirtualWorld<'_> {
                         self.restart_actor(run, child, after.as_micros() as Micros);
                     }
                 }
-                SupervisionAction::Escalate { .. } => {
-                    // The parent supervisor restarts the whole branch.
-                    self.record(run.index, JournalEvent::Sometimes("supervisor-escalated"));
-                    run.detection.seed = mix64(run.detection.seed);
-                    run.detection.supervision = supervision(run.detection.seed);
-                    for (child, path) in PATHS.into_iter().enumerate() {
-                        if run.detection.voters[child] != VoterState::Down {
-                            self.record(run.index, JournalEvent::ActorDown { path });
-                            ended.push(child);
-                        }
-                        run.detection.voters[child] = VoterState::Down;
-                        self.restart_actor(run, child, 20 * MILLI);
-                    }
-                }
+                SupervisionAction::Escalate { .. } => self.restart_branch(run, &mut ended),
             }
         }
+
         // Notify the gatherer that these actors will not reply. Replies that they already sent, or
         // that an abandoned thread produces later, may still arrive.
-        for reply in run.detection.replies.iter_mut().filter(|a| ended.contains(&a.voter)) {
+        for reply in run.detection.replies.iter_mut().filter(|reply| ended.contains(&reply.voter)) {
             reply.stale = true;
         }
         for index in ended {
             let voter = voters(EventClass::Flow)[index];
             self.gather(run, GatherInput::Down { voter });
+        }
+    }
+
+    /// Restarts all detectors, as the parent supervisor does after an escalation. Adds those that
+    /// were still alive to `ended`.
+    fn restart_branch(&mut self, run: &mut RunningNode, ended: &mut Vec<usize>) {
+        self.record(run.index, JournalEvent::Sometimes("supervisor-escalated"));
+        run.detection.seed = mix64(run.detection.seed);
+        run.detection.supervision = supervision(run.detection.seed);
+
+        for (child, path) in PATHS.into_iter().enumerate() {
+            if run.detection.voters[child] != VoterState::Down {
+                self.record(run.index, JournalEvent::ActorDown { path });
+                ended.push(child);
+            }
+            run.detection.voters[child] = VoterState::Down;
+            self.restart_actor(run, child, 20 * MILLI);
         }
     }
 

@@ -1,7 +1,8 @@
 //! Simulated clients. Each performs one operation at a time and retries while that is safe. Its
 //! operations and their timing derive from the seed, the client index and the operation number.
 
-use super::data::Batch;
+use super::data::{Batch, BatchEvent};
+use super::faults::DeferredResponse;
 use super::{Event, NodeRequest, NodeResponse, VirtualWorld};
 use crate::experiment::WorkloadKind;
 use crate::journal::{JournalEvent, Operation, OperationResult};
@@ -61,29 +62,33 @@ impl VirtualWorld<'_> {
     pub(super) fn start_operation(&mut self, client: usize, number: u32) {
         let planned = &self.plan.workloads[self.clients[client].workload];
         let every = (planned.every as f64 / self.faults.burst) as Micros;
-        if self.now + every.max(1) < self.plan.end().saturating_sub(QUIET_PERIOD) {
-            self.push(
-                self.now + every.max(1),
-                Event::StartOperation { client, number: number + 1 },
-            );
+        let next = self.now + every.max(1);
+        if next < self.plan.end().saturating_sub(QUIET_PERIOD) {
+            self.push(next, Event::StartOperation { client, number: number + 1 });
         }
+
         let VirtualClient { number: index, pending, .. } = &self.clients[client];
-        let index = *index;
+        let is_selected = planned.only.as_ref().is_none_or(|only| only.contains(&(*index, number)));
         // Operations are sequential, so this slot is skipped while one is in progress.
-        if pending.is_some()
-            || planned.only.as_ref().is_some_and(|only| !only.contains(&(index, number)))
-        {
+        if pending.is_some() || !is_selected {
             return;
         }
+
         let Some((message, operation)) = self.operation(client, number) else { return };
         let op = operation_id(client, number);
-        let (since, ticket) = (self.now, self.next_ticket());
+        let ticket = self.next_ticket();
         let event = JournalEvent::Invoked { op, operation: operation.clone() };
         self.record(self.nodes.len() + client, event);
-        let (attempt, unknown) = (0, false);
-        let pending =
-            PendingOperation { op, request: message, operation, since, attempt, ticket, unknown };
-        self.clients[client].pending = Some(pending);
+
+        self.clients[client].pending = Some(PendingOperation {
+            op,
+            request: message,
+            operation,
+            since: self.now,
+            attempt: 0,
+            ticket,
+            unknown: false,
+        });
         self.attempt(client, 0);
     }
 
@@ -91,25 +96,30 @@ impl VirtualWorld<'_> {
         let planned = &self.plan.workloads[self.clients[client].workload];
         let drawn = self.plan.draw(OPERATION_STREAM, client as u64, number.into());
         let key = zipf_key(unit(mix64(drawn)), planned);
+
         match planned.kind {
             WorkloadKind::Ingest => {
                 let batch = self.batch(client);
-                let (source, start, end) = (batch.source, batch.start, batch.end());
-                let payload = Operation::Ingest { source, start, end };
-                Some((NodeRequest::Append(Rc::new(batch)), payload))
+                let operation = Operation::Ingest {
+                    source: batch.source,
+                    start: batch.start,
+                    end: batch.end(),
+                };
+                Some((NodeRequest::Append(Rc::new(batch)), operation))
             }
             WorkloadKind::Control => {
                 let mix = planned.mix;
-                let part = unit(drawn) * (mix.read + mix.write + mix.cas);
-                if part < mix.read {
+                let roll = unit(drawn) * (mix.read + mix.write + mix.cas);
+                if roll < mix.read {
                     return Some((NodeRequest::Read(key), Operation::Read { key }));
                 }
-                if part < mix.read + mix.write {
+                if roll < mix.read + mix.write {
                     let value = operation_id(client, number);
                     let command = operations::write(key, value);
                     let message = NodeRequest::Propose(Rc::new(request(client, number, command)));
                     return Some((message, Operation::Write { key, value }));
                 }
+
                 let near = self.nodes[pick_node(self.plan, client, 0)].run.as_ref()?;
                 let command = operations::bundle_step(self.plan, &near.log, drawn)?;
                 let message = NodeRequest::Propose(Rc::new(request(client, number, command)));
@@ -127,9 +137,9 @@ impl VirtualWorld<'_> {
             | WorkloadKind::Availability => None,
             WorkloadKind::Threats => {
                 let id = *self.findings.get(key as usize % self.findings.len().max(1))?;
-                let payload = triage_update(drawn);
-                let closes = payload.status == Some(TriageStatus::Closed);
-                let message = NodeRequest::Triage(id, Rc::new(payload));
+                let update = triage_update(drawn);
+                let closes = update.status == Some(TriageStatus::Closed);
+                let message = NodeRequest::Triage(id, Rc::new(update));
                 Some((message, Operation::Triage { finding: id, closes }))
             }
         }
@@ -144,8 +154,9 @@ impl VirtualWorld<'_> {
             let (host, truth) = describe_event(self.plan, client, planned, offset);
             // Spread each batch over two neighbouring hosts.
             let drawn = self.plan.draw(EVENT_STREAM, client as u64, offset);
-            (host & !1 | (drawn >> 20) as u32 & 1, truth)
+            BatchEvent { host: (host & !1) | ((drawn >> 20) as u32 & 1), truth }
         };
+
         let events = (start..start + u64::from(planned.batch)).map(event).collect();
         Batch { source: client as u32, start, events, cannot_wait: client % 4 == 3 }
     }
@@ -153,8 +164,10 @@ impl VirtualWorld<'_> {
     /// Sends the current operation to a node after `delay`.
     fn attempt(&mut self, client: usize, delay: Micros) {
         let Some(pending) = &self.clients[client].pending else { return };
-        let (attempt, ticket, request) = (pending.attempt, pending.ticket, pending.request.clone());
-        let node = pick_node(self.plan, client, attempt);
+        let ticket = pending.ticket;
+        let request = pending.request.clone();
+        let node = pick_node(self.plan, client, pending.attempt);
+
         let at = self.now + delay;
         self.push(at + CLIENT_LATENCY, Event::FromClient { client, node, ticket, request });
         self.push(at + REQUEST_TIMEOUT, Event::ClientTimeout { client, ticket });
@@ -183,11 +196,13 @@ impl VirtualWorld<'_> {
     pub(super) fn reply_to_client_at(
         &mut self,
         node: usize,
-        (client, ticket): (usize, u64),
+        client: usize,
+        ticket: u64,
         at: Micros,
         response: NodeResponse,
     ) {
-        self.faults.deferred_responses.insert(ticket, (node, self.nodes[node].incarnation, at));
+        let incarnation = self.nodes[node].incarnation;
+        self.faults.deferred_responses.insert(ticket, DeferredResponse { node, incarnation, at });
         self.push(at + CLIENT_LATENCY, Event::ToClient { client, ticket, response });
     }
 
@@ -203,17 +218,19 @@ impl VirtualWorld<'_> {
         let ticket = self.next_ticket();
         let now = self.now;
         let Some(pending) = &mut self.clients[client].pending else { return };
+
         // An analyst would check the current state before writing again, so triage is not retried
         // blindly.
-        let once = matches!(pending.operation, Operation::Triage { .. });
+        let is_triage = matches!(pending.operation, Operation::Triage { .. });
         if now > pending.since + OPERATION_TIMEOUT
-            || (once && pending.unknown)
+            || (is_triage && pending.unknown)
             || now + SECOND > self.plan.end()
         {
             let result =
                 if pending.unknown { OperationResult::Unknown } else { OperationResult::Failed };
             return self.complete(client, result);
         }
+
         pending.attempt += 1;
         pending.ticket = ticket;
         self.attempt(client, RETRY_DELAY);
@@ -234,6 +251,7 @@ impl VirtualWorld<'_> {
         if pending.ticket != ticket || (loss_rate > 0.0 && lost() < loss_rate) {
             return;
         }
+
         let result = match response {
             NodeResponse::Reply(index, reply) => match reply.rejection() {
                 Some(_) => OperationResult::Refused,
@@ -252,21 +270,20 @@ impl VirtualWorld<'_> {
 
     /// Returns whether the node terminated before this deferred response was due to be sent.
     fn is_response_lost(&mut self, ticket: u64) -> bool {
-        self.faults.deferred_responses.remove(&ticket).is_some_and(|(node, incarnation, at)| {
-            self.nodes[node].incarnation != incarnation && self.nodes[node].ended <= at
-        })
+        let Some(deferred) = self.faults.deferred_responses.remove(&ticket) else { return false };
+        let node = &self.nodes[deferred.node];
+        node.incarnation != deferred.incarnation && node.ended <= deferred.at
     }
 
     fn complete(&mut self, client: usize, result: OperationResult) {
         let Some(pending) = self.clients[client].pending.take() else { return };
-        if let (
-            Operation::Ingest { end, .. },
-            OperationResult::Ingested | OperationResult::Refused,
-        ) = (&pending.operation, &result)
+        if let Operation::Ingest { end, .. } = &pending.operation
+            && matches!(result, OperationResult::Ingested | OperationResult::Refused)
         {
             // Shed events are not resent.
             self.clients[client].offset = *end;
         }
+
         let subject = self.nodes.len() + client;
         self.record(subject, JournalEvent::Completed { op: pending.op, result });
     }

@@ -94,9 +94,14 @@ impl VirtualWorld<'_> {
         act: impl FnOnce(&mut RunningNode, &mut raft::Step<'_>),
     ) {
         let out = raft::StepOutput { sends: std::mem::take(&mut self.sends), ..Default::default() };
-        let (now, local, config) = (self.now, self.local(run), &self.raft_config);
-        let mut step =
-            raft::Step { now, local, disk: &mut self.nodes[run.index].disk, config, out };
+        let mut step = raft::Step {
+            now: self.now,
+            local: self.local(run),
+            disk: &mut self.nodes[run.index].disk,
+            config: &self.raft_config,
+            out,
+        };
+
         act(run, &mut step);
         let out = step.out;
         self.after_raft(run, out);
@@ -105,7 +110,8 @@ impl VirtualWorld<'_> {
     fn reset_raft_timer(&mut self, run: &mut RunningNode) {
         let local = self.local(run);
         let wait = if run.raft.leader_term().is_some() {
-            self.plan.tuning.consensus.0
+            let (heartbeat, ..) = self.plan.tuning.consensus;
+            heartbeat
         } else {
             run.raft.deadline.saturating_sub(local).max(1)
         };
@@ -121,6 +127,7 @@ impl VirtualWorld<'_> {
             let restart = self.faults.disk_restart.remove(&me).flatten();
             return self.terminate(me, true, restart);
         }
+
         let mut sends = out.sends;
         for (to, message, at) in sends.drain(..) {
             self.send_at(me, to, at.max(self.now), NodeMessage::Raft(message));
@@ -129,82 +136,122 @@ impl VirtualWorld<'_> {
         if let Some(at) = out.synced {
             self.set_timer_at(run, at, Timer::Synced);
         }
+
         if let Some(snapshot) = out.installed {
-            self.record(me, JournalEvent::Sometimes("snapshot-installed"));
-            match ControlLog::decode(&snapshot.state) {
-                Ok(log) => run.log = log,
-                Err(error) => self.record_violation("X3", me, format!("invalid snapshot: {error}")),
-            }
-            (run.applied, run.chain) = (snapshot.last.0, self.committed.chain_at(snapshot.last.0));
-            self.record(me, JournalEvent::Installed { index: run.applied, chain: run.chain });
-            self.sync_from_log(run);
-            self.on_trigger(Trigger::Snapshot, me);
+            self.install_snapshot(run, &snapshot);
         }
         if out.voted {
             self.on_trigger(Trigger::Vote, me);
         }
         if out.leads {
-            let term = run.raft.term();
-            self.record(me, JournalEvent::Leads { term });
-            let now = self.clock(run);
-            run.coordinator.begin_term(now, term);
-            run.requests.leader_tasks.clear();
-            run.requests.duties = None;
-            self.on_trigger(Trigger::Leader, me);
-            self.reset_raft_timer(run);
+            self.begin_term(run);
         }
+
         self.apply(run);
         self.complete_leader_tasks(run);
     }
 
+    fn install_snapshot(&mut self, run: &mut RunningNode, snapshot: &raft::Snapshot) {
+        let me = run.index;
+        self.record(me, JournalEvent::Sometimes("snapshot-installed"));
+        match ControlLog::decode(&snapshot.state) {
+            Ok(log) => run.log = log,
+            Err(error) => self.record_violation("X3", me, format!("invalid snapshot: {error}")),
+        }
+
+        run.applied = snapshot.last.index;
+        run.chain = self.committed.chain_at(run.applied);
+        self.record(me, JournalEvent::Installed { index: run.applied, chain: run.chain });
+        self.sync_from_log(run);
+        self.on_trigger(Trigger::Snapshot, me);
+    }
+
+    /// Takes up the leadership that this node has just won.
+    fn begin_term(&mut self, run: &mut RunningNode) {
+        let term = run.raft.term();
+        self.record(run.index, JournalEvent::Leads { term });
+
+        let now = self.clock(run);
+        run.coordinator.begin_term(now, term);
+        run.requests.leader_tasks.clear();
+        run.requests.duties = None;
+
+        self.on_trigger(Trigger::Leader, run.index);
+        self.reset_raft_timer(run);
+    }
+
     /// Applies committed entries and responds to the requesters that wait for them.
     fn apply(&mut self, run: &mut RunningNode) {
-        let mut followed = false;
+        let mut has_watched_command = false;
         while run.applied < run.raft.commit {
             let index = run.applied + 1;
             let Some(entry) = run.raft.entry(index).map(Rc::clone) else { break };
-            (run.applied, run.chain) = (index, mix64(run.chain ^ entry.fingerprint));
+            run.applied = index;
+            run.chain = mix64(run.chain ^ entry.fingerprint);
             self.record(run.index, JournalEvent::Applied { index, chain: run.chain });
-            let first = self.committed.is_first(index, run.chain);
+
+            let is_first = self.committed.is_first(index, run.chain);
             for request in &entry.requests {
-                let reply = run.log.apply(index, request);
-                followed |= request.command.is_watched();
-                if first {
-                    let index_of = |id| self.nodes.iter().position(|node| node.id == id);
-                    let (entry, regions) = ((index, &**request, &reply), &self.plan.regions);
-                    for event in self.committed.record_applied(entry, &run.log, regions, index_of) {
-                        self.record(None, event);
-                    }
-                }
-                let key = (request.client, request.sequence);
-                if let Some(waiting) = run.requests.waiting.remove(&key) {
-                    let reply = Rc::new(reply);
-                    for requester in waiting {
-                        self.respond(run, requester, NodeResponse::Reply(index, Rc::clone(&reply)));
-                    }
-                }
+                has_watched_command |= request.command.is_watched();
+                self.apply_request(run, index, request, is_first);
             }
         }
-        if followed {
+
+        if has_watched_command {
             self.sync_from_log(run);
             run.requests.urgent = true;
         }
         if run.raft.wants_snapshot(run.applied, &self.raft_config) {
-            match run.log.encode() {
-                Ok(state) => {
-                    // All nodes produce the same snapshot, so verify it only once.
-                    let cached = self.snapshot.as_ref();
-                    let cached =
-                        cached.filter(|(log, cached)| **cached == state && *log == run.log);
-                    let cached = cached.map(|(_, cached)| Rc::clone(cached));
-                    let state = cached.unwrap_or_else(|| self.verify_snapshot(run, state));
-                    run.raft.compact(run.applied, state, &mut self.nodes[run.index].disk);
-                }
-                Err(error) => {
-                    self.record_violation("X3", run.index, format!("invalid snapshot: {error}"))
-                }
+            self.take_snapshot(run);
+        }
+    }
+
+    /// Applies one request of an entry. `is_first` is whether no other node has applied it yet.
+    fn apply_request(
+        &mut self,
+        run: &mut RunningNode,
+        index: u64,
+        request: &CommandRequest,
+        is_first: bool,
+    ) {
+        let reply = run.log.apply(index, request);
+        if is_first {
+            let index_of = |id| self.nodes.iter().position(|node| node.id == id);
+            let regions = &self.plan.regions;
+            let events =
+                self.committed.record_applied(index, request, &reply, &run.log, regions, index_of);
+            for event in events {
+                self.record(None, event);
             }
         }
+
+        if let Some(waiting) = run.requests.waiting.remove(&(request.client, request.sequence)) {
+            let reply = Rc::new(reply);
+            for requester in waiting {
+                self.respond(run, requester, NodeResponse::Reply(index, Rc::clone(&reply)));
+            }
+        }
+    }
+
+    /// Replaces the applied entries with a snapshot.
+    fn take_snapshot(&mut self, run: &mut RunningNode) {
+        let state = match run.log.encode() {
+            Ok(state) => state,
+            Err(error) => {
+                return self.record_violation(
+                    "X3",
+                    run.index,
+                    format!("invalid snapshot: {error}"),
+                );
+            }
+        };
+
+        // All nodes produce the same snapshot, so verify it only once.
+        let state = match &self.snapshot {
+            Some((log, verified)) if **verified == state && *log == run.log => Rc::clone(verified),
+            _ => self.verify_snapshot(run, state),
+        };
+        run.raft.compact(run.applied, state, &mut self.nodes[run.index].disk);
     }
 
     /// Checks that a snapshot decodes to the state that it was made from.
@@ -236,16 +283,17 @@ impl VirtualWorld<'_> {
             run.requests.duties = None;
             return;
         }
+
         let Some(round) = run.raft.confirmed(&self.raft_config) else { return };
         // Rounds are in ascending order.
-        let due = run.requests.leader_tasks.partition_point(|(r, _)| *r <= round);
+        let due = run.requests.leader_tasks.partition_point(|(awaited, _)| *awaited <= round);
         let due: Vec<_> = run.requests.leader_tasks.drain(..due).collect();
         for (_, task) in due {
             match task {
                 LeaderTask::Read(requester, key) => {
                     let flags = run.log.settings().flags();
                     let value = flags.get(&domain::Text::from(format!("{KEY_PREFIX}{key}")));
-                    let value = value.and_then(|v| v.parse().ok());
+                    let value = value.and_then(|text| text.parse().ok());
                     self.respond(run, requester, NodeResponse::Value(run.applied, value));
                 }
                 LeaderTask::Grant(node, renewals) => self.grant(run, node, &renewals),
@@ -257,8 +305,9 @@ impl VirtualWorld<'_> {
     /// Runs `task` once a quorum has confirmed that this node is still the leader.
     fn confirm(&mut self, run: &mut RunningNode, task: LeaderTask) {
         self.step_raft(run, |run, step| {
-            let round = run.raft.confirm(step);
-            run.requests.leader_tasks.extend(round.map(|round| (round, task)));
+            if let Some(round) = run.raft.confirm(step) {
+                run.requests.leader_tasks.push((round, task));
+            }
         });
     }
 
@@ -308,10 +357,11 @@ impl VirtualWorld<'_> {
     /// Forwards a request to the leader. Already forwarded requests are not forwarded again, which
     /// prevents loops.
     fn forward(&mut self, run: &mut RunningNode, requester: Requester, message: NodeRequest) {
-        let leader = run.raft.leader.filter(|l| *l != run.index);
+        let leader = run.raft.leader.filter(|leader| *leader != run.index);
         let (Some(leader), Requester::Client(..) | Requester::Own) = (leader, requester) else {
             return self.respond(run, requester, NodeResponse::Retry);
         };
+
         let ticket = self.next_ticket();
         run.requests.forwarded.insert(ticket, requester);
         if run.requests.forwarded.len() > MAX_FORWARDED {

@@ -19,12 +19,14 @@ impl VirtualWorld<'_> {
             run.requests.urgent = true;
             self.broadcast_heartbeat(run);
         }
+
         if run.learned != run.log.applied() {
             // Entries that affect ownership were already processed when they were applied.
             run.ownership.on_applied(run.log.applied());
             run.learned = run.log.applied();
             self.update_peers(run);
         }
+
         self.send_renewals(run);
         self.poll_duties(run);
         self.join(run);
@@ -72,18 +74,19 @@ impl VirtualWorld<'_> {
     }
 
     fn record_ownership(&mut self, run: &mut RunningNode) {
-        let mut all = std::mem::take(&mut self.acting);
+        let mut leases = std::mem::take(&mut self.acting);
         let mut fingerprint = 0;
         run.ownership.for_each_lease(|workload, epoch| {
             fingerprint = mix64(fingerprint ^ u64::from(workload) << 48 ^ epoch);
-            all.push((workload, epoch));
+            leases.push((workload, epoch));
         });
-        let acting = all.len() as u32;
+        let acting = leases.len() as u32;
+
         // Fast path: neither this node's workloads nor any other node's have changed.
         if run.acted == (fingerprint, self.acts) {
-            all.clear();
+            leases.clear();
         }
-        for (workload, epoch) in all.drain(..) {
+        for (workload, epoch) in leases.drain(..) {
             // A lease holder acts immediately. Record an effect whenever the acting owner changes.
             let owner = (epoch, run.index);
             if self.committed.acted.insert(workload, owner) != Some(owner) {
@@ -91,15 +94,17 @@ impl VirtualWorld<'_> {
                 self.effect(run, workload, epoch);
             }
         }
-        (self.acting, run.acted) = (all, (fingerprint, self.acts));
+        self.acting = leases;
+        run.acted = (fingerprint, self.acts);
+
         if acting != run.acting {
             if acting < run.acting && self.nodes[run.index].paused.is_none() {
                 self.record(run.index, JournalEvent::Sometimes("lease-lapsed"));
             }
-            let more = acting > run.acting;
+            let has_gained = acting > run.acting;
             run.acting = acting;
             self.record(run.index, JournalEvent::Acts { workloads: acting });
-            if more {
+            if has_gained {
                 self.on_trigger(Trigger::Owner, run.index);
             }
         }
@@ -107,12 +112,14 @@ impl VirtualWorld<'_> {
 
     /// Answers lease renewals, after leadership has been confirmed.
     pub(super) fn grant(&mut self, run: &mut RunningNode, from: usize, renewals: &[LeaseRenewal]) {
-        let (now, Some(term)) = (self.clock(run), run.raft.leader_term()) else { return };
+        let Some(term) = run.raft.leader_term() else { return };
+        let now = self.clock(run);
         let id = self.nodes[from].id;
         let responses = run.coordinator.grant(now, term, id, renewals, &run.log);
         if responses.iter().any(|(_, response)| *response == RenewalDecision::NotTheOwner) {
             self.record(run.index, JournalEvent::Sometimes("renewal-refused"));
         }
+
         if from == run.index {
             self.renewed(run, run.log.applied(), &responses);
         } else {
@@ -134,7 +141,7 @@ impl VirtualWorld<'_> {
     pub(super) fn broadcast_heartbeat(&mut self, run: &mut RunningNode) {
         let now = self.clock(run);
         let heartbeat = Rc::new(run.coordinator.next_heartbeat(now, &run.log));
-        for to in (0..self.nodes.len()).filter(|n| *n != run.index) {
+        for to in (0..self.nodes.len()).filter(|node| *node != run.index) {
             self.send(run.index, to, NodeMessage::Heartbeat(Rc::clone(&heartbeat)));
         }
     }
@@ -150,6 +157,7 @@ impl VirtualWorld<'_> {
         if !run.log.nodes().members().contains_key(&id) {
             return;
         }
+
         self.nodes[run.index].heartbeats[from].record_heartbeat(self.now);
         let now = self.clock(run);
         if run.coordinator.on_heartbeat(now, id, heartbeat.clone()) {

@@ -21,13 +21,21 @@ const MAX_APPENDS: usize = 32;
 /// their sender.
 const MAX_REPLICATING: usize = 256;
 
+const EFFECT_STREAM: u64 = 40;
+
+/// An event, reduced to what the model needs of it.
+#[derive(Clone, Copy, Debug)]
+pub struct BatchEvent {
+    pub host: u32,
+    pub truth: GroundTruth,
+}
+
 /// Consecutive events of one source.
 #[derive(Debug)]
 pub struct Batch {
     pub source: u32,
     pub start: u64,
-    /// The host and ground truth of each event.
-    pub events: Vec<(u32, GroundTruth)>,
+    pub events: Vec<BatchEvent>,
     /// Whether the source cannot tolerate backpressure.
     pub cannot_wait: bool,
 }
@@ -64,12 +72,15 @@ pub struct VerdictReplica {
     pub findings: Vec<ReplicatedFinding>,
 }
 
+/// A client's batch whose events are being dispatched.
 #[derive(Debug)]
 struct Append {
-    client: (usize, u64),
+    client: usize,
+    client_ticket: u64,
     batch: Rc<Batch>,
     taken: Micros,
     started: Micros,
+    /// Whether each event has yet to be scored.
     pending: Vec<bool>,
     /// The rows of each part in flight, by ticket.
     in_flight: BTreeMap<u64, Vec<u32>>,
@@ -78,10 +89,18 @@ struct Append {
     retries: bool,
 }
 
+/// The node that has dispatched a part, and its ticket for that part.
+#[derive(Clone, Copy, Debug)]
+struct ReplyTo {
+    node: usize,
+    ticket: u64,
+}
+
 /// A part whose verdicts are durable locally and are being replicated.
 #[derive(Debug)]
 struct PendingReplication {
-    from: (usize, u64),
+    reply_to: ReplyTo,
+    /// The number of replicas that have yet to confirm.
     need: usize,
 }
 
@@ -115,9 +134,11 @@ impl VirtualWorld<'_> {
         if run.data.appends.len() >= MAX_APPENDS {
             return self.reply_to_client(client, ticket, NodeResponse::Retry);
         }
+
         let started = self.local(run);
         let append = Append {
-            client: (client, ticket),
+            client,
+            client_ticket: ticket,
             pending: vec![true; batch.events.len()],
             batch,
             taken: self.now,
@@ -126,6 +147,7 @@ impl VirtualWorld<'_> {
             shed: false,
             retries: false,
         };
+
         let own = self.next_ticket();
         run.data.appends.insert(own, append);
         self.set_timer(run, APPEND_TIMEOUT, Timer::RetryAppend(own));
@@ -135,19 +157,23 @@ impl VirtualWorld<'_> {
     /// Dispatches the pending events to their owners.
     fn dispatch(&mut self, run: &mut RunningNode, ticket: u64) {
         let Some(append) = run.data.appends.get(&ticket) else { return };
-        let (batch, taken) = (Rc::clone(&append.batch), append.taken);
+        let batch = Rc::clone(&append.batch);
+        let taken = append.taken;
+
         let mut portions: BTreeMap<u64, Vec<u32>> = BTreeMap::new();
-        for (row, _) in append.pending.iter().enumerate().filter(|(_, p)| **p) {
-            if let Some(owner) = run.ownership.owner_of(shard(batch.events[row].0)) {
+        for (row, _) in append.pending.iter().enumerate().filter(|(_, is_pending)| **is_pending) {
+            if let Some(owner) = run.ownership.owner_of(shard(batch.events[row].host)) {
                 portions.entry(owner.node).or_default().push(row as u32);
             }
         }
+
         for (owner, rows) in portions {
             let Some(to) = self.index_of(owner) else { continue };
             let part = self.next_ticket();
             let Some(append) = run.data.appends.get_mut(&ticket) else { return };
             append.in_flight.insert(part, rows.clone());
             run.data.parts.insert(part, ticket);
+
             let part = Rc::new(BatchPart { ticket: part, batch: Rc::clone(&batch), rows, taken });
             if to == run.index {
                 self.on_part(run, run.index, &part);
@@ -185,7 +211,7 @@ impl VirtualWorld<'_> {
             for part in append.in_flight.keys() {
                 run.data.parts.remove(part);
             }
-            self.reply_to_client(append.client.0, append.client.1, response);
+            self.reply_to_client(append.client, append.client_ticket, response);
         }
     }
 
@@ -200,11 +226,14 @@ impl VirtualWorld<'_> {
         let rows = append.in_flight.remove(&part).unwrap_or_default();
         match response {
             PartResponse::Scored => {
-                rows.iter().for_each(|row| append.pending[*row as usize] = false)
+                for row in rows {
+                    append.pending[row as usize] = false;
+                }
             }
             PartResponse::Shed => append.shed = true,
             PartResponse::NotOwner | PartResponse::Busy => {}
         }
+
         if !append.in_flight.is_empty() {
             return;
         }
@@ -217,37 +246,35 @@ impl VirtualWorld<'_> {
         }
     }
 
-    fn respond_to_part(
-        &mut self,
-        run: &mut RunningNode,
-        (to, part): (usize, u64),
-        response: PartResponse,
-    ) {
-        if to == run.index {
-            self.on_part_response(run, part, response);
+    fn respond_to_part(&mut self, run: &mut RunningNode, to: ReplyTo, response: PartResponse) {
+        if to.node == run.index {
+            self.on_part_response(run, to.ticket, response);
         } else {
-            self.send(run.index, to, NodeMessage::PartResponse(part, response));
+            self.send(run.index, to.node, NodeMessage::PartResponse(to.ticket, response));
         }
     }
 
     /// Handles a part as the owner of its events.
     pub(super) fn on_part(&mut self, run: &mut RunningNode, from: usize, part: &Rc<BatchPart>) {
-        let reply_to = (from, part.ticket);
+        let reply_to = ReplyTo { node: from, ticket: part.ticket };
         let mut epochs = BTreeMap::new();
         for row in &part.rows {
-            let shard = shard(part.batch.events[*row as usize].0);
+            let shard = shard(part.batch.events[*row as usize].host);
             let lease = |workload| Some((workload, run.ownership.lease_epoch(workload)?));
             let Some((workload, epoch)) = run.ownership.workload_of(shard).and_then(lease) else {
                 return self.respond_to_part(run, reply_to, PartResponse::NotOwner);
             };
             epochs.insert(workload, epoch);
         }
-        let is_known_bad = |row: &u32| part.batch.events[*row as usize].1 == GroundTruth::KnownBad;
+
+        let is_known_bad =
+            |row: &u32| part.batch.events[*row as usize].truth == GroundTruth::KnownBad;
         let urgent = part.rows.iter().any(is_known_bad);
         let priority = if urgent { Priority::High } else { Priority::Normal };
         let backpressure =
             if part.batch.cannot_wait { OverflowPolicy::Shed } else { OverflowPolicy::Wait };
         let events = part.rows.len() as u64;
+
         match run.detection.offer(priority, events, backpressure) {
             AdmissionDecision::Wait => self.respond_to_part(run, reply_to, PartResponse::Busy),
             AdmissionDecision::Shed(_) => {
@@ -261,28 +288,33 @@ impl VirtualWorld<'_> {
     /// Starts effects and replicates to the region, once a part's verdicts are durable locally.
     pub(super) fn on_part_durable(&mut self, run: &mut RunningNode, ticket: u64) {
         let Some(done) = run.data.recording.remove(&ticket) else { return };
-        let workloads: BTreeSet<u32> = done.verdicts.iter().map(|v| v.workload).collect();
+        let workloads: BTreeSet<u32> =
+            done.verdicts.iter().map(|verdict| verdict.workload).collect();
         for workload in workloads {
             if let Some(epoch) = run.ownership.lease_epoch(workload) {
                 self.effect(run, workload, epoch);
             }
         }
+
         let home = self.plan.nodes[run.index].region;
         let present = run.log.nodes().members();
         let peers: Vec<usize> = (0..self.nodes.len())
-            .filter(|n| *n != run.index && self.plan.nodes[*n].region == home)
-            .filter(|n| present.contains_key(&self.nodes[*n].id))
+            .filter(|node| *node != run.index && self.plan.nodes[*node].region == home)
+            .filter(|node| present.contains_key(&self.nodes[*node].id))
             .collect();
+        // Together with this node, they are a majority of the region.
         let need = peers.len().div_ceil(2);
-        let reply_to = (done.from, done.part.ticket);
+        let reply_to = ReplyTo { node: done.from, ticket: done.part.ticket };
         if need == 0 {
             return self.respond_to_part(run, reply_to, PartResponse::Scored);
         }
+
         let replication = self.next_ticket();
-        run.data.replicating.insert(replication, PendingReplication { from: reply_to, need });
+        run.data.replicating.insert(replication, PendingReplication { reply_to, need });
         if run.data.replicating.len() > MAX_REPLICATING {
             run.data.replicating.pop_first();
         }
+
         let replica = Rc::new(VerdictReplica { ledger: done.ends, findings: done.findings });
         for to in peers {
             let body = NodeMessage::Replicate(replication, Rc::clone(&replica));
@@ -293,7 +325,8 @@ impl VirtualWorld<'_> {
     /// Starts an external effect, immediately after a lease check.
     pub(super) fn effect(&mut self, run: &RunningNode, workload: u32, epoch: u64) {
         self.record(run.index, JournalEvent::Effect { workload, epoch });
-        let drawn = self.plan.draw(40, (run.index as u64) << 32 | u64::from(workload), epoch);
+        let drawn =
+            self.plan.draw(EFFECT_STREAM, (run.index as u64) << 32 | u64::from(workload), epoch);
         // Most effects arrive quickly, but some are delayed for longer than any lease.
         let latency =
             if drawn.is_multiple_of(10) { drawn % (5 * SECOND) } else { drawn % (20 * MILLI) };
@@ -321,6 +354,7 @@ impl VirtualWorld<'_> {
                 self.record_violation("X1", run.index, format!("invalid replica: {error}"));
             }
         }
+
         let at = self.commit(run);
         self.write_ledger(run.index, &replica.ledger, at);
         self.send_at(run.index, from, at, NodeMessage::Replicated(ticket));
@@ -341,7 +375,7 @@ impl VirtualWorld<'_> {
         let Some(replicating) = run.data.replicating.get_mut(&ticket) else { return };
         replicating.need = replicating.need.saturating_sub(1);
         if replicating.need == 0 {
-            let reply_to = replicating.from;
+            let reply_to = replicating.reply_to;
             run.data.replicating.remove(&ticket);
             self.respond_to_part(run, reply_to, PartResponse::Scored);
         }

@@ -1,11 +1,11 @@
 //! A node's detection pipeline: admission, ensemble voters, their supervision and the vote. Voters
 //! score from an event's ground truth, while all surrounding logic is production code.
 
-use super::data::{BatchPart, ScoredPart, shard};
+use super::data::{BatchEvent, BatchPart, ScoredPart, shard};
 use super::node::RunningNode;
 use super::verdicts::{finding_record, vote};
 use super::{START_TIME, Timer, VirtualWorld};
-use crate::journal::{GroundTruth, JournalEvent, VerdictRecord};
+use crate::journal::{JournalEvent, VerdictRecord};
 use crate::plan::{MILLI, Micros, Plan};
 use coordination::findings::{ReplicatedFinding, SourceCount};
 use detection::ensemble::voters;
@@ -24,6 +24,9 @@ pub const PATHS: [&str; 3] = ["detection/0/forest", "detection/0/sequence", "det
 
 /// Timeout for a voter that makes no progress, as in production.
 const VOTER_TIMEOUT: Duration = Duration::from_millis(80);
+
+/// The most findings that are offered to analysts.
+const MAX_FINDINGS: usize = 4_096;
 
 /// The health of a simulated detector.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,6 +99,7 @@ impl Detection {
             let input = flow::supervision::SupervisionInput::ChildStarted(child);
             supervision.step(Duration::ZERO, input, &mut Vec::new());
         }
+
         Self {
             admission: Admission::new(plan.tuning.room),
             tally: AdmissionCounts::default(),
@@ -117,9 +121,10 @@ impl Detection {
     /// Returns the product's offered, accepted and shed counts.
     pub fn counted(&self) -> (u64, u64, u64) {
         let counts = Priority::ALL.map(|priority| self.admission.counts(priority));
-        counts.iter().fold((0, 0, 0), |(offered, accepted, shed), more| {
-            (offered + more.offered, accepted + more.accepted, shed + more.shed.iter().sum::<u64>())
-        })
+        let offered = counts.iter().map(|count| count.offered).sum();
+        let accepted = counts.iter().map(|count| count.accepted).sum();
+        let shed = counts.iter().flat_map(|count| count.shed.iter()).sum();
+        (offered, accepted, shed)
     }
 
     /// Returns the number of batches with reserved capacity, and the number actually in flight.
@@ -149,7 +154,7 @@ impl Detection {
     }
 
     fn index(kind: DetectorKind) -> usize {
-        voters(EventClass::Flow).iter().position(|k| *k == kind).unwrap_or_default()
+        voters(EventClass::Flow).iter().position(|voter| *voter == kind).unwrap_or_default()
     }
 }
 
@@ -164,11 +169,13 @@ impl VirtualWorld<'_> {
     ) {
         let region = &self.plan.regions[self.plan.nodes[run.index].region];
         let bundle = run.log.bundles().used_in(region).unwrap_or_default();
+
         run.detection.tickets += 1;
         let ticket = run.detection.tickets;
         let scoring = ScoringPart { part, from, epochs, bundle, dispatched: self.now };
         run.detection.scoring.insert(ticket, scoring);
         run.detection.peak = run.detection.peak.max(run.detection.scoring.len());
+
         let all = voters(EventClass::Flow).to_vec();
         self.gather(run, GatherInput::Submit { ticket, voters: all });
     }
@@ -178,6 +185,7 @@ impl VirtualWorld<'_> {
         let now = self.clock(run);
         let mut effects = Vec::new();
         run.detection.gather.step(now, input, &mut effects);
+
         while !effects.is_empty() {
             match effects.remove(0) {
                 GatherEffect::Call { ticket, voter } => {
@@ -217,11 +225,20 @@ impl VirtualWorld<'_> {
 
     /// Delivers due replies, restarts actors and checks for timeouts.
     pub(super) fn detection_due(&mut self, run: &mut RunningNode) {
-        let (now, all) = (self.now, voters(EventClass::Flow));
-        let due: Vec<_> = run.detection.replies.extract_if(.., |a| a.at <= now).collect();
+        self.deliver_due_replies(run);
+        self.restart_due_voters(run);
+        self.gather(run, GatherInput::Tick);
+    }
+
+    /// Passes replies to the gatherer. Those of a hung voter stay queued.
+    fn deliver_due_replies(&mut self, run: &mut RunningNode) {
+        let now = self.now;
+        let due: Vec<_> = run.detection.replies.extract_if(.., |reply| reply.at <= now).collect();
         for reply in due {
-            let (ticket, voter) = (reply.ticket, all[reply.voter]);
+            let ticket = reply.ticket;
+            let voter = voters(EventClass::Flow)[reply.voter];
             let state = run.detection.voters[reply.voter];
+
             if reply.stale || state == VoterState::Down {
                 self.record(run.index, JournalEvent::StaleReply { used: false });
                 if run.detection.scoring.contains_key(&ticket) {
@@ -233,18 +250,22 @@ impl VirtualWorld<'_> {
             }
             self.gather(run, GatherInput::Responded { ticket, voter, result: Ok(()) });
         }
+    }
+
+    fn restart_due_voters(&mut self, run: &mut RunningNode) {
+        let now = self.now;
         let due: Vec<_> = run.detection.restarts.extract_if(.., |(at, _)| *at <= now).collect();
         for (_, index) in due {
             if run.detection.voters[index] == VoterState::Down {
                 let hangs = run.detection.hang[index];
                 run.detection.voters[index] = if hangs { VoterState::Hung } else { VoterState::Up };
                 self.record(run.index, JournalEvent::ActorUp { path: PATHS[index] });
+
                 let input = flow::supervision::SupervisionInput::ChildStarted(index);
                 let local = self.clock(run);
                 run.detection.supervision.step(local, input, &mut Vec::new());
             }
         }
-        self.gather(run, GatherInput::Tick);
     }
 
     /// Produces and stores a part's verdicts and findings, once all voters have replied or failed.
@@ -257,27 +278,33 @@ impl VirtualWorld<'_> {
         let Some(scoring) = run.detection.scoring.remove(&ticket) else { return };
         run.detection.admission.release();
         let ScoringPart { part, from, epochs, bundle, dispatched } = scoring;
+
         for (voter, reply) in answers {
             if run.detection.stale.remove(&(ticket, *voter)) && reply.is_ok() {
                 self.record(run.index, JournalEvent::StaleReply { used: true });
             }
         }
-        let (mut verdicts, mut findings) = (Vec::new(), Vec::new());
+
+        let mut verdicts = Vec::new();
+        let mut findings = Vec::new();
         let mut ends: BTreeMap<(u32, u32), u64> = BTreeMap::new();
         for row in &part.rows {
-            let (host, truth) = part.batch.events[*row as usize];
+            let event = part.batch.events[*row as usize];
+            let BatchEvent { host, truth } = event;
             let Some(workload) = run.ownership.workload_of(shard(host)) else { continue };
             let offset = part.batch.start + u64::from(*row) + 1;
             let key = (workload, part.batch.source);
-            let ledger_end = self.nodes[run.index].disk.ledger.get(&key).map_or(0, |j| j.end);
+            let ledger_end =
+                self.nodes[run.index].disk.ledger.get(&key).map_or(0, |entry| entry.end);
             ends.insert(key, offset);
             if offset <= ledger_end {
                 self.record(run.index, JournalEvent::Sometimes("event-known-by-its-offset"));
                 continue;
             }
+
             let verdict = vote(truth, answers);
             if verdict.flagged {
-                findings.extend(self.fold_finding(run, (host, truth), (part.batch.source, offset)));
+                findings.extend(self.fold_finding(run, event, part.batch.source, offset));
             }
             verdicts.push(VerdictRecord {
                 source: part.batch.source,
@@ -290,45 +317,56 @@ impl VirtualWorld<'_> {
                 bundle,
                 host,
                 truth,
-                voted: answers.values().filter(|a| a.is_ok()).count() as u32,
+                voted: answers.values().filter(|answer| answer.is_ok()).count() as u32,
                 by: verdict.source.into(),
                 flagged: verdict.flagged,
             });
         }
+
         for verdict in &verdicts {
             self.record(run.index, JournalEvent::Verdict(*verdict));
         }
+
         let at = self.commit(run);
         let ends: Vec<_> = ends.into_iter().collect();
         self.write_ledger(run.index, &ends, at);
+
         let own = self.next_ticket();
         let recorded = ScoredPart { part, from, verdicts, findings, ends };
         run.data.recording.insert(own, recorded);
         self.set_timer_at(run, at, Timer::Recorded(own));
     }
 
+    /// Counts a flagged event in its finding. Returns the record to replicate.
     fn fold_finding(
         &mut self,
         run: &mut RunningNode,
-        (host, truth): (u32, GroundTruth),
-        (source, offset): (u32, u64),
+        event: BatchEvent,
+        source: u32,
+        offset: u64,
     ) -> Option<ReplicatedFinding> {
         let mut count = SourceCount { source: source.into(), segment: 0, offset, verdicts: 1 };
-        let mut record = finding_record(host, truth, START_TIME + self.now as i64, count);
+        let mut record =
+            finding_record(event.host, event.truth, START_TIME + self.now as i64, count);
         let id = record.id;
-        let existing = run.findings.get(id).map(|existing| existing.counts());
-        if let Some(before) = existing.and_then(|c| c.iter().find(|c| c.source == count.source)) {
+
+        if let Some(existing) = run.findings.get(id)
+            && let Some(before) =
+                existing.counts().iter().find(|before| before.source == count.source)
+        {
             // Events up to the recorded offset were already counted before a crash.
             count.verdicts = before.verdicts + u64::from(before.offset < offset);
             record.merge_count(count);
         }
+
         // Replicate only the detection result, without triage state.
         let detected = record.clone();
         if let Err(error) = run.findings.merge_local(record) {
             self.record_violation("X1", run.index, format!("invalid finding: {error}"));
             return None;
         }
-        if !self.findings.contains(&id) && self.findings.len() < 4_096 {
+
+        if !self.findings.contains(&id) && self.findings.len() < MAX_FINDINGS {
             self.findings.push(id);
         }
         Some(detected)

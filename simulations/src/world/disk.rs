@@ -9,6 +9,9 @@ use domain::FindingId;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
+/// The stream from which each disk draws its seed.
+pub const DISK_STREAM: u64 = 20;
+
 /// Raft's persistent state other than the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct HardState {
@@ -85,18 +88,15 @@ impl VirtualDisk {
         if now < current && next > current {
             return next;
         }
+
         self.draws = domain::entropy::mix64(self.draws);
         let (min, max) = self.latency;
         let latency = min + self.draws % (max - min).max(1) + self.slow;
-        if now < current {
-            self.busy = (current, current + latency);
-        } else if now < next {
-            self.busy = (next, next + latency);
-        } else {
-            self.busy = (now + latency, 0);
-            return now + latency;
-        }
-        self.busy.1
+
+        let start = if now < current { current } else { next.max(now) };
+        let done = start + latency;
+        self.busy = if now < start { (start, done) } else { (done, 0) };
+        done
     }
 
     /// Syncs the Raft state up to index `last`. Returns the completion time.
@@ -113,8 +113,9 @@ impl VirtualDisk {
         self.syncs.back().map_or(now, |sync| sync.at)
     }
 
+    /// Completes the fsyncs that are due at `now`.
     fn settle(&mut self, now: Micros) {
-        while self.syncs.front().is_some_and(|s| s.at <= now) {
+        while self.syncs.front().is_some_and(|sync| sync.at <= now) {
             self.done = self.syncs.pop_front();
         }
     }
@@ -122,7 +123,7 @@ impl VirtualDisk {
     /// Returns the hard state and last log index that are durable at `now`.
     pub fn durable(&mut self, now: Micros) -> (HardState, u64) {
         self.settle(now);
-        self.done.map_or((HardState::default(), 0), |s| (s.hard, s.last))
+        self.done.map_or((HardState::default(), 0), |sync| (sync.hard, sync.last))
     }
 
     pub fn install(&mut self, snapshot: &Snapshot) {
@@ -134,7 +135,7 @@ impl VirtualDisk {
     pub fn on_process_exit(&mut self, hard: HardState, log: &VecDeque<Rc<Entry>>) {
         self.hard = hard;
         self.log.clone_from(log);
-        let base = self.snapshot.as_ref().map_or(0, |s| s.last.0);
+        let base = self.snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index);
         let last = base + log.len() as u64;
         self.syncs.clear();
         self.done = Some(PendingSync { at: 0, hard, last });
@@ -143,12 +144,14 @@ impl VirtualDisk {
     /// Handles a power cut, which loses all unsynced writes. `log` is the log as written.
     pub fn on_power_cut(&mut self, now: Micros, log: &VecDeque<Rc<Entry>>) {
         let (hard, last) = self.durable(now);
-        let base = self.snapshot.as_ref().map_or(0, |s| s.last.0);
+        let base = self.snapshot.as_ref().map_or(0, |snapshot| snapshot.last.index);
         self.hard = hard;
         self.log = log.iter().take(last.saturating_sub(base) as usize).cloned().collect();
+
         let last = base + self.log.len() as u64;
         self.syncs.clear();
         self.done = Some(PendingSync { at: now, hard, last });
+
         for entry in self.ledger.values_mut() {
             *entry = LedgerEntry { end: entry.durable(now), at: now, before: 0 };
         }

@@ -1,5 +1,6 @@
 //! Fault injection for the virtual world.
 
+use super::disk::{DISK_STREAM, VirtualDisk};
 use super::{Event, VirtualWorld};
 use crate::experiment::Target;
 use crate::journal::JournalEvent;
@@ -10,6 +11,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
 const ACTOR_STREAM: u64 = 70;
+
+/// A response that a node sends only once a write is durable.
+#[derive(Debug)]
+pub struct DeferredResponse {
+    pub node: usize,
+    pub incarnation: u32,
+    pub at: Micros,
+}
 
 /// The state of past and active faults.
 #[derive(Debug, Default)]
@@ -22,8 +31,8 @@ pub struct VirtualFaultState {
     /// Multiplier for the client request rate.
     pub burst: f64,
     pub goals_recorded: BTreeSet<&'static str>,
-    /// Responses deferred until a write is durable: node, incarnation and due time, by ticket.
-    pub deferred_responses: BTreeMap<u64, (usize, u32, Micros)>,
+    /// By ticket.
+    pub deferred_responses: BTreeMap<u64, DeferredResponse>,
 }
 
 impl TargetResolver for VirtualWorld<'_> {
@@ -32,13 +41,13 @@ impl TargetResolver for VirtualWorld<'_> {
     }
 
     fn leader(&self) -> Option<usize> {
-        let term = |at: usize| Some((self.nodes[at].run.as_ref()?.raft.leader_term()?, at));
-        (0..self.nodes.len()).filter_map(term).max().map(|(_, at)| at)
+        let term = |node: usize| Some((self.nodes[node].run.as_ref()?.raft.leader_term()?, node));
+        (0..self.nodes.len()).filter_map(term).max().map(|(_, node)| node)
     }
 
     fn owner(&self, workload: u32) -> Option<usize> {
         let id = match self.committed.owners.get(&workload) {
-            Some((id, _)) => *id,
+            Some(assignment) => assignment.owner,
             None => self.initial_log.workloads().all().get(&workload)?.owner,
         };
         self.index_of(id?)
@@ -68,26 +77,19 @@ impl FaultInjector for VirtualWorld<'_> {
         !self.nodes[node].down
     }
 
-    fn inject(&mut self, at: usize) -> Result<Option<Vec<usize>>, Infallible> {
-        Ok(self.start_fault(at))
+    fn inject(&mut self, fault: usize) -> Result<Option<Vec<usize>>, Infallible> {
+        Ok(self.start_fault(fault))
     }
 
-    fn revert(&mut self, at: usize, nodes: &[usize]) -> Result<(), Infallible> {
-        match &self.plan.faults[at].action {
-            FaultAction::DiskSlow(..) => nodes.iter().for_each(|n| self.nodes[*n].disk.slow = 0),
-            // A node that wrote nothing in the meantime never noticed the fault.
-            FaultAction::DiskFull(_) => {
-                nodes.iter().for_each(|n| self.nodes[*n].disk.fails = false)
-            }
-            FaultAction::ClockDrift(..) => {
-                nodes.iter().for_each(|n| self.nodes[*n].drift(self.now, 1.0));
-            }
-            FaultAction::ActorHang(..) => {
-                nodes.iter().for_each(|n| self.with_node(*n, |world, run| world.unhang(run)));
-            }
+    fn revert(&mut self, fault: usize, nodes: &[usize]) -> Result<(), Infallible> {
+        match &self.plan.faults[fault].action {
             FaultAction::Burst(_) => self.faults.burst = 1.0,
-            FaultAction::Drain(Target::Region(_)) => self.set_drain(at, false),
-            _ => {}
+            FaultAction::Drain(Target::Region(_)) => self.set_drain(fault, false),
+            action => {
+                for &node in nodes {
+                    self.revert_on_node(node, action);
+                }
+            }
         }
         Ok(())
     }
@@ -102,35 +104,49 @@ impl VirtualWorld<'_> {
     /// Schedules the faults that have a fixed start time.
     pub(super) fn schedule_faults(&mut self) {
         let (schedule, first) = Schedule::new(self.plan);
-        (self.faults.schedule, self.faults.burst) = (schedule, 1.0);
-        first.into_iter().for_each(|(time, due)| self.push(time, Event::Fault(due)));
+        self.faults.schedule = schedule;
+        self.faults.burst = 1.0;
+        for (time, due) in first {
+            self.push(time, Event::Fault(due));
+        }
     }
 
-    fn start_fault(&mut self, at: usize) -> Option<Vec<usize>> {
-        let action = &self.plan.faults[at].action;
+    fn revert_on_node(&mut self, node: usize, action: &FaultAction) {
+        match action {
+            FaultAction::DiskSlow(..) => self.nodes[node].disk.slow = 0,
+            // A node that wrote nothing in the meantime never noticed the fault.
+            FaultAction::DiskFull(_) => self.nodes[node].disk.fails = false,
+            FaultAction::ClockDrift(..) => self.nodes[node].drift(self.now, 1.0),
+            FaultAction::ActorHang(..) => self.with_node(node, |world, run| world.unhang(run)),
+            _ => {}
+        }
+    }
+
+    fn start_fault(&mut self, fault: usize) -> Option<Vec<usize>> {
+        let action = &self.plan.faults[fault].action;
         match action {
             FaultAction::Partition(..)
             | FaultAction::Flap(..)
             | FaultAction::Delay(..)
             | FaultAction::Loss(..)
             | FaultAction::Duplicate(..)
-            | FaultAction::Clog(_) => self.apply_link_fault(at),
+            | FaultAction::Clog(_) => self.apply_link_fault(fault),
             FaultAction::ActorKill(Target::Actor(pattern), share)
             | FaultAction::ActorHang(Target::Actor(pattern), share) => {
                 let hang = matches!(action, FaultAction::ActorHang(..));
-                self.start_actor_fault(at, pattern, *share, hang)
+                self.start_actor_fault(fault, pattern, *share, hang)
             }
             FaultAction::Burst(factor) => {
                 self.faults.burst = *factor;
                 Some(Vec::new())
             }
             FaultAction::Drain(target @ Target::Region(_)) => {
-                self.set_drain(at, true);
-                Some(self.targets(at, target, None))
+                self.set_drain(fault, true);
+                Some(self.targets(fault, target, None))
             }
             _ => {
-                let mut nodes = self.running_targets(at, action.target()?)?;
-                nodes.retain(|node| self.start_node_fault(at, *node));
+                let mut nodes = self.running_targets(fault, action.target()?)?;
+                nodes.retain(|node| self.start_node_fault(fault, *node));
                 (!nodes.is_empty()).then_some(nodes)
             }
         }
@@ -163,17 +179,17 @@ impl VirtualWorld<'_> {
 
     fn start_actor_fault(
         &mut self,
-        at: usize,
+        fault: usize,
         pattern: &str,
         share: f64,
         hang: bool,
     ) -> Option<Vec<usize>> {
-        let drawn = self.plan.draw(ACTOR_STREAM, at as u64, 0);
+        let drawn = self.plan.draw(ACTOR_STREAM, fault as u64, 0);
         let mut nodes = Vec::new();
         for node in 0..self.nodes.len() {
             let mut hit = 0;
             self.with_node(node, |world, run| {
-                hit = world.fail_actors(run, pattern, (share, drawn), hang);
+                hit = world.fail_actors(run, pattern, share, drawn, hang);
             });
             if hit > 0 {
                 nodes.push(node);
@@ -194,9 +210,11 @@ impl VirtualWorld<'_> {
 
     pub(super) fn resume(&mut self, node: usize) {
         if self.nodes[node].paused.is_some_and(|until| until <= self.now) {
-            let (stopped, now) = (self.nodes[node].paused_at, self.now);
+            let stopped = self.nodes[node].paused_at;
+            let now = self.now;
             self.nodes[node].paused = None;
             self.record(node, JournalEvent::Resumed);
+
             for history in &mut self.nodes[node].heartbeats {
                 history.record_pause(stopped, now);
             }
@@ -215,10 +233,12 @@ impl VirtualWorld<'_> {
             return false;
         }
         self.terminate(node, false, restart);
+
         self.ids += 1;
-        let seed = self.plan.draw(20, node as u64, self.ids);
-        let mut disk = super::disk::VirtualDisk::new(self.plan.tuning.sync, seed);
+        let seed = self.plan.draw(DISK_STREAM, node as u64, self.ids);
+        let mut disk = VirtualDisk::new(self.plan.tuning.sync, seed);
         disk.lost = true;
+
         self.raft_config.lost.insert(node);
         self.nodes[node].disk = disk;
         self.nodes[node].id = self.ids;
@@ -228,8 +248,9 @@ impl VirtualWorld<'_> {
 
     /// Starts the liveness phase: restores all links and heals the core nodes.
     pub(super) fn heal(&mut self) {
-        let core = healthy_core(self.plan, |n| self.nodes[n].disk.lost);
+        let core = healthy_core(self.plan, |node| self.nodes[node].disk.lost);
         let Ok(()) = self.end_faults(&core);
+
         for &node in &core {
             let incarnation = self.nodes[node].incarnation;
             if self.nodes[node].down {
@@ -240,6 +261,7 @@ impl VirtualWorld<'_> {
             }
             self.nodes[node].disk.fails = false;
         }
+
         let owed = self.heartbeats_until_trust(&core);
         if owed > 0 {
             self.record(None, JournalEvent::HeartbeatsOwed(owed));

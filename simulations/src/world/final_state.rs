@@ -14,7 +14,9 @@ impl VirtualWorld<'_> {
         let detection = &run.detection;
         let AdmissionCounts { offered, accepted, shed } = detection.tally;
         let counted = detection.counted();
-        let (peak, limit) = (detection.peak as u64, self.plan.tuning.room as u64);
+        let peak = detection.peak as u64;
+        let limit = self.plan.tuning.room as u64;
+
         if offered > 0 {
             let rooms = detection.capacity_usage();
             self.record(node, JournalEvent::Admitted { offered, accepted, shed, counted, rooms });
@@ -35,31 +37,42 @@ impl VirtualWorld<'_> {
             }
             self.record_findings(node, &run);
         }
+
         for node in 0..self.nodes.len() {
             let ledger = std::mem::take(&mut self.nodes[node].disk.ledger);
             for ((workload, source), entry) in ledger {
                 self.record(node, JournalEvent::Ledger { workload, source, end: entry.end });
             }
         }
-        let (journal, trace, steps) = (self.journal, self.trace, self.steps);
-        RunOutcome { journal, trace, steps, skipped: Vec::new() }
+
+        RunOutcome {
+            journal: self.journal,
+            trace: self.trace,
+            steps: self.steps,
+            skipped: Vec::new(),
+        }
     }
 
     fn record_findings(&mut self, node: usize, run: &super::RunningNode) {
         let floor = run.findings.floor().map(domain::Timestamp::micros);
-        let (digest, findings) = (run.findings.digests().root(), run.findings.len() as u64);
+        let digest = run.findings.digests().root();
+        let findings = run.findings.len() as u64;
         self.record(node, JournalEvent::FindingsDigest { digest, floor, findings });
+
         for record in run.findings.iter() {
             if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {
                 self.record(node, JournalEvent::LatestTriage { finding: record.id, stamp });
             }
+
             let Entity::Host(Host::Ip(IpAddr::V4(address))) = record.entity else {
                 continue;
             };
+            // This reverses `finding_record`.
             let host = Some(address.to_bits() - 0x0a00_0000);
             let known_bad = record.class == domain::FindingClass::Scan;
             for count in record.counts() {
-                let (source, verdicts) = (count.source as u32, count.verdicts);
+                let source = count.source as u32;
+                let verdicts = count.verdicts;
                 self.record(node, JournalEvent::Counted { host, known_bad, source, verdicts });
             }
         }

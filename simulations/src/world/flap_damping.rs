@@ -46,7 +46,8 @@ impl HeartbeatHistory {
     pub fn record_heartbeat(&mut self, now: Micros) {
         self.record_silence(now);
         if std::mem::take(&mut self.suspected) {
-            (self.since, self.paused) = (now, 0);
+            self.since = now;
+            self.paused = 0;
         }
         self.last = now;
     }
@@ -62,13 +63,15 @@ impl HeartbeatHistory {
         if silent <= late - late * MAX_DRIFT_PERMILLE / 1_000 {
             return;
         }
+
         if !self.suspected {
             // A node that is not yet trusted again cannot incur a new suspicion.
             let beating = self.last.saturating_sub(self.since);
             let received = (beating + beating * MAX_DRIFT_PERMILLE / 1_000) / BEAT + 1;
             let base = if self.died { DEAD_RECOVERY_BEATS } else { SUSPECT_RECOVERY_BEATS };
             self.suspicions += u32::from(u64::from(self.penalty(base)) <= received);
-            (self.suspected, self.died) = (true, false);
+            self.suspected = true;
+            self.died = false;
         }
         self.died |= silent - silent * MAX_DRIFT_PERMILLE / 1_000 >= silence.as_micros() as Micros;
     }
@@ -109,7 +112,8 @@ impl VirtualWorld<'_> {
             !node.disk.lost && (core.contains(&at) || (!node.down && node.paused.is_none()))
         };
         let running: Vec<usize> =
-            self.raft_config.voters.iter().copied().filter(|v| runs(*v)).collect();
+            self.raft_config.voters.iter().copied().filter(|voter| runs(*voter)).collect();
+
         let owes = |observer: usize, peer: usize| {
             // A node that starts now suspects no other node.
             if observer == peer || self.nodes[observer].down {
@@ -117,6 +121,7 @@ impl VirtualWorld<'_> {
             }
             self.nodes[observer].heartbeats[peer].heartbeats_owed(self.now)
         };
+
         let majority = self.raft_config.majority();
         let has_quorum = |max: u32| {
             let trusted = |observer: usize| {
@@ -124,10 +129,12 @@ impl VirtualWorld<'_> {
             };
             running.iter().filter(|observer| trusted(**observer) >= majority).count() >= majority
         };
-        let all =
+
+        // Trust changes only when some pair's count runs out, so these are the only candidates.
+        let owed =
             running.iter().flat_map(|observer| running.iter().map(|peer| owes(*observer, *peer)));
-        let all: BTreeSet<u32> = all.collect();
-        all.into_iter().find(|max| has_quorum(*max)).unwrap_or_default()
+        let owed: BTreeSet<u32> = owed.collect();
+        owed.into_iter().find(|max| has_quorum(*max)).unwrap_or_default()
     }
 }
 

@@ -32,7 +32,9 @@ impl VirtualWorld<'_> {
     /// Writes the changed findings to disk. Returns the time at which they are durable.
     pub(super) fn commit(&mut self, run: &mut RunningNode) -> Micros {
         let disk = &mut self.nodes[run.index].disk;
-        let (mut removed, mut reappeared) = (Vec::new(), Vec::new());
+        let mut removed = Vec::new();
+        let mut reappeared = Vec::new();
+
         // Take earlier tombstones from the disk, independently of the node's in-memory state.
         let mut cleared_tombstones = BTreeMap::new();
         for (id, closed) in run.findings.take_tombstone_changes() {
@@ -40,20 +42,24 @@ impl VirtualWorld<'_> {
             if let Some(closed) = closed {
                 disk.tombstones.insert(id, closed);
                 removed.extend(stored);
-            } else {
-                cleared_tombstones.extend(disk.tombstones.remove(&id).map(|closed| (id, closed)));
+            } else if let Some(closed) = disk.tombstones.remove(&id) {
+                cleared_tombstones.insert(id, closed);
             }
         }
+
         let super::disk::VirtualDisk { findings, tombstones, .. } = disk;
         run.findings.take_dirty(|record, sequence| {
             findings.insert(record.id, (record.clone(), sequence));
             let closed =
                 cleared_tombstones.remove(&record.id).or_else(|| tombstones.remove(&record.id));
-            reappeared.extend(closed.map(|closed| (record.id, is_resurrected(record, closed))));
+            if let Some(closed) = closed {
+                reappeared.push((record.id, is_resurrected(record, closed)));
+            }
         });
         if let Some(marks) = run.findings.take_gc_metadata() {
             disk.marks = marks;
         }
+
         if !removed.is_empty() {
             self.check_collected(run, removed);
         }
@@ -74,6 +80,7 @@ impl VirtualWorld<'_> {
         if run.findings.floor() >= Some(floor.at) {
             return;
         }
+
         let members = run.other_members();
         let before = run.findings.gc_stats();
         if run.findings.advance_floor(&floor, run.id, &members) {
@@ -93,8 +100,9 @@ impl VirtualWorld<'_> {
         let others = run.log.nodes().members().keys().filter(|id| **id != run.id && !away);
         let peers = others.filter(|id| !floor.away.contains(id));
         let peers: Vec<usize> = peers.filter_map(|id| self.index_of(*id)).collect();
+
         for record in records {
-            let has = |node: &usize| {
+            let has_record = |node: &usize| {
                 let on_disk =
                     self.nodes[*node].disk.findings.get(&record.id).map(|(stored, _)| stored);
                 let collected = self.collected.get(&record.id).into_iter().flatten();
@@ -103,11 +111,12 @@ impl VirtualWorld<'_> {
             if record.status() != TriageStatus::Closed {
                 let message = format!("finding {} was garbage-collected while open", record.id);
                 self.record_violation("C6", run.index, message);
-            } else if let Some(node) = peers.iter().find(|node| !has(node)) {
+            } else if let Some(node) = peers.iter().find(|node| !has_record(node)) {
                 let message =
                     format!("finding {} was deleted before node {node} had it", record.id);
                 self.record_violation("C6", run.index, message);
             }
+
             if let Some(last) = record.triage().and_then(TriageState::last_stamp) {
                 self.record(run.index, JournalEvent::Collected(record.id, last));
             }

@@ -36,14 +36,21 @@ struct PendingComparison {
     since: Duration,
 }
 
+/// A batch of records that its recipient has not acknowledged yet.
+#[derive(Debug)]
+struct SentBatch {
+    to: u64,
+    number: u64,
+    at: Duration,
+}
+
 /// A node's gossip state and messages in flight.
 #[derive(Debug)]
 pub struct Gossip {
     links: GossipLinks,
     times: PeerTime,
     rng: Rng,
-    /// Unacknowledged batches: recipient, batch number and send time.
-    sent: Vec<(u64, u64, Duration)>,
+    sent: Vec<SentBatch>,
     batches: u64,
     /// By member ID.
     comparing: BTreeMap<u64, PendingComparison>,
@@ -90,16 +97,19 @@ impl VirtualWorld<'_> {
         if run.findings.is_empty() || self.plan.tuning.retention > self.plan.end() {
             return None;
         }
+
         // Nodes diverge for a while after a new floor. Like triage updates, floor changes stop
         // early enough for the nodes to converge.
         if self.now + QUIET_PERIOD > self.plan.end() {
             return None;
         }
+
         // As in production, a floor outlasts many anti-entropy rounds.
         let local = self.local(run);
         if local < run.gossip.raised + GC_INTERVAL {
             return None;
         }
+
         // Use the log's membership, in which the old identity of a node that lost its disk is still
         // present.
         let members = run.other_members();
@@ -120,15 +130,17 @@ impl VirtualWorld<'_> {
             }
             self.share(run, now, &Rc::new(records));
         }
+
         let own = &mut run.gossip;
         let late = |since: Duration| now > since + RPC_TIMEOUT;
-        for (to, ..) in own.sent.extract_if(.., |(.., since)| late(*since)) {
-            own.links.on_lost(to, String::new());
+        for batch in own.sent.extract_if(.., |batch| late(batch.at)) {
+            own.links.on_lost(batch.to, String::new());
         }
         for (id, _) in own.comparing.extract_if(.., |_, waiting| late(waiting.since)) {
             own.links.on_failure(id, String::new());
             own.links.finish_sync(id, now);
         }
+
         let every = Duration::from_micros(self.plan.tuning.compare_every);
         for id in own.links.start_syncs(now, (every, 2 * every), &mut own.rng) {
             self.start_comparison(run, SyncSession::new(run.id, id));
@@ -147,6 +159,7 @@ impl VirtualWorld<'_> {
             if !run.gossip.links.try_reserve(id) {
                 continue;
             }
+
             run.gossip.batches += 1;
             let batch = run.gossip.batches;
             let drawn = self.plan.draw(DROP_STREAM, id << 6 | run.index as u64, batch);
@@ -156,8 +169,10 @@ impl VirtualWorld<'_> {
                 run.gossip.links.on_delivered(id);
                 continue;
             }
-            run.gossip.sent.push((id, batch, now));
-            let (floor, records) = (run.findings.floor(), Rc::clone(records));
+
+            run.gossip.sent.push(SentBatch { to: id, number: batch, at: now });
+            let floor = run.findings.floor();
+            let records = Rc::clone(records);
             self.send_to(run, id, self.now, NodeMessage::Records { batch, floor, records });
         }
     }
@@ -172,30 +187,33 @@ impl VirtualWorld<'_> {
     /// Returns whether to accept a peer's message: the peer must be a member and have the same GC
     /// floor.
     fn is_acceptable(&mut self, run: &RunningNode, from: usize, floor: Option<Timestamp>) -> bool {
-        let same = floor == run.findings.floor();
-        if !same {
+        let has_same_floor = floor == run.findings.floor();
+        if !has_same_floor {
             self.record(run.index, JournalEvent::Sometimes("gossip-of-another-floor-refused"));
         }
-        same && run.gossip.links.all().contains_key(&self.nodes[from].id)
+        has_same_floor && run.gossip.links.all().contains_key(&self.nodes[from].id)
     }
 
     /// Merges records from another node.
     pub(super) fn on_records(
         &mut self,
         run: &mut RunningNode,
-        (from, batch): (usize, u64),
+        from: usize,
+        batch: u64,
         floor: Option<Timestamp>,
         records: &[ReplicatedFinding],
     ) {
         let accepted = self.is_acceptable(run, from, floor);
         let now = self.wall(run);
-        for record in records.iter().filter(|_| accepted) {
-            if let Ok(MergeOutcome::Unchanged) =
-                run.findings.merge_remote(record, &mut run.stamps, now)
-            {
-                self.record_goal_once("known-record-told-again");
+        if accepted {
+            for record in records {
+                let merged = run.findings.merge_remote(record, &mut run.stamps, now);
+                if let Ok(MergeOutcome::Unchanged) = merged {
+                    self.record_goal_once("known-record-told-again");
+                }
             }
         }
+
         let at = self.commit(run);
         self.send_at(run.index, from, at, NodeMessage::Stored { batch, accepted });
     }
@@ -208,8 +226,8 @@ impl VirtualWorld<'_> {
 
     pub(super) fn on_stored(&mut self, run: &mut RunningNode, batch: u64, accepted: bool) {
         let own = &mut run.gossip;
-        let Some(at) = own.sent.iter().position(|(_, sent, _)| *sent == batch) else { return };
-        let (to, ..) = own.sent.swap_remove(at);
+        let Some(at) = own.sent.iter().position(|sent| sent.number == batch) else { return };
+        let to = own.sent.swap_remove(at).to;
         if accepted { own.links.on_delivered(to) } else { own.links.on_lost(to, String::new()) }
     }
 
@@ -227,7 +245,9 @@ impl VirtualWorld<'_> {
         floor: Option<Timestamp>,
         at: Micros,
     ) {
-        let (id, since) = (comparison.peer(), self.clock(run));
+        let id = comparison.peer();
+        let since = self.clock(run);
+
         if let Some(message) = comparison.next_message() {
             let ticket = self.next_ticket();
             run.gossip.comparing.insert(id, PendingComparison { comparison, floor, ticket, since });
@@ -245,7 +265,8 @@ impl VirtualWorld<'_> {
         &mut self,
         run: &mut RunningNode,
         from: usize,
-        (floor, ticket): (Option<Timestamp>, u64),
+        floor: Option<Timestamp>,
+        ticket: u64,
         message: Rc<SyncMessage>,
     ) {
         let now = self.clock(run);
@@ -257,7 +278,8 @@ impl VirtualWorld<'_> {
     }
 
     fn apply_comparison_step(&self, run: &mut RunningNode, message: Rc<SyncMessage>) -> SyncReply {
-        let (now, wall) = (self.wall(run), self.nodes[run.index].wall(self.now));
+        let now = self.wall(run);
+        let wall = self.nodes[run.index].wall(self.now);
         let message = Rc::unwrap_or_clone(message);
         let response = anti_entropy::respond(&mut run.findings, &mut run.stamps, now, message);
         SyncReply::new(response, wall)
@@ -268,26 +290,31 @@ impl VirtualWorld<'_> {
         &mut self,
         run: &mut RunningNode,
         from: usize,
-        (ticket, reply): (u64, Option<Rc<SyncReply>>),
+        ticket: u64,
+        reply: Option<Rc<SyncReply>>,
     ) {
-        let (id, now) = (self.nodes[from].id, self.clock(run));
+        let id = self.nodes[from].id;
+        let now = self.clock(run);
         let Some(waiting) = run.gossip.comparing.remove(&id) else { return };
         if waiting.ticket != ticket {
             run.gossip.comparing.insert(id, waiting);
             return;
         }
+
         let PendingComparison { mut comparison, floor, .. } = waiting;
-        let same = floor == run.findings.floor();
-        let Some(reply) = reply.filter(|_| same) else {
+        let has_same_floor = floor == run.findings.floor();
+        let Some(reply) = reply.filter(|_| has_same_floor) else {
             run.gossip.links.on_failure(id, String::new());
             return run.gossip.links.finish_sync(id, now);
         };
+
         run.gossip.times.record(id, reply.now, now);
         let mut repaired = reply.repaired;
         let reply = Rc::unwrap_or_clone(reply);
         let Some(messages) = comparison.on_peer_reply(&mut run.gossip.links, reply, now) else {
             return run.gossip.links.finish_sync(id, now);
         };
+
         for message in messages {
             let reply = self.apply_comparison_step(run, Rc::new(message));
             repaired += reply.repaired;
@@ -296,6 +323,7 @@ impl VirtualWorld<'_> {
         if repaired > 0 {
             self.record_goal_once("difference-repaired");
         }
+
         let at = self.commit(run);
         self.continue_comparison(run, comparison, floor, at);
     }
@@ -319,9 +347,10 @@ impl VirtualWorld<'_> {
             }
             Ok(_) | Err(_) => NodeResponse::Refused,
         };
+
         let at = self.commit(run);
         if let Requester::Client(client, ticket) = requester {
-            self.reply_to_client_at(run.index, (client, ticket), at, response);
+            self.reply_to_client_at(run.index, client, ticket, at, response);
         }
     }
 }

@@ -75,6 +75,7 @@ impl VirtualWorld<'_> {
         let base = &plan.links[plan.nodes[from].region][plan.nodes[to].region];
         let number = self.net.sent[link];
         self.net.sent[link] += 1;
+
         let fault = self.net.faults[link];
         if fault.cut {
             return;
@@ -83,11 +84,13 @@ impl VirtualWorld<'_> {
         if loss > 0.0 && unit(plan.draw(LOSS_STREAM, link as u64, number)) < loss {
             return;
         }
+
         let drawn = plan.draw(JITTER_STREAM, link as u64, number);
         let delay = base.delay + drawn % (base.jitter + 1) + fault.extra_delay;
         let slot = &mut self.net.last[link][lane(&body)];
         let arrives = (at + delay).max(*slot + 1);
         *slot = arrives;
+
         let incarnation = self.nodes[from].incarnation;
         let twice = fault.duplicate > 0.0
             && unit(plan.draw(DUPLICATE_STREAM, link as u64, number)) < fault.duplicate;

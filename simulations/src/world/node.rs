@@ -3,7 +3,7 @@
 use super::consensus::RequestState;
 use super::data::DataPathState;
 use super::detection::Detection;
-use super::disk::VirtualDisk;
+use super::disk::{DISK_STREAM, VirtualDisk};
 use super::flap_damping::HeartbeatHistory;
 use super::gossip::Gossip;
 use super::raft::Raft;
@@ -21,6 +21,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
+
+const INCARNATION_STREAM: u64 = 21;
+const TIMER_STREAM: u64 = 22;
 
 /// The monotonic clock that a node's components read. It is set before each step.
 #[derive(Debug, Default)]
@@ -94,7 +97,7 @@ pub struct Node {
 
 impl Node {
     pub fn new(plan: &Plan, node: usize) -> Self {
-        let seed = plan.draw(20, node as u64, 0);
+        let seed = plan.draw(DISK_STREAM, node as u64, 0);
         Self {
             id: node as u64 + 1,
             disk: VirtualDisk::new(plan.tuning.sync, seed),
@@ -114,7 +117,8 @@ impl Node {
     }
 
     pub fn local(&self, now: Micros) -> Micros {
-        (self.anchor.1 + (now - self.anchor.0) as f64 * self.rate) as Micros
+        let (since, local_then) = self.anchor;
+        (local_then + (now - since) as f64 * self.rate) as Micros
     }
 
     /// Changes the node's clock rate from `now` on.
@@ -131,35 +135,42 @@ impl Node {
 /// Builds the control log of an established cluster: all nodes are admitted, all workloads have
 /// owners, and three bundles are ready.
 pub fn initial_log(plan: &Plan) -> ControlLog {
-    let (mut log, mut sequence) = (ControlLog::default(), 0);
+    let mut log = ControlLog::default();
+    let mut sequence = 0;
     let client = Client { opened: 0, nonce: 0 };
-    let mut run = |log: &mut ControlLog, command| {
+    let mut apply = |log: &mut ControlLog, command| {
         sequence += 1;
         log.apply(1, &CommandRequest { client, sequence, command });
     };
+
     for region in &plan.regions {
-        run(&mut log, Command::AddRegion { region: region.as_str().into() });
+        apply(&mut log, Command::AddRegion { region: region.as_str().into() });
     }
     for at in 0..plan.nodes.len() {
         let id = at as u64 + 1;
-        run(&mut log, join_command(plan, at, id, 1));
-        run(&mut log, Command::AdmitNode { node: id });
+        apply(&mut log, join_command(plan, at, id, 1));
+        apply(&mut log, Command::AdmitNode { node: id });
     }
     for command in coordination::spread::commands(&log) {
-        run(&mut log, command);
+        apply(&mut log, command);
     }
-    let all: Vec<(u32, u64)> = log.workloads().all().iter().map(|(n, w)| (*n, w.epoch)).collect();
+
+    let all: Vec<(u32, u64)> =
+        log.workloads().all().iter().map(|(number, workload)| (*number, workload.epoch)).collect();
     for (workload, expected_epoch) in all {
         let home = log.workloads().all()[&workload].home.clone();
         let candidates: Vec<u64> = (log.nodes().members().iter())
-            .filter(|(_, n)| n.region == home)
+            .filter(|(_, member)| member.region == home)
             .map(|(id, _)| *id)
             .collect();
         let owner = Some(candidates[workload as usize / plan.regions.len() % candidates.len()]);
-        run(&mut log, Command::AssignWorkload { workload, owner, expected_epoch });
+        apply(&mut log, Command::AssignWorkload { workload, owner, expected_epoch });
     }
+
     let ids: Vec<u64> = (1..=plan.nodes.len() as u64).collect();
-    prepare_bundles(&ids).into_iter().for_each(|command| run(&mut log, command));
+    for command in prepare_bundles(&ids) {
+        apply(&mut log, command);
+    }
     log
 }
 
@@ -179,15 +190,17 @@ pub fn join_command(plan: &Plan, at: usize, id: u64, incarnation: u64) -> Comman
 
 impl VirtualWorld<'_> {
     pub(super) fn boot(&mut self, at: usize) {
-        let (now, plan) = (self.now, self.plan);
+        let Self { now, plan, .. } = *self;
         let node = &mut self.nodes[at];
         node.down = false;
         node.heartbeats = vec![HeartbeatHistory::new(now); plan.nodes.len()];
         node.disk.opened += 1;
+
         let local = node.local(now);
         let clocks = Arc::new(LocalClock::default());
         clocks.set(local);
-        let seed = plan.draw(21, at as u64, u64::from(node.incarnation));
+        let seed = plan.draw(INCARNATION_STREAM, at as u64, u64::from(node.incarnation));
+
         let raft = Raft::start(at, &node.disk, local, seed, &self.raft_config);
         let log = match &node.disk.snapshot {
             Some(snapshot) => ControlLog::decode(&snapshot.state).unwrap_or_default(),
@@ -195,6 +208,7 @@ impl VirtualWorld<'_> {
         };
         let applied = raft.base();
         let chain = self.committed.chain_at(applied);
+
         let (mut findings, last) = load_findings(&node.disk);
         findings.take_dirty(|_, _| ());
         let incarnation = node.disk.opened as u32;
@@ -203,6 +217,7 @@ impl VirtualWorld<'_> {
         if let Some(floor) = findings.floor() {
             stamps.advance_past(floor);
         }
+
         let run = RunningNode {
             index: at,
             id: node.id,
@@ -225,7 +240,8 @@ impl VirtualWorld<'_> {
         };
         node.run = Some(Box::new(run));
         self.record(at, JournalEvent::Up);
-        let jitter = |n: u64, within: Micros| plan.draw(22, seed, n) % within;
+
+        let jitter = |timer: u64, within: Micros| plan.draw(TIMER_STREAM, seed, timer) % within;
         self.with_node(at, |world, run| {
             let wait = run.raft.deadline.saturating_sub(world.local(run));
             world.set_timer(run, wait, Timer::Raft(0));
@@ -243,17 +259,22 @@ impl VirtualWorld<'_> {
         if node.down {
             return;
         }
-        (node.down, node.ended, node.paused) = (true, now, None);
+
+        node.down = true;
+        node.ended = now;
+        node.paused = None;
         // Undelivered events are lost with the process.
         node.held.clear();
         node.incarnation += 1;
         node.disk.fails = false;
+
         if power_cut {
             self.faults.power.insert(at);
         }
         if let Some(run) = self.nodes[at].run.take() {
             self.persist_on_exit(at, &run);
         }
+
         self.record(at, JournalEvent::Down);
         let incarnation = self.nodes[at].incarnation;
         if let Some(after) = restart {
@@ -271,6 +292,7 @@ impl VirtualWorld<'_> {
         if disk.lost && renamed {
             return;
         }
+
         if power_cut {
             disk.on_power_cut(now, run.raft.log());
         } else {
@@ -284,6 +306,7 @@ fn load_findings(disk: &VirtualDisk) -> (FindingReplica, Stamp) {
     let limits = ReplicaLimits { records: 100_000, bytes: 64 << 20, ..ReplicaLimits::default() };
     let mut state = FindingReplica::with_limits(digest::derive_key("virtual"), limits);
     state.resume(disk.marks.clone(), disk.tombstones.clone());
+
     let mut last = Stamp::default();
     for (record, sequence) in disk.findings.values() {
         if let Some(stamp) = record.triage().and_then(TriageState::last_stamp) {

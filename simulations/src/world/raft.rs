@@ -9,7 +9,9 @@
 mod leader;
 mod messages;
 
-pub use messages::{Append, Entry, Message, RaftConfig, Snapshot, Step, StepOutput};
+pub use messages::{
+    Append, Entry, LogPosition, Message, RaftConfig, RequestTag, Snapshot, Step, StepOutput,
+};
 
 use super::disk::{HardState, VirtualDisk};
 use crate::plan::Micros;
@@ -30,7 +32,8 @@ enum Role {
 pub struct Raft {
     me: usize,
     hard: HardState,
-    base: (u64, u64),
+    /// The last entry of the snapshot, which `log` continues.
+    base: LogPosition,
     log: VecDeque<Rc<Entry>>,
     snapshot: Option<Snapshot>,
     pub commit: u64,
@@ -51,14 +54,14 @@ impl Raft {
         seed: u64,
         config: &RaftConfig,
     ) -> Self {
-        let base = disk.snapshot.as_ref().map_or((0, 0), |snapshot| snapshot.last);
+        let base = disk.snapshot.as_ref().map(|snapshot| snapshot.last).unwrap_or_default();
         let mut raft = Self {
             me,
             hard: disk.hard,
             base,
             log: disk.log.clone(),
             snapshot: disk.snapshot.clone(),
-            commit: base.0,
+            commit: base.index,
             role: Role::Follower,
             leader: None,
             leader_seen: 0,
@@ -75,9 +78,9 @@ impl Raft {
         self.deadline = local + min + self.draws % (max - min).max(1);
     }
 
-    pub fn last(&self) -> (u64, u64) {
-        let term = self.log.back().map_or(self.base.1, |entry| entry.term);
-        (self.base.0 + self.log.len() as u64, term)
+    pub fn last(&self) -> LogPosition {
+        let term = self.log.back().map_or(self.base.term, |entry| entry.term);
+        LogPosition { term, index: self.base.index + self.log.len() as u64 }
     }
 
     pub const fn term(&self) -> u64 {
@@ -85,7 +88,7 @@ impl Raft {
     }
 
     pub const fn base(&self) -> u64 {
-        self.base.0
+        self.base.index
     }
 
     /// Returns the entries after the snapshot.
@@ -102,18 +105,28 @@ impl Raft {
         if let Role::Leader(_) = self.role { Some(self.hard.term) } else { None }
     }
 
+    /// Returns whether this node leads or knows of a leader.
+    pub const fn has_leader(&self) -> bool {
+        self.leader.is_some() || self.leader_term().is_some()
+    }
+
     pub fn entry(&self, index: u64) -> Option<&Rc<Entry>> {
-        self.log.get(index.checked_sub(self.base.0 + 1)? as usize)
+        self.log.get(index.checked_sub(self.base.index + 1)? as usize)
     }
 
     fn term_of(&self, index: u64) -> Option<u64> {
-        if index == self.base.0 { Some(self.base.1) } else { self.entry(index).map(|e| e.term) }
+        if index == self.base.index {
+            Some(self.base.term)
+        } else {
+            self.entry(index).map(|entry| entry.term)
+        }
     }
 
     /// Appends an entry if this node is the leader.
     pub fn propose(&mut self, requests: Vec<Rc<CommandRequest>>, step: &mut Step<'_>) {
         let Some(term) = self.leader_term() else { return };
-        let fingerprint = domain::entropy::mix64(term << 20 ^ self.last().0 << 8 ^ self.me as u64);
+        let fingerprint =
+            domain::entropy::mix64(term << 20 ^ self.last().index << 8 ^ self.me as u64);
         self.log.push_back(Rc::new(Entry { term, requests, fingerprint }));
         step.out.synced = Some(self.sync(step));
         self.replicate(step);
@@ -121,7 +134,7 @@ impl Raft {
 
     /// Syncs the hard state and the log. Returns the completion time.
     fn sync(&self, step: &mut Step<'_>) -> Micros {
-        step.disk.sync(step.now, self.hard, self.last().0)
+        step.disk.sync(step.now, self.hard, self.last().index)
     }
 
     /// Starts an election if the deadline has passed.
@@ -133,25 +146,34 @@ impl Raft {
         if !step.config.voters.contains(&self.me) || step.disk.lost {
             return;
         }
+
         self.hard = HardState { term: self.hard.term + 1, voted: Some(self.me) };
         self.leader = None;
         self.role = Role::Candidate([self.me].into());
         let at = self.sync(step);
-        let (term, last) = (self.hard.term, self.last());
-        let others = step.config.voters.iter().filter(|v| **v != self.me);
-        step.out.sends.extend(others.map(|v| (*v, Message::Vote { term, last }, at)));
+
+        let request = Message::Vote { term: self.hard.term, last: self.last() };
+        for &voter in step.config.voters.iter().filter(|voter| **voter != self.me) {
+            step.out.sends.push((voter, request.clone(), at));
+        }
         step.out.synced = Some(at);
         self.try_become_leader(step);
     }
 
     fn try_become_leader(&mut self, step: &mut Step<'_>) {
         let Role::Candidate(votes) = &self.role else { return };
-        // The node's own vote may be a majority. It must be durable first, or a power cut could let
-        // the node lead the same term twice.
-        if votes.len() < step.config.majority() || step.disk.durable(step.now).0 != self.hard {
+        if votes.len() < step.config.majority() {
             return;
         }
-        let first = self.last().0 + 1;
+
+        // The node's own vote may be a majority. It must be durable first, or a power cut could let
+        // the node lead the same term twice.
+        let (durable, _) = step.disk.durable(step.now);
+        if durable != self.hard {
+            return;
+        }
+
+        let first = self.last().index + 1;
         self.role = Role::Leader(Box::new(LeaderState {
             next: vec![first; step.config.nodes],
             matched: vec![0; step.config.nodes],
@@ -161,6 +183,7 @@ impl Raft {
             first,
             round: 0,
         }));
+
         self.leader = Some(self.me);
         step.out.leads = true;
         self.propose(Vec::new(), step);
@@ -196,81 +219,106 @@ impl Raft {
                 self.try_become_leader(step);
             }
             Message::Append(append) => {
-                if !self.accept_leader(from, append.term, step) {
-                    return;
+                if self.accept_leader(from, append.term, step) {
+                    self.handle_append(from, &append, step);
                 }
-                let matched = self.append(&append);
-                let changed = matched.is_some() && !append.entries.is_empty();
-                let at = if changed { self.sync(step) } else { step.disk.durable_at(step.now) };
-                if let Some(end) = matched {
-                    self.commit = self.commit.max(append.commit.min(end));
-                }
-                let (term, end) = (self.hard.term, self.last().0);
-                let reply = Message::Appended { term, matched, end, round: append.round };
-                step.out.sends.push((from, reply, at));
             }
-            Message::Install { term, snapshot, round } => {
-                if !self.accept_leader(from, term, step) {
-                    return;
+            Message::Install { term, snapshot, tag } => {
+                if self.accept_leader(from, term, step) {
+                    self.handle_install(from, snapshot, tag, step);
                 }
-                let (end, term) = (snapshot.last.0, self.hard.term);
-                if end > self.commit {
-                    self.log.clear();
-                    (self.base, self.commit) = (snapshot.last, end);
-                    self.snapshot = Some(snapshot.clone());
-                    step.disk.install(&snapshot);
-                    step.out.installed = Some(snapshot);
-                }
-                let (at, matched) = (self.sync(step), Some(end));
-                let reply = Message::Appended { term, matched, end, round };
-                step.out.sends.push((from, reply, at));
             }
-            Message::Appended { term, matched, end, round } if term == self.hard.term => {
-                self.on_appended(from, (matched, end), round, step);
+            Message::Appended { term, matched, end, tag } if term == self.hard.term => {
+                self.on_appended(from, matched, end, tag, step);
                 self.advance_commit(step);
             }
             Message::Voted { .. } | Message::Appended { .. } => {}
         }
     }
 
-    fn handle_vote(&mut self, from: usize, term: u64, last: (u64, u64), step: &mut Step<'_>) {
+    fn handle_append(&mut self, from: usize, append: &Append, step: &mut Step<'_>) {
+        let matched = self.append(append);
+        let changed = matched.is_some() && !append.entries.is_empty();
+        let at = if changed { self.sync(step) } else { step.disk.durable_at(step.now) };
+        if let Some(end) = matched {
+            self.commit = self.commit.max(append.commit.min(end));
+        }
+
+        let end = self.last().index;
+        let reply = Message::Appended { term: self.hard.term, matched, end, tag: append.tag };
+        step.out.sends.push((from, reply, at));
+    }
+
+    fn handle_install(
+        &mut self,
+        from: usize,
+        snapshot: Snapshot,
+        tag: RequestTag,
+        step: &mut Step<'_>,
+    ) {
+        let end = snapshot.last.index;
+        if end > self.commit {
+            self.log.clear();
+            self.base = snapshot.last;
+            self.commit = end;
+            self.snapshot = Some(snapshot.clone());
+            step.disk.install(&snapshot);
+            step.out.installed = Some(snapshot);
+        }
+
+        let at = self.sync(step);
+        let reply = Message::Appended { term: self.hard.term, matched: Some(end), end, tag };
+        step.out.sends.push((from, reply, at));
+    }
+
+    fn handle_vote(&mut self, from: usize, term: u64, last: LogPosition, step: &mut Step<'_>) {
         // Leader stickiness: ignore vote requests while the current leader is alive.
-        let steady =
-            self.leader.is_some() && step.local < self.leader_seen + step.config.tuning.consensus.1;
-        if step.disk.lost || (steady && self.leader_term().is_none()) {
+        let (_, election_min, _) = step.config.tuning.consensus;
+        let is_leader_alive = self.leader.is_some() && step.local < self.leader_seen + election_min;
+        if step.disk.lost || (is_leader_alive && self.leader_term().is_none()) {
             return;
         }
         if term > self.hard.term {
             self.follow(term);
         }
-        let newer = (last.1, last.0) >= (self.last().1, self.last().0);
-        let free = self.hard.voted.is_none_or(|v| v == from);
-        let granted = term == self.hard.term && newer && free && self.leader_term().is_none();
+
+        let is_up_to_date = last >= self.last();
+        let can_vote = self.hard.voted.is_none_or(|candidate| candidate == from);
+        let granted =
+            term == self.hard.term && is_up_to_date && can_vote && self.leader_term().is_none();
         if granted {
             self.hard.voted = Some(from);
             self.reset_deadline(step.local, step.config);
             step.out.voted = true;
         }
-        let (at, term) = (self.sync(step), self.hard.term);
-        step.out.sends.push((from, Message::Voted { term, granted }, at));
+
+        let at = self.sync(step);
+        step.out.sends.push((from, Message::Voted { term: self.hard.term, granted }, at));
     }
 
     /// Accepts the sender as leader, or rejects it and returns `false` if its term is stale.
     fn accept_leader(&mut self, from: usize, term: u64, step: &mut Step<'_>) -> bool {
         if term < self.hard.term {
-            let (term, end) = (self.hard.term, self.last().0);
             // The reply carries this node's term, which the sender may lead by the time it arrives.
             // Round 0 keeps it from confirming leadership in that term.
-            let reply = Message::Appended { term, matched: None, end, round: (0, 0) };
+            let reply = Message::Appended {
+                term: self.hard.term,
+                matched: None,
+                end: self.last().index,
+                tag: RequestTag::default(),
+            };
             step.out.sends.push((from, reply, step.disk.durable_at(step.now)));
             return false;
         }
+
         let is_new_term = term > self.hard.term;
         self.follow(term);
         if is_new_term {
             self.sync(step);
         }
-        (self.leader, self.leader_seen) = (Some(from), step.local);
+
+        self.leader = Some(from);
+        self.leader_seen = step.local;
         self.reset_deadline(step.local, step.config);
         true
     }
@@ -278,33 +326,34 @@ impl Raft {
     /// Appends entries. Returns the index up to which the log matches the leader's, or `None` on a
     /// mismatch.
     fn append(&mut self, append: &Append) -> Option<u64> {
-        let (mut at, term) = append.before;
-        if at >= self.base.0 && self.term_of(at) != Some(term) {
+        let LogPosition { term, mut index } = append.before;
+        if index >= self.base.index && self.term_of(index) != Some(term) {
             return None;
         }
+
         for entry in &append.entries {
-            at += 1;
-            match self.term_of(at) {
-                _ if at <= self.base.0 => {}
+            index += 1;
+            match self.term_of(index) {
+                _ if index <= self.base.index => {}
                 Some(existing) if existing == entry.term => {}
                 _ => {
-                    self.log.truncate((at - 1 - self.base.0) as usize);
+                    self.log.truncate((index - 1 - self.base.index) as usize);
                     self.log.push_back(Rc::clone(entry));
                 }
             }
         }
-        Some(at)
+        Some(index)
     }
 
     pub fn wants_snapshot(&self, applied: u64, config: &RaftConfig) -> bool {
-        applied.saturating_sub(self.base.0) >= config.tuning.snapshot_entries
+        applied.saturating_sub(self.base.index) >= config.tuning.snapshot_entries
     }
 
     /// Replaces the entries up to `applied` with a snapshot.
     pub fn compact(&mut self, applied: u64, state: Rc<Vec<u8>>, disk: &mut VirtualDisk) {
         let Some(term) = self.term_of(applied) else { return };
-        let snapshot = Snapshot { last: (applied, term), state };
-        self.log.drain(..(applied - self.base.0) as usize);
+        let snapshot = Snapshot { last: LogPosition { term, index: applied }, state };
+        self.log.drain(..(applied - self.base.index) as usize);
         self.base = snapshot.last;
         disk.snapshot = Some(snapshot.clone());
         disk.log.clone_from(&self.log);

@@ -28,9 +28,11 @@ pub fn vote(truth: GroundTruth, replies: &BTreeMap<DetectorKind, Result<(), Abse
             None => Ballot::Missing(Absence::Down),
         },
     });
-    let voted = replies.iter().filter(|(_, a)| a.is_ok()).map(|(kind, _)| (*kind, tail));
+
+    let voted = replies.iter().filter(|(_, reply)| reply.is_ok()).map(|(kind, _)| (*kind, tail));
     let decided = Tails { voters: voted.collect(), labelled: None }.decision_statistic(0.0);
     let rules = if truth == GroundTruth::KnownBad { vec![hit()] } else { Vec::new() };
+
     let mut verdict = Verdict {
         event: 0,
         flagged: decided.is_some_and(|tail| tail >= THRESHOLD),
@@ -70,6 +72,7 @@ pub fn finding_record(
         if truth == GroundTruth::KnownBad { FindingClass::Scan } else { FindingClass::Anomaly };
     let at = Timestamp::from_micros(micros);
     let id = FindingId::new(&entity, class, at.hour());
+
     let finding = Finding {
         id,
         entity,

@@ -37,9 +37,12 @@ impl Person {
     async fn check_absent(&mut self, cx: &Context) -> Result<(), String> {
         self.copy.ship(cx).await?;
         let name = &self.name;
-        let verdict = |place: &str, is_shown: bool| match is_shown {
-            true => Err(format!("the erased name {name} is back in {place}")),
-            false => Ok(()),
+        let verdict = |place: &str, is_shown: bool| {
+            if is_shown {
+                Err(format!("the erased name {name} is back in {place}"))
+            } else {
+                Ok(())
+            }
         };
 
         cx.check("V1", verdict("the archive", cx.search(name).await?.matched > 0));
@@ -87,9 +90,8 @@ impl Erasures {
     /// Counts the requests as done if every node says so.
     async fn confirm(&mut self, cx: &Context) -> Result<(), String> {
         let expected = self.erased.len() + self.requested.len();
-        for (node, status) in
-            cx.cluster.privacy_status().await.map_err(|error| error.to_string())?
-        {
+        let statuses = cx.cluster.privacy_status().await.map_err(|error| error.to_string())?;
+        for (node, status) in statuses {
             let status = status.map_err(|error| format!("{node}: {error}"))?;
             if !status.complete || status.erasures < expected {
                 return Err(format!("{node} has not completed an erasure: {:?}", status.error));

@@ -87,8 +87,9 @@ impl Log {
     }
 
     pub fn sender<'a>(&self, cx: &'a Context) -> SingleLogSender<'a> {
-        let nodes = (cx.plan.node_names(), self.home);
-        let sender = ingest::sender(&cx.cluster.transport, &cx.plan, nodes, self.name.clone());
+        let nodes = cx.plan.node_names();
+        let sender =
+            ingest::sender(&cx.cluster.transport, &cx.plan, nodes, self.home, self.name.clone());
         let strongest =
             if cx.plan.regions.len() > 1 { Durability::Global } else { Durability::Region };
         SingleLogSender { durability: self.durability.min(strongest), ..sender }

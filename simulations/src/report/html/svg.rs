@@ -4,7 +4,7 @@
 use crate::invariants::CheckResult;
 use crate::journal::JournalEvent;
 use crate::plan::{Micros, SECOND};
-use crate::report::timeline::{self, ProbeSeries, SecondStats};
+use crate::report::timeline::{self, Leadership, ProbeSeries, SecondStats};
 use crate::run::Run;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
@@ -54,25 +54,26 @@ pub fn timeline(run: &Run) -> Markup {
     let seconds = timeline::seconds(run);
     let strips = bottom + 16.0;
     let probed = timeline::probe_series(run);
+
     let chart_y = |index: usize| strips + index as f64 * (STRIP + 18.0);
     let height = chart_y(4 + probed.len()) + 20.0;
     // The probes' charts are far below the nodes, so the faults extend behind them.
     let bottom = if probed.is_empty() { bottom } else { height - 22.0 };
     let view = format!("0 0 {} {height}", LEFT + WIDTH + 12.0);
     let label = format!("timeline of {} seed {}", run.plan.experiment, run.plan.seed);
+
     html! {
         svg viewBox=(view) role="img" aria-label=(label) {
             (nodes(run, &scale, &lanes))
             (bands(run, &scale, bottom))
-            (strip(&scale, strips, "operations", "per second; red: failed or unknown", &seconds,
-                |s| [("ok", s.done as f64), ("lost", s.failed as f64)]))
-            (curve(&scale, strips + STRIP + 18.0, "max latency", "ms, completed operations",
-                &seconds, |s| s.max_latency as f64 / 1e3))
-            (strip(&scale, strips + 2.0 * (STRIP + 18.0), "scored events",
-                "per second; purple: rules only", &seconds,
-                |s| [("ok", s.by_voters as f64), ("rules", s.by_rules as f64)]))
-            (curve(&scale, strips + 3.0 * (STRIP + 18.0), "in flight", "operations", &seconds,
-                |s| s.open as f64))
+            (strip(&scale, chart_y(0), "operations", "per second; red: failed or unknown", &seconds,
+                |second| [("ok", second.done as f64), ("lost", second.failed as f64)]))
+            (curve(&scale, chart_y(1), "max latency", "ms, completed operations", &seconds,
+                |second| second.max_latency as f64 / 1e3))
+            (strip(&scale, chart_y(2), "scored events", "per second; purple: rules only", &seconds,
+                |second| [("ok", second.by_voters as f64), ("rules", second.by_rules as f64)]))
+            (curve(&scale, chart_y(3), "in flight", "operations", &seconds,
+                |second| second.open as f64))
             @for (index, series) in probed.iter().enumerate() {
                 (probe_chart(&scale, chart_y(4 + index), series))
             }
@@ -87,6 +88,7 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
     let owners = timeline::by_node(run, timeline::active_workloads);
     let end = run.plan.end();
     let all = f64::from(coordination::spread::WORKLOADS);
+
     html! {
         @for (node, y) in run.plan.nodes.iter().zip(lanes) {
             rect.lane x=(LEFT) y=(y) width=(WIDTH) height=(LANE - 2.0) {}
@@ -111,7 +113,7 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
                 }
             }
         }
-        @for (node, from, to) in timeline::leaders(run) {
+        @for Leadership { node, from, to } in timeline::leaders(run) {
             @if let Some(y) = lanes.get(node) {
                 rect.lead x=(scale.x(from)) y=(y) width=(scale.width(from, to)) height="3" {
                     title { "leader from " (from as f64 / 1e6) " s" }
@@ -130,55 +132,80 @@ fn spans<T: Copy>(
     changes.iter().zip(ends).map(|((from, value), to)| (*from, to, *value))
 }
 
-/// Places each fault's label in the first row that has space. A label that does not fit is omitted,
-/// and remains available as its band's tooltip.
-fn names<'a>(
-    run: &'a Run,
-    spans: &[(usize, Micros, Micros)],
-    scale: &Scale,
-) -> Vec<(f64, f64, &'a str)> {
-    let mut faults: Vec<(Micros, usize)> = spans.iter().map(|(f, from, _)| (*from, *f)).collect();
-    faults.sort_unstable();
-    let (mut ends, mut names) = ([0.0; 2], Vec::new());
-    for (from, fault) in faults {
-        let (id, x) = (run.plan.faults[fault].id.as_str(), scale.x(from));
-        if let Some(row) = ends.iter().position(|end| *end <= x) {
-            ends[row] = x + CHAR_WIDTH * (id.len() + 1) as f64;
-            names.push((x, 10.0 + 11.0 * row as f64, id));
-        }
-    }
-    names
+/// A period in which a fault was active.
+struct FaultSpan {
+    fault: usize,
+    from: Micros,
+    to: Micros,
 }
 
-fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
+struct FaultLabel<'a> {
+    x: f64,
+    y: f64,
+    id: &'a str,
+}
+
+/// Places each fault's label in the first row that has space. A label that does not fit is omitted,
+/// and remains available as its band's tooltip.
+fn fault_labels<'a>(run: &'a Run, spans: &[FaultSpan], scale: &Scale) -> Vec<FaultLabel<'a>> {
+    let mut starts: Vec<_> = spans.iter().map(|span| (span.from, span.fault)).collect();
+    starts.sort_unstable();
+
+    let mut row_ends = [0.0; 2];
+    let mut labels = Vec::new();
+    for (from, fault) in starts {
+        let id = run.plan.faults[fault].id.as_str();
+        let x = scale.x(from);
+        if let Some(row) = row_ends.iter().position(|end| *end <= x) {
+            row_ends[row] = x + CHAR_WIDTH * (id.len() + 1) as f64;
+            labels.push(FaultLabel { x, y: 10.0 + 11.0 * row as f64, id });
+        }
+    }
+    labels
+}
+
+/// Returns the periods of all faults. Those that outlast healing are cut off there.
+fn fault_spans(run: &Run) -> Vec<FaultSpan> {
     let mut open: BTreeMap<usize, Micros> = BTreeMap::new();
-    let mut spans: Vec<(usize, Micros, Micros)> = Vec::new();
+    let mut spans = Vec::new();
     for entry in &run.journal.entries {
+        let mut end = |fault, from| spans.push(FaultSpan { fault, from, to: entry.at });
         match entry.event {
             JournalEvent::FaultBegins { fault, .. } if run.plan.faults[fault].lasts > 0 => {
                 open.insert(fault, entry.at);
             }
-            JournalEvent::FaultBegins { fault, .. } => spans.push((fault, entry.at, entry.at)),
+            JournalEvent::FaultBegins { fault, .. } => end(fault, entry.at),
             JournalEvent::FaultEnds { fault } => {
-                spans.extend(open.remove(&fault).map(|from| (fault, from, entry.at)));
+                if let Some(from) = open.remove(&fault) {
+                    end(fault, from);
+                }
             }
             JournalEvent::Heals { .. } => {
-                spans.extend(std::mem::take(&mut open).into_iter().map(|(f, t)| (f, t, entry.at)));
+                for (fault, from) in std::mem::take(&mut open) {
+                    end(fault, from);
+                }
             }
             _ => {}
         }
     }
+
+    spans
+}
+
+fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
+    let spans = fault_spans(run);
     let heal = scale.x(run.plan.duration);
+
     html! {
-        @for (fault, from, to) in &spans {
+        @for FaultSpan { fault, from, to } in &spans {
             @let id = &run.plan.faults[*fault].id;
             rect.band x=(scale.x(*from)) y=(TOP) width=(scale.width(*from, *to))
                 height=(bottom - TOP) {
                 title { (id) ": " (from / 1_000) " to " (to / 1_000) " ms" }
             }
         }
-        @for (x, y, name) in names(run, &spans, scale) {
-            text.soft x=(x) y=(y) { (name) }
+        @for label in fault_labels(run, &spans, scale) {
+            text.soft x=(label.x) y=(label.y) { (label.id) }
         }
         path.heal d=(format!("M{heal} {TOP}V{bottom}")) {}
     }
@@ -193,6 +220,7 @@ fn titles(y: f64, name: &str, unit: &str, max: f64) -> Markup {
     }
 }
 
+/// Renders two stacked bars per second. `bars` returns the CSS class and the value of each.
 fn strip(
     scale: &Scale,
     y: f64,
@@ -201,8 +229,9 @@ fn strip(
     seconds: &[SecondStats],
     bars: impl Fn(&SecondStats) -> [(&'static str, f64); 2],
 ) -> Markup {
-    let total = |second: &SecondStats| bars(second).iter().map(|(_, n)| n).sum::<f64>();
+    let total = |second: &SecondStats| bars(second).iter().map(|(_, count)| count).sum::<f64>();
     let max = seconds.iter().map(total).fold(1.0, f64::max);
+
     html! {
         (titles(y, name, unit, max))
         @for (at, second) in seconds.iter().enumerate() {
@@ -235,6 +264,7 @@ fn curve(
         format!("{x:.1},{:.1}", y + STRIP - value(second) / max * STRIP)
     };
     let points: Vec<String> = seconds.iter().enumerate().map(point).collect();
+
     html! {
         (titles(y, name, unit, max))
         polyline.curve points=(points.join(" ")) {}
@@ -247,6 +277,7 @@ fn probe_chart(scale: &Scale, y: f64, series: &ProbeSeries) -> Markup {
         format!("{:.1},{:.1}", scale.x(*at), y + STRIP - value / max * STRIP)
     };
     let points: Vec<String> = series.points.iter().map(point).collect();
+
     html! {
         (titles(y, series.name, series.unit, max))
         polyline.curve points=(points.join(" ")) {}

@@ -40,7 +40,8 @@ impl SimNetwork {
             return;
         }
 
-        let mut all: Vec<_> = std::mem::take(&mut self.queue).into_iter().map(|f| f.0).collect();
+        let mut all: Vec<_> =
+            std::mem::take(&mut self.queue).into_iter().map(|Reverse(flight)| flight).collect();
         all.sort_unstable_by_key(|flight| flight.order);
         let mut last: BTreeMap<u64, Micros> = BTreeMap::new();
         for flight in &mut all {
@@ -51,6 +52,7 @@ impl SimNetwork {
                 *before = flight.at;
             }
         }
+
         for (pipe, at) in last {
             if let Some(pipe) = self.pipes.get_mut(&pipe) {
                 pipe.last_arrival = at;

@@ -10,25 +10,29 @@ impl SimNetwork {
     pub fn forget_connections(&mut self, pairs: &[(usize, usize)], reset: bool) -> bool {
         let opening = |number: u64| self.connecting.contains_key(&(number & !1));
         let between = self.pipes.iter().filter(|(_, pipe)| pairs.contains(&(pipe.from, pipe.to)));
-        let all: Vec<u64> = between.map(|(n, _)| *n).filter(|n| !opening(*n)).collect();
-        let mut any = false;
-        for number in all {
+        let established: Vec<u64> =
+            between.map(|(number, _)| *number).filter(|number| !opening(*number)).collect();
+
+        let mut has_effect = false;
+        for number in established {
             if let Some(pipe) = self.pipes.get_mut(&number) {
-                any |= !pipe.reset && !pipe.reader_dropped && (reset || !pipe.forgotten);
+                has_effect |= !pipe.reset && !pipe.reader_dropped && (reset || !pipe.forgotten);
                 pipe.forgotten = true;
             }
             if reset {
                 self.send(number, Segment::Reset);
             }
         }
-        any
+        has_effect
     }
 
     /// Resets all half-open connections, so that their owners do not discover them only later.
     pub fn reset_half_open(&mut self) {
         let forgotten = self.pipes.iter().filter(|(_, pipe)| pipe.forgotten && !pipe.reset);
         let forgotten: Vec<u64> = forgotten.map(|(number, _)| *number).collect();
-        forgotten.into_iter().for_each(|number| self.send(number, Segment::Reset));
+        for number in forgotten {
+            self.send(number, Segment::Reset);
+        }
     }
 }
 

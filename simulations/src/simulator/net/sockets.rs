@@ -110,12 +110,14 @@ impl SimNetwork {
         if self.is_closed(id) {
             return None;
         }
-        let pipe = self.pipes.get_mut(&id).filter(|p| !p.reset)?;
+
+        let pipe = self.pipes.get_mut(&id).filter(|pipe| !pipe.reset)?;
         let count = (WINDOW - pipe.in_flight).min(bytes.len());
         if count == 0 {
             pipe.writer = Some(waker.clone());
             return Some(0);
         }
+
         pipe.in_flight += count;
         self.send(id, Segment::Bytes(bytes[..count].to_vec()));
         Some(count)
@@ -140,6 +142,7 @@ impl SimNetwork {
             pipe.reader = Some(waker.clone());
             return None;
         }
+
         let (first, _) = pipe.ready.as_slices();
         let count = first.len().min(out.remaining());
         out.put_slice(&first[..count]);
@@ -158,6 +161,7 @@ impl SimNetwork {
         if self.is_closed(id) {
             return;
         }
+
         self.connecting.remove(&id);
         self.shutdown(id);
         if let Some(back) = self.pipes.get_mut(&(id ^ 1)) {

@@ -10,6 +10,12 @@ use coordination::directives::{self, RegionDirective};
 use std::rc::Rc;
 
 const UNDRAIN_RETRY_DELAY: Micros = SECOND;
+const JOIN_RETRY_DELAY: Micros = SECOND / 2;
+
+/// The interval between checks for leader duties, unless something is urgent.
+const DUTIES_INTERVAL: Micros = SECOND / 2;
+/// The time after which an unanswered round of duties is abandoned.
+const DUTIES_TIMEOUT: Micros = 2 * SECOND;
 
 impl VirtualWorld<'_> {
     /// Starts a round of leader duties if one is due.
@@ -18,16 +24,20 @@ impl VirtualWorld<'_> {
         if run.raft.leader_term().is_none() {
             return;
         }
+
         if let Some((_, since)) = run.requests.duties {
-            if local < since + 2_000_000 {
+            if local < since + DUTIES_TIMEOUT {
                 return;
             }
             run.requests.duties = None;
         }
-        if !run.requests.urgent && local < run.requests.duties_checked + 500_000 {
+
+        if !run.requests.urgent && local < run.requests.duties_checked + DUTIES_INTERVAL {
             return;
         }
-        (run.requests.duties_checked, run.requests.urgent) = (local, false);
+        run.requests.duties_checked = local;
+        run.requests.urgent = false;
+
         let now = self.clock(run);
         let has_duties = !run.coordinator.next_commands(now, &run.log, false).is_empty();
         if has_duties || self.next_floor(run).is_some() {
@@ -48,9 +58,13 @@ impl VirtualWorld<'_> {
             run.requests.duties = None;
             return;
         }
+
         let max_commands = cluster::coordinator::limits::MAX_CONCURRENT_COMMANDS;
-        let requests: Vec<Rc<CommandRequest>> =
-            commands.into_iter().take(max_commands).map(|c| Rc::new(own_request(run, c))).collect();
+        let requests: Vec<Rc<CommandRequest>> = commands
+            .into_iter()
+            .take(max_commands)
+            .map(|command| Rc::new(own_request(run, command)))
+            .collect();
         run.requests.duties = Some((requests.len(), local));
         self.propose(run, Requester::Own, requests);
     }
@@ -65,11 +79,13 @@ impl VirtualWorld<'_> {
             Some(node) if node.incarnation == incarnation => Command::AdmitNode { node: run.id },
             _ => join_command(self.plan, run.index, run.id, incarnation),
         };
+
         let local = self.local(run);
-        let waits = run.requests.joining.is_some_and(|at| local < at + 500_000);
-        if waits || (run.raft.leader.is_none() && run.raft.leader_term().is_none()) {
+        let waits = run.requests.joining.is_some_and(|at| local < at + JOIN_RETRY_DELAY);
+        if waits || !run.raft.has_leader() {
             return;
         }
+
         run.requests.joining = Some(local);
         let request = Rc::new(own_request(run, command));
         self.handle_request(run, Requester::Own, NodeRequest::Propose(request));
@@ -84,6 +100,7 @@ impl VirtualWorld<'_> {
         if !drain {
             self.push(self.now + UNDRAIN_RETRY_DELAY, Event::Undrain { fault });
         }
+
         let Some(node) = self.first_running_node() else { return };
         self.with_node(node, |world, run| {
             let request = Rc::new(own_request(run, command));
@@ -97,19 +114,20 @@ impl VirtualWorld<'_> {
         let FaultAction::Drain(Target::Region(name)) = &self.plan.faults[fault].action else {
             return;
         };
-        let runs = self.first_running_node().and_then(|node| self.nodes[node].run.as_ref());
-        let active_orders = runs.map(|run| directives::all(run.log.settings()));
-        // A node that has just started may not have seen the drain yet.
-        let follows =
-            runs.is_some_and(|r| r.raft.leader.is_some() || r.raft.leader_term().is_some());
-        let ended = active_orders.is_some_and(|all| all.keys().all(|region| **region != **name));
-        if !(follows && ended) {
+
+        let running = self.first_running_node().and_then(|node| self.nodes[node].run.as_ref());
+        let has_ended = running.is_some_and(|run| {
+            let active = directives::all(run.log.settings());
+            // A node that has just started may not have seen the drain yet.
+            run.raft.has_leader() && active.keys().all(|region| **region != **name)
+        });
+        if !has_ended {
             self.set_drain(fault, false);
         }
     }
 
     fn first_running_node(&self) -> Option<usize> {
-        (0..self.nodes.len()).find(|n| self.nodes[*n].run.is_some())
+        (0..self.nodes.len()).find(|node| self.nodes[*node].run.is_some())
     }
 }
 

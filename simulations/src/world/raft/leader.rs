@@ -1,6 +1,6 @@
 //! The Raft leader: replication, commitment and leadership confirmation.
 
-use super::{Append, Message, Raft, RaftConfig, Role, Step};
+use super::{Append, LogPosition, Message, Raft, RaftConfig, RequestTag, Role, Step};
 use std::rc::Rc;
 
 /// The leader's view of its followers.
@@ -22,8 +22,10 @@ impl Raft {
     pub fn confirm(&mut self, step: &mut Step<'_>) -> Option<u64> {
         let Role::Leader(leader) = &mut self.role else { return None };
         leader.round += 1;
-        let (me, round) = (self.me, leader.round);
-        for &voter in step.config.voters.iter().filter(|v| **v != me) {
+        let round = leader.round;
+
+        let me = self.me;
+        for &voter in step.config.voters.iter().filter(|voter| **voter != me) {
             self.send_append(voter, step);
         }
         Some(round)
@@ -36,20 +38,23 @@ impl Raft {
         if self.commit < leader.first {
             return None;
         }
-        Some(config.quorum_value(|v| if v == self.me { leader.round } else { leader.acked[v] }))
+        Some(config.quorum_value(
+            |voter| if voter == self.me { leader.round } else { leader.acked[voter] },
+        ))
     }
 
     /// Sends a heartbeat, with any missing entries, to every other node.
     pub fn heartbeat(&mut self, step: &mut Step<'_>) {
         let me = self.me;
-        for to in (0..step.config.nodes).filter(|n| *n != me) {
+        for to in (0..step.config.nodes).filter(|node| *node != me) {
             self.send_append(to, step);
         }
     }
 
     pub(super) fn replicate(&mut self, step: &mut Step<'_>) {
-        let (me, last) = (self.me, self.last().0);
-        for to in (0..step.config.nodes).filter(|n| *n != me) {
+        let me = self.me;
+        let last = self.last().index;
+        for to in (0..step.config.nodes).filter(|node| *node != me) {
             let Role::Leader(leader) = &self.role else { return };
             if leader.in_flight[to].is_none() && leader.next[to] <= last {
                 self.send_append(to, step);
@@ -57,40 +62,46 @@ impl Raft {
         }
     }
 
+    /// Sends a follower its next entries, or the snapshot if they have been compacted.
     fn send_append(&mut self, to: usize, step: &mut Step<'_>) {
-        let (term, commit) = (self.hard.term, self.commit);
         let Role::Leader(leader) = &self.role else { return };
-        let request_id = leader.last_request + 1;
-        let (next, round) = (leader.next[to], (leader.round, request_id));
-        let message = match (self.term_of(next - 1), &self.snapshot) {
-            (Some(before), _) => {
-                let from = (next - 1 - self.base.0) as usize;
-                let some = self.log.iter().skip(from).take(step.config.tuning.append_entries);
-                let entries = some.cloned().collect();
-                let before = (next - 1, before);
-                Message::Append(Rc::new(Append { term, before, entries, commit, round }))
+        let term = self.hard.term;
+        let tag = RequestTag { round: leader.round, id: leader.last_request + 1 };
+        let previous = leader.next[to] - 1;
+
+        let message = match (self.term_of(previous), &self.snapshot) {
+            (Some(previous_term), _) => {
+                let unsent = self.log.iter().skip((previous - self.base.index) as usize);
+                let entries = unsent.take(step.config.tuning.append_entries).cloned().collect();
+                let before = LogPosition { term: previous_term, index: previous };
+                Message::Append(Rc::new(Append { term, before, entries, commit: self.commit, tag }))
             }
-            (None, Some(snapshot)) => Message::Install { term, snapshot: snapshot.clone(), round },
+            (None, Some(snapshot)) => Message::Install { term, snapshot: snapshot.clone(), tag },
             (None, None) => return,
         };
+
         if let Role::Leader(leader) = &mut self.role {
-            (leader.in_flight[to], leader.last_request) = (Some(request_id), request_id);
+            leader.in_flight[to] = Some(tag.id);
+            leader.last_request = tag.id;
         }
         step.out.sends.push((to, message, step.now));
     }
 
+    /// Handles a follower's reply. `matched` is `None` on a mismatch, and `end` is its last index.
     pub(super) fn on_appended(
         &mut self,
         from: usize,
-        (matched, end): (Option<u64>, u64),
-        (round, request_id): (u64, u64),
+        matched: Option<u64>,
+        end: u64,
+        tag: RequestTag,
         step: &mut Step<'_>,
     ) {
-        let last = self.last().0;
+        let last = self.last().index;
         let Role::Leader(leader) = &mut self.role else { return };
-        leader.acked[from] = leader.acked[from].max(round);
+        leader.acked[from] = leader.acked[from].max(tag.round);
         // A duplicated reply must not trigger a second request.
-        let waited = leader.in_flight[from].take_if(|in_flight| *in_flight == request_id).is_some();
+        let waited = leader.in_flight[from].take_if(|in_flight| *in_flight == tag.id).is_some();
+
         match matched {
             Some(index) => {
                 leader.matched[from] = leader.matched[from].max(index);
@@ -102,6 +113,7 @@ impl Raft {
                 leader.next[from] = leader.next[from].saturating_sub(1).min(end + 1).max(1);
             }
         }
+
         if waited && leader.next[from] <= last {
             self.send_append(from, step);
         }
@@ -110,9 +122,10 @@ impl Raft {
     /// Commits the highest entry of the current term that is durable on a quorum.
     pub fn advance_commit(&mut self, step: &mut Step<'_>) {
         let Role::Leader(leader) = &self.role else { return };
-        let own = step.disk.durable(step.now).1;
-        let quorum_index =
-            step.config.quorum_value(|v| if v == self.me { own } else { leader.matched[v] });
+        let (_, own) = step.disk.durable(step.now);
+        let quorum_index = step
+            .config
+            .quorum_value(|voter| if voter == self.me { own } else { leader.matched[voter] });
         if quorum_index > self.commit && self.term_of(quorum_index) == Some(self.hard.term) {
             self.commit = quorum_index;
         }

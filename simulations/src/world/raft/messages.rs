@@ -6,6 +6,21 @@ use coordination::control_log::CommandRequest;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
+/// The place of an entry in the log. A greater one is more up to date, so the term comes first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct LogPosition {
+    pub term: u64,
+    pub index: u64,
+}
+
+/// Identifies a leader's request. The reply echoes it.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct RequestTag {
+    /// The round of leadership confirmation.
+    pub round: u64,
+    pub id: u64,
+}
+
 /// A log entry.
 #[derive(Debug)]
 pub struct Entry {
@@ -20,29 +35,28 @@ pub struct Entry {
 #[derive(Debug)]
 pub struct Append {
     pub term: u64,
-    pub before: (u64, u64),
+    pub before: LogPosition,
     pub entries: Vec<Rc<Entry>>,
     pub commit: u64,
-    /// The confirmation round and the request ID, which the reply echoes.
-    pub round: (u64, u64),
+    pub tag: RequestTag,
 }
 
 /// A snapshot of the state machine.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
-    /// Index and term of the last included entry.
-    pub last: (u64, u64),
+    /// The last included entry.
+    pub last: LogPosition,
     pub state: Rc<Vec<u8>>,
 }
 
 /// A Raft message.
 #[derive(Clone, Debug)]
 pub enum Message {
-    Vote { term: u64, last: (u64, u64) },
+    Vote { term: u64, last: LogPosition },
     Voted { term: u64, granted: bool },
     Append(Rc<Append>),
-    Install { term: u64, snapshot: Snapshot, round: (u64, u64) },
-    Appended { term: u64, matched: Option<u64>, end: u64, round: (u64, u64) },
+    Install { term: u64, snapshot: Snapshot, tag: RequestTag },
+    Appended { term: u64, matched: Option<u64>, end: u64, tag: RequestTag },
 }
 
 /// The inputs and the output of one Raft step.
@@ -81,13 +95,18 @@ pub struct RaftConfig {
 
 impl RaftConfig {
     pub fn new(nodes: usize, voters: Vec<usize>, tuning: Tuning) -> Self {
-        let ids = voters.iter().map(|v| *v as u64 + 1).collect();
+        let ids = voters.iter().map(|voter| *voter as u64 + 1).collect();
         Self { nodes, voters, lost: BTreeSet::new(), ids, tuning }
     }
 
     /// Returns the highest value that a majority of the voters has reached.
     pub fn quorum_value(&self, value_of: impl Fn(usize) -> u64) -> u64 {
-        let all = || self.voters.iter().filter(|v| !self.lost.contains(v)).map(|v| value_of(*v));
+        let all = || {
+            self.voters
+                .iter()
+                .filter(|voter| !self.lost.contains(voter))
+                .map(|voter| value_of(*voter))
+        };
         let reached = |min: u64| all().filter(|number| *number >= min).count();
         all().filter(|number| reached(*number) >= self.majority()).max().unwrap_or_default()
     }
