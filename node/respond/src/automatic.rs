@@ -38,52 +38,60 @@ impl ResponseService {
                         self.respond(record).await;
                     }
                 }
-                Err(RecvError::Lagged(_)) => {
-                    if self.config().is_none_or(|config| config.automatic.is_empty()) {
-                        continue;
-                    }
-                    let mut all = Vec::new();
-                    self.deps.findings.for_each(|record| all.extend(self.eligible(record))).await;
-                    for record in all {
-                        self.respond(&record).await;
-                    }
-                }
+                Err(RecvError::Lagged(_)) => self.rescan().await,
                 Err(RecvError::Closed) => return std::future::pending().await,
             }
         }
     }
 
-    /// Returns a copy of the finding if it is recent, open and matches an automatic rule.
-    fn eligible(&self, record: &ReplicatedFinding) -> Option<ReplicatedFinding> {
-        let config = self.config()?;
-        let is_new = self.deps.clock.wall().since(record.last_seen) < MAX_FINDING_AGE_SECS;
-        let has_rule = config.automatic.iter().any(|rule| rule.applies_to(record));
-        (is_new && has_rule && record.status() == TriageStatus::Open).then(|| record.clone())
+    async fn rescan(self: &Arc<Self>) {
+        if self.config().is_none_or(|config| config.automatic.is_empty()) {
+            return;
+        }
+
+        let mut eligible = Vec::new();
+        let visit = |record: &ReplicatedFinding| {
+            if self.is_eligible(record) {
+                eligible.push(record.clone());
+            }
+        };
+        self.deps.findings.for_each(visit).await;
+        for record in eligible {
+            self.respond(&record).await;
+        }
     }
 
+    /// Returns whether a finding is recent, open and matches an automatic rule.
+    fn is_eligible(&self, record: &ReplicatedFinding) -> bool {
+        let Some(config) = self.config() else { return false };
+        let is_new = self.deps.clock.wall().since(record.last_seen) < MAX_FINDING_AGE_SECS;
+        let has_rule = config.automatic.iter().any(|rule| rule.applies_to(record));
+        is_new && has_rule && record.status() == TriageStatus::Open
+    }
+
+    /// Starts the playbook of each rule that matches a finding, if this node owns the finding.
     async fn respond(self: &Arc<Self>, record: &ReplicatedFinding) {
-        if self.eligible(record).is_none() || self.is_halted() || !self.owns(&record.id.to_string())
-        {
+        if !self.is_eligible(record) || self.is_halted() || !self.owns(&record.id.to_string()) {
             return;
         }
         let Some(config) = self.config() else { return };
+
         let playbooks = self.active_playbooks().await;
-        for automatic in config.automatic.iter().filter(|rule| rule.applies_to(record)) {
-            let name = automatic.arm(record.entity.id());
+        for rule in config.automatic.iter().filter(|rule| rule.applies_to(record)) {
+            let name = rule.arm(record.entity.id());
             // The ID names the rule's choice, so a new ranking cannot start a second playbook.
             let id = format!("{}-{}", record.id, &blake3::hash(name.as_bytes()).to_hex()[..8]);
             if self.version(&id).is_some() {
                 continue;
             }
+
             let active = match playbooks.iter().find(|candidate| *candidate.name == *name) {
                 Some(active) => Ok(Some(active.clone())),
-                None if name == BEST => self.select(record, automatic).await,
+                None if name == BEST => self.select(record, rule).await,
                 None => Err("the playbook has no active version".into()),
             };
             match active {
-                Ok(Some(active)) => {
-                    self.start_once(id, record.id, &active, automatic.approval).await
-                }
+                Ok(Some(active)) => self.start_once(id, record.id, &active, rule.approval).await,
                 Ok(None) => {
                     tracing::debug!(finding = %record.id, "no eligible playbook")
                 }
@@ -127,6 +135,7 @@ impl ResponseService {
             self.deps.losses.record(Loss::AutomaticResponseLimit, 1);
             return;
         }
+
         let request = StartRunRequest {
             id: Some(id),
             playbook: active.name.to_string(),

@@ -20,26 +20,38 @@ pub struct ActivePlaybook {
     pub playbook: Arc<Playbook>,
 }
 
+/// The active version of a playbook, as the control log names it.
+struct ActiveVersion {
+    name: Text,
+    version: u64,
+    hash: Hash,
+}
+
+fn active_versions(log: &ControlLog) -> Vec<ActiveVersion> {
+    log.playbooks()
+        .all()
+        .iter()
+        .filter_map(|(name, playbook)| {
+            let version = playbook.active?;
+            let hash = *playbook.versions.get(&version)?;
+            Some(ActiveVersion { name: name.clone(), version, hash })
+        })
+        .collect()
+}
+
 impl ResponseService {
     /// Returns the active playbooks that have reached this node and can be parsed.
     pub(super) async fn active_playbooks(&self) -> Vec<ActivePlaybook> {
-        let named = |log: &ControlLog| {
-            let all = log.playbooks().all().iter();
-            let active = all.filter_map(|(name, playbook)| {
-                let version = playbook.active?;
-                Some((name.clone(), version, *playbook.versions.get(&version)?))
-            });
-            active.collect::<Vec<_>>()
-        };
-        let named = self.deps.control_log.read(named).unwrap_or_default();
+        let versions = self.deps.control_log.read(active_versions).unwrap_or_default();
         let mut found = Vec::new();
-        for (name, version, hash) in &named {
+        for ActiveVersion { name, version, hash } in &versions {
             if let Some(playbook) = self.playbook(*hash).await {
                 found.push(ActivePlaybook { name: name.clone(), version: *version, playbook });
             }
         }
-        lock(&self.playbook_cache.0)
-            .retain(|hash, _| named.iter().any(|(.., cached)| cached == hash));
+
+        let is_active = |hash: &Hash| versions.iter().any(|active| active.hash == *hash);
+        lock(&self.playbook_cache.0).retain(|hash, _| is_active(hash));
         found
     }
 

@@ -75,6 +75,7 @@ impl ResponseConfig {
     pub fn parse(text: &[u8]) -> Result<Self, String> {
         let text = std::str::from_utf8(text).map_err(|_| "the file is not valid UTF-8")?;
         let config: Self = toml::from_str(text).map_err(|error| error.to_string())?;
+
         config.site.check()?;
         for (host, options) in &config.tls {
             if host.contains('/') {
@@ -82,19 +83,15 @@ impl ResponseConfig {
             }
             options.check().map_err(|reason| format!("tls.{host:?}: {reason}"))?;
         }
+
         let is_url = |url: &String| url.starts_with("https://") || url.starts_with("http://");
         if !config.console.iter().all(is_url) {
             return Err("`console` must be a URL such as https://watchfire.example.net".into());
         }
-        for automatic in &config.automatic {
-            automatic.severity()?;
-            automatic.check_min_success()?;
-            let known = FindingClass::ALL.map(|class| class.name());
-            if let Some(name) =
-                automatic.classes.iter().find(|name| !known.contains(&name.as_str()))
-            {
-                return Err(format!("unknown finding class {name:?}: use {}", known.join(", ")));
-            }
+        for rule in &config.automatic {
+            rule.severity()?;
+            rule.check_min_success()?;
+            rule.check_classes()?;
         }
         Ok(config)
     }
@@ -104,8 +101,9 @@ impl ResponseConfig {
     }
 
     pub fn criticality_of(&self, name: &str) -> Criticality {
-        let mut all = self.criticality.iter().rev();
-        let found = all.find(|(_, entries)| entries.iter().any(|entry| entry.matches(name)));
+        let mut highest_first = self.criticality.iter().rev();
+        let found =
+            highest_first.find(|(_, entries)| entries.iter().any(|entry| entry.matches(name)));
         found.map_or(Criticality::Medium, |(criticality, _)| *criticality)
     }
 }
@@ -123,6 +121,14 @@ impl AutomaticRule {
         self.playbook == BEST || self.against.as_deref() == Some(BEST)
     }
 
+    fn check_classes(&self) -> Result<(), String> {
+        let known = FindingClass::ALL.map(|class| class.name());
+        match self.classes.iter().find(|name| !known.contains(&name.as_str())) {
+            Some(name) => Err(format!("unknown finding class {name:?}: use {}", known.join(", "))),
+            None => Ok(()),
+        }
+    }
+
     fn check_min_success(&self) -> Result<(), String> {
         match self.min_success {
             Some(_) if !self.names_best() => {
@@ -138,11 +144,16 @@ impl AutomaticRule {
     /// Returns the playbook for an entity. The assignment is stable, so that neither playbook
     /// benefits from the other's effects.
     pub fn arm(&self, entity: EntityId) -> &str {
-        self.against.as_ref().filter(|_| mix64(entity.0) >> 63 == 1).unwrap_or(&self.playbook)
+        let is_in_second_half = mix64(entity.0) >> 63 == 1;
+        match &self.against {
+            Some(against) if is_in_second_half => against,
+            _ => &self.playbook,
+        }
     }
 
     pub(crate) fn applies_to(&self, record: &ReplicatedFinding) -> bool {
         self.severity().is_ok_and(|min| record.effective_severity() >= min)
-            && (self.classes.is_empty() || self.classes.iter().any(|it| it == record.class.name()))
+            && (self.classes.is_empty()
+                || self.classes.iter().any(|class| class == record.class.name()))
     }
 }

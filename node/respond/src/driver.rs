@@ -10,7 +10,7 @@ use cluster::trace;
 use domain::{Text, Timestamp};
 use response::action_request::{ActionKey, ActionRequest};
 use response::run::{RunEffect, RunInput, Undo};
-use response::safety::{EffectBudget, SafetyPolicy};
+use response::safety::{EffectBudget, PolicyViolation, SafetyPolicy};
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -21,41 +21,67 @@ use tracing::{Instrument as _, Span, info_span};
 /// A gap between two messages that only a suspension explains.
 const PAUSE_THRESHOLD: Duration = Duration::from_secs(2);
 
+/// Identifies the task that performs an action, or its undo.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum WorkKey {
+    Action(ActionKey),
+    Undo(ActionKey),
+}
+
 /// The actions and undos in flight for a run.
 #[derive(Default)]
 struct InFlight {
-    /// Each key with whether it is an undo.
-    keys: BTreeSet<(ActionKey, bool)>,
+    keys: BTreeSet<WorkKey>,
     wake: Option<Timestamp>,
 }
 
 impl InFlight {
+    fn has_action(&self, key: &ActionKey) -> bool {
+        self.keys.contains(&WorkKey::Action(key.clone()))
+    }
+
+    fn has_undo(&self, key: &ActionKey) -> bool {
+        self.keys.contains(&WorkKey::Undo(key.clone()))
+    }
+
     /// Returns whether the run awaits an action or undo that was started but has no local task.
     fn has_lost(&self, stored: &StoredRun) -> bool {
         stored.run.pending_effects().iter().any(|effect| match effect {
             RunEffect::Execute(ActionRequest { key, .. }) => {
-                stored.attempts.contains_key(key) && !self.keys.contains(&(key.clone(), false))
+                stored.attempts.contains_key(key) && !self.has_action(key)
             }
             RunEffect::Undo(Undo { action: ActionRequest { key, .. }, .. }) => {
-                stored.undoing.contains(key) && !self.keys.contains(&(key.clone(), true))
+                stored.undoing.contains(key) && !self.has_undo(key)
             }
             _ => false,
         })
     }
 }
 
-/// The actions and undos to start, each with whether it is a retry.
+/// The actions and undos to start.
 #[derive(Default)]
 struct PendingWork {
-    actions: Vec<(ActionRequest, Result<bool, String>)>,
-    undoing: Vec<(Undo, bool)>,
+    actions: Vec<PendingAction>,
+    undos: Vec<PendingUndo>,
+}
+
+struct PendingAction {
+    action: ActionRequest,
+    is_retry: bool,
+    /// Whether the hourly budget had room. Otherwise the action fails without being sent.
+    charged: Result<(), PolicyViolation>,
+}
+
+struct PendingUndo {
+    undo: Undo,
+    is_retry: bool,
 }
 
 pub(super) enum RunMessage {
     /// Checks for a change by a user, a deadline or the loss of the lease.
     Poll,
     /// An action or undo has ended.
-    Finished((ActionKey, bool), ActionResult),
+    Finished(WorkKey, ActionResult),
 }
 
 #[derive(Clone, Serialize)]
@@ -99,6 +125,7 @@ impl Behavior for RunActor {
                 Some(result)
             }
         };
+
         while self.has_lease()
             && let Some(version) = self.service.version(&self.id)
         {
@@ -125,6 +152,7 @@ impl Behavior for RunActor {
                 }
             }
         }
+
         cx.stop();
         Ok(())
     }
@@ -143,9 +171,16 @@ impl Drop for RunActor {
 
 impl RunActor {
     pub(super) fn new(service: Arc<ResponseService>, id: Text) -> Self {
-        let (lease, handled_at) = (service.deps.cluster.lease_for(&id), service.deps.clock.now());
-        let (in_flight, version, was_paused, is_held) = Default::default();
-        Self { service, id, lease, handled_at, was_paused, in_flight, version, is_held }
+        Self {
+            lease: service.deps.cluster.lease_for(&id),
+            handled_at: service.deps.clock.now(),
+            service,
+            id,
+            was_paused: false,
+            in_flight: InFlight::default(),
+            version: None,
+            is_held: false,
+        }
     }
 
     /// Returns whether the lease is still the first one. Otherwise another node may have continued
@@ -156,7 +191,7 @@ impl RunActor {
 
     /// Returns whether a user has changed the run, or paused or held actions may proceed.
     fn has_changed(&self, version: u64) -> bool {
-        self.version != Some(version) || self.was_paused || self.is_held && self.service.can_act()
+        self.version != Some(version) || self.was_paused || (self.is_held && self.service.can_act())
     }
 
     fn has_due_input(&self, version: u64) -> bool {
@@ -180,39 +215,50 @@ impl RunActor {
         result: &ActionResult,
         cx: &mut Context<RunMessage>,
     ) -> Result<bool, Error> {
-        let (service, in_flight) = (&self.service, &mut self.in_flight);
+        let service = &self.service;
         // Otherwise a concurrent user change may have produced effects not seen here.
         let is_current = self.version == Some(version) || result.input == RunInput::Restarted;
         let before = stored.clone();
+
         if let RunInput::Done { key, .. } = &result.input {
             stored.effects.insert(key.clone(), result.effects.clone());
         }
         let now = service.deps.clock.wall();
         let effects = match result.input {
             // No in-flight work was lost, so leave the deadlines unchanged.
-            RunInput::Restarted if !in_flight.has_lost(&stored) && !self.was_paused => {
+            RunInput::Restarted if !self.in_flight.has_lost(&stored) && !self.was_paused => {
                 resume(&mut stored, now)
             }
             _ => stored.run.step(now, result.input.clone()),
         };
+
+        // The budget is rebuilt from the stored runs, so a charge counts only once it is saved.
         let budget_guard = service.budget_lock.lock().await;
         self.is_held = !service.can_act() && !stored.run.is_stopping();
-        let work = match self.is_held {
-            true => PendingWork::default(),
-            false => service.claim_work(&mut stored, &effects, in_flight, now),
+        let work = if self.is_held {
+            PendingWork::default()
+        } else {
+            service.claim_work(&mut stored, &effects, &self.in_flight, now)
         };
-        let saved = match stored == before {
-            true => Ok(version),
-            false => service.save(Some(version), &stored).await,
-        };
+        let saved =
+            if stored == before { Ok(version) } else { service.save(Some(version), &stored).await };
         drop(budget_guard);
-        self.version = is_current.then_some(saved?);
+
+        let saved_version = saved?;
+        self.version = is_current.then_some(saved_version);
         self.was_paused &= result.input != RunInput::Restarted;
         let is_over = stored.run.outcome().is_some() && work.actions.is_empty();
-        if is_over && self.in_flight.keys.is_empty() || !self.has_lease() {
+        if (is_over && self.in_flight.keys.is_empty()) || !self.has_lease() {
             return Ok(true);
         }
-        service.spawn_work(&stored, self.lease, effects, work, &mut self.in_flight, cx);
+
+        service.spawn_work(&stored, self.lease, work, &mut self.in_flight, cx);
+        for effect in effects {
+            // Questions need no dispatch, because users read them from the stored state.
+            if let RunEffect::WakeAt(at) = effect {
+                self.in_flight.wake = Some(at);
+            }
+        }
         Ok(false)
     }
 
@@ -244,33 +290,31 @@ impl ResponseService {
         in_flight: &InFlight,
         now: Timestamp,
     ) -> PendingWork {
-        let (mut work, mut budget) = (PendingWork::default(), None);
         let policy = self.site().unwrap_or_default().policy();
         let playbook = stored.metadata.playbook.clone();
+
+        let mut work = PendingWork::default();
+        // Rebuilding the budget decodes every run, so it waits until an action needs it.
+        let mut budget = None;
         for effect in effects {
             match effect {
-                RunEffect::Execute(action)
-                    if !in_flight.keys.contains(&(action.key.clone(), false)) =>
-                {
+                RunEffect::Execute(action) if !in_flight.has_action(&action.key) => {
                     let is_retry = stored.attempts.contains_key(&action.key);
                     let budget = budget.get_or_insert_with(|| self.budget(&policy));
                     // A retry has already been charged.
-                    let charged = match is_retry {
-                        true => Ok(()),
-                        false => budget.try_charge(&policy, &playbook, action.key.as_str(), now),
+                    let charged = if is_retry {
+                        Ok(())
+                    } else {
+                        budget.try_charge(&policy, &playbook, action.key.as_str(), now)
                     };
                     if charged.is_ok() {
                         stored.attempts.entry(action.key.clone()).or_insert(now);
                     }
-                    let is_retry =
-                        charged.map(|()| is_retry).map_err(|violation| violation.to_string());
-                    work.actions.push((action.clone(), is_retry));
+                    work.actions.push(PendingAction { action: action.clone(), is_retry, charged });
                 }
-                RunEffect::Undo(undo)
-                    if !in_flight.keys.contains(&(undo.action.key.clone(), true)) =>
-                {
+                RunEffect::Undo(undo) if !in_flight.has_undo(&undo.action.key) => {
                     let is_retry = !stored.undoing.insert(undo.action.key.clone());
-                    work.undoing.push((undo.clone(), is_retry));
+                    work.undos.push(PendingUndo { undo: undo.clone(), is_retry });
                 }
                 _ => {}
             }
@@ -280,15 +324,17 @@ impl ResponseService {
 
     /// Rebuilds the hourly budget from the actions of all runs.
     fn budget(&self, policy: &SafetyPolicy) -> EffectBudget {
-        let stored = self.runs().into_values().filter_map(|run| StoredRun::decode(&run.state).ok());
-        let mut all: Vec<(Timestamp, String, ActionKey)> = Vec::new();
-        for stored in stored {
-            let playbook = &stored.metadata.playbook;
-            all.extend(stored.attempts.into_iter().map(|(key, at)| (at, playbook.clone(), key)));
+        let mut attempts = Vec::new();
+        for run in self.runs().into_values() {
+            let Ok(stored) = StoredRun::decode(&run.state) else { continue };
+            for (key, at) in stored.attempts {
+                attempts.push((at, stored.metadata.playbook.clone(), key));
+            }
         }
-        all.sort_by_key(|(at, ..)| *at);
+        attempts.sort_by_key(|(at, ..)| *at);
+
         let mut budget = EffectBudget::default();
-        for (at, playbook, key) in all {
+        for (at, playbook, key) in attempts {
             // Ignore violations: past actions stand even if the policy has become stricter.
             let _ = budget.try_charge(policy, &playbook, key.as_str(), at);
         }
@@ -308,11 +354,11 @@ impl ResponseService {
         self.deps.traces.adopt(span, stored.metadata.finding)
     }
 
+    /// Starts a task for each action and undo, which reports back with [`RunMessage::Finished`].
     fn spawn_work(
         self: &Arc<Self>,
         stored: &StoredRun,
         lease: Option<u64>,
-        effects: Vec<RunEffect>,
         work: PendingWork,
         in_flight: &mut InFlight,
         cx: &mut Context<RunMessage>,
@@ -323,38 +369,37 @@ impl ResponseService {
             lease,
             is_undo,
         };
-        for (action, is_retry) in work.actions {
-            let (service, key) = (Arc::clone(self), (action.key.clone(), false));
-            let context = context(false);
+
+        for PendingAction { action, is_retry, charged } in work.actions {
+            let key = WorkKey::Action(action.key.clone());
             in_flight.keys.insert(key.clone());
-            let span = self.step_span(stored, &action, false);
+
+            let service = Arc::clone(self);
+            let context = context(false);
+            let span = self.step_span(stored, &action, context.is_undo);
             cx.run(async move {
-                let result = match is_retry {
-                    Ok(is_retry) => {
-                        service.execute(&context, &action, is_retry).instrument(span).await
+                let result = match charged {
+                    Ok(()) => service.execute(&context, &action, is_retry).instrument(span).await,
+                    Err(violation) => {
+                        RunInput::Failed { key: action.key, reason: violation.to_string() }.into()
                     }
-                    Err(reason) => RunInput::Failed { key: action.key, reason }.into(),
                 };
                 RunMessage::Finished(key, result)
             });
         }
-        for (undo, is_retry) in work.undoing {
-            let key = (undo.action.key.clone(), true);
-            let (service, applied) = (Arc::clone(self), stored.effects.get(&key.0).cloned());
-            let context = context(true);
+
+        for PendingUndo { undo, is_retry } in work.undos {
+            let key = WorkKey::Undo(undo.action.key.clone());
             in_flight.keys.insert(key.clone());
-            let span = self.step_span(stored, &undo.action, true);
+
+            let service = Arc::clone(self);
+            let applied = stored.effects.get(&undo.action.key).cloned().unwrap_or_default();
+            let context = context(true);
+            let span = self.step_span(stored, &undo.action, context.is_undo);
             cx.run(async move {
-                let undoing =
-                    service.undo_action(&context, &undo, applied.unwrap_or_default(), is_retry);
+                let undoing = service.undo_action(&context, &undo, applied, is_retry);
                 RunMessage::Finished(key, undoing.instrument(span).await.into())
             });
-        }
-        for effect in effects {
-            // Questions need no dispatch, because users read them from the stored state.
-            if let RunEffect::WakeAt(at) = effect {
-                in_flight.wake = Some(at);
-            }
         }
     }
 }

@@ -69,6 +69,7 @@ impl ResponseService {
             Err(error) if is_retry => ExecutionStep::Unknown(error.to_string()),
             Err(error) => ExecutionStep::Failed(error.to_string()),
         };
+
         match step {
             ExecutionStep::Done(mut effects) => {
                 // The output is stored in the variables that it sets, not in the effects.
@@ -92,14 +93,19 @@ impl ResponseService {
         applied: Vec<AppliedEffect>,
         is_retry: bool,
     ) -> RunInput {
-        let (site, now, key) = (self.site(), self.deps.clock.wall(), undo.action.key.clone());
+        let site = self.site();
+        let now = self.deps.clock.wall();
+        let key = undo.action.key.clone();
         if is_live(Mutant::UndoSkipsAction) {
             return RunInput::Undone { key };
         }
+
+        // The playbook's own undo command runs as an action of its own.
         if let Some(command) = undo.command.clone() {
             let mut action = undo.action.clone();
             action.key = ActionKey::from_parts(&[key.as_str(), "undo"]);
-            (action.command, action.deadline) = (command, undo.deadline);
+            action.command = command;
+            action.deadline = undo.deadline;
             return match self.execute(context, &action, is_retry).await.input {
                 RunInput::Failed { reason, .. } | RunInput::Unknown { reason, .. } => {
                     RunInput::UndoFailed { key, reason }
@@ -107,9 +113,10 @@ impl ResponseService {
                 _ => RunInput::Undone { key },
             };
         }
+
         let site = site.unwrap_or_default();
-        let step = match ActionExecution::undo(&context.playbook, &undo.action, applied, &site, now)
-        {
+        let execution = ActionExecution::undo(&context.playbook, &undo.action, applied, &site, now);
+        let step = match execution {
             Ok(execution) => self.run_execution(execution, &site, context).await,
             Err(error) => ExecutionStep::Failed(error.to_string()),
         };
@@ -132,13 +139,16 @@ impl ResponseService {
     ) -> ExecutionStep {
         let now = self.deps.clock.wall();
         // The action was already charged to the site's budget.
-        let (mut budget, mut reply, mut refused) = (EffectBudget::default(), None, false);
+        let mut budget = EffectBudget::default();
+        let mut reply = None;
+        let mut refused = false;
         loop {
             // Actuators do not check fencing tokens. A paused node may have lost the run, in which
             // case this task is about to be dropped.
             while self.deps.cluster.lease_for(&context.run) != context.lease {
                 sleep(POLL_INTERVAL).await;
             }
+
             let mut request = match execution.step(reply.take(), site, &mut budget, now) {
                 ExecutionStep::Request(request) => request,
                 end => {
@@ -149,24 +159,28 @@ impl ResponseService {
                     return end;
                 }
             };
-            if let (IoRequest::Http { headers, .. }, Some(trace)) =
-                (&mut request, TraceContext::current())
+            if let IoRequest::Http { headers, .. } = &mut request
+                && let Some(trace) = TraceContext::current()
             {
                 headers.push((trace::HEADER.into(), trace.to_string()));
             }
+
+            // Only the first change is refused. Those that follow are its rollback.
             if request.is_mutating() && !context.is_undo && !refused && self.is_halted() {
                 refused = true;
                 reply = Some(IoReply::Unsent("all responses are stopped".into()));
-            } else {
-                let tls = match (&request, self.config()) {
-                    (IoRequest::Http { url, .. }, Some(config)) => config.tls_for(url),
-                    _ => Default::default(),
-                };
-                let response = reply.insert(self.deps.io.perform(request, tls).await);
-                if let Some(actuator) = execution.actuator() {
-                    lock(&self.actuators).insert(actuator.to_owned(), reachability(response));
-                }
+                continue;
             }
+
+            let tls = match (&request, self.config()) {
+                (IoRequest::Http { url, .. }, Some(config)) => config.tls_for(url),
+                _ => Default::default(),
+            };
+            let response = self.deps.io.perform(request, tls).await;
+            if let Some(actuator) = execution.actuator() {
+                lock(&self.actuators).insert(actuator.to_owned(), reachability(&response));
+            }
+            reply = Some(response);
         }
     }
 }

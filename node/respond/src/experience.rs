@@ -15,21 +15,30 @@ impl ResponseService {
         lines.iter().filter_map(|line| decode_outcome(line)).collect()
     }
 
-    pub(super) async fn compare(&self, [a, b]: &[String; 2]) -> Result<[ComparisonArm; 2], String> {
+    pub(super) async fn compare(&self, names: &[String; 2]) -> Result<[ComparisonArm; 2], String> {
         let playbooks = self.active_playbooks().await;
         // The latest outcome of a run wins, because release 0.2.0 also recorded one for an undo.
-        let runs = self.outcomes().into_iter().map(|it| ((it.at, it.run.clone()), it));
-        let runs: BTreeMap<_, OutcomeRecord> = runs.collect();
-        let ids =
-            [find_active(&playbooks, a)?, find_active(&playbooks, b)?].map(|it| &it.playbook.id);
-        let runs_of = |id| runs.values().filter(move |it| it.playbook == id);
+        let runs: BTreeMap<_, OutcomeRecord> = self
+            .outcomes()
+            .into_iter()
+            .map(|outcome| ((outcome.at, outcome.run.clone()), outcome))
+            .collect();
+
+        let [first, second] = names;
+        let first_id = find_active(&playbooks, first)?.playbook.id.as_str();
+        let second_id = find_active(&playbooks, second)?.playbook.id.as_str();
+        let runs_of = |id| runs.values().filter(move |run| run.playbook == id);
+
         // Compare only the period in which both playbooks were in use.
-        let since = ids.iter().filter_map(|id| Some(runs_of(id.as_str()).next()?.at)).max();
-        let [a, b] = ids.map(|id| {
-            let runs = runs_of(id.as_str()).filter(|it| Some(it.at) >= since);
-            runs.map(|it| it.success).collect::<Vec<_>>()
-        });
-        Ok([arm(&a, &b), arm(&b, &a)])
+        let first_use = |id| runs_of(id).next().map(|run| run.at);
+        let since = first_use(first_id).max(first_use(second_id));
+        let successes = |id| -> Vec<bool> {
+            runs_of(id).filter(|run| Some(run.at) >= since).map(|run| run.success).collect()
+        };
+
+        let first = successes(first_id);
+        let second = successes(second_id);
+        Ok([arm(&first, &second), arm(&second, &first)])
     }
 }
 
@@ -40,7 +49,7 @@ fn arm(own: &[bool], other: &[bool]) -> ComparisonArm {
     for (own, other) in own.iter().zip(other) {
         bet.add(f64::from(*own) - f64::from(*other));
     }
-    let succeeded = own.iter().filter(|is| **is).count();
+    let succeeded = own.iter().filter(|success| **success).count();
     // Double the threshold, because either playbook could win by chance.
     ComparisonArm { runs: own.len(), succeeded, better: bet.wealth() >= 2.0 * E_VALUE_THRESHOLD }
 }

@@ -3,7 +3,7 @@
 
 use super::message::{RunGraphNode, RunStep};
 use response::actions::redact_urls;
-use response::document::{Playbook, StepEdge, StepKind};
+use response::document::{Playbook, Step, StepKind};
 use response::run::{Run, StepStatus, StepView};
 use std::collections::BTreeSet;
 use text::time;
@@ -11,31 +11,57 @@ use text::time;
 /// Maximum number of steps drawn. This fills a few screens and bounds the recursion depth.
 const MAX_STEPS: usize = 200;
 
-/// A playbook ID and a step ID.
-type StepRef<'a> = (&'a str, &'a str);
+/// Identifies a step among all playbooks of a run.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct StepRef<'a> {
+    playbook: &'a str,
+    step: &'a str,
+}
+
+impl<'a> StepRef<'a> {
+    fn new(playbook: &'a Playbook, step: &'a str) -> Self {
+        Self { playbook: &playbook.id, step }
+    }
+}
+
+struct Edge<'a> {
+    to: StepRef<'a>,
+    /// The condition, which is empty for an unconditional edge.
+    when: String,
+}
+
+/// A node whose edges have yet to be turned into indices.
+struct Row<'a> {
+    id: StepRef<'a>,
+    node: RunGraphNode,
+    edges: Vec<Edge<'a>>,
+}
 
 struct Walk<'a> {
     run: &'a Run,
     steps: Vec<StepView>,
     visited: BTreeSet<StepRef<'a>>,
     /// In post-order: each row follows all of its successors.
-    rows: Vec<(StepRef<'a>, RunGraphNode, Vec<StepRef<'a>>)>,
+    rows: Vec<Row<'a>>,
 }
 
 pub fn graph(run: &Run) -> Vec<RunGraphNode> {
     let mut walk = Walk { run, steps: run.steps(), visited: BTreeSet::new(), rows: Vec::new() };
     let first = walk.steps.first().and_then(|view| walk.playbook(&view.playbook));
     if let Some(playbook) = first {
-        walk.visit((&playbook.id, &playbook.workflow_start), 0, String::new());
+        walk.visit(StepRef::new(playbook, &playbook.workflow_start), 0, String::new());
     }
-    let names: Vec<StepRef<'_>> = walk.rows.iter().rev().map(|row| row.0).collect();
-    let index_of = |name: &StepRef<'_>| names.iter().position(|other| other == name);
-    let rows = walk.rows.into_iter().rev();
-    let link = |(_, node, next): (_, RunGraphNode, Vec<_>)| RunGraphNode {
-        next: next.iter().filter_map(index_of).collect(),
-        ..node
-    };
-    rows.map(link).collect()
+
+    walk.rows.reverse();
+    let ids: Vec<StepRef<'_>> = walk.rows.iter().map(|row| row.id).collect();
+    let target_index = |edge: &Edge<'_>| ids.iter().position(|id| *id == edge.to);
+    walk.rows
+        .into_iter()
+        .map(|row| RunGraphNode {
+            next: row.edges.iter().filter_map(target_index).collect(),
+            ..row.node
+        })
+        .collect()
 }
 
 impl<'a> Walk<'a> {
@@ -43,34 +69,49 @@ impl<'a> Walk<'a> {
         self.run.playbooks().find(|playbook| playbook.id == id)
     }
 
-    fn visit(&mut self, name: StepRef<'a>, depth: usize, when: String) -> Option<()> {
-        let playbook = self.playbook(name.0)?;
-        let step = playbook.workflow.get(name.1)?;
-        // The end of a branch needs no row of its own.
-        let is_plain = step.kind == StepKind::End && depth > 0 && when.is_empty();
-        if is_plain || self.visited.len() >= MAX_STEPS || !self.visited.insert(name) {
-            return None;
+    /// Returns a step's edges, including those to a called playbook and to the exception step.
+    fn edges(&self, playbook: &'a Playbook, step: &'a Step) -> Vec<Edge<'a>> {
+        let mut edges = Vec::new();
+        for edge in step.edges() {
+            let to = StepRef::new(playbook, edge.to);
+            edges.push(Edge { to, when: edge_label(&edge.property) });
         }
-        let label = |edge: StepEdge<'a>| ((name.0, &**edge.to), edge_label(&edge.property));
-        let mut edges: Vec<(StepRef<'a>, String)> = step.edges().into_iter().map(label).collect();
+
         if let StepKind::PlaybookAction { playbook_id, .. } = &step.kind
             && let Some(called) = self.playbook(playbook_id)
         {
-            edges.push(((&called.id, &called.workflow_start), called.name.clone()));
+            let to = StepRef::new(called, &called.workflow_start);
+            edges.push(Edge { to, when: called.name.clone() });
         }
         if let (StepKind::Start, Some(to)) = (&step.kind, &playbook.workflow_exception) {
-            edges.push(((name.0, to), "on any failure".into()));
+            edges.push(Edge { to: StepRef::new(playbook, to), when: "on any failure".into() });
         }
+        edges
+    }
+
+    /// Adds the rows of a step's successors, and then its own.
+    fn visit(&mut self, id: StepRef<'a>, depth: usize, when: String) {
+        let Some(playbook) = self.playbook(id.playbook) else { return };
+        let Some(step) = playbook.workflow.get(id.step) else { return };
+        // The end of a branch needs no row of its own.
+        let is_plain = step.kind == StepKind::End && depth > 0 && when.is_empty();
+        if is_plain || self.visited.len() >= MAX_STEPS || !self.visited.insert(id) {
+            return;
+        }
+
+        let mut edges = self.edges(playbook, step);
         // The first edge walked ends up last, and owns the steps at which branches rejoin.
-        edges.sort_by_key(|(_, when)| when.is_empty());
-        for (to, when) in edges.iter().rev() {
+        edges.sort_by_key(|edge| edge.when.is_empty());
+        for Edge { to, when } in edges.iter().rev() {
             self.visit(*to, depth + usize::from(!when.is_empty()), when.clone());
         }
-        let last = self.steps.iter().rfind(|view| (&*view.playbook, &*view.step) == name)?;
-        let vertex =
-            RunGraphNode { step: step_summary(self.run, last, depth), when, next: Vec::new() };
-        self.rows.push((name, vertex, edges.into_iter().map(|(to, _)| to).collect()));
-        Some(())
+
+        let latest =
+            self.steps.iter().rfind(|view| view.playbook == id.playbook && view.step == id.step);
+        if let Some(latest) = latest {
+            let step = step_summary(self.run, latest, depth);
+            self.rows.push(Row { id, node: RunGraphNode { step, when, next: Vec::new() }, edges });
+        }
     }
 }
 

@@ -28,6 +28,7 @@ impl StoredRun {
             return Some(RunUndo { status: UndoStatus::InProgress, by: None, at: None });
         }
         let RunOutcome::Stopped { by, left } = self.run.outcome()? else { return None };
+
         let is_rolled_back = |issued: &&IssuedAction| {
             matches!(issued.status, ActionStatus::Undone | ActionStatus::UndoFailed { .. })
         };
@@ -50,7 +51,10 @@ impl StoredRun {
         match self.run.outcome() {
             None => !self.run.is_stopping(),
             Some(RunOutcome::Stopped { left, .. }) => !left.is_empty(),
-            Some(_) => (self.run.actions().iter())
+            Some(_) => self
+                .run
+                .actions()
+                .iter()
                 .any(|issued| matches!(issued.status, Done | Unknown { .. } | Unanswered)),
         }
     }

@@ -115,17 +115,15 @@ pub struct ResponseService {
 
 impl ResponseService {
     pub fn new(deps: ResponseDeps) -> Arc<Self> {
-        let (playbook_cache, config, budget_lock) = Default::default();
-        let (selector, optimizer, actuators) = Default::default();
         Arc::new(Self {
             deps,
-            playbook_cache,
-            config,
+            playbook_cache: PlaybookCache::default(),
+            config: Mutex::default(),
             resolutions: Mutex::default(),
-            budget_lock,
-            selector,
-            optimizer,
-            actuators,
+            budget_lock: tokio::sync::Mutex::default(),
+            selector: Inbox::default(),
+            optimizer: Inbox::default(),
+            actuators: Mutex::default(),
             progress: ResponseProgress::default(),
             expiries_checked: Mutex::default(),
         })
@@ -134,7 +132,9 @@ impl ResponseService {
     /// Returns the run manager, which adds run actors to the `runs` supervisor, then the selector
     /// and the optimizer.
     pub fn services(self: &Arc<Self>) -> [Service; 3] {
-        let [manager, selector, optimizer] = [self; 3].map(Arc::clone);
+        let manager = Arc::clone(self);
+        let selector = Arc::clone(self);
+        let optimizer = Arc::clone(self);
         [
             Service::actor("responses", &Inbox::new(), move |_| {
                 RunManager::new(Arc::clone(&manager))
@@ -148,6 +148,7 @@ impl ResponseService {
         ]
     }
 
+    /// Returns the IDs of the unfinished runs that this node owns.
     fn own_runs(&self) -> Vec<Text> {
         let unfinished = |log: &ControlLog| {
             let all = log.runs().all().iter().filter(|(_, run)| run.ended.is_none());
@@ -167,12 +168,14 @@ impl ResponseService {
     fn config(&self) -> Option<Arc<ResponseConfig>> {
         let hash = |log: &ControlLog| Some(log.documents().all().get(RESPONSE_CONFIG)?.hash);
         let hash = self.deps.control_log.read(hash).flatten()?;
+
         let mut config = lock(&self.config);
         if let Some((cached_hash, config)) = &*config
             && *cached_hash == hash
         {
             return Some(Arc::clone(config));
         }
+
         let parsed = Arc::new(ResponseConfig::parse(&self.deps.io.config(hash)?).ok()?);
         *config = Some((hash, Arc::clone(&parsed)));
         Some(parsed)
@@ -221,9 +224,12 @@ impl DocumentOwner for ResponseService {
             if !tls.is_empty() && !self.deps.control_log.supports(Feature::Integrations) {
                 return Err("[tls] requires that all members are upgraded".into());
             }
-            let is_keyword = !self.active_playbooks().await.iter().any(|it| it.name == BEST);
-            let selects =
-                |it: &AutomaticRule| it.min_success.is_some() || is_keyword && it.names_best();
+
+            let is_keyword =
+                !self.active_playbooks().await.iter().any(|active| active.name == BEST);
+            let selects = |rule: &AutomaticRule| {
+                rule.min_success.is_some() || (is_keyword && rule.names_best())
+            };
             // An older node would reject the whole document, or find no such playbook.
             if rules.iter().any(selects) && !self.deps.control_log.supports(Feature::BestPlaybook) {
                 return Err(format!(

@@ -46,6 +46,35 @@ fn weight(severity: Severity) -> f64 {
     f64::from(severity.id()).exp2()
 }
 
+/// The worthwhile responses to one finding, best first.
+#[derive(Default)]
+struct Choices {
+    /// The input of the allocation.
+    options: Vec<ResponseOption>,
+    /// The description of each option.
+    responses: Vec<QueuedResponse>,
+}
+
+/// Schedules at most one response per finding within `hours`, and defers the other findings.
+fn schedule(findings: Vec<Choices>, hours: f64) -> ResponseQueue {
+    let options: Vec<_> = findings.iter().map(|choices| choices.options.clone()).collect();
+    let allocation = allocate(&options, hours);
+
+    let mut queue = ResponseQueue { hours, ..ResponseQueue::default() };
+    let mut scheduled = Vec::new();
+    for (chosen, Choices { options, mut responses }) in allocation.into_iter().zip(findings) {
+        match chosen {
+            Some(index) => scheduled.push((options[index].value, responses.swap_remove(index))),
+            None if responses.is_empty() => queue.without_playbook += 1,
+            None => queue.deferred.push(responses.swap_remove(0)),
+        }
+    }
+
+    scheduled.sort_by(|(value, _), (other, _)| other.total_cmp(value));
+    queue.scheduled = scheduled.into_iter().map(|(_, response)| response).collect();
+    queue
+}
+
 impl Optimizer {
     pub(super) fn new(service: Arc<ResponseService>) -> Self {
         Self { service, status: OptimizerStatus::default() }
@@ -58,11 +87,14 @@ impl Optimizer {
         let is_effective = |status: &str| !matches!(status, "failed" | "stopped");
         let handled: BTreeSet<String> =
             runs.filter(|run| is_effective(&run.status)).filter_map(|run| run.finding).collect();
-        let (mut urgent, mut omitted) = (BTreeMap::new(), 0);
+
+        let mut urgent = BTreeMap::new();
+        let mut omitted = 0;
         let visit = |record: &ReplicatedFinding| {
             if record.status() == TriageStatus::Closed || handled.contains(&record.id.to_string()) {
                 return;
             }
+
             let rank = FindingRank::from_record(record);
             let is_full = urgent.len() >= MAX_FINDINGS;
             omitted += usize::from(is_full);
@@ -77,56 +109,38 @@ impl Optimizer {
         (urgent.into_values().collect(), omitted)
     }
 
-    /// Returns the worthwhile responses to a finding, best first.
-    async fn options(
-        &self,
-        record: &ReplicatedFinding,
-        rankings: Vec<Ranking>,
-    ) -> Vec<(ResponseOption, QueuedResponse)> {
-        let (severity, mut options) = (record.effective_severity(), Vec::new());
+    async fn choices(&self, record: &ReplicatedFinding, rankings: Vec<Ranking>) -> Choices {
+        let severity = record.effective_severity();
+        let mut choices = Choices::default();
         for Ranking { active, ranked, hours } in rankings {
             let Some(odds) = ranked.odds.ok().filter(|odds| odds.value > 0.0) else { break };
-            if options.len() < MAX_OPTIONS && self.service.can_run(&active, record.id).await {
-                let response = QueuedResponse {
+            let has_room = choices.options.len() < MAX_OPTIONS;
+            if has_room && self.service.can_run(&active, record.id).await {
+                let value = odds.value * weight(severity);
+                choices.options.push(ResponseOption { value, hours });
+                choices.responses.push(QueuedResponse {
                     finding: record.id.to_string(),
                     entity: record.entity.to_string(),
                     severity: severity.name().to_lowercase(),
                     playbook: active.name.to_string(),
                     success: odds.chance.mean,
                     hours,
-                };
-                options.push((
-                    ResponseOption { value: odds.value * weight(severity), hours },
-                    response,
-                ));
+                });
             }
         }
-        options
+        choices
     }
 
     async fn allocate(&mut self, hours: f64) -> Result<ResponseQueue, String> {
         let (records, omitted) = self.open_findings().await;
-        let rankings = self.service.rank(records.iter().map(|it| self.service.case(it)).collect());
-        let (mut values, mut responses) = (Vec::new(), Vec::new());
-        for (record, rankings) in records.iter().zip(rankings.await?) {
-            let (value, response): (Vec<_>, Vec<_>) =
-                self.options(record, rankings).await.into_iter().unzip();
-            values.push(value);
-            responses.push(response);
+        let cases = records.iter().map(|record| self.service.case(record)).collect();
+        let rankings = self.service.rank(cases).await?;
+        let mut findings = Vec::new();
+        for (record, rankings) in records.iter().zip(rankings) {
+            findings.push(self.choices(record, rankings).await);
         }
-        let mut queue = ResponseQueue { hours, omitted, ..ResponseQueue::default() };
-        let mut scheduled = Vec::new();
-        for ((chosen, values), mut responses) in
-            allocate(&values, hours).into_iter().zip(&values).zip(responses)
-        {
-            match chosen {
-                Some(index) => scheduled.push((values[index].value, responses.swap_remove(index))),
-                None if responses.is_empty() => queue.without_playbook += 1,
-                None => queue.deferred.push(responses.swap_remove(0)),
-            }
-        }
-        scheduled.sort_by(|a, b| b.0.total_cmp(&a.0));
-        queue.scheduled = scheduled.into_iter().map(|(_, response)| response).collect();
+
+        let queue = ResponseQueue { omitted, ..schedule(findings, hours) };
         self.status = OptimizerStatus {
             allocations: self.status.allocations + 1,
             available_hours: hours,

@@ -28,7 +28,7 @@ fn reachable_steps(playbook: &Playbook) -> Vec<(&str, &Step)> {
         let mut pending = std::collections::VecDeque::from([&**root]);
         while let Some(id) = pending.pop_front() {
             let is_new = steps.iter().all(|(known, _)| *known != id);
-            if let Some(step) = playbook.workflow.get(id).filter(|_| is_new) {
+            if is_new && let Some(step) = playbook.workflow.get(id) {
                 steps.push((id, step));
                 pending.extend(step.edges().into_iter().map(|edge| &**edge.to));
             }
@@ -50,6 +50,7 @@ fn describe(id: &str, step: &Step, all: &[(&str, &Step)]) -> OutlineStep {
         let index = all.iter().position(|(id, _)| **id == **edge.to)?;
         Some((edge_label(&edge.property), index))
     });
+
     OutlineStep {
         name: if step.name.is_empty() { kind.to_owned() } else { step.name.clone() },
         description: step.description.clone(),

@@ -4,8 +4,11 @@ use super::ResponseService;
 use super::message::{PlaybookPlan, StartRunRequest};
 use super::protection::Lookup;
 use super::questions::command_text;
-use response::actions::tasks;
-use response::run::{Prompt, Run, RunEffect, RunInput, RunOutcome, UserAnswer};
+use domain::Timestamp;
+use response::action_request::ActionRequest;
+use response::actions::{SiteConfig, tasks};
+use response::run::{Prompt, Question, Run, RunEffect, RunInput, RunOutcome, UserAnswer};
+use response::safety::SafetyPolicy;
 use std::collections::{BTreeMap, VecDeque};
 
 /// Maximum number of effects simulated, more than any reader needs.
@@ -14,69 +17,106 @@ const MAX_EFFECTS: usize = 500;
 impl ResponseService {
     pub(super) async fn plan(&self, request: StartRunRequest) -> Result<PlaybookPlan, String> {
         self.resolve_protected(Lookup::New).await;
-        Ok(self.simulate(self.prepare_run(&request, "plan").await?.1))
+        let (_, run) = self.prepare_run(&request, "plan").await?;
+        Ok(self.simulate(run))
     }
 
     /// Simulates a run to completion without side effects.
-    pub(super) fn simulate(&self, mut run: Run) -> PlaybookPlan {
-        let (site, mut now) = (self.site().unwrap_or_default(), self.deps.clock.wall());
-        let policy = site.policy();
-        let (mut plan, mut wake) = (PlaybookPlan::default(), None);
-        let mut effects = VecDeque::from(run.step(now, RunInput::Restarted));
+    pub(super) fn simulate(&self, run: Run) -> PlaybookPlan {
+        let site = self.site().unwrap_or_default();
+        let simulation = Simulation {
+            run,
+            policy: site.policy(),
+            site,
+            now: self.deps.clock.wall(),
+            effects: VecDeque::new(),
+            plan: PlaybookPlan::default(),
+        };
+        simulation.into_plan()
+    }
+}
+
+/// A run whose actions all succeed, and whose questions are all answered at once.
+struct Simulation {
+    run: Run,
+    site: SiteConfig,
+    policy: SafetyPolicy,
+    now: Timestamp,
+    /// The effects that have yet to be handled.
+    effects: VecDeque<RunEffect>,
+    plan: PlaybookPlan,
+}
+
+impl Simulation {
+    fn into_plan(mut self) -> PlaybookPlan {
+        self.step(RunInput::Restarted);
+
+        let mut wake = None;
         for _ in 0..MAX_EFFECTS {
-            let Some(effect) = effects.pop_front() else {
-                // Only a timer remains, so advance the clock.
-                let Some(at) = wake.take() else { break };
-                now = at;
-                effects.extend(run.step(now, RunInput::Woken));
-                continue;
-            };
-            let input = match effect {
-                RunEffect::Execute(action) => {
-                    let tasks = tasks(&action, &site, now);
-                    plan.problems.extend(tasks.as_ref().err().map(ToString::to_string));
-                    for task in tasks.unwrap_or_default() {
-                        plan.steps.push(task.to_string());
-                        plan.problems.extend(task.check(&policy).err().map(|it| it.to_string()));
-                    }
-                    RunInput::Done { key: action.key, output: String::new() }
+            match self.effects.pop_front() {
+                Some(RunEffect::Execute(action)) => self.execute(action),
+                Some(RunEffect::Ask(question)) => self.answer(&question),
+                Some(RunEffect::WakeAt(at)) => wake = Some(at),
+                Some(RunEffect::Ended(RunOutcome::Failed { reason })) => {
+                    self.plan.problems.push(reason);
                 }
-                RunEffect::Ask(question) => {
-                    let (description, answer) = match &question.prompt {
-                        Prompt::Approval { people, .. } => {
-                            for person in 1..*people {
-                                let (key, by) = (question.key.clone(), person.to_string().into());
-                                let input =
-                                    RunInput::Answered { key, by, answer: UserAnswer::Agreed };
-                                effects.extend(run.step(now, input));
-                            }
-                            let approvers = match people {
-                                1 => "1 user".into(),
-                                people => format!("{people} users"),
-                            };
-                            (format!("Request approval from {approvers}"), UserAnswer::Agreed)
-                        }
-                        Prompt::Manual { action, .. } => (
-                            format!("Manual step: {}", command_text(&action.command)),
-                            UserAnswer::Done { values: BTreeMap::new() },
-                        ),
-                        _ => continue,
-                    };
-                    plan.steps.push(description);
-                    RunInput::Answered { key: question.key, by: "plan".into(), answer }
+                Some(RunEffect::Undo(_) | RunEffect::Ended(_)) => {}
+                None => {
+                    // Only a timer remains, so advance the clock.
+                    let Some(at) = wake.take() else { break };
+                    self.now = at;
+                    self.step(RunInput::Woken);
                 }
-                RunEffect::WakeAt(at) => {
-                    wake = Some(at);
-                    continue;
-                }
-                RunEffect::Ended(RunOutcome::Failed { reason }) => {
-                    plan.problems.push(reason);
-                    continue;
-                }
-                RunEffect::Undo(_) | RunEffect::Ended(_) => continue,
-            };
-            effects.extend(run.step(now, input));
+            }
         }
-        plan
+        self.plan
+    }
+
+    fn step(&mut self, input: RunInput) {
+        self.effects.extend(self.run.step(self.now, input));
+    }
+
+    fn execute(&mut self, action: ActionRequest) {
+        match tasks(&action, &self.site, self.now) {
+            Ok(tasks) => {
+                for task in tasks {
+                    self.plan.steps.push(task.to_string());
+                    if let Err(violation) = task.check(&self.policy) {
+                        self.plan.problems.push(violation.to_string());
+                    }
+                }
+            }
+            Err(error) => self.plan.problems.push(error.to_string()),
+        }
+        self.step(RunInput::Done { key: action.key, output: String::new() });
+    }
+
+    fn answer(&mut self, question: &Question) {
+        let answered = |by: &str, answer| RunInput::Answered {
+            key: question.key.clone(),
+            by: by.into(),
+            answer,
+        };
+
+        match &question.prompt {
+            Prompt::Approval { people, .. } => {
+                let approvers = match people {
+                    1 => "1 user".into(),
+                    people => format!("{people} users"),
+                };
+                self.plan.steps.push(format!("Request approval from {approvers}"));
+
+                // Approvals count only if they come from distinct users.
+                for person in 1..*people {
+                    self.step(answered(&person.to_string(), UserAnswer::Agreed));
+                }
+                self.step(answered("plan", UserAnswer::Agreed));
+            }
+            Prompt::Manual { action, .. } => {
+                self.plan.steps.push(format!("Manual step: {}", command_text(&action.command)));
+                self.step(answered("plan", UserAnswer::Done { values: BTreeMap::new() }));
+            }
+            _ => {}
+        }
     }
 }

@@ -11,13 +11,22 @@ use response::selection::{Criticality, ResponseCase};
 /// Number of proposals that include a plan: the best one and its closest alternatives.
 const MAX_PLANS: usize = 3;
 
+fn start_request(active: &ActivePlaybook, finding: String) -> StartRunRequest {
+    StartRunRequest {
+        playbook: active.name.to_string(),
+        finding: Some(finding),
+        ..StartRunRequest::default()
+    }
+}
+
 impl ResponseService {
     pub(super) fn case(&self, record: &ReplicatedFinding) -> ResponseCase {
         let config = self.config().unwrap_or_default();
         // The criticality of the targets counts as much as that of the finding's entity.
         let entity = record.entity.to_string();
-        let all = record.targets.iter().map(|target| &**target).chain([&*entity]);
-        let criticality = all.map(|name| config.criticality_of(name)).max();
+        let names = record.targets.iter().map(|target| &**target).chain([&*entity]);
+        let criticality = names.map(|name| config.criticality_of(name)).max();
+
         let region = self.deps.cluster.region().as_str().into();
         let criticality = criticality.unwrap_or(Criticality::Medium);
         ResponseCase { class: record.class, criticality, region }
@@ -26,8 +35,7 @@ impl ResponseService {
     /// Returns whether a playbook has the variables and integrations that it needs for a finding,
     /// and the safety policy allows its actions.
     pub(super) async fn can_run(&self, active: &ActivePlaybook, finding: FindingId) -> bool {
-        let (playbook, finding) = (active.name.to_string(), Some(finding.to_string()));
-        let request = StartRunRequest { playbook, finding, ..StartRunRequest::default() };
+        let request = start_request(active, finding.to_string());
         self.plan(request).await.is_ok_and(|plan| plan.problems.is_empty())
     }
 
@@ -46,10 +54,9 @@ impl ResponseService {
                 impact: active.playbook.impact,
                 plan: PlaybookPlan::default(),
             };
+
             if proposal.is_eligible && proposals.len() < MAX_PLANS {
-                let (playbook, finding) = (proposal.playbook.clone(), Some(finding.to_owned()));
-                let request = StartRunRequest { playbook, finding, ..StartRunRequest::default() };
-                match self.plan(request).await {
+                match self.plan(start_request(&active, finding.to_owned())).await {
                     Ok(plan) => proposal.plan = plan,
                     Err(reason) => proposal.plan.problems.push(reason),
                 }
@@ -57,6 +64,7 @@ impl ResponseService {
             }
             proposals.push(proposal);
         }
+
         proposals.sort_by_key(|proposal| !proposal.is_eligible);
         Ok(proposals)
     }

@@ -3,6 +3,7 @@
 use super::ResponseService;
 use super::message::{AnswerKind, AnswerRequest, RunQuestion};
 use super::stored::StoredRun;
+use response::action_request::ActionRequest;
 use response::actions::{ActuatorTask, Progress, tasks};
 use response::document::Command;
 use response::run::{self, Question, UserAnswer};
@@ -42,6 +43,7 @@ pub fn parse_answer(question: &Question, reply: &AnswerRequest) -> Result<UserAn
         let all: Vec<&str> = valid_answers(question).iter().map(|choice| choice.name()).collect();
         return Err(format!("invalid answer for this question: use `{}`", all.join("` or `")));
     }
+
     Ok(match (answer, &question.prompt) {
         (AnswerKind::Approve, _) => UserAnswer::Agreed,
         (AnswerKind::Reject, run::Prompt::Approval { .. }) => UserAnswer::Refused { reason },
@@ -66,7 +68,7 @@ fn approval_text(plan: &[String], missing_approvals: usize) -> String {
 
 /// Describes what the undo command of a question's step does, if the playbook defines one.
 fn playbook_undo(stored: &StoredRun, question: &Question) -> Option<String> {
-    let step = stored.run.playbooks().find_map(|it| it.workflow.get(&question.step))?;
+    let step = stored.run.playbooks().find_map(|playbook| playbook.workflow.get(&question.step))?;
     Some(match step.extension().ok()?.undo? {
         Command::Manual(line) => format!("Undo asks for a manual step: {}", line.command),
         other => format!("Undo runs the playbook's own {} command.", other.kind()),
@@ -85,24 +87,43 @@ fn actuator_undo(task: &ActuatorTask) -> String {
     }
 }
 
+/// What an approval would trigger, and what an undo would do about it.
+#[derive(Default)]
+struct Consequences {
+    plan: Vec<String>,
+    undo: Vec<String>,
+}
+
 impl ResponseService {
+    fn consequences(&self, actions: &[ActionRequest]) -> Consequences {
+        let site = self.site().unwrap_or_default();
+        let now = self.deps.clock.wall();
+
+        let mut plan = Vec::new();
+        let mut undo = Vec::new();
+        for action in actions {
+            match tasks(action, &site, now) {
+                Ok(tasks) => {
+                    plan.extend(tasks.iter().map(ToString::to_string));
+                    undo.extend(tasks.iter().map(actuator_undo));
+                }
+                Err(_) => plan.push(format!("Run step: {}", command_text(&action.command))),
+            }
+        }
+        undo.dedup();
+        Consequences { plan, undo }
+    }
+
     pub(super) fn question_view(&self, stored: &StoredRun, question: &Question) -> RunQuestion {
-        let (mut plan, mut undo) = (Vec::new(), Vec::new());
+        let mut consequences = Consequences::default();
         let prompt_text = match &question.prompt {
             run::Prompt::Approval { plan: actions, people, agreed } => {
-                let (site, now) = (self.site().unwrap_or_default(), self.deps.clock.wall());
-                for action in actions {
-                    match tasks(action, &site, now) {
-                        Ok(all) => {
-                            plan.extend(all.iter().map(ToString::to_string));
-                            undo.extend(all.iter().map(actuator_undo));
-                        }
-                        Err(_) => plan.push(format!("Run step: {}", command_text(&action.command))),
-                    }
+                consequences = self.consequences(actions);
+                if let Some(text) = playbook_undo(stored, question) {
+                    consequences.undo = vec![text];
                 }
-                undo.dedup();
-                undo = playbook_undo(stored, question).map_or(undo, |text| vec![text]);
-                approval_text(&plan, usize::from(*people).saturating_sub(agreed.len()))
+                let missing_approvals = usize::from(*people).saturating_sub(agreed.len());
+                approval_text(&consequences.plan, missing_approvals)
             }
             run::Prompt::Manual { action, .. } => {
                 format!("Manual step: {}", command_text(&action.command))
@@ -112,12 +133,13 @@ impl ResponseService {
             }
             run::Prompt::Undo { command, .. } => format!("Manual undo: {}", command_text(command)),
         };
+
         let note = question.note.as_ref().map_or_else(String::new, |note| format!(" ({note})"));
         RunQuestion {
             key: question_id(stored, question),
             text: prompt_text + &note,
-            plan,
-            undo,
+            plan: consequences.plan,
+            undo: consequences.undo,
             answers: valid_answers(question).to_vec(),
             deadline: time(question.deadline),
         }

@@ -22,45 +22,41 @@ impl ResponseService {
         request: PlaybookRequest,
     ) -> Result<PlaybookResponse, rpc::Error> {
         // A node forwards the name of the user of its API.
-        let name = |forwarded: String| caller.operator().map_or(forwarded, str::to_owned);
-        Ok(match request {
-            PlaybookRequest::List => PlaybookResponse::Runs(self.list()),
-            PlaybookRequest::Show(id) => {
-                PlaybookResponse::Run(Box::new(self.show(&id).map_err(rpc::Error::Rejected)?))
-            }
+        let user = |forwarded: String| caller.operator().map_or(forwarded, str::to_owned);
+
+        let response = match request {
+            PlaybookRequest::List => Ok(PlaybookResponse::Runs(self.list())),
+            PlaybookRequest::Show(id) => self.show(&id).map(Box::new).map(PlaybookResponse::Run),
             PlaybookRequest::Outline(name) => {
-                PlaybookResponse::Outline(self.outline(&name).await.map_err(rpc::Error::Rejected)?)
+                self.outline(&name).await.map(PlaybookResponse::Outline)
             }
-            PlaybookRequest::Propose(finding) => PlaybookResponse::Proposals(
-                self.propose(&finding).await.map_err(rpc::Error::Rejected)?,
-            ),
-            PlaybookRequest::Plan(start) => {
-                PlaybookResponse::Plan(self.plan(start).await.map_err(rpc::Error::Rejected)?)
+            PlaybookRequest::Propose(finding) => {
+                self.propose(&finding).await.map(PlaybookResponse::Proposals)
             }
-            PlaybookRequest::Compare(names) => PlaybookResponse::Compared(
-                self.compare(&names).await.map_err(rpc::Error::Rejected)?,
-            ),
-            PlaybookRequest::Queue(hours) => {
-                PlaybookResponse::Queue(self.queue(hours).await.map_err(rpc::Error::Rejected)?)
+            PlaybookRequest::Plan(start) => self.plan(start).await.map(PlaybookResponse::Plan),
+            PlaybookRequest::Compare(names) => {
+                self.compare(&names).await.map(PlaybookResponse::Compared)
             }
+            PlaybookRequest::Queue(hours) => self.queue(hours).await.map(PlaybookResponse::Queue),
             PlaybookRequest::Replay(replay) => {
-                PlaybookResponse::Replayed(self.replay(replay).await.map_err(rpc::Error::Rejected)?)
+                self.replay(replay).await.map(PlaybookResponse::Replayed)
             }
             PlaybookRequest::Start(start, by) => {
-                PlaybookResponse::Started(self.start_run(start, &name(by)).await?)
+                Ok(PlaybookResponse::Started(self.start_run(start, &user(by)).await?))
             }
             PlaybookRequest::Answer { run, reply, by } => {
-                let by = name(by);
+                let by = user(by);
                 let input = |stored: &StoredRun| self.answer_input(stored, &reply, &by);
                 self.deliver(&run, Some(&reply), input).await?;
-                PlaybookResponse::Done
+                Ok(PlaybookResponse::Done)
             }
             PlaybookRequest::Stop { run, by } => {
-                let input = RunInput::Stopped { by: name(by).as_str().into() };
+                let input = RunInput::Stopped { by: user(by).as_str().into() };
                 self.deliver(&run, None, |_| Ok(input.clone())).await?;
-                PlaybookResponse::Done
+                Ok(PlaybookResponse::Done)
             }
-        })
+        };
+        response.map_err(rpc::Error::Rejected)
     }
 
     fn answer_input(
@@ -81,8 +77,9 @@ impl ResponseService {
         };
         let question = question
             .ok_or_else(|| format!("run {} has no such pending question", stored.run.id()))?;
-        let (key, answer) = (question.key.clone(), questions::parse_answer(question, reply)?);
-        Ok(RunInput::Answered { key, by: by.into(), answer })
+
+        let answer = questions::parse_answer(question, reply)?;
+        Ok(RunInput::Answered { key: question.key.clone(), by: by.into(), answer })
     }
 
     /// Applies an input to a stored run, and records the `reply` from which it came. The owning
@@ -97,10 +94,30 @@ impl ResponseService {
         // attempts look invalid.
         let mut lost = None;
         let result = self.update(id, reply, input, &mut lost).await;
-        result
-            .map_err(|reason| lost.map_or(rpc::Error::Rejected(reason), rpc::Error::OutcomeUnknown))
+        result.map_err(|reason| match lost {
+            Some(cause) => rpc::Error::OutcomeUnknown(cause),
+            None => rpc::Error::Rejected(reason),
+        })
     }
 
+    /// Applies a user's input to a copy of the run, and returns whether that changed it.
+    fn apply_input(&self, stored: &mut StoredRun, input: &RunInput) -> Result<bool, String> {
+        let before = stored.clone();
+        let effects = stored.run.step(self.deps.clock.wall(), input.clone());
+        // The run refuses an answer by asking again, with a note.
+        if let Some(note) = questions_in(effects).find_map(|question| question.note) {
+            return Err(note);
+        }
+
+        if let RunInput::Answered { key, answer: UserAnswer::Again, .. } = input {
+            // The user knows that the action had no effect, so send it as a first attempt.
+            stored.attempts.remove(key);
+        }
+        stored.drop_unsent(self.deps.clock.wall());
+        Ok(*stored != before)
+    }
+
+    /// Reads, changes and saves a run, and starts over if the save does not succeed.
     async fn update(
         &self,
         id: &str,
@@ -112,17 +129,8 @@ impl ResponseService {
             let (version, stored) = self.load(id).ok_or_else(|| unknown_run(id))?;
             let mut stored = stored?;
             let input = &input(&stored)?;
-            let before = stored.clone();
-            let effects = stored.run.step(self.deps.clock.wall(), input.clone());
-            if let Some(note) = questions_in(effects).find_map(|question| question.note) {
-                return Err(note);
-            }
-            if let RunInput::Answered { key, answer: UserAnswer::Again, .. } = input {
-                // The user knows that the action had no effect, so send it as a first attempt.
-                stored.attempts.remove(key);
-            }
-            stored.drop_unsent(self.deps.clock.wall());
-            if stored == before {
+            let has_changed = self.apply_input(&mut stored, input)?;
+            if !has_changed {
                 return match input {
                     RunInput::Answered { .. } => {
                         Err("the answer is a duplicate or has no effect".into())
@@ -130,6 +138,7 @@ impl ResponseService {
                     _ => Ok(()),
                 };
             }
+
             if let (RunInput::Answered { by, .. }, Some(reply)) = (input, reply) {
                 stored.record_decision(reply, by, self.deps.clock.wall());
             }
@@ -146,23 +155,28 @@ impl ResponseService {
         Err("the cluster could not save the change to the run: try again".into())
     }
 
+    /// Returns the summaries of all runs, newest first.
     pub(super) fn list(&self) -> Vec<RunSummary> {
-        let all = self.runs().into_iter().filter_map(|(id, run)| {
+        let runs = self.runs().into_iter().filter_map(|(id, run)| {
             let stored = StoredRun::decode(&run.state).ok()?;
             Some((stored.metadata.started, self.summary(&id, &stored)))
         });
-        let mut all: Vec<_> = all.collect();
-        all.sort_by_key(|(started, _)| std::cmp::Reverse(*started));
-        all.into_iter().map(|(_, summary)| summary).collect()
+        let mut runs: Vec<_> = runs.collect();
+        runs.sort_by_key(|(started, _)| std::cmp::Reverse(*started));
+        runs.into_iter().map(|(_, summary)| summary).collect()
     }
 
     fn summary(&self, id: &Text, stored: &StoredRun) -> RunSummary {
         let metadata = &stored.metadata;
-        let pending = self.questions(stored).first().map(|it| self.question_view(stored, it).text);
+        let pending = self
+            .questions(stored)
+            .first()
+            .map(|question| self.question_view(stored, question).text);
         let has_remaining_effects = matches!(
             stored.run.outcome(),
             Some(RunOutcome::Stopped { left, .. }) if !left.is_empty()
         );
+
         let (status, detail) = match (stored.run.outcome(), pending) {
             (Some(RunOutcome::Succeeded), _) => ("succeeded", String::new()),
             (Some(RunOutcome::Failed { reason }), _) => ("failed", redact_urls(reason)),
@@ -174,6 +188,7 @@ impl ResponseService {
             (None, Some(question_text)) => ("waiting", question_text),
             (None, None) => ("running", String::new()),
         };
+
         RunSummary {
             id: id.to_string(),
             playbook: metadata.playbook.clone(),
@@ -202,23 +217,32 @@ impl ResponseService {
     fn show(&self, id: &str) -> Result<RunDetail, String> {
         let (_, stored) = self.load(id).ok_or_else(|| unknown_run(id))?;
         let stored = stored?;
-        let (steps, questions) = (stored.run.steps(), self.questions(&stored));
-        let playbook = stored.run.playbooks().find(|it| it.id == stored.metadata.playbook_id);
+        let questions = self.questions(&stored);
+        // A path has two numbers for each level of nesting.
+        let steps = stored
+            .run
+            .steps()
+            .iter()
+            .map(|view| step_summary(&stored.run, view, view.path.len() / 2))
+            .collect();
+        let playbook =
+            stored.run.playbooks().find(|playbook| playbook.id == stored.metadata.playbook_id);
         let criticality = stored.metadata.case.as_ref().map(|case| case.criticality);
+
         Ok(RunDetail {
             summary: self.summary(&id.into(), &stored),
-            steps: steps
-                .iter()
-                .map(|it| step_summary(&stored.run, it, it.path.len() / 2))
-                .collect(),
+            steps,
             graph: graph(&stored.run),
             link: self.config().and_then(|config| config.link(id)),
-            questions: questions.iter().map(|it| self.question_view(&stored, it)).collect(),
+            questions: questions
+                .iter()
+                .map(|question| self.question_view(&stored, question))
+                .collect(),
             effects: stored.effect_summaries(),
             decisions: stored.decisions.clone(),
             // CACAO uses zero for "not rated".
-            impact: playbook.map(|it| it.impact).filter(|impact| *impact > 0),
-            criticality: criticality.map(|it| format!("{it:?}").to_lowercase()),
+            impact: playbook.map(|playbook| playbook.impact).filter(|impact| *impact > 0),
+            criticality: criticality.map(|level| format!("{level:?}").to_lowercase()),
         })
     }
 }

@@ -54,6 +54,7 @@ impl Behavior for RunManager {
         } else {
             self.service.resolve_protected(Lookup::New).await;
         }
+
         self.status.owned_runs = self.service.own_runs();
         let group = cx.sibling_group(GROUP);
         for id in &self.status.owned_runs {
@@ -61,7 +62,9 @@ impl Behavior for RunManager {
             if group.contains(&name) {
                 continue;
             }
-            let (service, id) = (Arc::clone(&self.service), id.clone());
+
+            let service = Arc::clone(&self.service);
+            let id = id.clone();
             let make = move |_: &_| RunActor::new(Arc::clone(&service), id.clone());
             // The actor ends with its run or its lease. A failed addition is retried here.
             let actor =

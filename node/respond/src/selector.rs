@@ -62,25 +62,33 @@ pub(super) struct Selector {
 
 impl Selector {
     pub(super) fn new(service: Arc<ResponseService>) -> Self {
-        let (experience, status) = Default::default();
-        Self { service, experience, newest: None, status }
+        Self {
+            service,
+            experience: Experience::default(),
+            newest: None,
+            status: SelectorStatus::default(),
+        }
     }
 
+    /// Rebuilds the statistics if the control log has a new outcome.
     async fn refresh(&mut self) {
         let changed = self.service.deps.control_log.read(|log| {
             let lines = log.runs().outcomes();
             (lines.back() != self.newest.as_ref()).then(|| lines.clone())
         });
         let Some(lines) = changed.flatten() else { return };
-        (self.experience, self.newest) = (Experience::default(), lines.back().cloned());
+
+        self.experience = Experience::default();
+        self.newest = lines.back().cloned();
         for outcome in lines.iter().filter_map(|line| decode_outcome(line)) {
             self.experience.record(outcome);
         }
+
         let playbooks = self.service.active_playbooks().await;
         self.status.playbooks.clear();
         for outcome in self.experience.outcomes() {
-            let active = playbooks.iter().find(|it| it.playbook.id == outcome.playbook);
-            let name = active.map_or(&*outcome.playbook, |it| &it.name);
+            let active = playbooks.iter().find(|active| active.playbook.id == outcome.playbook);
+            let name = active.map_or(&*outcome.playbook, |active| &active.name);
             let counts = self.status.playbooks.entry(name.to_owned()).or_default();
             counts.runs += 1;
             counts.succeeded += u64::from(outcome.success);
@@ -88,18 +96,21 @@ impl Selector {
     }
 
     async fn rank(&mut self, cases: &[ResponseCase]) -> Vec<Vec<Ranking>> {
-        let (playbooks, now) =
-            (self.service.active_playbooks().await, self.service.deps.clock.wall());
+        let playbooks = self.service.active_playbooks().await;
+        let now = self.service.deps.clock.wall();
         let candidates: Vec<_> =
-            playbooks.iter().map(|it| Candidate::new(&it.playbook, now)).collect();
+            playbooks.iter().map(|active| Candidate::new(&active.playbook, now)).collect();
         let ranking = |ranked: RankedPlaybook| {
-            let index = candidates.iter().position(|it| it.playbook == ranked.playbook)?;
-            let (active, hours) = (playbooks[index].clone(), candidates[index].claims.hours);
+            let index =
+                candidates.iter().position(|candidate| candidate.playbook == ranked.playbook)?;
+            let active = playbooks[index].clone();
+            let hours = candidates[index].claims.hours;
             Some(Ranking { active, ranked, hours })
         };
+
         self.status.rankings += cases.len() as u64;
         let ranked = cases.iter().map(|case| rank(case, &candidates, &self.experience, now));
-        ranked.map(|all| all.into_iter().filter_map(ranking).collect()).collect()
+        ranked.map(|of_case| of_case.into_iter().filter_map(ranking).collect()).collect()
     }
 }
 

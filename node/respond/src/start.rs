@@ -16,7 +16,7 @@ use host::entropy::secret;
 use monitor::control_log::{IN_EFFECT_HIGH_WATER, RUNS_HIGH_WATER};
 use response::document::Playbook;
 use response::run::{Run, RunParams};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 const MIN_ID_PREFIX_LEN: usize = 6;
@@ -49,6 +49,7 @@ impl ResponseService {
         let awaits_person = request.approval || !self.questions(&stored).is_empty();
         self.check_room(&id, by == AUTOMATIC_INITIATOR, awaits_person)
             .map_err(rpc::Error::Rejected)?;
+
         match self.save(None, &stored).await {
             // A conflict means that the same run was just started elsewhere.
             Ok(_) | Err(Error::Conflict) => Ok(id),
@@ -96,12 +97,14 @@ impl ResponseService {
         if request.id.as_ref().is_some_and(|id| id.is_empty() || !id.chars().all(is_id)) {
             return Err("invalid run ID: use lowercase letters, digits and hyphens".into());
         }
+
         let playbooks = self.active_playbooks().await;
         let active = find_active(&playbooks, &request.playbook)?;
         let record = match &request.finding {
             Some(id) => Some(self.finding(id).await?),
             None => None,
         };
+
         let run = self.new_run(&active.playbook, &playbooks, record.as_ref(), request)?;
         let metadata = RunMetadata {
             finding: record.as_ref().map(|record| record.id),
@@ -125,15 +128,25 @@ impl ResponseService {
         request: &StartRunRequest,
     ) -> Result<Run, String> {
         let id = request.id.clone().unwrap_or_else(|| secret()[..12].to_owned());
+
         let mut values = record.map_or_else(BTreeMap::new, finding_variables);
         let link = self.config().and_then(|config| config.link(&id));
-        values.extend(link.map(|link| ("__link__".into(), link)));
-        values
-            .retain(|name, _| playbook.playbook_variables.get(name).is_some_and(|it| it.external));
+        if let Some(link) = link {
+            values.insert("__link__".into(), link);
+        }
+        // These are offered to every playbook, but a run rejects any that it does not expect.
+        let declared = &playbook.playbook_variables;
+        values.retain(|name, _| declared.get(name).is_some_and(|variable| variable.external));
         values.extend(request.values.clone());
+
         let others = || others.iter().map(|entry| &*entry.playbook);
-        let approved = others().chain([playbook]).filter(|_| request.approval);
-        let approve = approved.flat_map(|entry| entry.workflow.keys().cloned()).collect();
+        let mut approve = BTreeSet::new();
+        if request.approval {
+            for playbook in others().chain([playbook]) {
+                approve.extend(playbook.workflow.keys().cloned());
+            }
+        }
+
         let lookup = |id: &str, version: Option<&str>| {
             let is_match = |entry: &&Playbook| {
                 entry.id == id
@@ -141,9 +154,16 @@ impl ResponseService {
             };
             others().find(is_match).cloned()
         };
-        let (id, playbook) = (id.as_str().into(), playbook.clone());
-        let start = RunParams { id, playbook, values, approve, lookup: &lookup };
-        Ok(Run::start(self.deps.clock.wall(), start).map_err(|error| error.to_string())?.0)
+        let params = RunParams {
+            id: id.as_str().into(),
+            playbook: playbook.clone(),
+            values,
+            approve,
+            lookup: &lookup,
+        };
+        let (run, _effects) =
+            Run::start(self.deps.clock.wall(), params).map_err(|error| error.to_string())?;
+        Ok(run)
     }
 
     /// Finds a finding by its ID, or by a unique prefix as shown in lists.
@@ -151,6 +171,8 @@ impl ResponseService {
         if let Some(record) = id.parse().ok().and_then(|id: FindingId| self.deps.findings.get(id)) {
             return Ok(record);
         }
+
+        // A second match is enough to show that the prefix is ambiguous.
         let mut found = Vec::new();
         let visit = |record: &ReplicatedFinding| {
             if id.len() >= MIN_ID_PREFIX_LEN
@@ -161,6 +183,7 @@ impl ResponseService {
             }
         };
         self.deps.findings.for_each(visit).await;
+
         match (found.pop(), found.is_empty()) {
             (Some(record), true) => Ok(record),
             (Some(_), false) => Err(format!("ambiguous finding ID {id}: use more digits")),
@@ -192,14 +215,16 @@ fn finding_variables(record: &ReplicatedFinding) -> BTreeMap<String, String> {
         ("__class__".into(), record.class.name().into()),
         ("__severity__".into(), record.effective_severity().name().into()),
     ]);
+
     let name = match &record.entity {
         Entity::Host(_) if entity.parse::<IpAddr>().is_ok() => "__address__",
         Entity::Host(_) => "__host__",
         Entity::User(_) => "__account__",
         Entity::Source(_) => {
             // Not `__address__`, which a playbook would block.
-            let target = record.entity.crowd_target();
-            values.extend(target.map(|target| ("__target__".into(), target.to_string())));
+            if let Some(target) = record.entity.crowd_target() {
+                values.insert("__target__".into(), target.to_string());
+            }
             return values;
         }
     };

@@ -71,18 +71,30 @@ pub enum Error {
 
 impl StoredRun {
     pub fn new(metadata: RunMetadata, run: Run) -> Self {
-        let (attempts, undoing, effects) = (BTreeMap::new(), BTreeSet::new(), BTreeMap::new());
-        Self { format: FORMAT, metadata, run, attempts, undoing, effects, decisions: Vec::new() }
+        Self {
+            format: FORMAT,
+            metadata,
+            run,
+            attempts: BTreeMap::new(),
+            undoing: BTreeSet::new(),
+            effects: BTreeMap::new(),
+            decisions: Vec::new(),
+        }
     }
 
     /// Fails a stopped run's unsent actions, so that they are neither awaited nor undone.
     pub(super) fn drop_unsent(&mut self, now: Timestamp) {
-        let actions = self.run.actions().iter().filter(|issued| issued.is_in_flight());
-        let keys = actions.map(|issued| issued.action.key.clone());
-        let unsent: Vec<ActionKey> = keys.filter(|key| !self.attempts.contains_key(key)).collect();
+        let unsent: Vec<ActionKey> = self
+            .run
+            .actions()
+            .iter()
+            .filter(|issued| issued.is_in_flight())
+            .map(|issued| issued.action.key.clone())
+            .filter(|key| !self.attempts.contains_key(key))
+            .collect();
         for key in unsent {
-            self.run
-                .step(now, RunInput::Failed { key, reason: "the action was never sent".into() });
+            let reason = "the action was never sent".into();
+            self.run.step(now, RunInput::Failed { key, reason });
         }
     }
 
@@ -97,10 +109,14 @@ impl StoredRun {
             let mut actions = self.run.actions().iter().filter(|issued| issued.action.key == *key);
             actions.any(|issued| issued.status != ActionStatus::Undone)
         };
-        let in_force = self.effects.iter().filter(|(key, _)| is_in_force(key));
-        let in_force = in_force.flat_map(|(_, effects)| effects);
-        let lasting = in_force.filter(|effect| effect.undo_token != UndoToken::Irreversible);
-        lasting.map(|effect| effect.expires.unwrap_or(never)).max().unwrap_or(now)
+        self.effects
+            .iter()
+            .filter(|(key, _)| is_in_force(key))
+            .flat_map(|(_, effects)| effects)
+            .filter(|effect| effect.undo_token != UndoToken::Irreversible)
+            .map(|effect| effect.expires.unwrap_or(never))
+            .max()
+            .unwrap_or(now)
     }
 
     pub(super) fn decode(state: &[u8]) -> Result<Self, String> {
@@ -172,10 +188,14 @@ impl ResponseService {
         }
 
         let json = serde_json::to_vec(stored).map_err(|error| Error::Refused(error.to_string()))?;
-        let outcome = encode_outcome(stored, self.deps.clock.wall());
-        let (id, state) = (stored.run.id().into(), compress(&json));
-        let lasts = stored.effects_expire_at(self.deps.clock.wall());
-        let put = Command::PutRun { id, expected, state, outcome, lasts };
+        let put = Command::PutRun {
+            id: stored.run.id().into(),
+            expected,
+            outcome: encode_outcome(stored, self.deps.clock.wall()),
+            state: compress(&json),
+            lasts: stored.effects_expire_at(self.deps.clock.wall()),
+        };
+
         match self.deps.control_log.propose(put).await {
             Ok(CommandReply::Version(version)) => {
                 // A follower may apply the entry shortly after the leader.

@@ -13,7 +13,7 @@ use response::actions::{IoReply, IoRequest};
 use std::io::{ErrorKind, Read, Write as _};
 use std::net::IpAddr;
 use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -73,7 +73,7 @@ pub fn perform(request: &IoRequest, tls: TlsOptions) -> IoReply {
         IoRequest::Http { method, url, headers, body, .. } => {
             // Playbooks may reach the internal network, but never cloud metadata services.
             let allowed = EgressPolicy { internal: true, plain: true };
-            send_http(method, url, headers, body, (tls, allowed))
+            send_http(method, url, headers, body, tls, allowed)
         }
     }
 }
@@ -85,13 +85,9 @@ fn perform_in_public(request: &IoRequest, tls: TlsOptions) -> IoReply {
     let IoRequest::Http { method, url, headers, body, .. } = request else {
         return IoReply::Unsent(format!("this tenant may not run programs or SSH; {ADVICE}"));
     };
-    match send_http(
-        method,
-        url,
-        headers,
-        body,
-        (tls, EgressPolicy { internal: false, plain: true }),
-    ) {
+
+    let allowed = EgressPolicy { internal: false, plain: true };
+    match send_http(method, url, headers, body, tls, allowed) {
         IoReply::Unsent(reason) | IoReply::Lost(reason) if reason.contains("private address") => {
             IoReply::Unsent(format!("this tenant may not reach private addresses; {ADVICE}"))
         }
@@ -109,39 +105,52 @@ fn run_program(argv: &[String], input: &str) -> IoReply {
         Ok(child) => child,
         Err(error) => return IoReply::Unsent(format!("{program}: {error}")),
     };
-    let (input, mut stdin) = (input.to_owned(), child.stdin.take());
+
     // The program may write before it has read all input, so each pipe gets a thread.
-    let writing = thread::spawn(move || {
-        let _ended = stdin.as_mut().map(|stdin| stdin.write_all(input.as_bytes()));
-    });
-    let (output, errors) =
-        (read_in_background(child.stdout.take()), read_in_background(child.stderr.take()));
-    let deadline = Instant::now() + PROGRAM_TIMEOUT;
-    let status = loop {
-        match child.try_wait() {
-            Ok(Some(status)) => break status,
-            Ok(None) if Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
-            _ => {
-                let _gone = child.kill().and_then(|()| child.wait());
-                return IoReply::Lost(format!("{program} timed out after {PROGRAM_TIMEOUT:?}"));
-            }
+    let input = input.to_owned();
+    let stdin = child.stdin.take();
+    thread::spawn(move || {
+        if let Some(mut stdin) = stdin {
+            let _ended = stdin.write_all(input.as_bytes());
         }
+    });
+    let output = read_in_background(child.stdout.take());
+    let errors = read_in_background(child.stderr.take());
+
+    let Some(status) = wait_or_kill(&mut child) else {
+        return IoReply::Lost(format!("{program} timed out after {PROGRAM_TIMEOUT:?}"));
     };
-    drop(writing);
     // Its background processes may keep the pipes open.
-    let text = |all: mpsc::Receiver<String>| all.recv_timeout(OUTPUT_TIMEOUT).unwrap_or_default();
+    let text = |pipe: mpsc::Receiver<String>| pipe.recv_timeout(OUTPUT_TIMEOUT).unwrap_or_default();
     match status.code() {
         Some(code) => IoReply::Exit { code, output: text(output), errors: text(errors) },
         None => IoReply::Lost(format!("{program} was terminated by a signal")),
     }
 }
 
-fn read_in_background(from: Option<impl Read + Send + 'static>) -> mpsc::Receiver<String> {
+/// Waits up to [`PROGRAM_TIMEOUT`] for a program to exit. Returns `None` if it had to be killed.
+fn wait_or_kill(child: &mut Child) -> Option<ExitStatus> {
+    let deadline = Instant::now() + PROGRAM_TIMEOUT;
+    loop {
+        match child.try_wait() {
+            Ok(Some(status)) => return Some(status),
+            Ok(None) if Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
+            _ => {
+                let _gone = child.kill().and_then(|()| child.wait());
+                return None;
+            }
+        }
+    }
+}
+
+fn read_in_background(pipe: Option<impl Read + Send + 'static>) -> mpsc::Receiver<String> {
     let (tx, rx) = mpsc::channel();
     thread::spawn(move || {
-        let mut all = Vec::new();
-        let _ended = from.map(|from| from.take(MAX_OUTPUT_BYTES).read_to_end(&mut all));
-        let _given_up = tx.send(String::from_utf8_lossy(&all).into_owned());
+        let mut bytes = Vec::new();
+        if let Some(pipe) = pipe {
+            let _ended = pipe.take(MAX_OUTPUT_BYTES).read_to_end(&mut bytes);
+        }
+        let _given_up = tx.send(String::from_utf8_lossy(&bytes).into_owned());
     });
     rx
 }
@@ -151,11 +160,13 @@ fn send_http(
     url: &str,
     headers: &[(String, String)],
     body: &[u8],
-    (tls, allowed): (TlsOptions, EgressPolicy),
+    tls: TlsOptions,
+    allowed: EgressPolicy,
 ) -> IoReply {
     if let Err(reason) = allowed.check_url(url) {
         return IoReply::Unsent(reason);
     }
+
     let mut request = ureq::http::Request::builder().method(method).uri(url);
     for (name, value) in headers {
         request = request.header(name, value);
@@ -164,22 +175,23 @@ fn send_http(
         Ok(request) => request,
         Err(error) => return IoReply::Unsent(error.to_string()),
     };
+
     let options = ClientOptions { tls, policy: Some(allowed), ..ClientOptions::new(HTTP_TIMEOUT) };
     let agent = match options.build() {
         Ok(agent) => agent,
         Err(reason) => return IoReply::Unsent(reason),
     };
-    match agent.run(request) {
-        Ok(mut response) => {
-            let status = response.status().as_u16();
-            match response.body_mut().with_config().limit(MAX_OUTPUT_BYTES).read_to_vec() {
-                Ok(body) => IoReply::Http { status, body: String::from_utf8_lossy(&body).into() },
-                // An empty body would read as an actuator that has no entries.
-                Err(error) => IoReply::Lost(format!("HTTP {status} with incomplete body: {error}")),
-            }
-        }
-        Err(error) if was_not_sent(&error) => IoReply::Unsent(error.to_string()),
-        Err(error) => IoReply::Lost(error.to_string()),
+    let mut response = match agent.run(request) {
+        Ok(response) => response,
+        Err(error) if was_not_sent(&error) => return IoReply::Unsent(error.to_string()),
+        Err(error) => return IoReply::Lost(error.to_string()),
+    };
+
+    let status = response.status().as_u16();
+    match response.body_mut().with_config().limit(MAX_OUTPUT_BYTES).read_to_vec() {
+        Ok(body) => IoReply::Http { status, body: String::from_utf8_lossy(&body).into() },
+        // An empty body would read as an actuator that has no entries.
+        Err(error) => IoReply::Lost(format!("HTTP {status} with incomplete body: {error}")),
     }
 }
 
@@ -218,7 +230,8 @@ mod tests {
             &url,
             &[],
             b"",
-            (TlsOptions::default(), EgressPolicy { internal: true, plain: true }),
+            TlsOptions::default(),
+            EgressPolicy { internal: true, plain: true },
         );
         assert!(matches!(reply, IoReply::Lost(_)));
         server.join().unwrap();

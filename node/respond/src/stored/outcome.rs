@@ -1,9 +1,9 @@
 //! Encodes the outcome of a run as one line for the control log.
 
-use super::StoredRun;
+use super::{RunMetadata, StoredRun};
 use domain::{FindingClass, Text, Timestamp};
 use response::run;
-use response::selection::{Criticality, OutcomeRecord};
+use response::selection::{Criticality, OutcomeRecord, ResponseCase};
 
 const FORMAT: u8 = 1;
 
@@ -19,12 +19,13 @@ pub fn encode_outcome(stored: &StoredRun, now: Timestamp) -> Option<Text> {
     // A run that the safety policy blocked is not evidence about the playbook either.
     let case = stored.metadata.case.as_ref().filter(|_| success || !stored.attempts.is_empty());
     let Some(case) = case else { return Some(Text::default()) };
-    let seconds = now.since(stored.metadata.started).clamp(0.0, f64::from(u32::MAX)) as u32;
-    let (class, criticality, region) = (case.class, case.criticality, &case.region);
-    let (id, run, started) =
-        (&stored.metadata.playbook_id, stored.run.id(), stored.metadata.started);
-    let all = (FORMAT, now, started, run, id, class, criticality, region, success, seconds);
-    Some(serde_json::to_string(&all).unwrap_or_default().into())
+
+    let RunMetadata { playbook_id: playbook, started, .. } = &stored.metadata;
+    let ResponseCase { class, criticality, region } = case;
+    let run = stored.run.id();
+    let seconds = now.since(*started).clamp(0.0, f64::from(u32::MAX)) as u32;
+    let line = (FORMAT, now, started, run, playbook, class, criticality, region, success, seconds);
+    Some(serde_json::to_string(&line).unwrap_or_default().into())
 }
 
 pub fn decode_outcome(line: &str) -> Option<OutcomeRecord> {
