@@ -69,6 +69,11 @@ struct SamplerStatus {
     samples: usize,
 }
 
+struct CachedInsights {
+    computed_at: Duration,
+    insights: ModelInsights,
+}
+
 /// A node's sampling and training services.
 pub struct Retraining {
     deps: RetrainingDeps,
@@ -81,7 +86,7 @@ pub struct Retraining {
     /// Keeps an older copy of the samples from being written after a newer one.
     saving: tokio::sync::Mutex<()>,
     trainer: Inbox<TrainerMessage>,
-    insights: tokio::sync::Mutex<Option<(Duration, ModelInsights)>>,
+    insights: tokio::sync::Mutex<Option<CachedInsights>>,
     /// Serializes ad hoc scoring requests.
     scoring: Arc<Semaphore>,
     is_postponed: AtomicBool,
@@ -89,20 +94,17 @@ pub struct Retraining {
 
 impl Retraining {
     pub fn new(deps: RetrainingDeps) -> Arc<Self> {
-        let (recent, new_devices, loaded, save, trainer, insights, is_postponed) =
-            Default::default();
-        let scoring = Arc::new(Semaphore::new(1));
         Arc::new(Self {
             deps,
-            recent,
-            new_devices,
-            loaded,
-            save,
-            saving: Default::default(),
-            trainer,
-            insights,
-            scoring,
-            is_postponed,
+            recent: Mutex::default(),
+            new_devices: Mutex::default(),
+            loaded: watch::Sender::new(false),
+            save: Notify::new(),
+            saving: tokio::sync::Mutex::default(),
+            trainer: Inbox::default(),
+            insights: tokio::sync::Mutex::default(),
+            scoring: Arc::new(Semaphore::new(1)),
+            is_postponed: AtomicBool::new(false),
         })
     }
 
@@ -116,11 +118,14 @@ impl Retraining {
     }
 
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
-        let [sampler, training, observed] = [self; 3].map(Arc::clone);
+        let observed = Arc::clone(self);
         let status = move || SamplerStatus {
             loaded: *observed.loaded.borrow(),
             samples: lock(&observed.recent).keys().len(),
         };
+
+        let sampler = Arc::clone(self);
+        let training = Arc::clone(self);
         [
             Service::new("sampler", move |_| Box::pin(Arc::clone(&sampler).persist_samples()))
                 .with_observer(observe_state(status)),
@@ -130,16 +135,17 @@ impl Retraining {
 
     /// Loads the samples and then saves them periodically.
     async fn persist_samples(self: Arc<Self>) -> Result<(), ActorProcessingErr> {
-        let all = Arc::clone(&self);
+        let retraining = Arc::clone(&self);
         spawn_blocking(move || {
-            for bytes in recent::read(&all.deps.data) {
-                if let Err(error) = lock(&all.recent).merge(&bytes) {
+            for bytes in recent::read(&retraining.deps.data) {
+                if let Err(error) = lock(&retraining.recent).merge(&bytes) {
                     tracing::warn!(%error, "skipped an unreadable training sample");
                 }
             }
         })
         .await?;
         self.loaded.send_replace(true);
+
         loop {
             let _due = timeout(SAVE_INTERVAL, self.save.notified()).await;
             self.save_samples().await?;
@@ -149,7 +155,8 @@ impl Retraining {
     async fn save_samples(&self) -> Result<(), ActorProcessingErr> {
         let _saving = self.saving.lock().await;
         let changed = lock(&self.recent).take_changed();
-        let (rows, data) = (self.samples().await, self.deps.data.clone());
+        let rows = self.samples().await;
+        let data = self.deps.data.clone();
         Ok(spawn_blocking(move || recent::save(&data, &rows, &changed)).await??)
     }
 

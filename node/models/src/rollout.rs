@@ -115,12 +115,18 @@ enum BundleState {
     Untrusted(String),
 }
 
+#[derive(Clone)]
+struct ActiveBundle {
+    version: u64,
+    bundle: Arc<Bundle>,
+}
+
 struct RolloutCore {
     deps: RolloutDeps,
     blobs: BlobStore,
     bundles: Mutex<BTreeMap<u64, BundleState>>,
     /// The cluster bundle that this node uses.
-    active: Mutex<Option<(u64, Arc<Bundle>)>>,
+    active: Mutex<Option<ActiveBundle>>,
     shadow: Arc<Shadowing>,
     /// The mailbox of the rollout controller.
     controller: CreditedRef<RolloutMessage>,
@@ -137,20 +143,23 @@ impl Reporter for Rollout {
         let Some(core) = self.core.get() else { return Vec::new() };
         // Do not wait: loading rules holds the lock for seconds, and may resolve the problems.
         let documents = core.deps.documents.try_lock().map(|documents| documents.warnings());
-        let mut all = documents.unwrap_or_default();
+        let mut warnings = documents.unwrap_or_default();
+
         for (version, state) in lock(&core.bundles).iter() {
             if let BundleState::Untrusted(reason) = state {
-                all.push(format!("this node refuses model bundle {version}, because {reason}"));
+                warnings
+                    .push(format!("this node refuses model bundle {version}, because {reason}"));
             }
             if let BundleState::Rejected(reason) = state {
-                all.push(format!(
+                warnings.push(format!(
                     "this node cannot use model bundle {version}: {reason}; upgrade the node or \
                      roll the bundle back"
                 ));
             }
         }
-        all.extend(core.usage().iter().flat_map(ControlLogUsage::warnings));
-        all
+
+        warnings.extend(core.usage().iter().flat_map(ControlLogUsage::warnings));
+        warnings
     }
 
     fn metrics(&self, out: &mut monitor::Metrics) {
@@ -172,6 +181,11 @@ impl Reporter for Rollout {
 }
 
 impl RolloutCore {
+    /// Returns the version of the cluster bundle that this node uses.
+    fn active_version(&self) -> Option<u64> {
+        lock(&self.active).as_ref().map(|active| active.version)
+    }
+
     fn usage(&self) -> Option<ControlLogUsage> {
         self.deps.view.read(|log| ControlLogUsage::new(log, self.deps.clock.wall()))
     }
@@ -180,8 +194,8 @@ impl RolloutCore {
 impl Rollout {
     /// Initializes the service and returns the observer that must receive the node's verdicts.
     pub fn init(&self, deps: RolloutDeps) -> Arc<dyn VerdictObserver> {
-        let (clock, host) = (Arc::clone(&deps.clock), deps.host.clone());
-        let shadow = Arc::new(Shadowing::new(deps.budget, clock, host));
+        let clock = Arc::clone(&deps.clock);
+        let shadow = Arc::new(Shadowing::new(deps.budget, clock, deps.host.clone()));
         let core = RolloutCore {
             blobs: BlobStore::new(Arc::clone(&deps.store)),
             bundles: Mutex::default(),
@@ -193,6 +207,7 @@ impl Rollout {
             quota_lock: tokio::sync::Mutex::default(),
             deps,
         };
+
         // This is called only once.
         let _ = self.core.set(core);
         shadow
@@ -214,7 +229,8 @@ impl Rollout {
 
     /// Returns the rollout actor. Its bundles survive restarts, and a store failure is fatal.
     pub fn service(self: &Arc<Self>) -> Service {
-        let (rollout, published) = (Arc::clone(self), Arc::clone(self));
+        let rollout = Arc::clone(self);
+        let published = Arc::clone(self);
         Service::actor("rollout", &self.inbox, move |_| RolloutActor::new(Arc::clone(&rollout)))
             .with_observer(observe_state(move || {
                 published.core.get().and_then(RolloutCore::status)
@@ -237,6 +253,7 @@ impl Rollout {
             let result = self.uploads.take(upload, hash);
             result.ok_or_else(|| rpc::Error::rejected("the upload is incomplete; retry it"))
         };
+
         match request {
             ModelRequest::Upload { upload, offset } => {
                 let now = core.deps.clock.now();
@@ -247,13 +264,13 @@ impl Rollout {
             }
             ModelRequest::Register { upload, hash, auto } => {
                 let provenance = Provenance::decode(payload, caller.operator().is_none())?;
-                core.register((hash, take_upload(upload, hash)?), provenance, auto, by).await
+                core.register(hash, take_upload(upload, hash)?, provenance, auto, by).await
             }
             ModelRequest::Publish { upload, hash } => {
                 core.publish(hash, take_upload(upload, hash)?).await
             }
             ModelRequest::PutDocument { upload, hash, name, expected } => {
-                core.put_document(name, expected, (hash, take_upload(upload, hash)?), by).await
+                core.put_document(name, expected, hash, take_upload(upload, hash)?, by).await
             }
             ModelRequest::Documents => core.list_documents().await.map_err(rpc::Error::Rejected),
             ModelRequest::Status => {
@@ -316,7 +333,7 @@ impl rpc::Service for Rollout {
                 ModelRequest::Has(hash) | ModelRequest::Chunk { hash, .. } => {
                     let is_readable = |log: &ControlLog| {
                         is_document(log, hash, false)
-                            || can_write(Resource::Bundles).is_ok() && is_bundle(log, hash)
+                            || (can_write(Resource::Bundles).is_ok() && is_bundle(log, hash))
                     };
                     if core.deps.view.read(is_readable) != Some(true) {
                         let reason = "download denied: bundles need write access to bundles, and \
@@ -333,6 +350,7 @@ impl rpc::Service for Rollout {
                 }
                 _ => {}
             }
+
             self.execute(core, caller, request, &body).await.map(Framed::from)
         })
     }
@@ -342,10 +360,12 @@ impl rpc::Service for Rollout {
 impl RequestHandler for Rollout {
     fn handle_request<'a>(&'a self, _: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
         let serve = async move {
-            let (core, request) = (self.core()?, Framed::decode(&request)?.header);
+            let core = self.core()?;
+            let request = Framed::decode(&request)?.header;
             let (ModelRequest::Has(hash) | ModelRequest::Chunk { hash, .. }) = &request else {
                 return Err(rpc::Error::rejected("this connection only serves downloads"));
             };
+
             let is_known = |log: &ControlLog| {
                 is_document(log, hash, true) || is_playbook(log, hash) || is_bundle(log, hash)
             };
@@ -354,6 +374,7 @@ impl RequestHandler for Rollout {
                 _ => Ok(ModelResponse::NotFound.into()),
             }
         };
+
         Box::pin(async move {
             let refusal = |error: rpc::Error| ModelResponse::Refused(error.to_string()).into();
             serve.await.unwrap_or_else(refusal).encode().unwrap_or_default()
@@ -363,8 +384,8 @@ impl RequestHandler for Rollout {
 
 /// Returns whether the control log has this document. Only nodes see documents with secrets.
 fn is_document(log: &ControlLog, hash: &Hash, for_nodes: bool) -> bool {
-    let mut all = log.documents().all().iter();
-    all.any(|(name, document)| document.hash == *hash && (for_nodes || !is_private(name)))
+    let mut documents = log.documents().all().iter();
+    documents.any(|(name, document)| document.hash == *hash && (for_nodes || !is_private(name)))
 }
 
 fn is_bundle(log: &ControlLog, hash: &Hash) -> bool {
@@ -372,7 +393,11 @@ fn is_bundle(log: &ControlLog, hash: &Hash) -> bool {
 }
 
 fn is_playbook(log: &ControlLog, hash: &Hash) -> bool {
-    log.playbooks().all().values().flat_map(|it| it.versions.values()).any(|known| known == hash)
+    log.playbooks()
+        .all()
+        .values()
+        .flat_map(|playbook| playbook.versions.values())
+        .any(|known| known == hash)
 }
 
 #[cfg(test)]

@@ -28,10 +28,15 @@ pub fn save(
     recent: &RecentSamples,
     changed: &BTreeSet<SampleKey>,
 ) -> Result<(), Error> {
-    let live: BTreeSet<PathBuf> = recent.keys().into_iter().map(|it| path(data, it)).collect();
+    let live: BTreeSet<PathBuf> = recent.keys().into_iter().map(|key| path(data, key)).collect();
     for old in files(data).filter(|file| !live.contains(file)) {
         let _ignored = sealed::remove(&old);
     }
-    let mut all = changed.iter().filter_map(|key| Some((*key, recent.encode(*key)?)));
-    all.try_for_each(|(key, bytes)| sealed::write(&path(data, key), &bytes, Content::Data))
+
+    for &key in changed {
+        if let Some(bytes) = recent.encode(key) {
+            sealed::write(&path(data, key), &bytes, Content::Data)?;
+        }
+    }
+    Ok(())
 }

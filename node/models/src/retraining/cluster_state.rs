@@ -74,15 +74,19 @@ impl LearningState {
         let mut cycles: Vec<CycleRecord> = slots.collect();
         cycles.sort_by_key(|cycle| std::cmp::Reverse(cycle.number));
         let classes = cycles.first().into_iter().flat_map(|cycle| &cycle.classes);
-        let (all, active) = (log.bundles().all(), log.bundles().active());
+
+        let bundles = log.bundles().all();
+        let active = log.bundles().active();
         // A manually activated bundle is pinned unless the mode is set explicitly.
-        let is_manual =
-            active.and_then(|version| all.get(&version)).is_some_and(|it| !is_from_cycle(it));
-        let is_rolling_out = |(version, bundle): &(&u64, &BundleRecord)| {
+        let is_manual = active
+            .and_then(|version| bundles.get(&version))
+            .is_some_and(|bundle| !is_from_cycle(bundle));
+        let default_mode = if is_manual { LearningMode::Pinned } else { LearningMode::On };
+        let rolling_out = bundles.iter().find(|(version, bundle)| {
             matches!(bundle.stage, BundleStage::Canary(_))
                 || log.settings().flags().contains_key(&auto_flag(**version))
-        };
-        let default_mode = if is_manual { LearningMode::Pinned } else { LearningMode::On };
+        });
+
         Self {
             mode: get(log, MODE).unwrap_or(default_mode),
             schedule: get(log, SCHEDULE).unwrap_or_default(),
@@ -90,7 +94,7 @@ impl LearningState {
             requested: get(log, REQUESTED) > cycles.first().map(|cycle| cycle.number),
             tried: classes.filter_map(|class| get(log, &class_flag(*class))).collect(),
             active,
-            rolling_out: all.iter().find(is_rolling_out).map(|(version, _)| *version),
+            rolling_out: rolling_out.map(|(version, _)| *version),
             cycles,
         }
     }
@@ -102,15 +106,19 @@ impl LearningState {
 
 pub fn is_from_cycle(bundle: &BundleRecord) -> bool {
     let origin = format!("\"origin\":\"{ORIGIN} ");
-    let mut steps = bundle.steps.iter();
-    steps
+    bundle
+        .steps
+        .iter()
         .any(|(_, stage, evidence)| *stage == BundleStage::Registered && evidence.contains(&origin))
 }
 
 /// Returns the commands that record a cycle. The last one marks it as complete.
 pub fn record_commands(cycle: &CycleRecord, tried: &[ClassOutcome]) -> Vec<Command> {
-    let classes = tried.iter().map(|it| set(&class_flag(it.class), Some(it)));
-    classes.chain([set(&format!("cycle.{}", cycle.number % MAX_CYCLES), Some(cycle))]).collect()
+    let mut commands: Vec<_> =
+        tried.iter().map(|outcome| set(&class_flag(outcome.class), Some(outcome))).collect();
+    let slot = cycle.number % MAX_CYCLES;
+    commands.push(set(&format!("cycle.{slot}"), Some(cycle)));
+    commands
 }
 
 fn class_flag(class: EventClass) -> String {

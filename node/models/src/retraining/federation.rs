@@ -1,8 +1,8 @@
 //! The RPC side of [`learning::federation`]. One node answers for each region, from the samples of
 //! the nodes in that region. It keeps no state between requests, so any of them can.
 
-use super::Retraining;
 use super::cluster_state::LearningState;
+use super::{Retraining, RetrainingDeps};
 use cluster::topology::Peer;
 use cluster::transport::{Caller, Permission, Principal};
 use cluster::{BoxFuture, rpc};
@@ -43,10 +43,12 @@ pub struct RegionResponse {
 
 impl RegionalTrainer {
     async fn respond(&self, request: RegionRequest) -> Result<RegionResponse, Error> {
-        let (RegionRequest { cycle, class, request }, deps) = (request, &self.0.deps);
+        let RegionRequest { cycle, class, request } = request;
+        let deps = &self.0.deps;
         let state = deps.view.read(LearningState::from_log).ok_or("this node is shutting down")?;
         let mut peers = deps.cluster.peers();
         peers.retain(|peer| peer.region == deps.me.region);
+
         let (inputs, missing) = self.0.cycle_inputs(&state, &peers, Some(class)).await?;
         let respond = move || federation::respond(&inputs.cycle(cycle), class, &request);
         Ok(RegionResponse { response: spawn_blocking(respond).await?, missing })
@@ -96,28 +98,43 @@ macro_rules! binary_message {
 
 binary_message!(RegionRequest, RegionResponse);
 
+struct Region {
+    /// The address of the node that answers for it.
+    address: String,
+    nodes: usize,
+}
+
 /// The coordinator's client for all regions, for use on the training thread.
 pub(super) struct RegionClient {
     retraining: Arc<Retraining>,
     runtime: Handle,
     cycle: u64,
-    /// For each region, the address of the node that answers for it, and its number of nodes.
-    regions: BTreeMap<Text, (String, usize)>,
+    regions: BTreeMap<Text, Region>,
     /// For each region, the most nodes whose samples a response lacked.
     missing: Mutex<BTreeMap<Text, usize>>,
 }
 
 impl RegionClient {
     pub fn new(retraining: &Arc<Retraining>, cycle: u64) -> Self {
-        let (cluster, me) = (&retraining.deps.cluster, &retraining.deps.me);
-        let mut regions = BTreeMap::from([(Text::from(&*me.region), (me.address.clone(), 1))]);
-        let (mut peers, live) = (cluster.peers(), cluster.live_peers());
+        let RetrainingDeps { cluster, me, .. } = &retraining.deps;
+        let mut peers = cluster.peers();
+        let live = cluster.live_peers();
+        // The first peer of another region answers for it, so the live ones come first.
         peers.sort_by_key(|peer| !live.contains(peer));
+
+        let own = Region { address: me.address.clone(), nodes: 1 };
+        let mut regions = BTreeMap::from([(Text::from(&*me.region), own)]);
         for Peer { region, address, .. } in peers {
-            regions.entry(region.into()).or_insert((address, 0)).1 += 1;
+            regions.entry(region.into()).or_insert(Region { address, nodes: 0 }).nodes += 1;
         }
-        let (retraining, runtime) = (Arc::clone(retraining), Handle::current());
-        Self { retraining, runtime, cycle, regions, missing: Mutex::default() }
+
+        Self {
+            retraining: Arc::clone(retraining),
+            runtime: Handle::current(),
+            cycle,
+            regions,
+            missing: Mutex::default(),
+        }
     }
 
     pub fn regions(&self) -> Vec<Text> {
@@ -131,11 +148,12 @@ impl RegionClient {
 
     /// Blocks until the region responds. A region that has failed is left out of the cycle.
     pub fn call(&self, region: &str, class: EventClass, request: &Request) -> Option<Response> {
-        let (address, nodes) = self.regions.get(region)?;
+        let Region { address, nodes } = self.regions.get(region)?;
         let before = lock(&self.missing).get(region).copied().unwrap_or(0);
         if before >= *nodes {
             return None;
         }
+
         let request = RegionRequest { cycle: self.cycle, class, request: request.clone() };
         let transport = &self.retraining.deps.transport;
         let _entered = self.runtime.enter();
@@ -145,6 +163,7 @@ impl RegionClient {
                 tracing::warn!(region, %error, "training without a region");
                 RegionResponse { response: None, missing: *nodes }
             });
+
         lock(&self.missing).insert(region.into(), missing.clamp(before, *nodes));
         response
     }

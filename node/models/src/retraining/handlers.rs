@@ -3,7 +3,7 @@
 use super::cluster_state::LearningState;
 use super::message::{LearningRequest, LearningStatus, ModelInsights, ScoreRequest, ScoreResponse};
 use super::trainer::TrainerMessage;
-use super::{Retraining, scoring};
+use super::{CachedInsights, Retraining, scoring};
 use cluster::topology::Peer;
 use cluster::transport::{Caller, Permission, Principal};
 use cluster::{BoxFuture, rpc};
@@ -37,6 +37,7 @@ impl Retraining {
         {
             return Ok(response);
         }
+
         let request = if let LearningRequest::Local(inner) = request { *inner } else { request };
         Ok(match request {
             LearningRequest::Status => to_vec(&self.status().await?)?,
@@ -45,7 +46,8 @@ impl Retraining {
             LearningRequest::Score(scoring) => to_vec(&self.score(scoring).await?)?,
             LearningRequest::NewDevices => {
                 let models = self.deps.host.current();
-                let is_new = |entity| models.as_ref().is_some_and(|it| it.is_unseen_entity(entity));
+                let is_new =
+                    |entity| models.as_ref().is_some_and(|bundle| bundle.is_unseen_entity(entity));
                 to_vec(&lock(&self.new_devices).devices(self.deps.clock.now(), is_new))?
             }
             LearningRequest::Shelves => {
@@ -69,7 +71,7 @@ impl Retraining {
             return Err("only nodes may request training samples".into());
         };
         let is_central =
-            || self.deps.view.read(LearningState::from_log).is_some_and(|it| !it.federated);
+            || self.deps.view.read(LearningState::from_log).is_some_and(|state| !state.federated);
         if *region == self.deps.me.region || is_central() {
             return Ok(());
         }
@@ -91,15 +93,12 @@ impl Retraining {
         let count = |classification| {
             labels.iter().filter(|(_, label, _)| *label == Some(classification)).count()
         };
+
+        let step = self.trainer.call(STEP_TIMEOUT, TrainerMessage::GetStep).await;
         Ok(LearningStatus {
             state,
             node: self.deps.me.name.clone(),
-            current_step: self
-                .trainer
-                .call(STEP_TIMEOUT, TrainerMessage::GetStep)
-                .await
-                .ok()
-                .flatten(),
+            current_step: step.ok().flatten(),
             false_positives: count(FalsePositive),
             true_positives: count(TruePositive),
         })
@@ -109,35 +108,41 @@ impl Retraining {
     /// only.
     pub(super) async fn insights(&self, max_age: Duration) -> Result<ModelInsights, Error> {
         let query = |peer: Peer| async move {
-            let (transport, request) = (&self.deps.transport, LearningRequest::NodeInsights);
+            let transport = &self.deps.transport;
+            let request = LearningRequest::NodeInsights;
             let response =
                 rpc::call::<Self>(transport, &peer.address, &request, PEER_TIMEOUT).await;
             serde_json::from_slice::<ModelInsights>(&response.ok()?).ok()
         };
         let peers = join_all(self.deps.cluster.live_peers().into_iter().map(query));
         let (own, others) = tokio::join!(self.node_insights(max_age), peers);
-        let mut all = own?;
+
+        let mut combined = own?;
         for other in others.into_iter().flatten() {
             // A canary region's bundle is not the active one.
-            if !self.deps.host.is_assigned() || other.bundle == all.bundle {
-                all.merge(other);
+            if !self.deps.host.is_assigned() || other.bundle == combined.bundle {
+                combined.merge(other);
             }
         }
-        Ok(all)
+        Ok(combined)
     }
 
     async fn node_insights(&self, max_age: Duration) -> Result<ModelInsights, Error> {
         let Some(models) = self.deps.host.base() else { return Ok(ModelInsights::default()) };
         let bundle = Some(format!("{:016x}", models.id()));
+
         let mut cached = self.insights.lock().await;
         let now = self.deps.clock.now();
-        if let Some((_, computed)) =
-            cached.as_ref().filter(|(at, it)| now < *at + max_age && it.bundle == bundle)
+        if let Some(cached) = &*cached
+            && now < cached.computed_at + max_age
+            && cached.insights.bundle == bundle
         {
-            return Ok(computed.clone());
+            return Ok(cached.insights.clone());
         }
-        let (rows, store, budget) =
-            (self.samples().await, Arc::clone(&self.deps.store), self.deps.budget);
+
+        let rows = self.samples().await;
+        let store = Arc::clone(&self.deps.store);
+        let budget = self.deps.budget;
         let computed = spawn_blocking(move || {
             store.view()?.labels().map(|labels| ModelInsights {
                 bundle,
@@ -146,7 +151,9 @@ impl Retraining {
                 false_positives: detection_rate(&models, &labels, FalsePositive, &budget),
             })
         });
-        Ok(cached.insert((now, computed.await??)).1.clone())
+        let insights = computed.await??;
+        *cached = Some(CachedInsights { computed_at: now, insights: insights.clone() });
+        Ok(insights)
     }
 
     async fn score(&self, request: ScoreRequest) -> Result<ScoreResponse, Error> {
@@ -157,13 +164,17 @@ impl Retraining {
             Some(version) => self.load_bundle(version).await?,
             None => self.deps.host.current().ok_or("this node has no trained models yet")?,
         };
+
+        // The permit goes with the task, which runs on if the caller stops waiting.
         let scored = spawn_blocking(move || (scoring::score(&records, &bundle, budget), permit));
-        Ok(scored.await?.0?)
+        let (response, _permit) = scored.await?;
+        Ok(response?)
     }
 
     pub(super) async fn load_bundle(&self, version: u64) -> Result<Arc<Bundle>, Error> {
         let hash = self.deps.view.read(|log| Some(log.bundles().all().get(&version)?.hash));
         let hash = hash.flatten().ok_or_else(|| format!("bundle {version} not found"))?;
+
         let store = Arc::clone(&self.deps.store);
         spawn_blocking(move || {
             let bytes = store.view()?.blob(hash)?;

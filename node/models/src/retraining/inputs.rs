@@ -46,7 +46,8 @@ impl Retraining {
         class: Option<EventClass>,
     ) -> Result<(CycleInputs, usize), Error> {
         self.save.notify_one();
-        let (mut recent, mut missing) = (self.samples().await, 0);
+        let mut recent = self.samples().await;
+        let mut missing = 0;
         for Peer { address, .. } in peers {
             match self.fetch_samples(recent.clone(), address, class).await {
                 Ok(more) => recent = more,
@@ -56,12 +57,15 @@ impl Retraining {
                 }
             }
         }
+
         let mut suspects = Suspects::default();
         self.deps.findings.for_each(|record| suspects.add(to_training_finding(record))).await;
         let store = Arc::clone(&self.deps.store);
         let labels = spawn_blocking(move || store.view()?.labels()).await??;
         let old = self.active_bundle(state).await?.or_else(|| self.deps.host.local());
-        let (budget, trials) = (self.deps.budget, state.schedule.trials as usize);
+
+        let budget = self.deps.budget;
+        let trials = state.schedule.trials as usize;
         Ok((CycleInputs { recent, suspects, labels, old, budget, trials }, missing))
     }
 
@@ -83,9 +87,10 @@ impl Retraining {
         let call = |request| async move {
             rpc::call::<Self>(transport, address, &request, REQUEST_TIMEOUT).await
         };
+
         let keys = call(LearningRequest::Shelves).await?;
         let keys: Vec<SampleKey> = serde_json::from_slice(&keys)?;
-        for key in keys.into_iter().filter(|key| class.is_none_or(|it| it == key.class)) {
+        for key in keys.into_iter().filter(|key| class.is_none_or(|wanted| wanted == key.class)) {
             let bytes = call(LearningRequest::Rows(key)).await?;
             recent = spawn_blocking(move || recent.merge(&bytes).map(|()| recent)).await??;
         }

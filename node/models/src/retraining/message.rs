@@ -77,8 +77,9 @@ impl ModelInsights {
     pub fn merge(&mut self, other: Self) {
         self.bundle = self.bundle.take().or(other.bundle);
         self.classes.extend(other.classes);
-        self.classes.sort_by_key(|it| (it.class, Reverse((it.drifted, it.rows))));
-        self.classes.dedup_by_key(|it| it.class);
+        self.classes
+            .sort_by_key(|insight| (insight.class, Reverse((insight.drifted, insight.rows))));
+        self.classes.dedup_by_key(|insight| insight.class);
     }
 }
 

@@ -57,6 +57,13 @@ pub struct DayReport {
     pub cycles: Vec<(CycleTrigger, Vec<ClassOutcome>)>,
 }
 
+#[derive(Default)]
+struct ObservedFinding {
+    /// Whether it contains an attack event.
+    is_attack: bool,
+    examples: Vec<Example>,
+}
+
 struct Simulation {
     config: MonthConfig,
     engine: Engine,
@@ -66,35 +73,41 @@ struct Simulation {
     recent: RecentSamples,
     bundle: Option<Arc<Bundle>>,
     labels: Vec<Label>,
-    /// The number of cycles so far. `since_cycle` holds the hours and labels since the last one.
     cycles: u64,
-    since_cycle: (u32, usize),
+    hours_since_cycle: u32,
+    labels_since_cycle: usize,
     /// The timestamps of attack events.
     attack_times: BTreeSet<Timestamp>,
-    /// Today's findings: whether each contains an attack event, and its examples.
-    findings: BTreeMap<FindingId, (bool, Vec<Example>)>,
+    /// Today's findings.
+    findings: BTreeMap<FindingId, ObservedFinding>,
 }
 
 /// Runs the simulation and calls `on_day` at the end of each day.
 pub fn run(config: MonthConfig, mut on_day: impl FnMut(DayReport)) -> Result<(), Error> {
-    let (mut simulation, mut records) =
-        (Simulation::new(config), connections(config.seed)?.peekable());
-    let (mut writer, mut text) = (ZeekTsv::new(ZeekLog::Conn, false), Vec::new());
+    let mut simulation = Simulation::new(config);
+    let mut records = connections(config.seed)?.peekable();
+    let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
+    let mut text = Vec::new();
     let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     writer.begin(&mut text, day_start(1))?;
+
     for day in 1..=config.days {
         let mut today = DayReport { day, news: describe_day(day), ..DayReport::default() };
         for hour in 1..=24 {
             let now = day_start(day).plus_secs(f64::from(hour * 3_600));
             while let Some(record) = records.next_if(|record| record.time < now) {
-                simulation.attack_times.extend(record.campaign.map(|_| record.time));
+                if record.campaign.is_some() {
+                    simulation.attack_times.insert(record.time);
+                }
                 writer.write(&mut text, &record, &[])?;
             }
+
             decoder.push(&std::mem::take(&mut text));
             while let Some(batch) = decoder.next_batch(true) {
                 today.events += batch.events.len() as u64;
                 simulation.analyze(batch, now);
             }
+
             if hour == 24 {
                 simulation.review(&mut today, now);
             }
@@ -109,7 +122,8 @@ pub fn run(config: MonthConfig, mut on_day: impl FnMut(DayReport)) -> Result<(),
 
 impl Simulation {
     fn new(config: MonthConfig) -> Self {
-        let rules = Arc::new(RuleSet::load(true, &[]).0);
+        let (rules, _) = RuleSet::load(true, &[]);
+        let rules = Arc::new(rules);
         Self {
             config,
             aggregator: VerdictProcessor::new(&rules, config.budget, 0, SourceNames::default()),
@@ -120,20 +134,23 @@ impl Simulation {
             bundle: None,
             labels: Vec::new(),
             cycles: 0,
-            since_cycle: (0, 0),
+            hours_since_cycle: 0,
+            labels_since_cycle: 0,
             attack_times: BTreeSet::new(),
             findings: BTreeMap::new(),
         }
     }
 
     fn analyze(&mut self, mut batch: EventBatch, now: Timestamp) {
-        (batch.sequence, self.batches) = (self.batches, self.batches + 1);
+        batch.sequence = self.batches;
+        self.batches += 1;
         let batch = Arc::new(batch);
-        let (rows, context) =
-            ((0..batch.events.len() as u32).collect(), self.cross_shard.observe(&batch));
+        let rows = (0..batch.events.len() as u32).collect();
+        let context = self.cross_shard.observe(&batch);
         let (features, verdicts, correlations) =
             self.engine.process(&batch, rows, &context, self.bundle.clone());
         self.recent.observe(&features, &verdicts, now);
+
         let features = Arc::new(features);
         let scored = (0..).zip(verdicts).zip(correlations);
         let scored = scored.map(|((position, verdict), correlation)| {
@@ -141,54 +158,80 @@ impl Simulation {
             ShardVerdict { features, position, verdict, correlation }
         });
         self.aggregator.push(&batch, 1, scored.collect());
+
         let Some(settled) = self.aggregator.finalize_next() else { return };
         for (id, event) in settled.aggregated {
-            self.findings.entry(id).or_default().0 |=
-                self.attack_times.contains(&batch.events[event as usize].time);
+            let time = batch.events[event as usize].time;
+            self.findings.entry(id).or_default().is_attack |= self.attack_times.contains(&time);
         }
         for (id, example) in settled.examples {
-            self.findings.entry(id).or_default().1.push(example);
+            self.findings.entry(id).or_default().examples.push(example);
         }
     }
 
     /// Compares the day's findings with the ground truth.
     fn review(&mut self, today: &mut DayReport, given: Timestamp) {
-        for (finding, (is_attack, examples)) in std::mem::take(&mut self.findings) {
+        for (finding, ObservedFinding { is_attack, examples }) in std::mem::take(&mut self.findings)
+        {
             let Some(open) = self.aggregator.aggregator.get(finding) else { continue };
-            let (class, severity) = (open.class, open.severity.name());
-            let attack = || format!("{}: {} ({severity})", class.title(), open.entity);
-            today.attacks.extend(is_attack.then(attack));
-            today.false_findings += usize::from(!is_attack);
+            let class = open.class;
+            if is_attack {
+                let severity = open.severity.name();
+                today.attacks.insert(format!("{}: {} ({severity})", class.title(), open.entity));
+            } else {
+                today.false_findings += 1;
+            }
+
             if self.config.labels {
                 let classification = if is_attack { TruePositive } else { FalsePositive };
                 self.labels.push(Label { finding, class, classification, given, examples });
-                self.since_cycle.1 += 1;
+                self.labels_since_cycle += 1;
             }
         }
     }
 
-    fn retrain_if_due(&mut self) -> Result<Option<(CycleTrigger, Vec<ClassOutcome>)>, Error> {
-        let MonthConfig { budget, schedule, .. } = self.config;
-        let (recent, labels, old) = (&self.recent, &self.labels[..], self.bundle.as_deref());
-        self.since_cycle.0 += CHECK_INTERVAL_HOURS;
-        let drifts =
-            old.is_some_and(|old| insights(old, recent, &budget).iter().any(|it| it.drifted));
-        let Some(cause) = schedule.due(self.since_cycle.0.into(), self.since_cycle.1, drifts)
-        else {
-            return Ok(None);
-        };
-        (self.cycles, self.since_cycle) = (self.cycles + 1, (0, 0));
+    fn suspects(&self) -> Suspects {
         let mut suspects = Suspects::default();
         for open in self.aggregator.aggregator.open_findings() {
-            let label = labels.iter().find(|it| it.finding == open.id).map(|it| it.classification);
-            let (entity, seen) = (open.entity.id(), (open.first_seen, open.last_seen));
-            let severity = open.severity;
-            suspects.add(FindingSummary { entity, seen, severity, closed: None, label });
+            let label = self.labels.iter().find(|label| label.finding == open.id);
+            suspects.add(FindingSummary {
+                entity: open.entity.id(),
+                seen: (open.first_seen, open.last_seen),
+                severity: open.severity,
+                closed: None,
+                label: label.map(|label| label.classification),
+            });
         }
-        let (number, trials) = (self.cycles, schedule.trials as usize);
-        let cycle = Cycle { number, recent, suspects: &suspects, labels, old, budget, trials };
+        suspects
+    }
+
+    fn retrain_if_due(&mut self) -> Result<Option<(CycleTrigger, Vec<ClassOutcome>)>, Error> {
+        let MonthConfig { budget, schedule, .. } = self.config;
+        let old = self.bundle.as_deref();
+        self.hours_since_cycle += CHECK_INTERVAL_HOURS;
+        let drifts = old.is_some_and(|old| {
+            insights(old, &self.recent, &budget).iter().any(|insight| insight.drifted)
+        });
+        let due = schedule.due(self.hours_since_cycle.into(), self.labels_since_cycle, drifts);
+        let Some(cause) = due else { return Ok(None) };
+
+        self.cycles += 1;
+        self.hours_since_cycle = 0;
+        self.labels_since_cycle = 0;
+
+        let cycle = Cycle {
+            number: self.cycles,
+            recent: &self.recent,
+            suspects: &self.suspects(),
+            labels: &self.labels,
+            old,
+            budget,
+            trials: schedule.trials as usize,
+        };
         let (tried, better) = cycle.run(&mut |_| true)?;
-        self.bundle = better.map(Arc::new).or(self.bundle.take());
+        if let Some(bundle) = better {
+            self.bundle = Some(Arc::new(bundle));
+        }
         Ok(Some((cause, tried)))
     }
 }

@@ -22,26 +22,33 @@ pub fn score(
     let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
     decoder.push((records.join("\n") + "\n").as_bytes());
     decoder.finish();
-    let mut engine =
-        Engine::new(FeatureLimits::per_shard(1), RuleSet::load(false, &[]).0.into(), budget);
-    let (mut cross_shard, mut scores) = (CrossShardState::default(), Vec::new());
+
+    let (no_rules, _) = RuleSet::load(false, &[]);
+    let mut engine = Engine::new(FeatureLimits::per_shard(1), no_rules.into(), budget);
+    let mut cross_shard = CrossShardState::default();
+    let mut scores = Vec::new();
     while let Some(batch) = decoder.next_batch(true).map(Arc::new) {
         if scores.len() + batch.events.len() > MAX_EVENTS {
             return Err(format!("the request exceeds the limit of {MAX_EVENTS} events"));
         }
-        let (rows, context) =
-            ((0..batch.events.len() as u32).collect(), cross_shard.observe(&batch));
+
+        let rows = (0..batch.events.len() as u32).collect();
+        let context = cross_shard.observe(&batch);
         let (_, verdicts, _) = engine.process(&batch, rows, &context, Some(Arc::clone(bundle)));
-        scores.extend(batch.events.iter().zip(verdicts).map(|(event, verdict)| {
+        for (event, verdict) in batch.events.iter().zip(verdicts) {
             let votes = tails(&verdict.votes, None).voters.into_iter();
-            EventScore {
+            scores.push(EventScore {
                 line: event.position.line,
                 score: (verdict.source == VerdictSource::Ml).then_some(verdict.score),
                 is_alert: verdict.flagged,
                 votes: votes.map(|(kind, tail)| (kind.name().to_owned(), tail)).collect(),
-            }
-        }));
+            });
+        }
     }
-    let (bundle, unread) = (format!("{:016x}", bundle.id()), decoder.counts().quarantined);
-    Ok(ScoreResponse { bundle, scores, unread })
+
+    Ok(ScoreResponse {
+        bundle: format!("{:016x}", bundle.id()),
+        scores,
+        unread: decoder.counts().quarantined,
+    })
 }

@@ -58,13 +58,32 @@ impl Trainer {
         let state = retraining.trainer_state().filter(|_| retraining.has_lease());
         self.status.is_trainer = state.is_some();
         let Some(state) = state else { return };
-        let has_changed = self.reviewed.replace(state.clone()).as_ref() != Some(&state);
+
+        let has_changed = self.reviewed.as_ref() != Some(&state);
         let counts_labels = has_changed || self.reviews.is_multiple_of(LABEL_COUNT_REVIEWS);
-        (self.reviews, self.is_busy) = (self.reviews + 1, true);
+        self.reviewed = Some(state.clone());
+        self.reviews += 1;
+        self.is_busy = true;
+
         cx.run(async move {
             let cause = retraining.review(&state, counts_labels).await;
             TrainerMessage::Reviewed(state, cause)
         });
+    }
+
+    fn start_cycle(
+        &self,
+        state: LearningState,
+        cause: CycleTrigger,
+        cx: &mut Context<TrainerMessage>,
+    ) {
+        let retraining = Arc::clone(&self.retraining);
+        let gate = cx.gate().clone();
+        let cycle = state.next_cycle() as i64;
+        let span = info_span!(target: trace::TARGET, "training cycle", cycle);
+
+        let training = async move { retraining.run_cycle(&state, cause, gate).await };
+        cx.run(async { TrainerMessage::CycleEnded(training.instrument(span).await) });
     }
 }
 
@@ -84,13 +103,7 @@ impl Behavior for Trainer {
         match message {
             TrainerMessage::Tick => self.start_review(cx),
             TrainerMessage::Reviewed(state, cause) => match cause? {
-                Some(cause) => {
-                    let (retraining, gate) = (Arc::clone(&self.retraining), cx.gate().clone());
-                    let cycle = state.next_cycle() as i64;
-                    let span = info_span!(target: trace::TARGET, "training cycle", cycle);
-                    let training = async move { retraining.run_cycle(&state, cause, gate).await };
-                    cx.run(async { TrainerMessage::CycleEnded(training.instrument(span).await) });
-                }
+                Some(cause) => self.start_cycle(state, cause, cx),
                 None => self.is_busy = false,
             },
             TrainerMessage::Progress(step) => {
@@ -102,7 +115,8 @@ impl Behavior for Trainer {
             }
             TrainerMessage::CycleEnded(result) => {
                 result?;
-                (self.is_busy, self.status.step) = (false, None);
+                self.is_busy = false;
+                self.status.step = None;
                 self.status.cycles += 1;
             }
             TrainerMessage::GetStep(reply) => {
@@ -110,6 +124,7 @@ impl Behavior for Trainer {
                 return Ok(());
             }
         }
+
         // The pause lets this node apply the commands of the cycle before it looks again.
         if !self.is_busy {
             cx.schedule(TICK_INTERVAL, TrainerMessage::Tick);

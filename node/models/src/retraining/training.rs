@@ -1,11 +1,11 @@
 //! Decides whether a training cycle is due, and runs it.
 
-use super::Retraining;
 use super::cluster_state::{
     CycleRecord, LearningMode, LearningState, is_from_cycle, record_commands,
 };
 use super::federation::RegionClient;
 use super::trainer::TrainerMessage;
+use super::{Retraining, RetrainingDeps};
 use crate::rollout::client;
 use crate::rollout::signatures::Provenance;
 use actors::gate::Gate;
@@ -44,20 +44,22 @@ impl Retraining {
         state: &LearningState,
         counts_labels: bool,
     ) -> Result<Option<CycleTrigger>, Error> {
-        if let Some(command) = self.deps.view.read(|log| cleanup_command(log, state.mode)).flatten()
-        {
+        let cleanup = self.deps.view.read(|log| cleanup_command(log, state.mode));
+        if let Some(command) = cleanup.flatten() {
             // A failed proposal is retried by the next review.
             let _unknown = self.deps.view.propose(command).await;
         }
-        Ok(match state.mode {
-            _ if state.rolling_out.is_some() => None,
-            _ if state.requested => Some(CycleTrigger::Requested),
-            _ if self.is_postponed() => None,
-            LearningMode::On | LearningMode::Pinned if counts_labels => {
-                self.due_cause(state).await?
-            }
-            _ => None,
-        })
+
+        if state.rolling_out.is_some() {
+            return Ok(None);
+        }
+        if state.requested {
+            return Ok(Some(CycleTrigger::Requested));
+        }
+        if self.is_postponed() || state.mode == LearningMode::Paused || !counts_labels {
+            return Ok(None);
+        }
+        self.due_cause(state).await
     }
 
     /// Returns the retraining state if this node is the trainer.
@@ -78,6 +80,7 @@ impl Retraining {
         if hours < MIN_INTERVAL_HOURS {
             return Ok(None);
         }
+
         let status = self.status().await?;
         let drifts = self.insights(HOUR).await?.classes.iter().any(|class| class.drifted);
         Ok(state.schedule.due(hours, status.false_positives + status.true_positives, drifts))
@@ -85,36 +88,42 @@ impl Retraining {
 
     /// Returns the current state if a cycle that started under `initial` should continue.
     fn state_if_current(&self, initial: &LearningState) -> Option<LearningState> {
-        let is_same = |now: &LearningState| {
-            let key = |it: &LearningState| (it.next_cycle(), it.active, it.federated);
-            key(now) == key(initial)
-        };
-        self.trainer_state()
-            .filter(|now| is_same(now) && (now.requested || now.mode != LearningMode::Paused))
+        let current = self.trainer_state()?;
+        let is_same = current.next_cycle() == initial.next_cycle()
+            && current.active == initial.active
+            && current.federated == initial.federated;
+        let is_wanted = current.requested || current.mode != LearningMode::Paused;
+        (is_same && is_wanted).then_some(current)
     }
 
+    /// Trains, registers a better bundle, and records the cycle in the control log.
     pub(super) async fn run_cycle(
         self: &Arc<Self>,
         state: &LearningState,
         cause: CycleTrigger,
         gate: Gate,
     ) -> Result<(), Error> {
-        let (number, began) = (state.next_cycle(), self.deps.clock.wall());
+        let number = state.next_cycle();
+        let began = self.deps.clock.wall();
         let trigger = cause.description();
         tracing::info!(target: "learning", cycle = number, trigger, "training cycle started");
+
         let (outcome, missing) = match self.train(state, gate).await {
             Ok((result, missing)) => (Ok(result), missing),
             Err(error) => (Err(error), 0),
         };
-        let Some(now) = self.state_if_current(state).filter(|_| self.has_lease()) else {
+        let Some(current) = self.state_if_current(state).filter(|_| self.has_lease()) else {
             return Ok(());
         };
+
         let (tried, registered) = match outcome {
             Ok(Ok((tried, Some(bundle)))) => {
                 // The first bundle replaces each node's own models, so it must cover every class.
-                let is_complete = tried.iter().all(|it| bundle.classes.contains_key(&it.class))
-                    && !(now.federated && missing > 0);
-                let auto = now.mode == LearningMode::On && (is_complete || now.active.is_some());
+                let is_complete =
+                    tried.iter().all(|outcome| bundle.classes.contains_key(&outcome.class))
+                        && !(current.federated && missing > 0);
+                let auto =
+                    current.mode == LearningMode::On && (is_complete || current.active.is_some());
                 (tried, self.register(&bundle, auto).await.map(Some))
             }
             Ok(Ok((tried, None))) => (tried, Ok(None)),
@@ -122,10 +131,11 @@ impl Retraining {
             Ok(Err(error)) => (Vec::new(), Err(error.into())),
             Err(error) => (Vec::new(), Err(error)),
         };
+
         let problem =
             registered.as_ref().err().map(|error| truncate(&error.to_string(), MAX_ERROR_CHARS));
-        let (classes, bundle) =
-            (tried.iter().map(|it| it.class).collect(), registered.ok().flatten());
+        let classes = tried.iter().map(|outcome| outcome.class).collect();
+        let bundle = registered.ok().flatten();
         let record = CycleRecord { number, began, cause, classes, missing, bundle, problem };
         for command in record_commands(&record, &tried) {
             if let Some(refusal) = self.deps.view.propose(command).await?.rejection() {
@@ -155,11 +165,15 @@ impl Retraining {
             let job = move |proceed: Checkpoint<'_>| (inputs.cycle(number).run(proceed), missing);
             return self.run_throttled(state.clone(), gate, job).await;
         }
-        let (active, client) = (self.active_bundle(state).await?, RegionClient::new(self, number));
+
+        let active = self.active_bundle(state).await?;
+        let client = RegionClient::new(self, number);
         let job = move |proceed: Checkpoint<'_>| {
             let call = &|region: &str, class, request: &_| client.call(region, class, request);
-            let (active, regions) = (active.as_deref(), &client.regions());
-            (FederatedCycle { number, active, regions, call }.run(proceed), client.missing())
+            let regions = &client.regions();
+            let cycle = FederatedCycle { number, active: active.as_deref(), regions, call };
+            let result = cycle.run(proceed);
+            (result, client.missing())
         };
         self.run_throttled(state.clone(), gate, job).await
     }
@@ -171,24 +185,32 @@ impl Retraining {
         gate: Gate,
         job: impl FnOnce(Checkpoint<'_>) -> T + Send + 'static,
     ) -> Result<T, Error> {
-        let pause = state.schedule.pause_ratio(platform::task::cores());
-        let (all, (tx, rx)) = (Arc::clone(self), oneshot::channel());
+        let pause_ratio = state.schedule.pause_ratio(platform::task::cores());
+        let retraining = Arc::clone(self);
+        let (tx, rx) = oneshot::channel();
+
         platform::task::spawn_thread("trainer", move || {
             usage::deprioritize_thread();
-            let clock = &all.deps.clock;
-            let mut since = clock.now();
+            let clock = &retraining.deps.clock;
+            let mut working_since = clock.now();
             let mut checkpoint = |step: &str| {
-                let is_wanted = || !tx.is_closed() && all.state_if_current(&state).is_some();
-                let until = clock.now() + (clock.now() - since).mul_f64(pause);
+                let is_wanted = || !tx.is_closed() && retraining.state_if_current(&state).is_some();
+                let until = clock.now() + (clock.now() - working_since).mul_f64(pause_ratio);
                 while is_wanted() && clock.now() < until {
                     platform::task::sleep(until.saturating_sub(clock.now()).min(PAUSE_INTERVAL));
                 }
                 while is_wanted() && gate.is_suspended() {
                     platform::task::sleep(PAUSE_INTERVAL);
                 }
-                since = clock.now();
-                is_wanted().then(|| all.set_step(step)).is_some()
+
+                working_since = clock.now();
+                if !is_wanted() {
+                    return false;
+                }
+                retraining.set_step(step);
+                true
             };
+
             let outcome = job(&mut checkpoint);
             let _gone = tx.send(outcome);
         })?;
@@ -197,9 +219,9 @@ impl Retraining {
 
     async fn register(&self, bundle: &Bundle, auto: bool) -> Result<u64, Error> {
         self.set_step("registering the bundle");
-        let (transport, address) = (&self.deps.transport, &self.deps.me.address);
-        Ok(client::register(transport, address, &bundle.encode()?, Provenance::Trained, auto)
-            .await?)
+        let RetrainingDeps { transport, me, .. } = &self.deps;
+        let bytes = bundle.encode()?;
+        Ok(client::register(transport, &me.address, &bytes, Provenance::Trained, auto).await?)
     }
 }
 
@@ -209,14 +231,20 @@ impl Retraining {
 fn cleanup_command(log: &ControlLog, mode: LearningMode) -> Option<Command> {
     let bundles = log.bundles();
     let from_cycles = || bundles.all().iter().filter(|(_, bundle)| is_from_cycle(bundle));
-    let mut on_trial = from_cycles()
-        .filter(|(_, it)| matches!(it.stage, BundleStage::Shadow | BundleStage::Canary(_)));
-    let automatic =
-        on_trial.find(|(version, _)| log.settings().flags().contains_key(&auto_flag(**version)));
-    if let Some((&version, _)) = automatic.filter(|_| mode != LearningMode::On) {
-        let (expected_epoch, evidence) = (bundles.epoch(), "learning was paused or pinned".into());
-        return Some(Command::RollbackBundle { version, expected_epoch, evidence });
+    let automatic = from_cycles().find(|(version, bundle)| {
+        matches!(bundle.stage, BundleStage::Shadow | BundleStage::Canary(_))
+            && log.settings().flags().contains_key(&auto_flag(**version))
+    });
+    if mode != LearningMode::On
+        && let Some((&version, _)) = automatic
+    {
+        return Some(Command::RollbackBundle {
+            version,
+            expected_epoch: bundles.epoch(),
+            evidence: "learning was paused or pinned".into(),
+        });
     }
+
     let (&version, _) = from_cycles().find(|(version, _)| bundles.is_retirable(**version))?;
     (from_cycles().count() > MAX_BUNDLES / 2).then_some(Command::RetireBundle { version })
 }

@@ -14,6 +14,13 @@ use store::Store;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
+/// Another node, from which blobs may be pulled.
+#[derive(Clone, Debug)]
+pub struct BlobPeer {
+    pub node: u64,
+    pub address: String,
+}
+
 pub struct BlobStore {
     store: Arc<Store>,
     permits: Semaphore,
@@ -31,6 +38,7 @@ impl BlobStore {
         if let Some((_, bytes)) = cached {
             return Ok(Some(bytes));
         }
+
         let store = Arc::clone(&self.store);
         let read = platform::task::spawn_blocking(move || store.view()?.blob(hash)).await;
         // Treat a panicked read as a miss.
@@ -60,12 +68,14 @@ impl BlobStore {
             ModelRequest::Chunk { hash, offset } => (hash, Some(offset)),
             other => return Err(rpc::Error::unexpected(&other)),
         };
+
         let Some(bytes) = self.get(hash).await.map_err(rpc::Error::rejected)? else {
             return Ok(ModelResponse::NotFound.into());
         };
         let Some(offset) = offset else {
             return Ok(ModelResponse::BlobSize(bytes.len() as u64).into());
         };
+
         let start = usize::try_from(offset).unwrap_or(usize::MAX).min(bytes.len());
         let end = bytes.len().min(start + CHUNK_BYTES);
         Ok(Framed { header: ModelResponse::Chunk, body: bytes[start..end].to_vec() })
@@ -75,7 +85,7 @@ impl BlobStore {
 /// Downloads a blob of at most `limit` bytes from the first peer that delivers it.
 pub async fn pull(
     transport: &Arc<Transport>,
-    peers: &[(u64, String)],
+    peers: &[BlobPeer],
     hash: Hash,
     limit: usize,
 ) -> Result<Vec<u8>, String> {
@@ -89,21 +99,22 @@ pub async fn pull(
                 (peer, probe)
             });
         }
+
         while let Some(Ok((peer, probe))) = probes.join_next().await {
-            let result = match probe {
-                Ok((ModelResponse::BlobSize(length), _)) if length <= limit as u64 => {
+            let result = match probe.map(|reply| reply.header) {
+                Ok(ModelResponse::BlobSize(length)) if length <= limit as u64 => {
                     download(transport, &peer, hash, length as usize).await
                 }
-                Ok((ModelResponse::BlobSize(length), _)) => {
+                Ok(ModelResponse::BlobSize(length)) => {
                     Err(format!("the file has {length} bytes; the limit is {limit}"))
                 }
-                Ok((ModelResponse::NotFound, _)) => Err("file not found".into()),
-                Ok((other, _)) => Err(format!("{other:?}")),
+                Ok(ModelResponse::NotFound) => Err("file not found".into()),
+                Ok(other) => Err(format!("{other:?}")),
                 Err(reason) => Err(reason),
             };
             match result {
                 Ok(bytes) => return Ok(bytes),
-                Err(reason) => errors.push(format!("node {}: {reason}", peer.0)),
+                Err(reason) => errors.push(format!("node {}: {reason}", peer.node)),
             }
         }
     }
@@ -112,20 +123,19 @@ pub async fn pull(
 
 async fn call(
     transport: &Transport,
-    (node, address): &(u64, String),
+    peer: &BlobPeer,
     request: ModelRequest,
     timeout: Duration,
-) -> Result<(ModelResponse, Vec<u8>), String> {
-    let body = Framed::from(request).encode().map_err(|e| e.to_string())?;
-    let reply = transport.call(address, *node, Lane::Bulk, body, timeout).await;
-    let reply = reply.map_err(|e| e.to_string())?;
-    let Framed { header, body } = Framed::decode(&reply).map_err(|e| e.to_string())?;
-    Ok((header, body))
+) -> Result<Framed<ModelResponse>, String> {
+    let body = Framed::from(request).encode().map_err(|error| error.to_string())?;
+    let reply = transport.call(&peer.address, peer.node, Lane::Bulk, body, timeout).await;
+    let reply = reply.map_err(|error| error.to_string())?;
+    Framed::decode(&reply).map_err(|error| error.to_string())
 }
 
 async fn download(
     transport: &Transport,
-    peer: &(u64, String),
+    peer: &BlobPeer,
     hash: Hash,
     length: usize,
 ) -> Result<Vec<u8>, String> {
@@ -133,16 +143,16 @@ async fn download(
     let mut bytes: Vec<u8> = Vec::new();
     while bytes.len() < length {
         let next = ModelRequest::Chunk { hash, offset: bytes.len() as u64 };
-        match call(transport, peer, next, CHUNK_TIMEOUT).await? {
-            (ModelResponse::Chunk, chunk) if chunk.is_empty() => {
+        let Framed { header, body } = call(transport, peer, next, CHUNK_TIMEOUT).await?;
+        match header {
+            ModelResponse::Chunk if body.is_empty() => {
                 return Err("the download is truncated".into());
             }
-            (ModelResponse::Chunk, chunk) if bytes.len() + chunk.len() <= length => {
-                bytes.extend(chunk)
-            }
-            (other, _) => return Err(format!("{other:?}")),
+            ModelResponse::Chunk if bytes.len() + body.len() <= length => bytes.extend(body),
+            other => return Err(format!("{other:?}")),
         }
     }
+
     if *blake3::hash(&bytes).as_bytes() != hash {
         return Err("the download does not match its checksum".into());
     }

@@ -13,12 +13,16 @@ pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
     if bytes.len() > MAX_PLAYBOOK_BYTES {
         return Err(format!("the playbook exceeds the limit of {MAX_PLAYBOOK_BYTES} bytes"));
     }
-    let report = import(str::from_utf8(bytes).map_err(|e| format!("invalid playbook: {e}"))?);
+    let source = str::from_utf8(bytes).map_err(|error| format!("invalid playbook: {error}"))?;
+    let report = import(source);
+
     let is_fatal = |problem: &&Problem| {
         problem.level == ProblemLevel::Error || STRICT_POINTERS.contains(&problem.pointer.as_str())
     };
-    let describe = |it: &Problem| format!("line {}: {}", it.line, text::visible(&it.text));
+    let describe =
+        |problem: &Problem| format!("line {}: {}", problem.line, text::visible(&problem.text));
     let errors: Vec<String> = report.problems.iter().filter(is_fatal).map(describe).collect();
+
     match report.playbook.filter(|_| errors.is_empty()) {
         Some(playbook) if playbook.name.is_empty() => Err("the playbook's name is empty".into()),
         Some(playbook) => Ok(playbook.name),

@@ -46,7 +46,8 @@ pub fn upload<'a>(
     bytes: &'a [u8],
 ) -> BoxFuture<'a, Result<(u64, Hash), Error>> {
     Box::pin(async move {
-        let (upload, mut offset) = (random(), 0);
+        let upload = random();
+        let mut offset = 0;
         for chunk in bytes.chunks(CHUNK_BYTES) {
             call(transport, address, &ModelRequest::Upload { upload, offset }, chunk).await?;
             offset += chunk.len() as u64;
@@ -105,10 +106,11 @@ pub fn download<'a>(
                 other => return Err(Error::unexpected(&other)),
             }
         }
-        match *blake3::hash(&bytes).as_bytes() == hash {
-            true => Ok(bytes),
-            false => Err(Error::Rejected("the download does not match its checksum".into())),
+
+        if *blake3::hash(&bytes).as_bytes() != hash {
+            return Err(Error::Rejected("the download does not match its checksum".into()));
         }
+        Ok(bytes)
     })
 }
 

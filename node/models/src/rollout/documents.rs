@@ -1,11 +1,12 @@
 //! Resolves the document hashes in the control log to local files, and reloads the rules and
 //! indicators. Notification channels and responses are configured in the same way.
 
+use super::blobs::BlobPeer;
 use super::limits::MAX_BUNDLE_BYTES;
 use super::message::{DocumentView, ModelResponse};
 use super::{Error, RolloutCore, blobs, lock};
 use cluster::rpc;
-use coordination::control_log::{Command, CommandReply, Hash};
+use coordination::control_log::{Command, CommandReply, Document, Hash};
 use host::files;
 use pipeline::adapters::documents::{
     DocumentStore, MAX_BYTES, MAX_TENANT_BYTES, decompress_within, is_private, is_valid_name,
@@ -25,14 +26,20 @@ const PENDING_TIMEOUT: Duration = Duration::from_secs(2);
 pub struct ClusterDocuments {
     files: DocumentStore,
     rules: Arc<ReloadableRules>,
-    /// The hash and error of each rejected document, by name.
-    problems: BTreeMap<String, (Hash, String)>,
+    /// The rejected documents, by name.
+    problems: BTreeMap<String, Problem>,
     /// The documents added since the rules were last loaded.
     added: Vec<AddedDocument>,
     /// Whether any were removed since then.
     removed_any: bool,
     /// Documents with secrets whose proposal was refused.
     refused: Vec<Hash>,
+}
+
+/// The reason that one version of a document cannot be loaded.
+struct Problem {
+    hash: Hash,
+    reason: String,
 }
 
 /// A compressed new document, with its previous version's hash and content.
@@ -45,20 +52,44 @@ struct AddedDocument {
 
 impl ClusterDocuments {
     pub fn new(files: DocumentStore, rules: Arc<ReloadableRules>) -> Arc<Mutex<Self>> {
-        let (problems, added, removed_any, refused) = Default::default();
-        Arc::new(Mutex::new(Self { files, rules, problems, added, removed_any, refused }))
+        Arc::new(Mutex::new(Self {
+            files,
+            rules,
+            problems: BTreeMap::new(),
+            added: Vec::new(),
+            removed_any: false,
+            refused: Vec::new(),
+        }))
     }
 
     /// Returns a warning for each document of the cluster that this node does not use.
     pub(super) fn warnings(&self) -> Vec<String> {
-        let warning = |(name, (_, reason)): (&String, &(Hash, String))| {
-            format!("this node cannot load {name}: {}; fix or remove it", visible(reason))
+        self.problems
+            .iter()
+            .map(|(name, Problem { reason, .. })| {
+                format!("this node cannot load {name}: {}; fix or remove it", visible(reason))
+            })
+            .collect()
+    }
+
+    fn view(&self, name: &str, document: &Document) -> DocumentView {
+        let problem = match self.problems.get(name) {
+            Some(problem) if problem.hash == document.hash => Some(problem.reason.clone()),
+            _ if self.is_missing(name, document.hash) => {
+                Some("not downloaded to this node yet".to_owned())
+            }
+            _ => None,
         };
-        self.problems.iter().map(warning).collect()
+        DocumentView {
+            version: document.version,
+            hash: document.hash,
+            by: document.by.to_string(),
+            problem,
+        }
     }
 
     fn is_missing(&self, name: &str, hash: Hash) -> bool {
-        let refused = self.problems.get(name).is_some_and(|(known, _)| *known == hash);
+        let refused = self.problems.get(name).is_some_and(|problem| problem.hash == hash);
         !refused && !self.files.has(name, &hex(&hash))
     }
 
@@ -75,17 +106,19 @@ impl ClusterDocuments {
         let previous = self.files.get(name);
         match self.files.put(name, &hex(&hash), compressed) {
             Ok(()) if is_private(name) => {}
-            Ok(()) => {
-                let (name, compressed) = (name.to_owned(), compressed.to_vec());
-                self.added.push(AddedDocument { name, hash, compressed, previous });
-            }
+            Ok(()) => self.added.push(AddedDocument {
+                name: name.to_owned(),
+                hash,
+                compressed: compressed.to_vec(),
+                previous,
+            }),
             Err(error) => self.reject(name, hash, error.to_string()),
         }
     }
 
     fn reject(&mut self, name: &str, hash: Hash, reason: String) {
         tracing::error!(document = name, reason, "cannot load a cluster-wide file");
-        self.problems.insert(name.to_owned(), (hash, reason));
+        self.problems.insert(name.to_owned(), Problem { hash, reason });
     }
 
     /// Removes documents that the cluster has dropped, and reloads the rules if anything changed.
@@ -97,8 +130,10 @@ impl ClusterDocuments {
                 Err(error) => tracing::error!(%error, "cannot remove old cluster-wide files"),
             }
         }
+
         let new = std::mem::take(&mut self.added);
-        if !std::mem::take(&mut self.removed_any) && new.is_empty() {
+        let removed_any = std::mem::take(&mut self.removed_any);
+        if !removed_any && new.is_empty() {
             return;
         }
         if self.rules.reload().is_ok() {
@@ -111,7 +146,10 @@ impl ClusterDocuments {
     /// Loads the new documents one at a time and reverts those that fail, so that a bad one blocks
     /// neither the others nor a restart.
     fn load_individually(&mut self, new: Vec<AddedDocument>) -> Result<(), files::Error> {
-        new.iter().try_for_each(|it| self.revert(&it.name, it.previous.as_ref()))?;
+        for document in &new {
+            self.revert(&document.name, document.previous.as_ref())?;
+        }
+
         for AddedDocument { name, hash, compressed, previous } in new {
             self.files.put(&name, &hex(&hash), &compressed)?;
             if let Err(reason) = self.rules.reload() {
@@ -134,6 +172,7 @@ impl ClusterDocuments {
         }
     }
 
+    /// Checks the rules with a document in place, and then restores its previous version.
     fn validate(&mut self, name: &str, compressed: &[u8]) -> Result<(), String> {
         let previous = self.files.get(name);
         let put = self.files.put(name, "tested", compressed).map_err(|error| error.to_string());
@@ -148,13 +187,14 @@ impl RolloutCore {
     pub(super) async fn sync_documents(
         &self,
         committed: BTreeMap<String, Hash>,
-        peers: &[(u64, String)],
+        peers: &[BlobPeer],
     ) -> Result<bool, Error> {
         // Delete a removed channel's secrets, the blob first, so that a crash leaves no orphan.
         let orphaned = self.documents().await.orphaned_secrets(&committed);
         for hash in orphaned {
             self.blobs.remove(hash).await?;
         }
+
         let mut missing = false;
         for (name, hash) in &committed {
             if !self.documents().await.is_missing(name, *hash) {
@@ -172,9 +212,12 @@ impl RolloutCore {
                     Arc::new(compressed)
                 }
             };
-            let (name, hash) = (name.clone(), *hash);
+
+            let name = name.clone();
+            let hash = *hash;
             self.with_documents(move |documents| documents.apply(&name, hash, &compressed)).await;
         }
+
         self.with_documents(move |documents| documents.reconcile(&committed)).await;
         Ok(missing)
     }
@@ -244,7 +287,8 @@ impl RolloutCore {
         &self,
         name: String,
         expected: Option<u64>,
-        (hash, bytes): (Hash, Vec<u8>),
+        hash: Hash,
+        bytes: Vec<u8>,
         by: &str,
     ) -> Result<ModelResponse, rpc::Error> {
         let limit = self.deps.view.tenant().map_or(MAX_BYTES, |_| MAX_TENANT_BYTES);
@@ -252,27 +296,34 @@ impl RolloutCore {
         let (text, bytes) =
             platform::task::spawn_blocking(unpack).await.map_err(rpc::Error::rejected)?;
         let text = text.map_err(|error| rpc::Error::Rejected(format!("{name}: {error}")))?;
+
         let mut _quota_guard = None;
         let checked = match self.deps.document_owners.iter().find(|owner| owner.owns(&name)) {
             Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
             None if is_valid_name(&name) => {
                 _quota_guard = self.check_quota(&name, text).await?;
-                let (documents, tested) =
-                    (Arc::clone(&self.deps.documents), (name.clone(), bytes.clone()));
-                let test = move || lock(&documents).validate(&tested.0, &tested.1);
+                let documents = Arc::clone(&self.deps.documents);
+                let name = name.clone();
+                let bytes = bytes.clone();
+                let test = move || lock(&documents).validate(&name, &bytes);
                 platform::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
             }
             None => Err(format!("this release does not support the cluster-wide file {name}")),
         };
         checked.map_err(rpc::Error::Rejected)?;
+
         self.put_document_blob(&name, bytes).await.map_err(rpc::Error::rejected)?;
-        let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
-        let put = Command::PutDocument { name, expected, hash: Some(hash), by };
+        let is_secret = is_private(&name);
+        let put =
+            Command::PutDocument { name: name.into(), expected, hash: Some(hash), by: by.into() };
         match self.deps.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
             CommandReply::Version(version) => Ok(ModelResponse::Version(version)),
             CommandReply::Refused(refusal) => {
                 // A duplicate request may have committed it, so cleanup checks the log first.
-                self.documents().await.refused.extend(is_secret.then_some(hash));
+                let mut documents = self.documents().await;
+                if is_secret {
+                    documents.refused.push(hash);
+                }
                 Err(rpc::Error::rejected(refusal))
             }
             _ => Ok(ModelResponse::Accepted),
@@ -282,18 +333,13 @@ impl RolloutCore {
     /// Lists the cluster's documents, with any local problem.
     pub(super) async fn list_documents(&self) -> Result<ModelResponse, String> {
         let documents = self.documents().await;
-        let view = |(name, document): (&domain::Text, &coordination::control_log::Document)| {
-            let problem = match documents.problems.get(&**name) {
-                Some((hash, reason)) if *hash == document.hash => Some(reason.clone()),
-                _ if documents.is_missing(name, document.hash) => {
-                    Some("not downloaded to this node yet".to_owned())
-                }
-                _ => None,
-            };
-            let (version, hash, by) = (document.version, document.hash, document.by.to_string());
-            (name.to_string(), DocumentView { version, hash, by, problem })
-        };
-        let all = self.deps.view.read(|log| log.documents().all().iter().map(view).collect());
-        all.map(ModelResponse::Documents).ok_or_else(|| "this node is shutting down".to_owned())
+        let views = self.deps.view.read(|log| {
+            log.documents()
+                .all()
+                .iter()
+                .map(|(name, document)| (name.to_string(), documents.view(name, document)))
+                .collect()
+        });
+        views.map(ModelResponse::Documents).ok_or_else(|| "this node is shutting down".to_owned())
     }
 }

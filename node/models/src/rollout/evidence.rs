@@ -33,15 +33,20 @@ pub fn describe_evidence(stored: &str) -> String {
             _ => stored.to_owned(),
         };
     };
+
     let field = |label: &str, value: Value| match value {
         // A bundle's origin is part of its hash, so it keeps its released wording.
         Value::String(text) => format!("{label}: {}", text.replace("what was watched", "events")),
         Value::Bool(true) => label.to_owned(),
         other => format!("{label}: {other}"),
     };
-    let labelled =
-        LABELS.iter().filter_map(|(key, label)| Some(field(label, fields.remove(*key)?)));
-    let mut parts: Vec<String> = labelled.collect();
+
+    let mut parts = Vec::new();
+    for (key, label) in LABELS {
+        if let Some(value) = fields.remove(key) {
+            parts.push(field(label, value));
+        }
+    }
     parts.extend(fields.into_iter().map(|(key, value)| field(&key, value)));
     parts.join(", ")
 }

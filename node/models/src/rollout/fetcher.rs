@@ -1,6 +1,7 @@
 //! Fetches the bundles, playbooks and documents that the control log references, from the local
 //! store or else from a peer. They are tested before use.
 
+use super::blobs::BlobPeer;
 use super::limits::{MAX_BUNDLE_BYTES, MAX_PLAYBOOK_BYTES, RETRY_DELAY};
 use super::{BundleState, Error, RolloutCore, blobs, lock, signatures};
 use coordination::control_log::{BundleStage, ControlLog, Hash};
@@ -12,41 +13,64 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::time::sleep;
 
+#[derive(Debug)]
+struct ReferencedBundle {
+    hash: Hash,
+    /// Whether it must be in memory.
+    is_used: bool,
+}
+
 #[derive(Debug, Default)]
 struct Referenced {
-    /// Each bundle's hash and whether it must be in memory, by version.
-    bundles: BTreeMap<u64, (Hash, bool)>,
+    /// By version.
+    bundles: BTreeMap<u64, ReferencedBundle>,
     playbooks: Vec<Hash>,
     documents: BTreeMap<String, Hash>,
     /// The other nodes, in the order to try them.
-    peers: Vec<(u64, String)>,
+    peers: Vec<BlobPeer>,
 }
 
 impl Referenced {
     fn from_log(log: &ControlLog, me: u64) -> Self {
         let former = log.bundles().previous();
-        let bundle = |(version, b): (&u64, &coordination::control_log::BundleRecord)| {
-            let used = match b.stage {
+        let mut bundles = BTreeMap::new();
+        for (version, bundle) in log.bundles().all() {
+            let is_used = match bundle.stage {
                 BundleStage::Shadow | BundleStage::Canary(_) | BundleStage::Active => true,
                 // Keep the rollback target loaded.
                 BundleStage::Former if former == Some(*version) => true,
                 BundleStage::Registered => false,
-                BundleStage::Former | BundleStage::RolledBack => return None,
+                BundleStage::Former | BundleStage::RolledBack => continue,
             };
-            Some((*version, (b.hash, used)))
-        };
-        let playbooks = log.playbooks().all().values().flat_map(|p| p.versions.values());
-        let present = log.nodes().members().iter().filter(|(id, _)| **id != me);
-        let mut peers: Vec<(u64, String)> =
-            present.map(|(id, n)| (*id, n.address.to_string())).collect();
-        // Each node starts with its successor, to spread the load.
-        let after = peers.iter().position(|(id, _)| *id > me).unwrap_or_default();
-        peers.rotate_left(after);
-        let bundles = log.bundles().all().iter().filter_map(bundle).collect();
-        let documents = log.documents().all().iter().map(|(name, d)| (name.to_string(), d.hash));
-        let playbooks = playbooks.copied().collect();
-        Self { bundles, playbooks, documents: documents.collect(), peers }
+            bundles.insert(*version, ReferencedBundle { hash: bundle.hash, is_used });
+        }
+
+        let playbooks =
+            log.playbooks().all().values().flat_map(|playbook| playbook.versions.values());
+        let documents =
+            log.documents().all().iter().map(|(name, document)| (name.to_string(), document.hash));
+        Self {
+            bundles,
+            playbooks: playbooks.copied().collect(),
+            documents: documents.collect(),
+            peers: peers(log, me),
+        }
     }
+}
+
+fn peers(log: &ControlLog, me: u64) -> Vec<BlobPeer> {
+    let mut peers: Vec<BlobPeer> = log
+        .nodes()
+        .members()
+        .iter()
+        .filter(|(id, _)| **id != me)
+        .map(|(id, member)| BlobPeer { node: *id, address: member.address.to_string() })
+        .collect();
+
+    // Each node starts with its successor, to spread the load.
+    let successor = peers.iter().position(|peer| peer.node > me).unwrap_or_default();
+    peers.rotate_left(successor);
+    peers
 }
 
 impl RolloutCore {
@@ -60,30 +84,35 @@ impl RolloutCore {
             let referenced =
                 self.deps.view.read(|log| Referenced::from_log(log, me)).ok_or(Error::Shutdown)?;
             lock(&self.bundles).retain(|version, _| referenced.bundles.contains_key(version));
+
             let mut missing = false;
             let mut has_untrusted = false;
-            for (version, (hash, used)) in &referenced.bundles {
+            for (version, ReferencedBundle { hash, is_used }) in &referenced.bundles {
                 let known = lock(&self.bundles).get(version).cloned();
                 let verified = self.deps.view.read(|log| signatures::verify(log, *version, hash));
                 let state = match known {
                     Some(BundleState::Ready(_) | BundleState::Rejected(_)) => continue,
                     _ if let Some(Err(reason)) = verified => BundleState::Untrusted(reason),
-                    Some(BundleState::Stored) if !used => continue,
-                    _ => self.fetch_bundle(*hash, *used, &referenced.peers).await?,
+                    Some(BundleState::Stored) if !is_used => continue,
+                    _ => self.fetch_bundle(*hash, *is_used, &referenced.peers).await?,
                 };
                 missing |= matches!(state, BundleState::Missing(_));
                 has_untrusted |= matches!(state, BundleState::Untrusted(_));
                 lock(&self.bundles).insert(*version, state);
                 self.fetched.notify_one();
             }
+
             for hash in &referenced.playbooks {
-                if !stored_playbooks.contains(hash)
-                    && self.fetch_playbook(*hash, &referenced.peers).await?
-                {
-                    stored_playbooks.insert(*hash);
+                if stored_playbooks.contains(hash) {
+                    continue;
                 }
-                missing |= !stored_playbooks.contains(hash);
+                if self.fetch_playbook(*hash, &referenced.peers).await? {
+                    stored_playbooks.insert(*hash);
+                } else {
+                    missing = true;
+                }
             }
+
             missing |= self.sync_documents(referenced.documents, &referenced.peers).await?;
             *lock(&self.fetched_change) = (!missing).then_some(change);
 
@@ -99,8 +128,8 @@ impl RolloutCore {
     async fn fetch_bundle(
         &self,
         hash: Hash,
-        used: bool,
-        peers: &[(u64, String)],
+        is_used: bool,
+        peers: &[BlobPeer],
     ) -> Result<BundleState, Error> {
         let bytes = match self.blobs.get(hash).await? {
             Some(bytes) => bytes,
@@ -109,8 +138,9 @@ impl RolloutCore {
                 Err(reason) => return Ok(BundleState::Missing(reason)),
             },
         };
+
         Ok(match self.test_and_store(bytes).await? {
-            Ok(bundle) if used => BundleState::Ready(bundle),
+            Ok(bundle) if is_used => BundleState::Ready(bundle),
             Ok(_) => BundleState::Stored,
             Err(reason) => {
                 tracing::error!(reason, "cannot load a cluster model bundle");
@@ -125,8 +155,10 @@ impl RolloutCore {
         bytes: Arc<Vec<u8>>,
     ) -> Result<Result<Arc<Bundle>, String>, Error> {
         let store = Arc::clone(&self.deps.store);
-        let hashes = |log: &ControlLog| log.bundles().all().values().map(|it| it.hash).collect();
+        let hashes =
+            |log: &ControlLog| log.bundles().all().values().map(|bundle| bundle.hash).collect();
         let referenced: Vec<Hash> = self.deps.view.read(hashes).ok_or(Error::Shutdown)?;
+
         let task = platform::task::spawn_blocking(move || {
             let bundle = match Bundle::decode(&bytes) {
                 Ok(bundle) => bundle,
@@ -139,11 +171,11 @@ impl RolloutCore {
             Ok(Ok(Arc::new(bundle)))
         });
         // Treat a panic during decoding as an invalid bundle.
-        task.await.unwrap_or_else(|e| Ok(Err(e.to_string()))).map_err(Error::Store)
+        task.await.unwrap_or_else(|panic| Ok(Err(panic.to_string()))).map_err(Error::Store)
     }
 
     /// Fetches a playbook if necessary, and returns whether it is stored.
-    async fn fetch_playbook(&self, hash: Hash, peers: &[(u64, String)]) -> Result<bool, Error> {
+    async fn fetch_playbook(&self, hash: Hash, peers: &[BlobPeer]) -> Result<bool, Error> {
         if self.blobs.get(hash).await?.is_some() {
             return Ok(true);
         }

@@ -5,13 +5,14 @@ use super::limits::{
     EVIDENCE_MILESTONES, MAX_TRIALS, REPORT_INTERVAL, REPORT_TIMEOUT, RETRY_DELAY,
 };
 use super::message::ModelRequest;
-use super::shadow::Trial;
-use super::{BundleState, Error, Rollout, RolloutCore, lock};
+use super::shadow::{Trial, TrialKey};
+use super::{ActiveBundle, BundleState, Error, Rollout, RolloutCore, lock};
 use cluster::rpc;
 use coordination::control_log::{BundleStage, Command, ControlLog};
 use coordination::rollout::TrialReport;
 use detection::bundle::Bundle;
 use domain::Text;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -23,8 +24,8 @@ struct DesiredState {
     used: Option<u64>,
     /// The bundles that may be used. This excludes rolled-back ones.
     usable: BTreeSet<u64>,
-    /// The bundles on trial, most important first: version and log index of the last stage change.
-    trials: Vec<(u64, u64)>,
+    /// The bundles on trial, most important first.
+    trials: Vec<TrialKey>,
     active: Option<u64>,
     former: Option<u64>,
 }
@@ -32,29 +33,45 @@ struct DesiredState {
 impl DesiredState {
     fn from_log(log: &ControlLog, region: &str) -> Self {
         let bundles = log.bundles();
-        let usable = |stage: &BundleStage| {
-            !matches!(stage, BundleStage::RolledBack | BundleStage::Registered)
-        };
-        let rank = |stage: &BundleStage| match stage {
-            BundleStage::Canary(_) => Some(0),
-            BundleStage::Active => Some(1),
-            BundleStage::Shadow => Some(2),
-            _ => None,
-        };
-        let ranked = bundles.all().iter().filter_map(|(version, b)| {
-            // Prefer the newest shadow bundles.
-            Some((rank(&b.stage)?, u64::MAX - version, (*version, b.since())))
-        });
-        let mut ranked: Vec<_> = ranked.collect();
-        ranked.sort_unstable();
+        let mut usable = BTreeSet::new();
+        let mut ranked = Vec::new();
+        for (&version, bundle) in bundles.all() {
+            if !matches!(bundle.stage, BundleStage::RolledBack | BundleStage::Registered) {
+                usable.insert(version);
+            }
+            if let Some(rank) = trial_rank(&bundle.stage) {
+                ranked.push((rank, TrialKey { version, since: bundle.since() }));
+            }
+        }
+        // Prefer the newest shadow bundles.
+        ranked.sort_unstable_by_key(|(rank, trial)| (*rank, Reverse(trial.version)));
+
         Self {
             used: bundles.used_in(region),
-            usable: bundles.all().iter().filter(|(_, b)| usable(&b.stage)).map(|b| *b.0).collect(),
-            trials: ranked.into_iter().take(MAX_TRIALS).map(|(.., trial)| trial).collect(),
+            usable,
+            trials: ranked.into_iter().take(MAX_TRIALS).map(|(_, trial)| trial).collect(),
             active: bundles.active(),
             former: bundles.previous(),
         }
     }
+}
+
+/// Returns the priority of a stage's trial, lowest first, or `None` if the stage has no trial.
+const fn trial_rank(stage: &BundleStage) -> Option<u8> {
+    match stage {
+        BundleStage::Canary(_) => Some(0),
+        BundleStage::Active => Some(1),
+        BundleStage::Shadow => Some(2),
+        _ => None,
+    }
+}
+
+/// A statement that this node is ready for a bundle.
+struct Announcement {
+    version: u64,
+    /// The number of [`EVIDENCE_MILESTONES`] that its trial has reached.
+    level: usize,
+    evidence: Text,
 }
 
 impl RolloutCore {
@@ -67,6 +84,7 @@ impl RolloutCore {
             let desired = desired.ok_or(Error::Shutdown)?;
             self.use_bundle(&desired);
             self.shadow.set_trials(self.trials(&desired));
+
             tokio::select! {
                 changed = changes.changed() => changed.map_err(|_| Error::Shutdown)?,
                 () = self.fetched.notified() => {}
@@ -86,7 +104,7 @@ impl RolloutCore {
     /// Returns the version of the assigned bundle if it is loaded but not in use yet.
     pub(super) fn bundle_to_switch_to(&self) -> Option<u64> {
         let assigned = self.deps.view.read(|log| log.bundles().used_in(&self.deps.me.region))??;
-        let in_use = lock(&self.active).as_ref().map(|(version, _)| *version);
+        let in_use = self.active_version();
         (in_use != Some(assigned) && self.loaded_bundle(assigned).is_some()).then_some(assigned)
     }
 
@@ -94,25 +112,28 @@ impl RolloutCore {
     fn use_bundle(&self, desired: &DesiredState) {
         let mut active = lock(&self.active);
         let next = desired.used.and_then(|version| match self.loaded_bundle(version) {
-            Some(bundle) => Some((version, bundle)),
-            None => active.clone().filter(|(version, _)| desired.usable.contains(version)),
+            Some(bundle) => Some(ActiveBundle { version, bundle }),
+            None => active.clone().filter(|current| desired.usable.contains(&current.version)),
         });
-        let versions = |u: &Option<(u64, Arc<Bundle>)>| u.as_ref().map(|(version, _)| *version);
-        if versions(&next) != versions(&active) {
-            match &next {
-                Some((version, _)) => tracing::info!(version, "switched to model bundle"),
-                None => tracing::info!("switched to locally trained models"),
-            }
-            self.deps.host.assign(next.as_ref().map(|(_, bundle)| Arc::clone(bundle)));
-            *active = next;
+        let next_version = next.as_ref().map(|next| next.version);
+        if next_version == active.as_ref().map(|current| current.version) {
+            return;
         }
+
+        match next_version {
+            Some(version) => tracing::info!(version, "switched to model bundle"),
+            None => tracing::info!("switched to locally trained models"),
+        }
+        self.deps.host.assign(next.as_ref().map(|next| Arc::clone(&next.bundle)));
+        *active = next;
     }
 
+    /// Pairs each loaded bundle on trial with the one that it replaces.
     fn trials(&self, desired: &DesiredState) -> Vec<Trial> {
-        let used = lock(&self.active).clone();
-        let trial = |&(version, since): &(u64, u64)| {
+        let in_use = self.active_version();
+        let trial = |&TrialKey { version, since }: &TrialKey| {
             let bundle = self.loaded_bundle(version)?;
-            let uses = used.as_ref().is_some_and(|(v, _)| *v == version);
+            let uses = in_use == Some(version);
             let replaces =
                 if desired.active == Some(version) { desired.former } else { desired.active };
             let baseline = match replaces {
@@ -120,7 +141,7 @@ impl RolloutCore {
                 None => self.deps.host.local(),
             };
             // Identical models need no comparison.
-            let differ = baseline.as_ref().is_none_or(|b| b.id() != bundle.id());
+            let differ = baseline.as_ref().is_none_or(|baseline| baseline.id() != bundle.id());
             differ.then_some(Trial { version, since, bundle, baseline, uses })
         };
         desired.trials.iter().filter_map(trial).collect()
@@ -131,7 +152,8 @@ impl RolloutCore {
         let mut announced: BTreeMap<u64, usize> = BTreeMap::new();
         loop {
             sleep(RETRY_DELAY / 2).await;
-            for (version, level, evidence) in self.pending_announcements(&announced)? {
+            let pending = self.pending_announcements(&announced)?;
+            for Announcement { version, level, evidence } in pending {
                 let node = self.deps.me.id;
                 let command = Command::ReadyBundle { version, node, evidence };
                 // Retry only without a response: a refusal means that the bundle changed stage.
@@ -145,32 +167,35 @@ impl RolloutCore {
     fn pending_announcements(
         &self,
         announced: &BTreeMap<u64, usize>,
-    ) -> Result<Vec<(u64, usize, Text)>, Error> {
+    ) -> Result<Vec<Announcement>, Error> {
         let me = self.deps.me.id;
-        let known = self.deps.view.read(|log| {
-            let on_trial = |s: &BundleStage| {
-                matches!(s, BundleStage::Shadow | BundleStage::Canary(_) | BundleStage::Active)
-            };
-            let bundles = log.bundles().all().iter().filter(|(_, b)| on_trial(&b.stage));
-            bundles.map(|(v, b)| (*v, b.ready.contains_key(&me))).collect::<Vec<_>>()
+        let readiness = self.deps.view.read(|log| {
+            log.bundles()
+                .all()
+                .iter()
+                .filter(|(_, bundle)| trial_rank(&bundle.stage).is_some())
+                .map(|(version, bundle)| (*version, bundle.ready.contains_key(&me)))
+                .collect::<Vec<_>>()
         });
         let reports = self.shadow.reports();
-        let mut all = Vec::new();
-        for (version, known) in known.ok_or(Error::Shutdown)? {
+
+        let mut pending = Vec::new();
+        for (version, is_ready) in readiness.ok_or(Error::Shutdown)? {
             let Some(bundle) = self.loaded_bundle(version) else { continue };
-            let report = reports.iter().find(|r| r.version == version).copied();
+            let report = reports.iter().find(|report| report.version == version).copied();
             let report = report.unwrap_or(TrialReport { version, ..TrialReport::default() });
             let level = EVIDENCE_MILESTONES.iter().filter(|at| report.pairs.rows >= **at).count();
+
             // A restarted node may have reported readiness already.
-            let before = announced.get(&version).copied().unwrap_or(usize::from(known));
+            let before = announced.get(&version).copied().unwrap_or(usize::from(is_ready));
             if level > before {
                 let pairs = report.pairs.to_json_fields();
                 let id = bundle.id();
                 let text = format!("{{\"self_test\":\"passed\",\"id\":\"{id:016x}\",{pairs}}}");
-                all.push((version, level, Text::from(text)));
+                pending.push(Announcement { version, level, evidence: Text::from(text) });
             }
         }
-        Ok(all)
+        Ok(pending)
     }
 
     pub(super) async fn report(&self) -> Result<Infallible, Error> {
@@ -184,6 +209,7 @@ impl RolloutCore {
                 self.send_reports(self.deps.me.id, reports);
                 continue;
             }
+
             let Some(leader) = self.deps.view.leader_address() else { continue };
             let request = ModelRequest::Report(reports).into();
             // Reports are cumulative, so a lost one does not matter.

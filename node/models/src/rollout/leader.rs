@@ -23,13 +23,18 @@ pub(super) enum RolloutMessage {
     FollowerFailed(Error),
 }
 
+struct NodeReports {
+    received_at: Duration,
+    reports: Vec<TrialReport>,
+}
+
 pub(super) struct RolloutActor {
     rollout: Arc<Rollout>,
     /// Exists while this node is the leader.
     controller: Option<RolloutController>,
     last_step: Duration,
-    /// Each node's latest reports, with their arrival time.
-    reports: BTreeMap<u64, (Duration, Vec<TrialReport>)>,
+    /// Each node's latest reports.
+    reports: BTreeMap<u64, NodeReports>,
 }
 
 impl RolloutActor {
@@ -40,19 +45,25 @@ impl RolloutActor {
     async fn step(&mut self) {
         let Some(core) = self.rollout.core.get().filter(|core| core.deps.view.is_leader()) else {
             self.controller = None;
-            return self.reports.clear();
+            self.reports.clear();
+            return;
         };
-        let (now, budget) = (core.deps.clock.now(), core.deps.budget.probability(None));
+
+        let now = core.deps.clock.now();
         // Time without reports, as during a suspension, must not count towards a trial.
-        if now.saturating_sub(std::mem::replace(&mut self.last_step, now)) > MAX_REPORT_AGE {
+        if now.saturating_sub(self.last_step) > MAX_REPORT_AGE {
             self.controller = None;
         }
-        self.reports.retain(|_, (at, _)| now.saturating_sub(*at) < MAX_REPORT_AGE);
+        self.last_step = now;
+
+        self.reports.retain(|_, latest| now.saturating_sub(latest.received_at) < MAX_REPORT_AGE);
         let reports: TrialReports =
-            self.reports.iter().map(|(node, (_, reports))| (*node, reports.clone())).collect();
+            self.reports.iter().map(|(node, latest)| (*node, latest.reports.clone())).collect();
+        let budget = core.deps.budget.probability(None);
         let controller =
             self.controller.get_or_insert_with(|| RolloutController::new(RolloutConfig { budget }));
         let commands = core.deps.view.read(|log| controller.step(now, log, &reports));
+
         for command in commands.unwrap_or_default() {
             let step = describe(&command);
             let span = info_span!(target: trace::TARGET, "rollout step", step);
@@ -83,7 +94,7 @@ impl Behavior for RolloutActor {
         match message {
             RolloutMessage::Step => self.step().await,
             RolloutMessage::Reports { node, received_at, reports } => {
-                self.reports.insert(node, (received_at, reports));
+                self.reports.insert(node, NodeReports { received_at, reports });
             }
             RolloutMessage::FollowerFailed(Error::Store(error)) => {
                 return Err(Fatal(error.to_string()).into());
@@ -107,9 +118,10 @@ impl RolloutCore {
         if reports.len() > MAX_TRIALS {
             return Err(format!("a node may send at most {MAX_TRIALS} rollout reports at once"));
         }
+
         let id = self.deps.view.read(|log| {
             let mut present = log.nodes().members().iter();
-            present.find(|(_, n)| n.name == *name).map(|(id, _)| *id)
+            present.find(|(_, member)| member.name == *name).map(|(id, _)| *id)
         });
         let id = id.flatten().ok_or_else(|| format!("{name} is not a cluster member"))?;
         self.send_reports(id, reports);

@@ -32,8 +32,10 @@ impl rpc::Service for ParserService {
             });
             let hash = hash.ok_or_else(|| Error::rejected("this node is shutting down"))?;
             let Some(hash) = hash else { return Ok(Vec::new()) };
-            let blob = core.blobs.get(hash).await.map_err(|it| Error::Rejected(it.to_string()))?;
-            blob.map(|it| it.to_vec())
+
+            let blob =
+                core.blobs.get(hash).await.map_err(|error| Error::Rejected(error.to_string()))?;
+            blob.map(|bytes| bytes.to_vec())
                 .ok_or_else(|| Error::rejected("this node has not downloaded the parsers yet"))
         })
     }

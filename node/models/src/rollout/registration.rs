@@ -16,7 +16,8 @@ impl RolloutCore {
     /// Registers a bundle on behalf of the operator `by`, and returns its version.
     pub(super) async fn register(
         &self,
-        (hash, bytes): (Hash, Vec<u8>),
+        hash: Hash,
+        bytes: Vec<u8>,
         provenance: Provenance,
         auto: bool,
         by: &str,
@@ -26,6 +27,33 @@ impl RolloutCore {
         let bundle = bundle.map_err(|reason| {
             rpc::Error::Rejected(format!("the bundle failed its self-test: {reason}"))
         })?;
+        self.check_readable(&bundle)?;
+
+        let evidence = Text::from(self::evidence(&bundle, by));
+        self.commit_signature(hash, provenance).await?;
+        let reply = self.commit(Command::RegisterBundle { hash, evidence }).await;
+        let is_unknown = |log: &ControlLog| !super::is_bundle(log, &hash);
+        if matches!(reply, Err(rpc::Error::Rejected(_)))
+            && self.deps.view.read(is_unknown) == Some(true)
+        {
+            // Remove the signature again, since no bundle has this hash.
+            let _ =
+                self.commit(Command::SetFlag { name: signature_flag(&hash), value: None }).await;
+        }
+
+        let version = match reply? {
+            CommandReply::Version(version) => version,
+            other => return Err(rpc::Error::unexpected(&other)),
+        };
+        if auto {
+            self.commit(Command::SetFlag { name: auto_flag(version), value: Some(by.into()) })
+                .await?;
+        }
+        Ok(ModelResponse::Version(version))
+    }
+
+    /// Rejects a bundle with kinds of models that an older member cannot read.
+    fn check_readable(&self, bundle: &Bundle) -> Result<(), rpc::Error> {
         for (is_used, feature, models) in [
             (bundle.classes.contains_key(&EventClass::Api), Feature::ApiCalls, "API call models"),
             (bundle.windows.is_some(), Feature::WindowModels, "window models"),
@@ -37,25 +65,7 @@ impl RolloutCore {
                 )));
             }
         }
-        let evidence = Text::from(self::evidence(&bundle, by));
-        self.commit_signature(hash, provenance).await?;
-        let reply = self.commit(Command::RegisterBundle { hash, evidence }).await;
-        let is_unknown = |log: &ControlLog| !super::is_bundle(log, &hash);
-        if matches!(reply, Err(rpc::Error::Rejected(_)))
-            && self.deps.view.read(is_unknown) == Some(true)
-        {
-            let _ =
-                self.commit(Command::SetFlag { name: signature_flag(&hash), value: None }).await;
-        }
-        let version = match reply? {
-            CommandReply::Version(version) => version,
-            other => return Err(rpc::Error::unexpected(&other)),
-        };
-        if auto {
-            let (name, value) = (auto_flag(version), Some(by.into()));
-            self.commit(Command::SetFlag { name, value }).await?;
-        }
-        Ok(ModelResponse::Version(version))
+        Ok(())
     }
 
     pub(super) async fn publish(
@@ -64,13 +74,16 @@ impl RolloutCore {
         bytes: Vec<u8>,
     ) -> Result<ModelResponse, rpc::Error> {
         let name = playbook_name(&bytes).map_err(rpc::Error::Rejected)?;
-        let known = self.deps.view.read(|log| {
+        let version = self.deps.view.read(|log| {
             let known = log.playbooks().all().get(&*name);
-            let newest = known.and_then(|p| p.versions.last_key_value());
-            newest.map(|(version, hash)| (*version, *hash))
+            match known.and_then(|playbook| playbook.versions.last_key_value()) {
+                Some((newest, newest_hash)) if *newest_hash == hash => *newest,
+                Some((newest, _)) => newest + 1,
+                None => 1,
+            }
         });
-        let known = known.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))?;
-        let version = known.map_or(1, |(version, known)| version + u64::from(known != hash));
+        let version = version.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))?;
+
         self.put_blob(bytes).await.map_err(rpc::Error::rejected)?;
         self.commit(Command::PublishPlaybook { name: Text::from(&*name), version, hash }).await?;
         Ok(ModelResponse::Published(name, version))
@@ -87,7 +100,7 @@ impl RolloutCore {
 
 /// Returns a short summary of a bundle, for the control log.
 fn evidence(bundle: &Bundle, by: &str) -> String {
-    let rows: u64 = bundle.classes.values().map(|c| c.rows).sum();
+    let rows: u64 = bundle.classes.values().map(|models| models.rows).sum();
     // A prefix identifies the origin; the bundle has the full text.
     let origin: String = bundle.created_from.chars().take(80).collect();
     let id = format!("{:016x}", bundle.id());

@@ -32,9 +32,16 @@ pub struct Trial {
     pub uses: bool,
 }
 
+/// Identifies a trial by the bundle's version and the log index of its last stage change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct TrialKey {
+    pub version: u64,
+    pub since: u64,
+}
+
 impl Trial {
-    fn key(&self) -> (u64, u64) {
-        (self.version, self.since)
+    fn key(&self) -> TrialKey {
+        TrialKey { version: self.version, since: self.since }
     }
 }
 
@@ -61,8 +68,14 @@ pub struct Shadowing {
     host: ModelHost,
 }
 
-/// The trial and baseline scorers of each version, each with its own state.
-type Scorers = BTreeMap<u64, Box<[ShadowScorer; 2]>>;
+/// The scorers of one trial, each with its own state.
+struct TrialScorers {
+    candidate: ShadowScorer,
+    baseline: ShadowScorer,
+}
+
+/// The scorers of each version.
+type Scorers = BTreeMap<u64, Box<TrialScorers>>;
 
 impl Shadowing {
     /// Creates a scorer with no trials. `host` holds the live models.
@@ -75,21 +88,25 @@ impl Shadowing {
     /// Replaces the trials. Those whose stage is unchanged keep their measurements.
     pub fn set_trials(&self, trials: Vec<Trial>) {
         let mut current = lock(&self.trials);
-        let mut before: BTreeMap<(u64, u64), TrialStats> =
-            current.drain(..).map(|c| (c.trial.key(), c)).collect();
-        current.extend(trials.into_iter().map(|trial| match before.remove(&trial.key()) {
-            Some(stats) => TrialStats { trial, ..stats },
-            None => {
-                let (pairs, with, without) = Default::default();
-                TrialStats { trial, pairs, with, without }
-            }
-        }));
+        let mut before: BTreeMap<TrialKey, TrialStats> =
+            current.drain(..).map(|stats| (stats.trial.key(), stats)).collect();
+        for trial in trials {
+            current.push(match before.remove(&trial.key()) {
+                Some(stats) => TrialStats { trial, ..stats },
+                None => TrialStats {
+                    trial,
+                    pairs: PairedCounts::default(),
+                    with: LiveCounts::default(),
+                    without: LiveCounts::default(),
+                },
+            });
+        }
     }
 
     pub fn reports(&self) -> Vec<TrialReport> {
-        let report = |c: &TrialStats| {
-            let Trial { version, since, uses, .. } = c.trial;
-            let TrialStats { pairs, with, without, .. } = *c;
+        let report = |stats: &TrialStats| {
+            let Trial { version, since, uses, .. } = stats.trial;
+            let TrialStats { pairs, with, without, .. } = *stats;
             TrialReport { version, since, uses, pairs, with, without }
         };
         lock(&self.trials).iter().map(report).collect()
@@ -101,28 +118,14 @@ impl Shadowing {
             let mut scorers = Scorers::new();
             while let Some(sample) = receiver.recv().await {
                 let sample = Arc::new(sample);
-                let trials: Vec<_> = lock(&self.trials).iter().map(|c| c.trial.clone()).collect();
-                scorers.retain(|version, _| trials.iter().any(|t| t.version == *version));
+                let trials: Vec<_> =
+                    lock(&self.trials).iter().map(|stats| stats.trial.clone()).collect();
+                scorers.retain(|version, _| trials.iter().any(|trial| trial.version == *version));
+
                 for trial in trials {
                     let started = self.clock.now();
-                    let new = || Box::new([self.budget; 2].map(ShadowScorer::new));
-                    let mut scorer = scorers.remove(&trial.version).unwrap_or_else(new);
-                    let rows = sample.verdicts.len() as u64;
-                    let (key, sample, clock) =
-                        (trial.key(), Arc::clone(&sample), Arc::clone(&self.clock));
-                    let version = trial.version;
-                    let task = platform::task::spawn_blocking(move || {
-                        let pairs = compare(&mut scorer, &trial, &sample, clock.as_ref());
-                        (scorer, pairs)
-                    });
-                    let pairs = match task.await {
-                        Ok((scorer, pairs)) => {
-                            scorers.insert(version, scorer);
-                            pairs
-                        }
-                        // A bundle that panics counts as giving no votes.
-                        Err(_) => PairedCounts { rows, lacking: rows, ..PairedCounts::default() },
-                    };
+                    let key = trial.key();
+                    let pairs = self.score(trial, Arc::clone(&sample), &mut scorers).await;
                     self.add(key, &pairs);
                     sleep(self.clock.now().saturating_sub(started) * PAUSE_FACTOR).await;
                 }
@@ -130,8 +133,38 @@ impl Shadowing {
         })
     }
 
-    fn add(&self, key: (u64, u64), pairs: &PairedCounts) {
-        if let Some(stats) = lock(&self.trials).iter_mut().find(|c| c.trial.key() == key) {
+    /// Compares a trial's bundles on a blocking thread, which takes its scorers for that time.
+    async fn score(
+        &self,
+        trial: Trial,
+        sample: Arc<Sample>,
+        scorers: &mut Scorers,
+    ) -> PairedCounts {
+        let version = trial.version;
+        let rows = sample.verdicts.len() as u64;
+        let mut trial_scorers = scorers.remove(&version).unwrap_or_else(|| {
+            Box::new(TrialScorers {
+                candidate: ShadowScorer::new(self.budget),
+                baseline: ShadowScorer::new(self.budget),
+            })
+        });
+
+        let clock = Arc::clone(&self.clock);
+        let task = platform::task::spawn_blocking(move || {
+            let pairs = compare(&mut trial_scorers, &trial, &sample, clock.as_ref());
+            (trial_scorers, pairs)
+        });
+        let Ok((trial_scorers, pairs)) = task.await else {
+            // A bundle that panics counts as giving no votes.
+            return PairedCounts { rows, lacking: rows, ..PairedCounts::default() };
+        };
+
+        scorers.insert(version, trial_scorers);
+        pairs
+    }
+
+    fn add(&self, key: TrialKey, pairs: &PairedCounts) {
+        if let Some(stats) = lock(&self.trials).iter_mut().find(|stats| stats.trial.key() == key) {
             stats.pairs.add(pairs);
         }
     }
@@ -139,23 +172,25 @@ impl Shadowing {
 
 /// Scores the same rows with the trial bundle and its baseline.
 fn compare(
-    [candidate, baseline]: &mut [ShadowScorer; 2],
+    scorers: &mut TrialScorers,
     trial: &Trial,
     sample: &Sample,
     clock: &dyn Clock,
 ) -> PairedCounts {
     let Sample { features, verdicts } = sample;
     let start = clock.now();
-    let new = candidate.score(features, verdicts, Some(&trial.bundle));
+    let new = scorers.candidate.score(features, verdicts, Some(&trial.bundle));
     let between = clock.now();
-    let old = baseline.score(features, verdicts, trial.baseline.as_ref());
-    let micros = |d: Duration| u64::try_from(d.as_micros()).unwrap_or(u64::MAX);
+    let old = scorers.baseline.score(features, verdicts, trial.baseline.as_ref());
+
+    let micros = |elapsed: Duration| u64::try_from(elapsed.as_micros()).unwrap_or(u64::MAX);
     let mut pairs = PairedCounts {
         rows: new.len() as u64,
         micros: micros(between.saturating_sub(start)),
         took: micros(clock.now().saturating_sub(between)),
         ..PairedCounts::default()
     };
+
     for (new, old) in new.iter().zip(&old) {
         match (is_model_alarm(new), is_model_alarm(old)) {
             (true, true) => pairs.both += 1,
@@ -175,11 +210,12 @@ impl VerdictObserver for Shadowing {
         if trials.is_empty() {
             return;
         }
+
         // Ignore applied labels when identifying the bundle.
-        let id = features.bundle.as_ref().map(|b| self.host.base_id(b.id()));
+        let id = features.bundle.as_ref().map(|bundle| self.host.base_id(bundle.id()));
         let live = LiveCounts {
             rows: verdicts.len() as u64,
-            alarms: verdicts.iter().filter(|v| is_model_alarm(v)).count() as u64,
+            alarms: verdicts.iter().filter(|verdict| is_model_alarm(verdict)).count() as u64,
             batches: 1,
             late: u64::from(latency > LATE_AFTER),
         };
@@ -189,6 +225,7 @@ impl VerdictObserver for Shadowing {
             side.add(&live);
         }
         drop(trials);
+
         if let Ok(permit) = self.samples.try_reserve() {
             permit.send(Sample { features: Arc::clone(features), verdicts: verdicts.to_vec() });
         }

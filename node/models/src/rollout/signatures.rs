@@ -61,7 +61,10 @@ pub fn signer_flag(key: PublicKey) -> String {
 
 impl Signer {
     pub fn from_flag(name: &str, value: &str) -> Option<Self> {
-        let (key, rest) = name.strip_prefix(SIGNER_PREFIX).and(value.split_once(' '))?;
+        if !name.starts_with(SIGNER_PREFIX) {
+            return None;
+        }
+        let (key, rest) = value.split_once(' ')?;
         let (kind, name) = rest.split_once(' ')?;
         Some(Self { key: key.parse().ok()?, is_node: kind == "node", name: name.to_owned() })
     }
@@ -83,28 +86,26 @@ fn check(log: &ControlLog, signature: &Signature, hash: &Hash) -> Result<(), Str
     if !signature.is_valid_for(hash) {
         return Err("its signature is bad: the bundle or the signature was modified".into());
     }
-    match signers(log).any(|signer| signer.key == signature.signer) {
-        true => Ok(()),
-        false => Err(format!(
+    if !signers(log).any(|signer| signer.key == signature.signer) {
+        return Err(format!(
             "its signer {} is not trusted (see `watchfire bundle trust`)",
             signature.signer
-        )),
+        ));
     }
+    Ok(())
 }
 
 /// Checks the signature of a registered bundle.
 pub(super) fn verify(log: &ControlLog, version: u64, hash: &Hash) -> Result<(), String> {
     let flags = log.settings().flags();
-    match flags.get(&signature_flag(hash)) {
-        Some(text) => check(log, &text.parse::<Signature>()?, hash),
-        None if flags
-            .get(SINCE_FLAG)
-            .is_none_or(|it| it.parse().is_ok_and(|it: u64| version < it)) =>
-        {
-            Ok(())
-        }
-        None => Err("it is not signed".into()),
+    if let Some(text) = flags.get(&signature_flag(hash)) {
+        return check(log, &text.parse::<Signature>()?, hash);
     }
+
+    let predates_signing = flags
+        .get(SINCE_FLAG)
+        .is_none_or(|since| since.parse().is_ok_and(|first_signed: u64| version < first_signed));
+    if predates_signing { Ok(()) } else { Err("it is not signed".into()) }
 }
 
 /// Signs with the node's key. One that is not `trusted` has been revoked, and is replaced.
@@ -115,11 +116,12 @@ fn sign(
 ) -> Result<Signature, Box<dyn std::error::Error + Send + Sync>> {
     let path = data.join(KEY_FILE);
     let known = host::files::read(&path).ok().and_then(|text| SigningKey::parse(&text).ok());
-    if let Some(signature) =
-        known.map(|key| key.sign(hash)).filter(|it| trusted.contains(&it.signer))
+    if let Some(signature) = known.map(|key| key.sign(hash))
+        && trusted.contains(&signature.signer)
     {
         return Ok(signature);
     }
+
     let key = vault::generate_key();
     sealed::write(&path, key.as_bytes(), Content::Secret)?;
     Ok(SigningKey::parse(&key)?.sign(hash))
@@ -142,6 +144,14 @@ impl RolloutCore {
         checked.map_err(|reason| rpc::Error::rejected(format!("the bundle is refused: {reason}")))
     }
 
+    async fn sign_as_node(&self, hash: Hash) -> Result<Signature, rpc::Error> {
+        let trusted: Vec<PublicKey> =
+            self.read_log(|log| signers(log).map(|signer| signer.key).collect())?;
+        let data = self.deps.data.clone();
+        let signed = platform::task::spawn_blocking(move || sign(&data, &hash, &trusted)).await;
+        signed.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)
+    }
+
     /// Commits the signature of an admitted bundle, which must precede its registration.
     pub(super) async fn commit_signature(
         &self,
@@ -151,31 +161,29 @@ impl RolloutCore {
         if !self.deps.view.supports(Feature::Vault) {
             return Ok(());
         }
+
         let mut flags: Vec<(Text, String)> = Vec::new();
         let signature = match provenance {
             Provenance::Signed(signature) => signature,
             Provenance::Unsigned | Provenance::Trained => {
-                let trusted: Vec<PublicKey> =
-                    self.read_log(|log| signers(log).map(|it| it.key).collect())?;
-                let data = self.deps.data.clone();
-                let signed =
-                    platform::task::spawn_blocking(move || sign(&data, &hash, &trusted)).await;
-                let signature =
-                    signed.map_err(rpc::Error::rejected)?.map_err(rpc::Error::rejected)?;
-                let (key, name) = (signature.signer, self.deps.me.name.clone());
-                flags.push((
-                    signer_flag(key).into(),
-                    Signer { key, is_node: true, name }.flag_value(),
-                ));
+                let signature = self.sign_as_node(hash).await?;
+                let name = self.deps.me.name.clone();
+                let signer = Signer { key: signature.signer, is_node: true, name };
+                flags.push((signer_flag(signer.key).into(), signer.flag_value()));
                 signature
             }
         };
         flags.push((signature_flag(&hash), signature.to_string()));
-        flags.extend(self.read_log(|log| {
+
+        let first_signed = self.read_log(|log| {
             let next = log.bundles().all().keys().next_back().map_or(0, |last| last + 1);
             let is_first = !log.settings().flags().contains_key(SINCE_FLAG);
-            is_first.then(|| (SINCE_FLAG.into(), next.to_string()))
-        })?);
+            is_first.then_some(next)
+        })?;
+        if let Some(version) = first_signed {
+            flags.push((SINCE_FLAG.into(), version.to_string()));
+        }
+
         for (name, value) in flags {
             self.commit(Command::SetFlag { name, value: Some(value.into()) }).await?;
         }

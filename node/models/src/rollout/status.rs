@@ -16,6 +16,7 @@ fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleV
     let ready = bundle.ready.iter().map(|(node, evidence)| {
         (*node, if on_trial { evidence.to_string() } else { String::new() })
     });
+
     BundleView {
         hash: hex(&bundle.hash),
         stage: bundle.stage.name().into(),
@@ -29,44 +30,56 @@ fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleV
     }
 }
 
+/// Returns the part of a status that comes from the control log.
+fn committed_status(log: &ControlLog, region: &str) -> RolloutStatus {
+    let bundles = log.bundles();
+    let views = bundles
+        .all()
+        .iter()
+        .map(|(version, bundle)| (*version, bundle_view(log, *version, bundle)));
+    let playbooks = log.playbooks().all().iter().map(|(name, playbook)| {
+        let versions = playbook.versions.iter().map(|(version, hash)| (*version, hex(hash)));
+        (name.to_string(), PlaybookView { versions: versions.collect(), active: playbook.active })
+    });
+
+    RolloutStatus {
+        applied: log.applied(),
+        assigned: bundles.used_in(region),
+        active: bundles.active(),
+        epoch: bundles.epoch(),
+        bundles: views.collect(),
+        playbooks: playbooks.collect(),
+        ..RolloutStatus::default()
+    }
+}
+
+fn describe(state: &BundleState) -> String {
+    match state {
+        BundleState::Ready(_) => "ready".to_owned(),
+        BundleState::Stored => "stored".to_owned(),
+        BundleState::Missing(reason) => format!("missing: download from peers failed ({reason})"),
+        BundleState::Rejected(reason) | BundleState::Untrusted(reason) => {
+            format!("refused: {reason}")
+        }
+    }
+}
+
 impl RolloutCore {
     /// Returns this node's rollout status, or `None` during shutdown.
     pub(super) fn status(&self) -> Option<RolloutStatus> {
         let me = &self.deps.me;
-        let mut status = self.deps.view.read(|log| {
-            let bundles = log.bundles();
-            let all = bundles.all().iter().map(|(v, b)| (*v, bundle_view(log, *v, b))).collect();
-            let playbooks = log.playbooks().all().iter().map(|(name, p)| {
-                let versions = p.versions.iter().map(|(v, hash)| (*v, hex(hash))).collect();
-                (name.to_string(), PlaybookView { versions, active: p.active })
-            });
-            RolloutStatus {
-                applied: log.applied(),
-                assigned: bundles.used_in(&me.region),
-                active: bundles.active(),
-                epoch: bundles.epoch(),
-                bundles: all,
-                playbooks: playbooks.collect(),
-                ..RolloutStatus::default()
-            }
-        })?;
+        let mut status = self.deps.view.read(|log| committed_status(log, &me.region))?;
         status.node = me.id;
-        (status.name, status.region) = (me.name.clone(), me.region.clone());
-        status.uses = lock(&self.active).as_ref().map(|(version, _)| *version);
+        status.name = me.name.clone();
+        status.region = me.region.clone();
+
+        status.uses = self.active_version();
         let current = self.deps.host.current();
-        status.bundle = current.map(|b| format!("{:016x}", b.id())).unwrap_or_default();
-        let describe = |state: &BundleState| match state {
-            BundleState::Ready(_) => "ready".to_owned(),
-            BundleState::Stored => "stored".to_owned(),
-            BundleState::Missing(reason) => {
-                format!("missing: download from peers failed ({reason})")
-            }
-            BundleState::Rejected(reason) | BundleState::Untrusted(reason) => {
-                format!("refused: {reason}")
-            }
-        };
-        status.local_state =
-            lock(&self.bundles).iter().map(|(v, state)| (*v, describe(state))).collect();
+        status.bundle = current.map(|bundle| format!("{:016x}", bundle.id())).unwrap_or_default();
+        status.local_state = lock(&self.bundles)
+            .iter()
+            .map(|(version, state)| (*version, describe(state)))
+            .collect();
         status.reports = self.shadow.reports();
         Some(status)
     }

@@ -8,7 +8,13 @@ use std::time::Duration;
 
 /// The uploads in progress, by ID.
 #[derive(Debug, Default)]
-pub struct UploadBuffers(Mutex<BTreeMap<u64, (Duration, Vec<u8>)>>);
+pub struct UploadBuffers(Mutex<BTreeMap<u64, Buffer>>);
+
+#[derive(Debug, Default)]
+struct Buffer {
+    last_chunk_at: Duration,
+    bytes: Vec<u8>,
+}
 
 impl UploadBuffers {
     /// Appends a chunk at `offset`, ignoring a duplicate. Fails on a gap or beyond a size limit.
@@ -22,14 +28,19 @@ impl UploadBuffers {
         if chunk.len() > CHUNK_BYTES {
             return Err(format!("the chunk exceeds the limit of {CHUNK_BYTES} bytes"));
         }
-        let mut all = lock(&self.0);
-        all.retain(|_, (last, _)| now.saturating_sub(*last) < UPLOAD_TIMEOUT);
-        if !all.contains_key(&upload) && all.len() >= MAX_UPLOADS {
-            let oldest = all.iter().min_by_key(|(_, (last, _))| *last).map(|(upload, _)| *upload);
-            oldest.and_then(|oldest| all.remove(&oldest));
+
+        let mut buffers = lock(&self.0);
+        buffers.retain(|_, buffer| now.saturating_sub(buffer.last_chunk_at) < UPLOAD_TIMEOUT);
+        let needs_room = !buffers.contains_key(&upload) && buffers.len() >= MAX_UPLOADS;
+        if needs_room
+            && let Some((&oldest, _)) =
+                buffers.iter().min_by_key(|(_, buffer)| buffer.last_chunk_at)
+        {
+            buffers.remove(&oldest);
         }
-        let (last, bytes) = all.entry(upload).or_default();
-        *last = now;
+        let Buffer { last_chunk_at, bytes } = buffers.entry(upload).or_default();
+        *last_chunk_at = now;
+
         let offset = usize::try_from(offset).unwrap_or(usize::MAX);
         if offset > bytes.len() {
             return Err("earlier chunks are missing: restart the upload".into());
@@ -47,12 +58,12 @@ impl UploadBuffers {
 
     /// Removes and returns an upload if it matches `hash`. An incomplete upload is kept.
     pub fn take(&self, upload: u64, hash: [u8; 32]) -> Option<Vec<u8>> {
-        let mut all = lock(&self.0);
-        let (_, bytes) = all.get(&upload)?;
+        let mut buffers = lock(&self.0);
+        let bytes = &buffers.get(&upload)?.bytes;
         if *blake3::hash(bytes).as_bytes() != hash {
             return None;
         }
-        all.remove(&upload).map(|(_, bytes)| bytes)
+        buffers.remove(&upload).map(|buffer| buffer.bytes)
     }
 }
 
