@@ -76,39 +76,57 @@ pub struct CapacityPlanner {
 
 impl CapacityPlanner {
     pub fn new(deps: CapacityDeps) -> Arc<Self> {
-        let (load, free_bytes) = (Trend::new(LOAD_WINDOW), Trend::new(DISK_WINDOW));
-        let (prospects, alerts, postponed_since, status) = Default::default();
-        let state = State { load, free_bytes, prospects, alerts, postponed_since, status };
-        let this = Self { deps, state: Mutex::new(state) };
-        this.sample();
-        Arc::new(this)
+        let state = State {
+            load: Trend::new(LOAD_WINDOW),
+            free_bytes: Trend::new(DISK_WINDOW),
+            prospects: Vec::new(),
+            alerts: OpenAlerts::default(),
+            postponed_since: None,
+            status: CapacityStatus::default(),
+        };
+        let planner = Self { deps, state: Mutex::new(state) };
+        planner.sample();
+        Arc::new(planner)
     }
 
     pub fn service(self: &Arc<Self>) -> Service {
-        let this = Arc::clone(self);
-        Service::actor("capacity", &Inbox::new(), move |_| CapacityActor(Arc::clone(&this)))
+        let planner = Arc::clone(self);
+        Service::actor("capacity", &Inbox::new(), move |_| CapacityActor(Arc::clone(&planner)))
     }
 
+    /// Records the current load and free space, and updates the status from them.
     fn sample(&self) {
         let CapacityDeps { node, view, data_dir, clock, .. } = &self.deps;
-        let (sites, free) = (view.sites(), host::usage::free_bytes(data_dir));
-        let (mut state, now, wall) = (lock(&self.state), clock.now(), clock.wall());
-        let (all, nodes) = sites.map(|it| (it.sites, it.nodes)).unwrap_or_default();
-        let load = all.values().map(|site| site.rate).sum::<u64>() as f64;
-        let capacity = nodes.values().map(|it| it.capacity).sum::<u64>() as f64;
-        let own =
-            nodes.get(node).map(|it| (it.report.load.rates.values().sum::<u64>(), it.capacity));
+        let (sites, nodes) =
+            view.sites().map(|table| (table.sites, table.nodes)).unwrap_or_default();
+        let free_bytes = host::usage::free_bytes(data_dir);
+        let load = sites.values().map(|site| site.rate).sum::<u64>() as f64;
+        let capacity = nodes.values().map(|member| member.capacity).sum::<u64>() as f64;
+        let utilization = nodes.get(node).map_or(0.0, |own| {
+            let rate: u64 = own.report.load.rates.values().sum();
+            rate as f64 / own.capacity.max(1) as f64
+        });
+
+        let mut state = lock(&self.state);
+        let now = clock.now();
+        let wall = clock.wall();
         state.load.add(now, load);
-        free.into_iter().for_each(|bytes| state.free_bytes.add(now, bytes as f64));
-        let events = state.prospects.iter().find(|it| matches!(it.measure, Measure::Events(_)));
-        let forecast = events.and_then(|it| it.peak_rate(wall, LEAD_SECS));
+        if let Some(bytes) = free_bytes {
+            state.free_bytes.add(now, bytes as f64);
+        }
+
+        let forecast = state
+            .prospects
+            .iter()
+            .find(|prospect| matches!(prospect.measure, Measure::Events(_)))
+            .and_then(|events| events.peak_rate(wall, LEAD_SECS));
         let planned_load = state.load.rising_to(LOAD_WINDOW).max(forecast.unwrap_or(0.0));
         state.status = CapacityStatus {
             nodes: nodes.len(),
             nodes_needed: nodes_needed(planned_load, capacity / nodes.len().max(1) as f64),
             load,
             planned_load,
-            utilization: own.map_or(0.0, |(rate, capacity)| rate as f64 / capacity.max(1) as f64),
+            utilization,
             disk_days: state.free_bytes.days_until_zero(),
             is_training_postponed: self.act_on_windows(&mut state, wall),
         };
@@ -116,12 +134,17 @@ impl CapacityPlanner {
 
     /// Publishes the critical windows, and returns whether they postpone training.
     fn act_on_windows(&self, state: &mut State, now: Timestamp) -> bool {
-        let alerts = state.prospects.iter().flat_map(|it| it.alerts(now)).collect();
+        let alerts = state.prospects.iter().flat_map(|prospect| prospect.alerts(now)).collect();
         self.deps.notifier.set_alerts(AlertKind::CriticalWindow, state.alerts.update(alerts, now));
-        let is_near = state.prospects.iter().any(|it| it.windows(now, LEAD_SECS).next().is_some());
+
+        let is_near = state
+            .prospects
+            .iter()
+            .any(|prospect| prospect.windows(now, LEAD_SECS).next().is_some());
         state.postponed_since = is_near.then(|| state.postponed_since.unwrap_or(now));
         let is_postponed =
-            state.postponed_since.is_some_and(|it| now.since(it) < MAX_POSTPONEMENT_SECS);
+            state.postponed_since.is_some_and(|since| now.since(since) < MAX_POSTPONEMENT_SECS);
+
         if is_postponed != state.status.is_training_postponed {
             tracing::info!(is_postponed, "a critical window changes the training schedule");
         }
@@ -135,10 +158,12 @@ impl CapacityPlanner {
         loop {
             tokio::time::sleep(FORECAST_INTERVAL).await;
             let Some(data) = self.deps.data.upgrade() else { return };
-            let Some(outlooks) = data.total_outlooks().await.filter(|it| *it != known) else {
+            let Some(outlooks) = data.total_outlooks().await.filter(|latest| *latest != known)
+            else {
                 continue;
             };
             known.clone_from(&outlooks);
+
             let measure = move || outlooks.iter().map(Prospect::new).collect();
             // Without accuracy, nothing is triggered.
             let prospects = platform::task::spawn_blocking(measure).await.unwrap_or_default();
@@ -173,62 +198,67 @@ impl Behavior for CapacityActor {
 
 impl Reporter for CapacityPlanner {
     fn metrics(&self, out: &mut Metrics) {
-        let (state, now) = (lock(&self.state), self.deps.clock.wall());
-        let status = state.status;
-        for (name, help, value) in [
-            ("nodes", "Members of the cluster.", status.nodes as f64),
-            (
-                "nodes_needed",
-                "Nodes that analyze the planned load at 70% of their capacity.",
-                status.nodes_needed,
-            ),
-            ("load_events_per_second", "The cluster's load over the last minute.", status.load),
-            (
-                "planned_load_events_per_second",
-                "The load after its current rise, or the next hour's forecast if that is higher.",
-                status.planned_load,
-            ),
-            (
-                "node_utilization_ratio",
-                "Share of this node's capacity that its sites use.",
-                status.utilization,
-            ),
-            (
-                "disk_time_until_full_seconds",
-                "Time until the data disk is full at the recent rate, at most ten years.",
-                status.disk_days * 86_400.0,
-            ),
-            (
-                "training_postponed",
-                "Whether a critical window postpones scheduled training.",
-                f64::from(status.is_training_postponed),
-            ),
-        ] {
-            out.one((name, "gauge", help), value);
-        }
-        let mut add = |name, help, value: &dyn Fn(&Prospect) -> Option<f64>, default: f64| {
-            let series = [Measure::Events(None), Measure::Attacks(None), Measure::Findings(None)]
-                .map(|measure| {
-                    let prospect = state.prospects.iter().find(|it| it.measure == measure);
-                    (
-                        [("series", series_name(measure))],
-                        prospect.and_then(value).unwrap_or(default),
-                    )
-                });
-            out.add((name, "gauge", help), series);
-        };
-        let help =
-            "Whether the forecast beats the seasonal naive one, and so may trigger anything.";
-        add("forecast_trusted", help, &|it| Some(it.is_trusted().into()), 0.0);
-        let help = "Day-ahead error relative to the seasonal naive forecast's, or 1 if unknown.";
-        let ratio = |it: &Prospect| {
-            it.skill.map(|it| it.error / it.naive_error).filter(|it| it.is_finite())
-        };
-        add("forecast_error_ratio", help, &ratio, 1.0);
-        let help = "Start of the critical window that is in progress or due within a day, or 0.";
-        let start = |it: &Prospect| Some(it.next_window(now)?.start.secs_f64());
-        add("forecast_critical_start_timestamp_seconds", help, &start, 0.0);
-        let end = |it: &Prospect| Some(it.next_window(now)?.end.secs_f64());
-        add("forecast_critical_end_timestamp_seconds", "End of that window, or 0.", &end, 0.0);
+        let state = lock(&self.state);
+        let now = self.deps.clock.wall();
+        add_capacity_metrics(&state.status, out);
+        add_forecast_metrics(&state.prospects, now, out);
     }
+}
+
+fn add_capacity_metrics(status: &CapacityStatus, out: &mut Metrics) {
+    for (name, help, value) in [
+        ("nodes", "Members of the cluster.", status.nodes as f64),
+        (
+            "nodes_needed",
+            "Nodes that analyze the planned load at 70% of their capacity.",
+            status.nodes_needed,
+        ),
+        ("load_events_per_second", "The cluster's load over the last minute.", status.load),
+        (
+            "planned_load_events_per_second",
+            "The load after its current rise, or the next hour's forecast if that is higher.",
+            status.planned_load,
+        ),
+        (
+            "node_utilization_ratio",
+            "Share of this node's capacity that its sites use.",
+            status.utilization,
+        ),
+        (
+            "disk_time_until_full_seconds",
+            "Time until the data disk is full at the recent rate, at most ten years.",
+            status.disk_days * 86_400.0,
+        ),
+        (
+            "training_postponed",
+            "Whether a critical window postpones scheduled training.",
+            f64::from(status.is_training_postponed),
+        ),
+    ] {
+        out.one((name, "gauge", help), value);
+    }
+}
+
+fn add_forecast_metrics(prospects: &[Prospect], now: Timestamp, out: &mut Metrics) {
+    let measures = [Measure::Events(None), Measure::Attacks(None), Measure::Findings(None)];
+    let mut add = |name, help, value_of: &dyn Fn(&Prospect) -> Option<f64>, default: f64| {
+        let series = measures.map(|measure| {
+            let prospect = prospects.iter().find(|prospect| prospect.measure == measure);
+            let value = prospect.and_then(value_of).unwrap_or(default);
+            ([("series", series_name(measure))], value)
+        });
+        out.add((name, "gauge", help), series);
+    };
+
+    let help = "Whether the forecast beats the seasonal naive one, and so may trigger anything.";
+    add("forecast_trusted", help, &|prospect| Some(prospect.is_trusted().into()), 0.0);
+
+    let help = "Day-ahead error relative to the seasonal naive forecast's, or 1 if unknown.";
+    add("forecast_error_ratio", help, &Prospect::error_ratio, 1.0);
+
+    let help = "Start of the critical window that is in progress or due within a day, or 0.";
+    let start = |prospect: &Prospect| Some(prospect.next_window(now)?.start.secs_f64());
+    add("forecast_critical_start_timestamp_seconds", help, &start, 0.0);
+    let end = |prospect: &Prospect| Some(prospect.next_window(now)?.end.secs_f64());
+    add("forecast_critical_end_timestamp_seconds", "End of that window, or 0.", &end, 0.0);
 }

@@ -31,6 +31,12 @@ struct DeadlineStatus {
     folded: u64,
 }
 
+#[derive(Default)]
+struct State {
+    alerts: OpenAlerts,
+    status: DeadlineStatus,
+}
+
 /// Watches the response targets of the open incidents.
 pub struct DeadlineWatch {
     targets: ResponseTargets,
@@ -38,7 +44,7 @@ pub struct DeadlineWatch {
     notifier: Arc<Notifier>,
     clock: Arc<dyn Clock>,
     /// Outlives a restart of the actor, which must still end the alerts.
-    state: Mutex<(OpenAlerts, DeadlineStatus)>,
+    state: Mutex<State>,
 }
 
 impl DeadlineWatch {
@@ -52,32 +58,44 @@ impl DeadlineWatch {
     }
 
     pub fn service(self: &Arc<Self>) -> Service {
-        let this = Arc::clone(self);
-        Service::actor("deadlines", &Inbox::new(), move |_| DeadlineActor(Arc::clone(&this)))
+        let watch = Arc::clone(self);
+        Service::actor("deadlines", &Inbox::new(), move |_| DeadlineActor(Arc::clone(&watch)))
     }
 
     async fn check(&self) -> Handled {
-        let (snapshot, now) = (self.incidents.background_snapshot().await?, self.clock.wall());
-        let (mut status, mut due) = (DeadlineStatus::default(), Vec::new());
+        let snapshot = self.incidents.background_snapshot().await?;
+        let now = self.clock.wall();
+
+        let mut status = DeadlineStatus::default();
+        let mut due = Vec::new();
         for incident in snapshot.list.open() {
             status.folded += u64::from(incident.is_folded());
-            for deadline in self.targets.deadlines(incident).filter(|it| now >= it.warn_at) {
+            for deadline in self.targets.deadlines(incident) {
+                if now < deadline.warn_at {
+                    continue;
+                }
                 let counts =
                     if now > deadline.due_at { &mut status.overdue } else { &mut status.at_risk };
                 counts[deadline.milestone as usize] += 1;
                 due.push((incident, deadline));
             }
         }
+
         let mut state = lock(&self.state);
-        let open_since =
-            |incident, it: &Deadline| state.0.since(&alert_name(incident, it.milestone));
+        let open_since = |incident, deadline: &Deadline| {
+            state.alerts.since(&alert_name(incident, deadline.milestone))
+        };
         // An alert that was displaced would be reported as resolved, so the open ones come first.
-        due.sort_by_cached_key(|(incident, it)| open_since(incident, it).is_none());
-        // An incident that is reopened or escalated is due anew, whatever its deadline.
-        let alert = |(incident, it)| alert(incident, it, open_since(incident, &it).unwrap_or(now));
-        let alerts = due.into_iter().take(MAX_ALERTS).map(alert).collect();
-        self.notifier.set_alerts(AlertKind::ResponseTarget, state.0.update(alerts, now));
-        state.1 = status;
+        due.sort_by_cached_key(|(incident, deadline)| open_since(incident, deadline).is_none());
+        let mut alerts = Vec::new();
+        for (incident, deadline) in due.into_iter().take(MAX_ALERTS) {
+            // An incident that is reopened or escalated is due anew, whatever its deadline.
+            let since = open_since(incident, &deadline).unwrap_or(now);
+            alerts.push(alert(incident, deadline, since));
+        }
+
+        self.notifier.set_alerts(AlertKind::ResponseTarget, state.alerts.update(alerts, now));
+        state.status = status;
         Ok(())
     }
 }
@@ -86,18 +104,17 @@ fn alert_name(incident: &IncidentRecord, milestone: Milestone) -> String {
     format!("{}/{}", incident.id, milestone.name())
 }
 
-fn alert(
-    incident: &IncidentRecord,
-    Deadline { milestone, warn_at, due_at }: Deadline,
-    since: Timestamp,
-) -> Alert {
-    let (id, summary, step) = (incident.id, &incident.summary, milestone.name());
+fn alert(incident: &IncidentRecord, deadline: Deadline, since: Timestamp) -> Alert {
+    let IncidentRecord { id, summary, .. } = incident;
+    let Deadline { milestone, warn_at, due_at } = deadline;
+    let step = milestone.name();
     let advice = format!("{step} the incident; see `watchfire incidents show {id}`");
-    let assignees = Some(visible(&incident.assignees.join(", "))).filter(|it| !it.is_empty());
+    let assignees = visible(&incident.assignees.join(", "));
     let data = json!({
         "incident": id, "title": summary.title, "severity": severity_key(summary.severity),
         "milestone": step, "due": time(due_at), "assignees": incident.assignees,
     });
+
     Alert {
         kind: AlertKind::ResponseTarget,
         name: alert_name(incident, milestone),
@@ -108,7 +125,7 @@ fn alert(
         title: format!("Target to {step} {id} by {}: {}", time(due_at), visible(&summary.title)),
         facts: vec![
             ("Opened", time(incident.opened_at)),
-            ("Assignee", assignees.unwrap_or_else(|| "none".into())),
+            ("Assignee", if assignees.is_empty() { "none".into() } else { assignees }),
             ("Recommended action", advice.clone()),
         ],
         advice,
@@ -134,16 +151,19 @@ impl Behavior for DeadlineActor {
     }
 
     fn status(&self) -> DeadlineStatus {
-        lock(&self.0.state).1
+        lock(&self.0.state).status
     }
 }
 
 impl Reporter for DeadlineWatch {
     fn metrics(&self, out: &mut Metrics) {
-        let status = lock(&self.state).1;
+        let status = lock(&self.state).status;
         let series = |counts: [u64; 3]| {
-            Milestone::ALL.map(|it| ([("milestone", it.name())], counts[it as usize] as f64))
+            Milestone::ALL.map(|milestone| {
+                ([("milestone", milestone.name())], counts[milestone as usize] as f64)
+            })
         };
+
         let help = "Open incidents that have used three quarters of a response target's time.";
         out.add(("incidents_at_risk", "gauge", help), series(status.at_risk));
         let help = "Open incidents that are past a response target.";

@@ -33,8 +33,10 @@ impl OpenAlerts {
 /// Returns the alert as it is sent once it has ended.
 fn end(mut alert: Alert, at: Timestamp) -> Alert {
     if alert.ended.is_none() {
-        let group = alert.event.0.split('.').next().unwrap_or_default();
-        (alert.event.0, alert.ended) = (format!("{group}.ended"), Some(at));
+        let (event_type, _) = &mut alert.event;
+        let group = event_type.split('.').next().unwrap_or_default();
+        *event_type = format!("{group}.ended");
+        alert.ended = Some(at);
         alert.title = format!("Resolved: {}", alert.title);
         alert.facts.retain(|(name, _)| *name != "Recommended action");
     }

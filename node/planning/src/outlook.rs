@@ -18,8 +18,13 @@ const NOTICE_SECS: f64 = 86_400.0;
 pub struct Prospect {
     pub measure: Measure,
     pub skill: Option<Skill>,
-    /// The forecast and its likely windows, if it beats the seasonal naive one.
-    trusted: Option<(Forecast, Vec<CriticalWindow>)>,
+    trusted: Option<TrustedForecast>,
+}
+
+/// A forecast that beats the seasonal naive one, and its likely windows.
+struct TrustedForecast {
+    forecast: Forecast,
+    windows: Vec<CriticalWindow>,
 }
 
 pub const fn series_name(measure: Measure) -> &'static str {
@@ -34,11 +39,11 @@ impl Prospect {
     /// Measures the outlook's accuracy, which fits several models.
     pub fn new(outlook: &Outlook) -> Self {
         let skill = Skill::measure(&outlook.series);
-        let forecast = outlook.forecast.as_ref().ok();
-        let trusted = forecast.filter(|_| skill.is_some_and(|it| it.beats_naive())).map(|it| {
-            let mut windows = windows::critical(it, &outlook.series, &WindowRule::default());
+        let is_trusted = skill.is_some_and(|skill| skill.beats_naive());
+        let trusted = outlook.forecast.as_ref().ok().filter(|_| is_trusted).map(|forecast| {
+            let mut windows = windows::critical(forecast, &outlook.series, &WindowRule::default());
             windows.retain(|window| window.probability >= MIN_PROBABILITY);
-            (it.clone(), windows)
+            TrustedForecast { forecast: forecast.clone(), windows }
         });
         Self { measure: outlook.subject.measure, skill, trusted }
     }
@@ -47,10 +52,19 @@ impl Prospect {
         self.trusted.is_some()
     }
 
+    /// Returns the day-ahead error relative to that of the seasonal naive forecast, if it is known.
+    pub fn error_ratio(&self) -> Option<f64> {
+        let skill = self.skill?;
+        let ratio = skill.error / skill.naive_error;
+        ratio.is_finite().then_some(ratio)
+    }
+
     /// Returns the windows that are in progress or begin within `secs`.
     pub fn windows(&self, now: Timestamp, secs: f64) -> impl Iterator<Item = &CriticalWindow> {
-        let all = self.trusted.iter().flat_map(|(_, windows)| windows);
-        all.filter(move |it| it.end > now && it.start.since(now) <= secs)
+        self.trusted
+            .iter()
+            .flat_map(|trusted| &trusted.windows)
+            .filter(move |window| window.end > now && window.start.since(now) <= secs)
     }
 
     pub fn next_window(&self, now: Timestamp) -> Option<&CriticalWindow> {
@@ -59,8 +73,9 @@ impl Prospect {
 
     /// Returns the highest upper bound, per second, of the hours from `now` until `secs` later.
     pub fn peak_rate(&self, now: Timestamp, secs: f64) -> Option<f64> {
-        let (forecast, _) = self.trusted.as_ref()?;
-        let (first, last) = (forecast.step_of(now)?, forecast.step_of(now.plus_secs(secs))?);
+        let forecast = &self.trusted.as_ref()?.forecast;
+        let first = forecast.step_of(now)?;
+        let last = forecast.step_of(now.plus_secs(secs))?;
         let high = forecast.bands.first()?.high.get(first..=last)?;
         Some(high.iter().copied().fold(0.0, f64::max) / f64::from(forecast.step_secs))
     }
@@ -68,14 +83,17 @@ impl Prospect {
     /// Returns an alert for each day on which an announced window ends. Each forecast moves the
     /// windows a little, so their own times cannot identify them.
     pub fn alerts(&self, now: Timestamp) -> Vec<Alert> {
-        let mut all: Vec<Alert> = self.windows(now, NOTICE_SECS).map(|it| self.alert(it)).collect();
-        all.dedup_by(|later, first| later.name == first.name);
-        all
+        let mut alerts: Vec<Alert> =
+            self.windows(now, NOTICE_SECS).map(|window| self.alert(window)).collect();
+        alerts.dedup_by(|later, first| later.name == first.name);
+        alerts
     }
 
     fn alert(&self, window: &CriticalWindow) -> Alert {
-        let (series, day) = (series_name(self.measure), window.end.hour().div_euclid(24));
-        let (start, end) = (time(window.start), time(window.end));
+        let series = series_name(self.measure);
+        let day = window.end.hour().div_euclid(24);
+        let start = time(window.start);
+        let end = time(window.end);
         let advice = match self.measure {
             Measure::Events(_) => "check that the cluster has the capacity",
             _ => "check that enough analysts are on duty",
@@ -84,7 +102,9 @@ impl Prospect {
             "series": series, "start": start, "end": end, "probability": window.probability,
             "expected": window.expected.round(), "upper": window.upper.round(),
         });
-        let [expected, upper] = [window.expected, window.upper].map(|it| number(it as u64));
+        let expected = number(window.expected as u64);
+        let upper = number(window.upper as u64);
+
         Alert {
             kind: AlertKind::CriticalWindow,
             name: format!("{series}/{day}"),

@@ -12,7 +12,12 @@ const MAX_DISK_DAYS: f64 = 3_650.0;
 /// The samples of a quantity within a sliding window.
 pub struct Trend {
     window: Duration,
-    samples: VecDeque<(Duration, f64)>,
+    samples: VecDeque<Sample>,
+}
+
+struct Sample {
+    at: Duration,
+    value: f64,
 }
 
 impl Trend {
@@ -21,26 +26,36 @@ impl Trend {
     }
 
     pub fn add(&mut self, now: Duration, value: f64) {
-        self.samples.push_back((now, value));
-        while self.samples.front().is_some_and(|(at, _)| *at + self.window < now) {
+        self.samples.push_back(Sample { at: now, value });
+        while self.samples.front().is_some_and(|oldest| oldest.at + self.window < now) {
             self.samples.pop_front();
         }
     }
 
     fn latest(&self) -> f64 {
-        self.samples.back().map_or(0.0, |(_, value)| *value)
+        self.samples.back().map_or(0.0, |sample| sample.value)
     }
 
     /// Returns the least-squares change per second, once a tenth of the window has samples.
     fn slope(&self) -> Option<f64> {
-        let span = self.samples.back()?.0 - self.samples.front()?.0;
-        let points = || self.samples.iter().map(|(at, value)| (at.as_secs_f64(), *value));
+        let span = self.samples.back()?.at - self.samples.front()?.at;
+        if span < self.window / 10 {
+            return None;
+        }
+
         let count = self.samples.len() as f64;
-        let (time, value) =
-            points().fold((0.0, 0.0), |sum, it| (sum.0 + it.0 / count, sum.1 + it.1 / count));
-        let covariance: f64 = points().map(|it| (it.0 - time) * (it.1 - value)).sum();
-        let variance: f64 = points().map(|it| (it.0 - time).powi(2)).sum();
-        (span >= self.window / 10).then(|| covariance / variance)
+        let mut mean_secs = 0.0;
+        let mut mean_value = 0.0;
+        for sample in &self.samples {
+            mean_secs += sample.at.as_secs_f64() / count;
+            mean_value += sample.value / count;
+        }
+
+        let offset = |sample: &Sample| sample.at.as_secs_f64() - mean_secs;
+        let covariance: f64 =
+            self.samples.iter().map(|sample| offset(sample) * (sample.value - mean_value)).sum();
+        let variance: f64 = self.samples.iter().map(|sample| offset(sample).powi(2)).sum();
+        Some(covariance / variance)
     }
 
     /// Returns the value `ahead` from now if it is rising, and otherwise the latest one. It at most
@@ -51,9 +66,10 @@ impl Trend {
     }
 
     pub fn days_until_zero(&self) -> f64 {
-        let falling = self.slope().filter(|slope| *slope < 0.0);
-        falling
-            .map_or(MAX_DISK_DAYS, |slope| (self.latest() / -slope / 86_400.0).min(MAX_DISK_DAYS))
+        match self.slope() {
+            Some(slope) if slope < 0.0 => (self.latest() / -slope / 86_400.0).min(MAX_DISK_DAYS),
+            _ => MAX_DISK_DAYS,
+        }
     }
 }
 
