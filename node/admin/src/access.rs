@@ -28,8 +28,10 @@ pub fn issue_token(kind: TokenKind, name: &str, role: Role, by: &str, seconds: f
         TokenKind::Key => "wfk_",
     };
     let secret = format!("{prefix}{}", secret());
+
     let since = wall();
-    let (id, until) = (TokenId::from_secret(secret.as_bytes()), since.plus_secs(seconds));
+    let id = TokenId::from_secret(secret.as_bytes());
+    let until = since.plus_secs(seconds);
     let token = AccessToken { kind, name: name.into(), role, by: by.into(), since, until };
     IssuedToken { secret, id, until, command: Command::AddPass { id, pass: Box::new(token) } }
 }
@@ -56,6 +58,7 @@ pub fn region_set(regions: &[String]) -> BTreeSet<Text> {
 pub fn find_token(access: &AccessControl, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
     let all = access.tokens().iter().filter(|(_, token)| token.kind != TokenKind::Session);
     let mut found: Vec<_> = all.filter(|(id, _)| id.to_string().starts_with(prefix)).collect();
+
     match (found.pop(), found.len()) {
         (Some((id, token)), 0) => Ok((*id, token.clone())),
         (Some(_), more) => Err(Error::Ambiguous {
@@ -107,9 +110,9 @@ impl ClusterClient {
 
     /// Revokes the link or API key whose ID starts with `prefix`.
     pub async fn revoke(&self, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
-        let found = find_token(&self.access().await?, prefix)?;
-        self.propose(Command::EndPass(found.0)).await?;
-        Ok(found)
+        let (id, token) = find_token(&self.access().await?, prefix)?;
+        self.propose(Command::EndPass(id)).await?;
+        Ok((id, token))
     }
 
     /// Disables or re-enables a user.
@@ -117,7 +120,8 @@ impl ClusterClient {
         let access = self.access().await?;
         let users = access.users();
         let user = users.get(name).ok_or_else(|| Error::unknown("user", name, users.keys()))?;
-        let (role, now) = (user.role, wall());
+        let role = user.role;
+        let now = wall();
         self.propose(Command::PutPerson { name: name.into(), role, locked, now }).await
     }
 

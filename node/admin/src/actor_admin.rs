@@ -118,7 +118,7 @@ impl ActorAdmin {
 
     fn member(&self, name: &str) -> Result<Peer, Error> {
         let members = self.members()?;
-        let names = members.iter().map(|it| &*it.name).collect::<Vec<_>>().join(", ");
+        let names = members.iter().map(|member| &*member.name).collect::<Vec<_>>().join(", ");
         let found = members.into_iter().find(|member| member.name == name);
         found.ok_or_else(|| Error::Rejected(format!("member {name} not found; available: {names}")))
     }
@@ -129,6 +129,7 @@ impl ActorAdmin {
         if target.id == deps.local.id {
             return self.execute(call).await;
         }
+
         if let Some(remote) = self.sessions.reference(target.id) {
             self.remote_calls.fetch_add(1, Relaxed);
             let span = trace::child_span(
@@ -137,6 +138,7 @@ impl ActorAdmin {
             call.trace = TraceContext::from_span(&span);
             return endpoint::call(&remote, &call, PEER_TIMEOUT).instrument(span).await;
         }
+
         self.control_calls.fetch_add(1, Relaxed);
         // Older releases know only the first two forms, which lack the caller.
         let is_upgraded = deps.view.supports(Feature::RemoteActors);
@@ -152,6 +154,7 @@ impl ActorAdmin {
                 ActorAdminRequest::Forward { node: target.name.clone(), user, request }
             }
         };
+
         let response = rpc::call::<Self>(&deps.transport, &target.address, &request, PEER_TIMEOUT);
         response.await.map_err(|error| match error {
             Error::Transport(cause) if cause.may_have_arrived() => Error::outcome_unknown(cause),
@@ -184,6 +187,7 @@ impl ActorAdmin {
             NodeActors { node: member.name, region: member.region, actors }
         };
         let mut nodes = futures_util::future::join_all(members.into_iter().map(list)).await;
+
         let mut budget = MAX_RESPONSE_BYTES;
         for node in &mut nodes {
             match budget.checked_sub(encode(node).map_or(0, |bytes| bytes.len())) {
@@ -253,7 +257,8 @@ impl rpc::Service for ActorAdmin {
                 }
                 ActorAdminRequest::Forward { node, user, request } => {
                     // A peer's request could loop if a node has taken over another's address.
-                    let (local, principal) = (&self.deps()?.local.name, &caller.identity.principal);
+                    let local = &self.deps()?.local.name;
+                    let principal = &caller.identity.principal;
                     let is_peer =
                         matches!(principal, Principal::Node { name, .. } if name != local);
                     if is_peer && node != *local {

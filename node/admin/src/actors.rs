@@ -45,9 +45,11 @@ impl ClusterClient {
         let target = member(&status, node)?.address.clone();
         // An older node forwards nothing.
         let address = if self.can_forward(&relay).await? { relay } else { target };
+
         let request = match request {
             request if self.can_forward(&address).await? => {
-                let (node, user) = (node.to_owned(), user.map(str::to_owned));
+                let node = node.to_owned();
+                let user = user.map(str::to_owned);
                 ActorAdminRequest::Forward { node, user, request }
             }
             NodeRequest::Command { path, command } if command != ActorCommand::Kill => {
@@ -55,6 +57,7 @@ impl ClusterClient {
             }
             _ => return Err(Error::Declined(format!("{node} must be upgraded first"))),
         };
+
         match rpc::call::<ActorAdmin>(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
             // A command whose response is lost or late may have been carried out.
             Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {

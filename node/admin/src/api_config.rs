@@ -91,7 +91,7 @@ impl GroupMapping {
     /// Returns whether the mapping applies to a tenant, which is the default one for `None`.
     pub fn applies_to(&self, tenant: Option<&str>) -> bool {
         let name = tenant.unwrap_or(DEFAULT_TENANT);
-        self.tenants.iter().any(|it| it == "*" || it == name)
+        self.tenants.iter().any(|listed| listed == "*" || listed == name)
             || self.tenants.is_empty() && tenant.is_none()
     }
 }
@@ -145,9 +145,9 @@ impl ApiConfig {
     pub fn check_origins(&self) -> Result<(), String> {
         let is_valid = |origin: &str| {
             let host = origin.strip_prefix("https://").or(origin.strip_prefix("http://"));
-            let fits =
+            let is_host_byte =
                 |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-.:[]".contains(&b);
-            host.is_some_and(|host| !host.is_empty() && host.bytes().all(fits))
+            host.is_some_and(|host| !host.is_empty() && host.bytes().all(is_host_byte))
         };
         match self.cors_origins.iter().find(|origin| !is_valid(origin)) {
             Some(origin) => Err(format!(
@@ -163,22 +163,15 @@ impl ApiConfig {
         if self.certificate.is_some() != self.key.is_some() {
             return Err("`certificate` and `key` must be set together".into());
         }
+
         let address = match self.listen.as_deref() {
             Some(OFF) => return Ok(None),
             Some(text) => text.parse().map_err(|_| {
                 format!("{text:?} is neither IP:PORT, such as 127.0.0.1:8300, nor \"{OFF}\"")
             })?,
-            None => {
-                let port = node.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
-                let port = match port.unwrap_or_default() {
-                    0 => 0,
-                    port => {
-                        port.checked_add(API_PORT_OFFSET).unwrap_or_else(|| port - API_PORT_OFFSET)
-                    }
-                };
-                SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), port)
-            }
+            None => SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), default_api_port(node)),
         };
+
         if !address.ip().is_loopback() && self.certificate.is_none() {
             return Err(format!(
                 "{address} is not a loopback address and requires TLS; set `certificate` and \
@@ -187,6 +180,15 @@ impl ApiConfig {
             ));
         }
         Ok(Some(address))
+    }
+}
+
+/// Derives the API's port from a node's peer address. Port 0, meaning any free port, stays 0.
+fn default_api_port(peer_address: &str) -> u16 {
+    let peer_port = peer_address.rsplit_once(':').and_then(|(_, port)| port.parse::<u16>().ok());
+    match peer_port {
+        None | Some(0) => 0,
+        Some(port) => port.checked_add(API_PORT_OFFSET).unwrap_or_else(|| port - API_PORT_OFFSET),
     }
 }
 

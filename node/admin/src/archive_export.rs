@@ -20,9 +20,12 @@ impl ClusterClient {
         let list = |NodeClient { transport, address }| async move {
             Ok((client::export(&transport, &address, range).await?, address))
         };
-        let (results, mut segments) = (self.broadcast(list).await?, BTreeMap::<_, Vec<_>>::new());
+        let results = self.broadcast(list).await?;
+        let mut segments = BTreeMap::<_, Vec<_>>::new();
         for (ids, address) in results.values().flatten() {
-            ids.iter().for_each(|id| segments.entry(id.clone()).or_default().push(address.clone()));
+            for id in ids.iter() {
+                segments.entry(id.clone()).or_default().push(address.clone());
+            }
         }
         Ok(ArchiveListing { segments, failures: node_errors(&results).collect() })
     }

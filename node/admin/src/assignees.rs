@@ -34,26 +34,41 @@ pub fn resolve_assignee(
     if access.users().get(name).is_some_and(|user| user.locked) {
         return Err(AssigneeError::Disabled(visible(name)));
     }
-    let links = access.tokens().values().filter(|it| it.kind == TokenKind::Link && now < it.until);
-    let mut all: Vec<&str> = links.map(|link| &*link.name).collect();
-    all.extend(access.users().keys().map(|name| &**name).chain([caller]));
-    all.retain(|name| access.users().get(*name).is_none_or(|user| !user.locked));
-    all.sort_unstable();
-    all.dedup();
-    let list = |names: &[&str]| {
-        let more = if names.len() > MAX_SUGGESTIONS { ", …" } else { "" };
-        format!("one of: {}{more}", visible(&names[..names.len().min(MAX_SUGGESTIONS)].join(", ")))
-    };
+
+    let all = assignable_names(access, caller, now);
     let matching: Vec<&str> = all.iter().copied().filter(|user| is_name_of(name, user)).collect();
     match matching[..] {
         [] => {
-            warn(&format!("{name:?} is not a user; you may have meant {}", list(&all)));
+            warn(&format!("{name:?} is not a user; you may have meant {}", suggest(&all)));
             Ok(name.into())
         }
         [user] => Ok(user.into()),
         _ if matching.contains(&name) => Ok(name.into()),
-        _ => Err(AssigneeError::Ambiguous(visible(name), list(&matching))),
+        _ => Err(AssigneeError::Ambiguous(visible(name), suggest(&matching))),
     }
+}
+
+/// Returns the sorted names of the users, the invited users and the caller, unless disabled.
+fn assignable_names<'a>(
+    access: &'a AccessControl,
+    caller: &'a str,
+    now: Timestamp,
+) -> Vec<&'a str> {
+    let links =
+        access.tokens().values().filter(|token| token.kind == TokenKind::Link && now < token.until);
+    let mut names: Vec<&str> = links.map(|link| &*link.name).collect();
+    names.extend(access.users().keys().map(|name| &**name).chain([caller]));
+
+    names.retain(|name| access.users().get(*name).is_none_or(|user| !user.locked));
+    names.sort_unstable();
+    names.dedup();
+    names
+}
+
+fn suggest(names: &[&str]) -> String {
+    let shown = &names[..names.len().min(MAX_SUGGESTIONS)];
+    let more = if names.len() > MAX_SUGGESTIONS { ", …" } else { "" };
+    format!("one of: {}{more}", visible(&shown.join(", ")))
 }
 
 impl FindingSource {

@@ -78,9 +78,15 @@ impl AuditSpool {
         let dir = data.join("audit-spool");
         let listed = spool_files::list(&dir);
         let skipped = Mutex::new(listed.as_ref().err().map(ToString::to_string));
-        let (waiting, (added, last_request)) =
-            (Mutex::new(listed.unwrap_or_default()), Default::default());
-        Self { dir, node, log, waiting, added, last_request, skipped }
+        Self {
+            dir,
+            node,
+            log,
+            waiting: Mutex::new(listed.unwrap_or_default()),
+            added: tokio::sync::Mutex::default(),
+            last_request: Mutex::default(),
+            skipped,
+        }
     }
 
     /// Returns the number of entries that are not in the audit log yet.
@@ -95,7 +101,9 @@ impl AuditSpool {
         if has_quorum && self.waiting() == 0 {
             let commit = async {
                 loop {
-                    match self.send(*sent.insert(self.next_request()), &entry).await {
+                    let id = self.next_request();
+                    sent = Some(id);
+                    match self.send(id, &entry).await {
                         Ok(Some(Rejection::ForgottenClient(_))) => {}
                         reply => return matches!(reply, Ok(None)),
                     }
@@ -105,10 +113,12 @@ impl AuditSpool {
                 return Ok(());
             }
         }
+
         let mut added = self.added.lock().await;
         if self.waiting() >= SPOOL_CAPACITY {
             return Err(SpoolError::Full);
         }
+
         // The entry of a failure has the time of its request, and must follow it.
         *added += 1;
         let name = format!("{:020}-{added:010}-{:016x}.json", entry.at.micros(), random());
@@ -126,6 +136,7 @@ impl AuditSpool {
                 sleep(RETRY_INTERVAL).await;
                 continue;
             };
+
             match self.commit(&path).await {
                 Ok(true) => {}
                 Ok(false) => {
@@ -149,6 +160,7 @@ impl AuditSpool {
         if spooled.sent.replace(id).is_none() {
             spool_files::write(path, &spooled).await?;
         }
+
         match self.send(id, &noted).await {
             Ok(None) => {}
             // No request with this ID can be applied any more, so the chain has the answer.
@@ -156,17 +168,21 @@ impl AuditSpool {
                 let NodeClient { transport, address } = self.node.clone();
                 let cluster = ClusterClient::new(transport, vec![address]);
                 let Ok((_, chain)) = cluster.audit(0).await else { return Ok(false) };
-                if !chain.iter().any(|(_, it, _)| *it == noted || *it == spooled.entry) {
+                if !chain.iter().any(|(_, logged, _)| *logged == noted || *logged == spooled.entry)
+                {
                     spooled.sent = None;
                     return spool_files::write(path, &spooled).await.map(|()| false);
                 }
             }
             Ok(Some(refusal)) => {
-                let (path, reason) = (path.to_owned(), refusal.to_string());
-                return Err(files::Error::Content { path, reason });
+                return Err(files::Error::Content {
+                    path: path.to_owned(),
+                    reason: refusal.to_string(),
+                });
             }
             Err(_) => return Ok(false),
         }
+
         spool_files::remove(path).map(|()| true)
     }
 
@@ -187,7 +203,8 @@ impl AuditSpool {
 
     /// Proposes an entry. Returns the rejection if the control log refuses it.
     async fn send(&self, id: RequestId, entry: &AuditEntry) -> Result<Option<Rejection>, Error> {
-        let ((client, sequence), command) = (id, Command::Note(Box::new(entry.clone())));
+        let (client, sequence) = id;
+        let command = Command::Note(Box::new(entry.clone()));
         let request = Box::new(CommandRequest { client, sequence, command });
         match self.node.call(&ControlRequest::Propose(request), CHANGE_TIMEOUT).await? {
             ControlResponse::Reply(CommandReply::Refused(rejection)) => {

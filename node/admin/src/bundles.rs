@@ -40,18 +40,22 @@ impl Rollouts {
     pub fn plan(&self, version: u64, step: &BundleStep) -> Result<String, Error> {
         let bundle = self.bundle(version)?;
         let reachable = || self.nodes.values().flatten();
-        let is_ready =
-            |s: &&RolloutStatus| s.local_state.get(&version).is_some_and(|h| h == "ready");
-        let (all, active) = (self.nodes.len(), describe_version(self.latest.active));
+        let is_ready = |status: &&RolloutStatus| {
+            status.local_state.get(&version).is_some_and(|state| state == "ready")
+        };
+        let all = self.nodes.len();
+        let active = describe_version(self.latest.active);
+
         Ok(match step {
             BundleStep::Shadow => format!(
                 "{all} nodes score a sample of their events with bundle {version} in shadow mode"
             ),
             BundleStep::Canary(region) => {
-                let nodes = reachable().filter(|s| s.region == *region);
+                let nodes = reachable().filter(|status| status.region == *region);
                 // An unreachable node might belong to that region.
                 if nodes.clone().next().is_none() && self.nodes.values().all(Result::is_ok) {
-                    let known: BTreeSet<&String> = reachable().map(|s| &s.region).collect();
+                    let known: BTreeSet<&String> =
+                        reachable().map(|status| &status.region).collect();
                     return Err(Error::unknown("region", region, known));
                 }
                 let ready = nodes.clone().filter(is_ready).count();
@@ -78,7 +82,7 @@ impl Rollouts {
 }
 
 fn describe_version(version: Option<u64>) -> String {
-    version.map_or_else(|| "locally trained models".into(), |v| format!("bundle {v}"))
+    version.map_or_else(|| "locally trained models".into(), |version| format!("bundle {version}"))
 }
 
 impl ClusterClient {
@@ -87,7 +91,7 @@ impl ClusterClient {
             Ok(client::status(&node.transport, &node.address).await?)
         };
         let nodes = self.broadcast(request).await?;
-        let latest = nodes.values().flatten().max_by_key(|s| s.applied).cloned();
+        let latest = nodes.values().flatten().max_by_key(|status| status.applied).cloned();
         let latest = latest.ok_or_else(|| Error::Unreachable(node_errors(&nodes).collect()))?;
         Ok(Rollouts { nodes, latest })
     }
@@ -100,6 +104,7 @@ impl ClusterClient {
     pub async fn plan_bundle(&self, bytes: &[u8], auto: bool) -> Result<String, Error> {
         let tested = Bundle::decode(bytes).and_then(|bundle| bundle.self_test());
         tested.map_err(|error| Error::Declined(format!("bundle self-test failed: {error}")))?;
+
         let hash = hex_hash(bytes);
         let all = self.rollouts().await?;
         let known = all.latest.bundles.iter().find(|(_, bundle)| bundle.hash == hash);

@@ -20,9 +20,19 @@ pub fn split_client(detail: &str) -> (&str, &str) {
 /// The parts of a request's detail: the node that spooled it, its failure, and the request's body.
 struct Detail<'a> {
     offline_on: Option<&'a str>,
-    /// Whether the change may have been made, and the HTTP status.
-    failure: Option<(bool, &'a str)>,
+    failure: Option<Failure<'a>>,
     body: &'a str,
+}
+
+/// The way in which a request failed.
+enum Failure<'a> {
+    /// The change may have been made.
+    UnknownOutcome {
+        status: &'a str,
+    },
+    Refused {
+        status: &'a str,
+    },
 }
 
 impl<'a> Detail<'a> {
@@ -32,13 +42,15 @@ impl<'a> Detail<'a> {
         };
         let offline = split(detail, OFFLINE_NOTE);
         let rest = offline.map_or(detail, |(_, rest)| rest);
-        let unknown = split(rest, "outcome unknown: ");
-        let failure = unknown.or_else(|| split(rest, "not done: "));
-        Self {
-            offline_on: offline.map(|(node, _)| node),
-            failure: failure.map(|(status, _)| (unknown.is_some(), status)),
-            body: failure.map_or(rest, |(_, body)| body),
-        }
+
+        let (failure, body) = if let Some((status, body)) = split(rest, "outcome unknown: ") {
+            (Some(Failure::UnknownOutcome { status }), body)
+        } else if let Some((status, body)) = split(rest, "not done: ") {
+            (Some(Failure::Refused { status }), body)
+        } else {
+            (None, rest)
+        };
+        Self { offline_on: offline.map(|(node, _)| node), failure, body }
     }
 }
 
@@ -50,11 +62,11 @@ pub fn display_path(path: &str) -> String {
 /// Leaves one item per request. A request is recorded before it runs, so one that fails has a
 /// second entry, which replaces the first.
 pub fn outcomes<T>(mut items: Vec<T>, entry: impl Fn(&T) -> &AuditEntry) -> Vec<T> {
-    let key = |it: &AuditEntry| (it.at, it.actor.clone());
-    let is_failure = |it: &AuditEntry| Detail::parse(&it.detail).failure.is_some();
-    let failures = items.iter().map(&entry).filter(|it| is_failure(it));
+    let key = |entry: &AuditEntry| (entry.at, entry.actor.clone());
+    let is_failure = |entry: &AuditEntry| Detail::parse(&entry.detail).failure.is_some();
+    let failures = items.iter().map(&entry).filter(|entry| is_failure(entry));
     let failed: BTreeSet<_> = failures.map(key).collect();
-    items.retain(|it| is_failure(entry(it)) || !failed.contains(&key(entry(it))));
+    items.retain(|item| is_failure(entry(item)) || !failed.contains(&key(entry(item))));
     items
 }
 
@@ -72,18 +84,25 @@ pub fn describe(entry: &AuditEntry) -> String {
     let (detail, client) = split_client(&entry.detail);
     let Detail { offline_on, failure, body } = Detail::parse(detail);
     let fields = parse_fields(body);
-    let mut clauses = describe_request((method, path), body, &fields);
+
+    let mut clauses = describe_request(method, path, body, &fields);
     if fields["plan"] == true || query.contains("plan=true") {
         clauses = vec![format!("preview a request to {}", clauses.join(" and "))];
     }
     let wanted = clauses.join(" and ");
     let sentence = match failure {
-        None => clauses.iter().map(|it| past_tense(it)).collect::<Vec<_>>().join(" and "),
-        Some((true, status)) => format!("tried to {wanted}, with an unknown outcome ({status})"),
-        Some((false, status)) => format!("tried to {wanted}, but was refused ({status})"),
+        None => clauses.iter().map(|clause| past_tense(clause)).collect::<Vec<_>>().join(" and "),
+        Some(Failure::UnknownOutcome { status }) => {
+            format!("tried to {wanted}, with an unknown outcome ({status})")
+        }
+        Some(Failure::Refused { status }) => {
+            format!("tried to {wanted}, but was refused ({status})")
+        }
     };
+
     // An incident's reason is part of the phrase.
-    let reason = fields["reason"].as_str().filter(|it| !it.is_empty() && !path.contains("/inc"));
+    let reason =
+        fields["reason"].as_str().filter(|text| !text.is_empty() && !path.contains("/inc"));
     let reason = reason.map(|reason| format!(" (reason: {reason})")).unwrap_or_default();
     let offline = offline_on.map(|node| format!(" ({OFFLINE_NOTE}{node})")).unwrap_or_default();
     format!("{sentence}{reason}{offline}{client}")
@@ -120,12 +139,13 @@ fn field(fields: &Value, name: &str) -> String {
 }
 
 /// Describes a request as imperative clauses.
-fn describe_request((method, path): (&str, &str), body: &str, fields: &Value) -> Vec<String> {
+fn describe_request(method: &str, path: &str, body: &str, fields: &Value) -> Vec<String> {
     let segments: Vec<&str> = path.strip_prefix("/api/v1/").unwrap_or(path).split('/').collect();
     let findings = |ids: &Value| match ids.as_array() {
         Some(ids) => text::plural(ids.len() as u64, "finding", "findings"),
         None => "several findings".into(),
     };
+
     let route = (method, segments.as_slice());
     let phrase = match route {
         ("GET", _) => {
@@ -147,7 +167,7 @@ fn describe_request((method, path): (&str, &str), body: &str, fields: &Value) ->
             format!("add a notification channel ({})", body.split(", {").next().unwrap_or_default())
         }
         ("PUT", ["notify", "targets", name]) => {
-            let destination = body.split_once(", {").map(|(it, _)| format!(" ({it})"));
+            let destination = body.split_once(", {").map(|(target, _)| format!(" ({target})"));
             format!("save notification channel {name}{}", destination.unwrap_or_default())
         }
         _ => describe_response(route, fields)
@@ -160,8 +180,11 @@ fn describe_request((method, path): (&str, &str), body: &str, fields: &Value) ->
 }
 
 fn describe_triage(update: &Value, subject: &str) -> Vec<String> {
-    let words = |name: &str| Some(update.get(name)?.as_str().map(|it| it.replace(['_', '-'], " ")));
-    let reason = words("reason").flatten().map(|it| format!(" as {it}")).unwrap_or_default();
+    // `None` if the update leaves a field alone, and `Some(None)` if it clears the field.
+    let words =
+        |name: &str| Some(update.get(name)?.as_str().map(|text| text.replace(['_', '-'], " ")));
+
+    let reason = words("reason").flatten().map(|text| format!(" as {text}")).unwrap_or_default();
     let status = words("status").flatten().map(|status| match &*status {
         "open" => format!("reopen {subject}"),
         "in progress" => format!("acknowledge {subject}"),
@@ -182,12 +205,14 @@ fn describe_triage(update: &Value, subject: &str) -> Vec<String> {
     let contained = update["contained"].as_bool().map(|is_contained| {
         format!("mark {subject} as {}contained", if is_contained { "" } else { "not " })
     });
+
     let mut all: Vec<_> =
         [label, status, assignee, severity, contained].into_iter().flatten().collect();
-    all.iter_mut().skip(1).for_each(|clause| {
-        *clause =
-            clause.replacen(subject, if subject.ends_with("findings") { "them" } else { "it" }, 1);
-    });
+    // Only the first clause names the subject.
+    let pronoun = if subject.ends_with("findings") { "them" } else { "it" };
+    for clause in all.iter_mut().skip(1) {
+        *clause = clause.replacen(subject, pronoun, 1);
+    }
     if all.is_empty() { vec![format!("update {subject}")] } else { all }
 }
 
@@ -237,7 +262,8 @@ fn describe_answer(answer: &str, run: &str) -> String {
 }
 
 fn describe_access(route: Route<'_>, fields: &Value) -> Option<String> {
-    let (name, role) = (field(fields, "name"), field(fields, "role"));
+    let name = field(fields, "name");
+    let role = field(fields, "role");
     Some(match route {
         ("PUT", ["me", "password"]) => "set a password".into(),
         ("DELETE", ["sessions", "current"]) => "sign out".into(),
@@ -259,8 +285,11 @@ fn describe_detection(route: Route<'_>, fields: &Value) -> Option<String> {
     let switch = if fields["enabled"] == false { "disable" } else { "enable" };
     Some(match route {
         ("POST", ["exceptions"]) => {
-            let scope = ["host", "account", "address"].iter().find_map(|it| fields[it].as_str());
-            format!("add an exception{}", scope.map(|it| format!(" for {it}")).unwrap_or_default())
+            let scope = ["host", "account", "address"].iter().find_map(|key| fields[key].as_str());
+            format!(
+                "add an exception{}",
+                scope.map(|entity| format!(" for {entity}")).unwrap_or_default()
+            )
         }
         ("DELETE", ["exceptions", id]) => format!("remove exception {id}"),
         ("PATCH", ["rules", id]) if fields["enabled"].is_boolean() => format!("{switch} rule {id}"),
@@ -305,7 +334,7 @@ fn describe_operation(route: Route<'_>, fields: &Value) -> Option<String> {
         ("DELETE", ["flags", name]) => format!("clear flag {name}"),
         ("POST", ["actors", "acts"]) => {
             let verbs = ["suspend", "resume", "stop", "start", "kill"];
-            let verb = verbs.into_iter().find(|it| fields["act"] == *it).unwrap_or("restart");
+            let verb = verbs.into_iter().find(|verb| fields["act"] == *verb).unwrap_or("restart");
             format!("{verb} {} on {}", display_path(&get("path")), get("node"))
         }
         ("POST", ["experiments", "runs"]) => format!("start experiment {}", get("experiment")),
@@ -320,21 +349,23 @@ fn describe_operation(route: Route<'_>, fields: &Value) -> Option<String> {
 fn describe_command(command: &str, detail: &str) -> String {
     // A refusal's reason may contain a colon, and so do these phrases.
     let phrases = [": triage ", ": add site ", ": change site ", ": add exception "];
-    let end = match detail.starts_with("done: ") {
-        true => detail.find(": "),
-        false => phrases.iter().find_map(|it| detail.find(it)).or_else(|| detail.rfind(": ")),
+    let end = if detail.starts_with("done: ") {
+        detail.find(": ")
+    } else {
+        phrases.iter().find_map(|phrase| detail.find(phrase)).or_else(|| detail.rfind(": "))
     };
     let (outcome, phrase) = end.map_or((detail, ""), |end| (&detail[..end], &detail[end + 2..]));
     if command == "Search" && outcome == "done" {
         return format!("searched for {phrase}");
     }
 
-    let answer = phrase.strip_prefix("answer run ").and_then(|it| it.split_once(" with "));
+    let answer = phrase.strip_prefix("answer run ").and_then(|rest| rest.split_once(" with "));
     let phrase = match answer {
         Some((run, answer)) => describe_answer(answer.trim_matches('`'), run),
         _ if phrase.starts_with(char::is_lowercase) && phrase.contains(' ') => phrase.to_owned(),
         _ => format!("send the command {command}"),
     };
+
     match outcome.strip_prefix("refused, ") {
         _ if outcome == "done" => format!("used the CLI to {phrase}"),
         _ if outcome == "unchanged" => format!("used the CLI to {phrase}, which changed nothing"),

@@ -105,7 +105,8 @@ impl ClusterClient {
     where
         F: Future<Output = Result<T, Error>> + Send + 'static,
     {
-        Ok(self.broadcast_to(&self.first_reachable().await?.1, request).await)
+        let (_, first) = self.first_reachable().await?;
+        Ok(self.broadcast_to(&first, request).await)
     }
 
     async fn broadcast_to<T: Send + 'static, F>(
@@ -147,7 +148,8 @@ impl ClusterClient {
         &'a self,
         change: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
     ) -> Result<T, Error> {
-        let (mut unreachable, mut lost) = (Vec::new(), None);
+        let mut unreachable = Vec::new();
+        let mut lost = None;
         for address in &self.nodes {
             match change(address.clone()).await {
                 Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
@@ -165,6 +167,7 @@ impl ClusterClient {
                 result => return Ok(result?),
             }
         }
+
         Err(lost.map_or(Error::Unreachable(unreachable), Error::OutcomeUnknown))
     }
 
@@ -221,6 +224,7 @@ impl ClusterClient {
         let client = Client { opened: status.applied, nonce: random() };
         let request =
             ControlRequest::Propose(Box::new(CommandRequest { client, sequence: 1, command }));
+
         let mut last_error = String::new();
         for _ in 0..MAX_ATTEMPTS {
             match call(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
@@ -290,8 +294,8 @@ pub(super) async fn status(
 
 pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a MemberView, Error> {
     let all = || status.members.values();
-    let found = all().find(|m| m.name == name);
-    found.ok_or_else(|| Error::unknown("member", name, all().map(|m| &m.name)))
+    let found = all().find(|member| member.name == name);
+    found.ok_or_else(|| Error::unknown("member", name, all().map(|member| &member.name)))
 }
 
 /// Returns an operator's transport and the node addresses from its configuration.
@@ -299,13 +303,16 @@ pub fn operator(config: &Path) -> Result<(Transport, Vec<String>), cluster_files
     let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
     let credentials = cluster_files::credentials(&tls)?;
     let transport = Transport::new(credentials, Arc::new(TcpConnector), None, random());
+
     if let Some(own) = transport.tenant()
         && SELECTED_TENANT.get().get().is_some_and(|name| name == DEFAULT_TENANT)
     {
         let reason = format!("its certificate is for tenant {own}, not for the default tenant");
         return Err(host::files::Error::Content { path: config.to_owned(), reason }.into());
     }
-    Ok((selected_tenant().map(|name| transport.for_tenant(&name)).unwrap_or(transport), nodes))
+
+    let transport = selected_tenant().map(|name| transport.for_tenant(&name)).unwrap_or(transport);
+    Ok((transport, nodes))
 }
 
 static SELECTED_TENANT: ProcessLocal<OnceLock<String>> = ProcessLocal::new(OnceLock::new);

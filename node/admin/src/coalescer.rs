@@ -92,14 +92,19 @@ impl Coalescer {
     /// Emits the changes whose window has ended.
     pub fn tick(&mut self, now: Duration, mut emit: impl FnMut(CoalescedChange)) {
         let mut due = Vec::new();
-        self.pending.retain(|_, (at, pending)| {
-            if now < *at {
+        self.pending.retain(|_, (window_end, pending)| {
+            if now < *window_end {
                 return true;
             }
-            *at = now + COALESCE_WINDOW;
-            pending.take().map(|record| due.push(record)).is_some()
+            *window_end = now + COALESCE_WINDOW;
+            let Some(record) = pending.take() else { return false };
+            due.push(record);
+            true
         });
-        due.into_iter().for_each(|record| self.add_to_group(record, now, &mut emit));
+        for record in due {
+            self.add_to_group(record, now, &mut emit);
+        }
+
         let expired = self.groups.extract_if(.., |_, group| group.due <= now);
         for (key, mut group) in expired.filter(|(_, group)| !group.ids.is_empty()) {
             emit(match group.only.take() {
@@ -116,22 +121,31 @@ impl Coalescer {
         emit: &mut impl FnMut(CoalescedChange),
     ) {
         let key = GroupKey::from_record(&record);
-        let (first_seen, last_seen) = (record.first_seen, record.last_seen);
+        let first_seen = record.first_seen;
+        let last_seen = record.last_seen;
         let Some(group) = self.groups.get_mut(&key) else {
-            let (ids, only) = (Vec::new(), None);
-            let group =
-                FindingGroup { ids, first_seen, last_seen, only, due: now + COALESCE_WINDOW };
+            let group = FindingGroup {
+                ids: Vec::new(),
+                first_seen,
+                last_seen,
+                only: None,
+                due: now + COALESCE_WINDOW,
+            };
             self.groups.insert(key, group);
             return emit(CoalescedChange::First(record));
         };
+
         if group.ids.is_empty() {
-            (group.first_seen, group.last_seen) = (first_seen, last_seen);
+            // The finding that opened the window was emitted on its own.
+            group.first_seen = first_seen;
+            group.last_seen = last_seen;
         }
         group.ids.push(record.id);
         group.first_seen = group.first_seen.min(first_seen);
         group.last_seen = group.last_seen.max(last_seen);
-        group.only = Some(&record).filter(|_| group.ids.len() == 1).cloned();
+        group.only = (group.ids.len() == 1).then(|| record.clone());
         emit(CoalescedChange::Each(record));
+
         if group.ids.len() >= MAX_GROUP_SIZE {
             let full = FindingGroup { ids: std::mem::take(&mut group.ids), only: None, ..*group };
             emit(CoalescedChange::Many(key, full));

@@ -252,6 +252,10 @@ pub enum Error {
     Value { field: &'static str, reason: String },
 }
 
+fn invalid(field: &'static str, reason: String) -> Error {
+    Error::Value { field, reason }
+}
+
 fn lan() -> String {
     "lan".into()
 }
@@ -263,72 +267,122 @@ impl NodeConfig {
 
     pub fn parse(text: &str) -> Result<Self, Error> {
         let mut config: Self = toml::from_str(text)?;
-        let value = |field, reason: String| Error::Value { field, reason };
-        config.retention.check().map_err(|reason| value("retention", reason))?;
+        config.retention.check().map_err(|reason| invalid("retention", reason))?;
         config.merge_retention();
-        let (cluster, region, name) = (&config.cluster, &config.region, &config.name);
-        Identity::node(cluster, region, name)
-            .map_err(|e| value("cluster, region, name", e.to_string()))?;
-        check_address("listen", &config.listen)?;
-        config.advertise.iter().try_for_each(|a| check_address("advertise", a))?;
-        config.seeds.iter().try_for_each(|s| check_address("seeds", s))?;
-        config.tls.renew.iter().try_for_each(|r| check_address("tls.renew", r))?;
-        if config.profile().is_none() {
-            let reason = format!("{:?} is not one of lan, wan80 or wan150", config.profile);
-            return Err(value("profile", reason));
+
+        config.check_membership()?;
+        config.check_limits()?;
+        config.check_inputs_and_storage()?;
+        config.check_http()?;
+        config.check_periods()?;
+        Ok(config)
+    }
+
+    /// Checks the node's identity and the settings by which it reaches its peers.
+    fn check_membership(&self) -> Result<(), Error> {
+        Identity::node(&self.cluster, &self.region, &self.name)
+            .map_err(|error| invalid("cluster, region, name", error.to_string()))?;
+
+        check_address("listen", &self.listen)?;
+        if let Some(address) = &self.advertise {
+            check_address("advertise", address)?;
         }
-        let (min, max) = (FeatureLevel::BASE, FeatureLevel::CURRENT);
-        if let Some(level) = config.feature_level.filter(|level| !(min..=max).contains(level)) {
-            return Err(value("feature_level", format!("{level} is not between {min} and {max}")));
+        for seed in &self.seeds {
+            check_address("seeds", seed)?;
         }
-        if let Some(mib) = config.memory_mb.filter(|mib| MemoryBudget::from_mib(*mib).is_none()) {
+        if let Some(address) = &self.tls.renew {
+            check_address("tls.renew", address)?;
+        }
+
+        if self.profile().is_none() {
+            let reason = format!("{:?} is not one of lan, wan80 or wan150", self.profile);
+            return Err(invalid("profile", reason));
+        }
+        Ok(())
+    }
+
+    fn check_limits(&self) -> Result<(), Error> {
+        let min = FeatureLevel::BASE;
+        let max = FeatureLevel::CURRENT;
+        if let Some(level) = self.feature_level.filter(|level| !(min..=max).contains(level)) {
+            return Err(invalid(
+                "feature_level",
+                format!("{level} is not between {min} and {max}"),
+            ));
+        }
+        if let Some(mib) = self.memory_mb.filter(|mib| MemoryBudget::from_mib(*mib).is_none()) {
             let reason = format!("{mib} is below the minimum of {}", MemoryBudget::MIN_MIB);
-            return Err(value("memory_mb", reason));
+            return Err(invalid("memory_mb", reason));
         }
-        if config.wan_ms > MAX_WAN_MS {
-            let reason = format!("{} ms exceeds the maximum of {MAX_WAN_MS} ms", config.wan_ms);
-            return Err(value("wan_ms", reason));
+        if self.wan_ms > MAX_WAN_MS {
+            let reason = format!("{} ms exceeds the maximum of {MAX_WAN_MS} ms", self.wan_ms);
+            return Err(invalid("wan_ms", reason));
         }
-        config.api.address(&config.listen).map_err(|reason| value("api.listen", reason))?;
-        for syslog in &config.syslog {
-            syslog.check().map_err(|reason| value("syslog", reason))?;
+        Ok(())
+    }
+
+    fn check_inputs_and_storage(&self) -> Result<(), Error> {
+        self.api.address(&self.listen).map_err(|reason| invalid("api.listen", reason))?;
+        for syslog in &self.syslog {
+            syslog.check().map_err(|reason| invalid("syslog", reason))?;
         }
-        config.response_targets.check().map_err(|reason| value("response_targets", reason))?;
-        config.archive.check().map_err(|reason| value("archive", reason))?;
-        config.vault.check().map_err(|reason| value("vault", reason))?;
-        config.netflow.iter().try_for_each(|it| it.check()).map_err(|it| value("netflow", it))?;
-        for nats in &config.nats {
-            nats.check().map_err(|reason| value("nats", reason))?;
+
+        self.response_targets.check().map_err(|reason| invalid("response_targets", reason))?;
+        self.archive.check().map_err(|reason| invalid("archive", reason))?;
+        self.vault.check().map_err(|reason| invalid("vault", reason))?;
+
+        for netflow in &self.netflow {
+            netflow.check().map_err(|reason| invalid("netflow", reason))?;
         }
-        config.kafka.iter().try_for_each(|it| it.check()).map_err(|it| value("kafka", it))?;
-        config.s3.iter().try_for_each(|it| it.check()).map_err(|it| value("s3", it))?;
-        for (name, inputs) in &config.tenants {
-            let checked = check_tenant_name(name).map_err(|it| it.to_string()).and(inputs.check());
-            checked.map_err(|reason| value("tenants", format!("{name}: {reason}")))?;
+        for nats in &self.nats {
+            nats.check().map_err(|reason| invalid("nats", reason))?;
         }
+        for topic in &self.kafka {
+            topic.check().map_err(|reason| invalid("kafka", reason))?;
+        }
+        for bucket in &self.s3 {
+            bucket.check().map_err(|reason| invalid("s3", reason))?;
+        }
+
+        for (name, inputs) in &self.tenants {
+            let checked =
+                check_tenant_name(name).map_err(|error| error.to_string()).and(inputs.check());
+            checked.map_err(|reason| invalid("tenants", format!("{name}: {reason}")))?;
+        }
+        Ok(())
+    }
+
+    /// Checks the URLs, proxies and origins with which the node exchanges HTTP requests.
+    fn check_http(&self) -> Result<(), Error> {
         let is_usable =
-            |urls: &[String]| !urls.is_empty() && urls.iter().all(|it| host::http::is_safe(it));
-        if config.uplink.as_ref().is_some_and(|uplink| !is_usable(&uplink.urls)) {
-            return Err(value("uplink.urls", "list at least one URL, and use HTTPS".into()));
+            |urls: &[String]| !urls.is_empty() && urls.iter().all(|url| host::http::is_safe(url));
+        if self.uplink.as_ref().is_some_and(|uplink| !is_usable(&uplink.urls)) {
+            return Err(invalid("uplink.urls", "list at least one URL, and use HTTPS".into()));
         }
-        config.proxy.check().map_err(|reason| value("proxy", reason))?;
-        config.api.proxy_networks().map_err(|reason| value("api.trusted_proxies", reason))?;
-        config.api.check_origins().map_err(|reason| value("api.cors_origins", reason))?;
-        if let Some(traces) = &config.traces {
-            traces.check().map_err(|reason| value("traces", reason))?;
+
+        self.proxy.check().map_err(|reason| invalid("proxy", reason))?;
+        self.api.proxy_networks().map_err(|reason| invalid("api.trusted_proxies", reason))?;
+        self.api.check_origins().map_err(|reason| invalid("api.cors_origins", reason))?;
+        if let Some(traces) = &self.traces {
+            traces.check().map_err(|reason| invalid("traces", reason))?;
         }
-        if let Some(openid) = &config.api.openid {
-            openid.validate().map_err(|reason| value("api.openid", reason))?;
+        if let Some(openid) = &self.api.openid {
+            openid.validate().map_err(|reason| invalid("api.openid", reason))?;
         }
-        if config.sources.min_silence_secs == 0 {
-            return Err(value("sources.min_silence_secs", "use at least 1 second".into()));
+        Ok(())
+    }
+
+    fn check_periods(&self) -> Result<(), Error> {
+        if self.sources.min_silence_secs == 0 {
+            return Err(invalid("sources.min_silence_secs", "use at least 1 second".into()));
         }
-        let days = config.findings.retention_days;
+
+        let days = self.findings.retention_days;
         if !(1..=MAX_RETENTION_DAYS).contains(&days) {
             let reason = format!("{days} days is not between 1 and {MAX_RETENTION_DAYS}");
-            return Err(value("threats.retention_days", reason));
+            return Err(invalid("threats.retention_days", reason));
         }
-        Ok(config)
+        Ok(())
     }
 
     /// Applies `[retention]`, which takes precedence over the keys that preceded it.
@@ -372,7 +426,9 @@ impl OperatorConfig {
 
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
-        config.nodes.iter().try_for_each(|n| check_address("nodes", n))?;
+        for node in &config.nodes {
+            check_address("nodes", node)?;
+        }
         if config.nodes.is_empty() {
             return Err(Error::Value { field: "nodes", reason: "add a node address".into() });
         }
@@ -423,6 +479,7 @@ impl NodeConfigTemplate {
             Some(address) => format!("advertise = {address:?}  # address for peers"),
         };
         let days = FindingsConfig::default().retention_days;
+
         format!(
             "# A node of a Watchfire cluster: `watchfire node --config THIS_FILE`\n\
              cluster = {cluster:?}\n\

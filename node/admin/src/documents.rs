@@ -59,6 +59,7 @@ impl ClusterClient {
                 rpc::call::<ParserService>(&self.transport, &address, &vec![], NODE_TIMEOUT).await
             })
         };
+
         let mut polls = 1;
         // A node may still be starting, or downloading a new version.
         let packed = loop {
@@ -68,6 +69,7 @@ impl ClusterClient {
             }
             tokio::time::sleep(POLL_INTERVAL).await;
         };
+
         if packed.is_empty() {
             return Ok(Parsers::default());
         }
@@ -98,8 +100,13 @@ impl ClusterClient {
         name: &str,
         expected_version: u64,
     ) -> Result<CommitOutcome, Error> {
-        let (name, expected, by) = (name.into(), Some(expected_version), Default::default());
-        self.propose(Command::PutDocument { name, expected, hash: None, by }).await
+        let command = Command::PutDocument {
+            name: name.into(),
+            expected: Some(expected_version),
+            hash: None,
+            by: Default::default(),
+        };
+        self.propose(command).await
     }
 
     /// Waits until all nodes use the current documents. Returns the number of nodes, and the reason
@@ -109,19 +116,13 @@ impl ClusterClient {
         loop {
             let expected = self.documents().await?;
             let results = self.broadcast(fetch_documents).await?;
-            let behind = |(name, result): (&String, &Result<Documents, Error>)| {
-                let reason = match result {
-                    Err(error) => Some(error.to_string()),
-                    Ok(all) if all.keys().ne(expected.keys()) => Some("not loaded".to_owned()),
-                    Ok(all) => all.iter().find_map(|(name, one)| match &one.problem {
-                        Some(problem) => Some(format!("{name}: {problem}")),
-                        None if one.hash != expected[name].hash => Some("not loaded".to_owned()),
-                        None => None,
-                    }),
-                };
-                Some((name.clone(), reason?))
-            };
-            let missing: BTreeMap<String, String> = results.iter().filter_map(behind).collect();
+            let missing: BTreeMap<String, String> = results
+                .iter()
+                .filter_map(|(node, loaded)| {
+                    Some((node.clone(), reason_for_lag(loaded, &expected)?))
+                })
+                .collect();
+
             polls += 1;
             if missing.is_empty() || polls == MAX_POLLS {
                 return Ok((results.len(), missing));
@@ -129,6 +130,23 @@ impl ClusterClient {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
+}
+
+/// Returns why a node does not use the `expected` documents, or `None` if it does.
+fn reason_for_lag(loaded: &Result<Documents, Error>, expected: &Documents) -> Option<String> {
+    let loaded = match loaded {
+        Ok(loaded) => loaded,
+        Err(error) => return Some(error.to_string()),
+    };
+    if loaded.keys().ne(expected.keys()) {
+        return Some("not loaded".to_owned());
+    }
+
+    loaded.iter().find_map(|(name, document)| match &document.problem {
+        Some(problem) => Some(format!("{name}: {problem}")),
+        None if document.hash != expected[name].hash => Some("not loaded".to_owned()),
+        None => None,
+    })
 }
 
 async fn fetch_documents(node: NodeClient) -> Result<Documents, Error> {

@@ -63,18 +63,24 @@ impl FindingSource {
                     ControlResponse::Exceptions(all) => all,
                     other => return unexpected(&other),
                 };
+
                 let mut sums: BTreeMap<ExceptionId, SuppressionCounts> = BTreeMap::new();
                 for (name, result) in cluster.broadcast(fetch_suppressed).await? {
                     match result {
-                        Ok(hidden) => hidden
-                            .iter()
-                            .for_each(|(id, more)| sums.entry(*id).or_default().add(more)),
-                        Err(error) => drop(missing.insert(name, error.to_string())),
+                        Ok(hidden) => {
+                            for (id, counts) in &hidden {
+                                sums.entry(*id).or_default().add(counts);
+                            }
+                        }
+                        Err(error) => {
+                            missing.insert(name, error.to_string());
+                        }
                     }
                 }
                 (all, sums)
             }
         };
+
         let listed = |exception: Exception| ExceptionStatus {
             id: exception.id().to_string(),
             scope: exception.scope(),
@@ -106,17 +112,20 @@ impl FindingSource {
     /// Removes and returns the exception whose ID starts with `prefix`.
     pub async fn remove_exception(&self, prefix: &str) -> Result<Exception, Error> {
         let (mut all, _) = self.exceptions().await?;
-        let known = all.iter().map(|one| one.id.clone()).collect::<Vec<_>>();
-        all.retain(|one| one.id.starts_with(&prefix.to_lowercase()));
+        let known = all.iter().map(|status| status.id.clone()).collect::<Vec<_>>();
+        all.retain(|status| status.id.starts_with(&prefix.to_lowercase()));
         let found = match all.len() {
             1 => all.remove(0).exception,
             0 => return Err(Error::unknown("exception", prefix, known)),
             more => {
-                let examples = all.iter().map(|one| format!("{} {}", one.id, one.scope)).collect();
-                let (matching, prefix) = (more as u64, prefix.to_owned());
+                let examples =
+                    all.iter().map(|status| format!("{} {}", status.id, status.scope)).collect();
+                let matching = more as u64;
+                let prefix = prefix.to_owned();
                 return Err(Error::Ambiguous { kind: "exceptions", prefix, matching, examples });
             }
         };
+
         match self {
             Self::Local(store) => drop(store.remove_exception(found.id())?),
             Self::Cluster(cluster, _) => {
@@ -136,12 +145,16 @@ impl FindingSource {
     pub async fn suppress(&self, ids: &[FindingId]) -> Result<Vec<ExceptionId>, Error> {
         let mut all = BTreeMap::new();
         for id in ids {
-            let exception = self.exception_for(&self.get(&FindingRef::Id(*id)).await?.1)?;
+            let (_, finding) = self.get(&FindingRef::Id(*id)).await?;
+            let exception = self.exception_for(&finding)?;
             all.insert(exception.id(), exception);
         }
-        for active in self.exceptions().await?.0.iter().filter(|it| !it.is_over) {
+
+        let (existing, _) = self.exceptions().await?;
+        for active in existing.iter().filter(|status| !status.is_over) {
             all.remove(&active.exception.id());
         }
+
         let added = now();
         let until = added.plus_secs(f64::from(DEFAULT_EXCEPTION_DAYS) * 86_400.0);
         for exception in all.values().cloned() {
@@ -163,17 +176,17 @@ impl FindingSource {
                 preview.hidden.push(finding);
             }
         };
+
         match self {
             Self::Local(store) => store.view()?.for_each_finding(visit)?,
             Self::Cluster(..) => {
                 let query = FindingQuery { limit: MAX_SCANNED, ..FindingQuery::default() };
-                self.list(query)
-                    .await?
-                    .records
-                    .iter()
-                    .for_each(|record| visit(record.to_finding()));
+                for record in &self.list(query).await?.records {
+                    visit(record.to_finding());
+                }
             }
         }
+
         preview.hidden.sort_by_key(|finding| std::cmp::Reverse(finding.last_seen));
         Ok(preview)
     }
@@ -198,11 +211,17 @@ pub fn check_conditions(exception: &Exception) -> Result<(), Error> {
     if let Some(Err(error)) = exception.filter.as_deref().map(::search::exception_filter) {
         return Err(Error::Declined(format!("invalid filter: {error}")));
     }
+
     let hosts = exception.host.iter().chain(&exception.address);
     let (selectors, hosts): (Vec<_>, Vec<_>) = hosts.partition(|text| text.contains('='));
     let account = exception.account.iter().filter(|text| Selector::parse(text).is_some());
-    account.chain(selectors).try_for_each(|it| Selector::check(it)).map_err(Error::Declined)?;
-    if let Some(text) = hosts.iter().find(|p| p.contains('/') && parse_network(p).is_none()) {
+    for selector in account.chain(selectors) {
+        Selector::check(selector).map_err(Error::Declined)?;
+    }
+
+    if let Some(text) =
+        hosts.iter().find(|host| host.contains('/') && parse_network(host).is_none())
+    {
         return Err(Error::Declined(format!("invalid network {text}: use the form 10.1.0.0/16")));
     }
     Ok(())

@@ -87,6 +87,7 @@ impl FindingSource {
         if first.matching <= first.records.len() as u64 {
             return Ok(first.records);
         }
+
         let mut all = Vec::with_capacity(first.matching as usize);
         for ids in id_ranges(first.matching) {
             let query = FindingQuery { ids, limit: u32::MAX, ..query.clone() };
@@ -121,6 +122,7 @@ impl FindingSource {
             Self::Local(store) => return Ok(store.view()?.filings()?),
             Self::Cluster(_, node) => node,
         };
+
         let mut all = Filings::new();
         loop {
             let after = all.last_key_value().map(|(id, _)| *id);
@@ -141,7 +143,8 @@ impl FindingSource {
         id: FindingId,
     ) -> Result<Option<(Incident, Vec<Example>)>, Error> {
         let all = self.incidents().await?;
-        let Some(mut incident) = all.into_iter().find(|one| one.findings.contains(&id)) else {
+        let Some(mut incident) = all.into_iter().find(|incident| incident.findings.contains(&id))
+        else {
             return Ok(None);
         };
         let examples = self.add_evidence(&mut incident).await?;
@@ -154,7 +157,8 @@ impl FindingSource {
         // Fetch concurrently, so that an unreachable node costs only one timeout.
         let detailed = incident.findings.iter().take(MAX_DETAILED_FINDINGS);
         for response in join_all(detailed.map(|id| self.examples(*id))).await {
-            examples.extend(response?.0);
+            let (found, _missing_nodes) = response?;
+            examples.extend(found);
         }
         add_techniques(incident, examples.iter());
         Ok(examples)
@@ -166,7 +170,9 @@ impl FindingSource {
             Self::Local(store) => return Ok((store.view()?.examples(id)?, Vec::new())),
             Self::Cluster(cluster, _) => cluster,
         };
-        let (mut all, mut missing) = (Vec::new(), Vec::new());
+
+        let mut all = Vec::new();
+        let mut missing = Vec::new();
         for (name, response) in cluster.broadcast(|node| examples_at(node, id)).await? {
             match response {
                 Ok(examples) => all.extend(examples),
@@ -185,7 +191,8 @@ impl FindingSource {
             }
             Self::Local(store) => {
                 let view = store.view()?;
-                let (labels, triage) = (view.labels()?, LocalTriage::read(&view)?);
+                let labels = view.labels()?;
+                let triage = LocalTriage::read(&view)?;
                 let record = |label: &Label| {
                     let finding =
                         view.finding(label.finding)?.unwrap_or_else(|| finding_from_label(label));
@@ -217,7 +224,9 @@ impl FindingSource {
             Self::Local(store) => return Ok((explain(store, id, depth)?, BTreeMap::new())),
             Self::Cluster(cluster, _) => cluster,
         };
-        let (budget, verify) = (depth.budget.to_string(), depth.verify);
+
+        let budget = depth.budget.to_string();
+        let verify = depth.verify;
         let fetch = |node: NodeClient| {
             let request = DataRequest::Explain { id, budget: budget.clone(), verify };
             async move {
@@ -227,14 +236,18 @@ impl FindingSource {
                 }
             }
         };
-        let (mut all, mut missing) = (Vec::new(), BTreeMap::new());
+
+        let mut all = Vec::new();
+        let mut missing = BTreeMap::new();
         for (name, response) in cluster.broadcast(fetch).await? {
             match response {
                 Ok(explained) => all.extend(explained),
-                Err(error) => drop(missing.insert(name, error.to_string())),
+                Err(error) => {
+                    missing.insert(name, error.to_string());
+                }
             }
         }
-        all.sort_by_key(|one| one.example.time);
+        all.sort_by_key(|verdict| verdict.example.time);
         Ok((all, missing))
     }
 
@@ -252,6 +265,7 @@ impl FindingSource {
         if descriptions.is_empty() {
             return Ok(TriageResult { descriptions, record });
         }
+
         let record = match self {
             Self::Cluster(_, node) => node.triage(record.id, update).await?,
             Self::Local(store) => store_triage(store, record, update)?,
@@ -265,31 +279,47 @@ impl FindingSource {
         ids: Vec<FindingId>,
         update: &TriageUpdate,
     ) -> Vec<(FindingId, Error)> {
+        if let Self::Cluster(_, node) = self {
+            return triage_concurrently(node, ids, update).await;
+        }
+
         let mut failed = Vec::new();
-        match self {
-            Self::Local(_) => {
-                for id in ids {
-                    let reference = FindingRef::Id(id);
-                    let result = async { self.triage(self.get(&reference).await?.1, update).await };
-                    failed.extend(result.await.err().map(|error| (id, error)));
-                }
-            }
-            Self::Cluster(_, node) => {
-                let mut in_flight = JoinSet::new();
-                for id in ids {
-                    if in_flight.len() >= MAX_CONCURRENT_UPDATES {
-                        failed.extend(in_flight.join_next().await.and_then(Result::ok).flatten());
-                    }
-                    let (node, update) = (node.clone(), update.clone());
-                    in_flight.spawn(async move {
-                        node.triage(id, &update).await.err().map(|error| (id, error))
-                    });
-                }
-                failed.extend(in_flight.join_all().await.into_iter().flatten());
+        for id in ids {
+            let result = match self.get(&FindingRef::Id(id)).await {
+                Ok((_, record)) => self.triage(record, update).await,
+                Err(error) => Err(error),
+            };
+            if let Err(error) = result {
+                failed.push((id, error));
             }
         }
         failed
     }
+}
+
+/// Sends up to [`MAX_CONCURRENT_UPDATES`] updates at a time, and returns the failures.
+async fn triage_concurrently(
+    node: &NodeClient,
+    ids: Vec<FindingId>,
+    update: &TriageUpdate,
+) -> Vec<(FindingId, Error)> {
+    let mut failed = Vec::new();
+    let mut in_flight = JoinSet::new();
+    for id in ids {
+        if in_flight.len() >= MAX_CONCURRENT_UPDATES
+            && let Some(Ok(Some(failure))) = in_flight.join_next().await
+        {
+            failed.push(failure);
+        }
+
+        let node = node.clone();
+        let update = update.clone();
+        in_flight
+            .spawn(async move { node.triage(id, &update).await.err().map(|error| (id, error)) });
+    }
+
+    failed.extend(in_flight.join_all().await.into_iter().flatten());
+    failed
 }
 
 /// Groups open findings into incidents, excluding false positives.
@@ -297,7 +327,8 @@ pub fn incidents<'a>(
     open: impl Iterator<Item = &'a ReplicatedFinding>,
     filings: &Filings,
 ) -> Vec<Incident> {
-    group_incidents(open.filter(|r| label_of(r) != Some(Classification::FalsePositive)), filings)
+    let relevant = open.filter(|record| label_of(record) != Some(Classification::FalsePositive));
+    group_incidents(relevant, filings)
 }
 
 pub fn group_incidents<'a>(
@@ -341,9 +372,12 @@ async fn examples_at(node: NodeClient, id: FindingId) -> Result<Vec<Example>, Er
         }
         response => response,
     };
+
     match response? {
         DataResponse::Examples(examples) => Ok(examples),
-        DataResponse::Explained(all) => Ok(all.into_iter().map(|one| one.example).collect()),
+        DataResponse::Explained(all) => {
+            Ok(all.into_iter().map(|verdict| verdict.example).collect())
+        }
         other => unexpected(&other),
     }
 }
@@ -354,7 +388,9 @@ fn finding_from_label(label: &Label) -> Finding {
     let seen = first.map_or(label.given, |example| example.time);
     Finding {
         id: label.finding,
-        entity: Entity::Source(first.map_or("(finding deleted)".into(), |e| (&*e.summary).into())),
+        entity: Entity::Source(
+            first.map_or("(finding deleted)".into(), |example| (&*example.summary).into()),
+        ),
         class: label.class,
         technique: None,
         severity: Severity::default(),
@@ -375,8 +411,11 @@ pub fn id_ranges(count: u64) -> impl Iterator<Item = (FindingId, FindingId)> {
     let pages = (2 * count / u64::from(RANGE_PAGE_SIZE)).max(1);
     let bits =
         if count <= u64::from(RANGE_PAGE_SIZE) { 0 } else { pages.next_power_of_two().ilog2() };
-    let last_offset = u128::MAX >> bits.min(16);
-    (0..1_u128 << bits.min(16)).map(move |range| {
+
+    // The IDs in one range share their first bits.
+    let prefix_bits = bits.min(16);
+    let last_offset = u128::MAX >> prefix_bits;
+    (0..1_u128 << prefix_bits).map(move |range| {
         let from = range * last_offset + range;
         (FindingId(from), FindingId(from + last_offset))
     })
@@ -392,31 +431,42 @@ pub fn label_of(record: &ReplicatedFinding) -> Option<Classification> {
 
 fn query_store(view: &StoreView, query: &FindingQuery) -> Result<FindingList, Error> {
     let triage = LocalTriage::read(view)?;
-    let (mut matching, mut first) = (0, BTreeMap::new());
+    let mut matching = 0;
+    let mut page = BTreeMap::new();
     let mut visit = |finding: Finding| {
         let record = triage.record(&finding);
         if query.matches(&record)
             && query.after.is_none_or(|after| FindingRank::from_record(&record) > after)
         {
             matching += 1;
-            first.insert(FindingRank::from_record(&record), record);
-            if first.len() > query.limit as usize {
-                first.pop_last();
+            page.insert(FindingRank::from_record(&record), record);
+            if page.len() > query.limit as usize {
+                page.pop_last();
             }
         }
     };
+
     if query.ids == FindingQuery::default().ids {
         view.for_each_finding(visit)?;
     } else {
         // Use the ID index for the range's common prefix.
-        let (from, to) = (query.ids.0.to_string(), query.ids.1.to_string());
+        let (first_id, last_id) = query.ids;
+        let from = first_id.to_string();
+        let to = last_id.to_string();
         let prefix_len = from.bytes().zip(to.bytes()).take_while(|(a, b)| a == b).count();
         for id in view.finding_ids_with_prefix(&from[..prefix_len])? {
-            view.finding(id)?.into_iter().for_each(&mut visit);
+            if let Some(finding) = view.finding(id)? {
+                visit(finding);
+            }
         }
     }
-    let (total, node) = (view.finding_count()?, "the local store".into());
-    Ok(FindingList { node, total, matching, records: first.into_values().collect() })
+
+    Ok(FindingList {
+        node: "the local store".into(),
+        total: view.finding_count()?,
+        matching,
+        records: page.into_values().collect(),
+    })
 }
 
 fn store_triage(

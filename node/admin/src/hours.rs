@@ -12,7 +12,8 @@ impl FindingSource {
     /// cluster, one node supplies its copy of all nodes' counts.
     pub async fn history(&self, hours: Range<i64>) -> Result<History, Error> {
         let mut history = History::default();
-        self.for_each_hour(hours, |counts| history.add(counts)).await.map(|()| history)
+        self.for_each_hour(hours, |counts| history.add(counts)).await?;
+        Ok(history)
     }
 
     /// Calls `visit` with each node's counts for each of the `hours`.
@@ -32,6 +33,7 @@ impl FindingSource {
             }
             Self::Cluster(_, node) => node,
         };
+
         // Start after the last possible key of the preceding hour.
         let mut after = Some((hours.start - 1, u64::MAX));
         loop {
@@ -44,6 +46,7 @@ impl FindingSource {
             let mut pending: Vec<(i64, u64)> =
                 pending.map(|(hour, node, _)| (*hour, *node)).collect();
             let is_last_page = after.is_none_or(|(hour, _)| hour >= hours.end);
+
             while !pending.is_empty() {
                 let keys = pending[..pending.len().min(MAX_HOUR_ROWS)].to_vec();
                 let rows = match node.data_request(&DataRequest::Hours(keys)).await? {
@@ -52,9 +55,12 @@ impl FindingSource {
                     DataResponse::Hours(_) => break,
                     other => return unexpected(&other),
                 };
-                rows.iter().for_each(&mut visit);
+                for counts in &rows {
+                    visit(counts);
+                }
                 pending.retain(|key| !rows.iter().any(|counts| (counts.hour, counts.node) == *key));
             }
+
             if is_last_page {
                 return Ok(());
             }

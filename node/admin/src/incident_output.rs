@@ -52,12 +52,12 @@ impl IncidentSelection {
             "" => incident.assignees.is_empty(),
             _ => incident.assignees.iter().any(|user| is_name_of(name, user)),
         };
+        let has_selected_finding =
+            |selected: &BTreeSet<FindingId>| incident.findings().any(|id| selected.contains(&id));
+
         self.statuses.contains(&incident.status)
-            && self
-                .findings
-                .as_ref()
-                .is_none_or(|all| incident.findings().any(|id| all.contains(&id)))
-            && self.is_folded.is_none_or(|it| it == incident.is_folded())
+            && self.findings.as_ref().is_none_or(has_selected_finding)
+            && self.is_folded.is_none_or(|is_folded| is_folded == incident.is_folded())
             && self.assignee.as_deref().is_none_or(is_assigned)
     }
 }
@@ -109,26 +109,28 @@ fn to_strings(all: &[impl ToString]) -> Vec<String> {
 }
 
 impl From<&IncidentRecord> for IncidentView {
-    fn from(it: &IncidentRecord) -> Self {
+    fn from(incident: &IncidentRecord) -> Self {
         Self {
-            summary: (&it.summary).into(),
-            status: status_name(it.status),
-            risk: (it.risk * 10.0).round() / 10.0,
-            relevance: it.relevance.map(|it| (f64::from(it) * 1e3).round() / 1e3),
-            folded: it.is_folded(),
-            noise: to_strings(&it.noise),
-            assignees: to_strings(&it.assignees),
-            tags: it.annotations.tags.iter().map(ToString::to_string).collect(),
-            detected_severity: it.annotations.detected_severity.map(text::severity_key),
-            closing_reason: it.closing_reason,
-            closed_findings: to_strings(&it.closed_findings),
-            aliases: to_strings(&it.aliases),
-            previous: it.previous.map(|id| id.to_string()),
-            comment_count: it.comments,
-            opened_at: it.opened_at.into(),
-            acknowledged_at: it.acknowledged_at.map(Into::into),
-            contained_at: it.contained_at.map(Into::into),
-            closed_at: it.closed_at.map(Into::into),
+            summary: (&incident.summary).into(),
+            status: status_name(incident.status),
+            risk: (incident.risk * 10.0).round() / 10.0,
+            relevance: incident
+                .relevance
+                .map(|relevance| (f64::from(relevance) * 1e3).round() / 1e3),
+            folded: incident.is_folded(),
+            noise: to_strings(&incident.noise),
+            assignees: to_strings(&incident.assignees),
+            tags: incident.annotations.tags.iter().map(ToString::to_string).collect(),
+            detected_severity: incident.annotations.detected_severity.map(text::severity_key),
+            closing_reason: incident.closing_reason,
+            closed_findings: to_strings(&incident.closed_findings),
+            aliases: to_strings(&incident.aliases),
+            previous: incident.previous.map(|id| id.to_string()),
+            comment_count: incident.comments,
+            opened_at: incident.opened_at.into(),
+            acknowledged_at: incident.acknowledged_at.map(Into::into),
+            contained_at: incident.contained_at.map(Into::into),
+            closed_at: incident.closed_at.map(Into::into),
         }
     }
 }
@@ -188,6 +190,7 @@ impl From<&HistoryItem> for HistoryEntry {
             edited: None,
             event: None,
         };
+
         match &item.activity {
             Activity::Comment { id, text, is_edited } => Self {
                 kind: "comment",

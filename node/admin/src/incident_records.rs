@@ -35,19 +35,26 @@ impl FindingSource {
                 }
             }
         };
+
         let list = list.filter(|list| Some(list.version) != version).map(Arc::new);
         Ok(list.or_else(|| known.cloned()).unwrap_or_default())
     }
 
     async fn unfiled_incidents(&self) -> Result<IncidentList, Error> {
-        let (findings, filings) = (self.list_all().await?, self.filings().await?);
+        let findings = self.list_all().await?;
+        let filings = self.filings().await?;
         let stamp = Stamp { wall: wall(), ..Stamp::default() };
         Ok(Snapshot::new(&findings, &filings, Records::default(), stamp).list)
     }
 
     /// Returns the summaries of the incidents that are not closed, in queue order.
     pub async fn incidents(&self) -> Result<Vec<Incident>, Error> {
-        Ok(self.incident_list(None).await?.open().map(|it| it.summary.clone()).collect())
+        Ok(self
+            .incident_list(None)
+            .await?
+            .open()
+            .map(|incident| incident.summary.clone())
+            .collect())
     }
 
     /// Looks up an incident by any ID that it was shown with.

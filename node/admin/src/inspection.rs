@@ -22,14 +22,21 @@ impl ClusterClient {
             }
         };
         let responses: NodeResults<_> = self.broadcast(call).await?;
-        Ok(responses.into_iter().filter_map(|(node, it)| Some((node, it.ok()?))).collect())
+        Ok(responses
+            .into_iter()
+            .filter_map(|(node, response)| Some((node, response.ok()?)))
+            .collect())
     }
 
     /// Returns the scores of the events of a request that asked for them, in order.
     pub async fn event_scores(&self, outcome: &PushOutcome) -> Result<Vec<ScoredEvent>, Error> {
-        let (stream, start) = (outcome.start.stream.clone(), outcome.start.offset);
+        let request = InspectionRequest::Scores {
+            stream: outcome.start.stream.clone(),
+            start: outcome.start.offset,
+            end: outcome.end.offset,
+        };
+
         let mut all = Vec::new();
-        let request = InspectionRequest::Scores { stream, start, end: outcome.end.offset };
         for (_, response) in self.inspect(request).await? {
             if let InspectionResponse::Scores(scores) = response {
                 all.extend(scores);

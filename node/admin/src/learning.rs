@@ -67,6 +67,7 @@ impl ClusterClient {
                     .await?;
             Ok(serde_json::from_slice::<Vec<NewDevice>>(&response).ok())
         };
+
         let mut all = NewDevices::default();
         for (node, response) in self.broadcast(request).await? {
             match response {
@@ -101,7 +102,8 @@ impl ClusterClient {
         update: RetrainingUpdate,
     ) -> Result<LearningStatus, Error> {
         let mut status = self.retraining_status().await?;
-        let (before, schedule) = (status.state.schedule, &mut status.state.schedule);
+        let before = status.state.schedule;
+        let schedule = &mut status.state.schedule;
         for (name, requested, (min, max), value) in [
             ("hours", update.hours, (1, 8_760), &mut schedule.hours),
             ("labels", update.labels, (1, 4_096), &mut schedule.labels),
@@ -113,6 +115,7 @@ impl ClusterClient {
             }
             *value = requested.unwrap_or(*value);
         }
+
         if *schedule != before {
             self.propose(set(SCHEDULE, Some(schedule))).await?;
         }

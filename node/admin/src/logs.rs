@@ -14,11 +14,13 @@ impl ClusterClient {
         &self,
         start: &IngestPosition,
     ) -> Result<Vec<ReplicatedFinding>, Error> {
-        let (source, start) = (hash_bytes(start.stream.as_bytes()), start.offset);
+        let source = hash_bytes(start.stream.as_bytes());
+        let start = start.offset;
         let request = |node: NodeClient| async move {
             let request = |query| ControlRequest::FoundIn { source, start, query };
             node.pages(FindingQuery::default(), request).await
         };
+
         let mut all: BTreeMap<_, ReplicatedFinding> = BTreeMap::new();
         // Unreachable nodes analyzed none of the records, since the reachable ones acknowledged
         // them.
@@ -29,6 +31,7 @@ impl ClusterClient {
                 all.insert(record.id, record);
             }
         }
+
         let mut all: Vec<ReplicatedFinding> = all.into_values().collect();
         all.sort_by_key(FindingRank::from_record);
         Ok(all)

@@ -60,7 +60,8 @@ impl fmt::Display for MembershipPlan {
             MembershipChange::Demote => "becomes a non-voting learner",
             MembershipChange::Remove { .. } => "is removed permanently; its ID is never reused",
         };
-        let (count, quorum) = (self.voters.len(), self.quorum());
+        let count = self.voters.len();
+        let quorum = self.quorum();
         write!(
             f,
             "{} {effect}. Resulting voters: {}; the quorum is {quorum} of {count}, so the cluster \
@@ -69,7 +70,8 @@ impl fmt::Display for MembershipPlan {
             self.voters.join(", "),
             count.saturating_sub(quorum)
         )?;
-        if count % 2 == 0 {
+
+        if count.is_multiple_of(2) {
             f.write_str("; an even number of voters adds no fault tolerance")?;
         }
         if !self.has_quorum() {
@@ -136,6 +138,7 @@ impl ClusterClient {
                 plan.voters.len()
             )));
         }
+
         let mut client = self.clone();
         let owned = name.to_owned();
         let request = match change {
@@ -143,14 +146,19 @@ impl ClusterClient {
             MembershipChange::Demote => ControlRequest::Demote(owned),
             MembershipChange::Remove { .. } => ControlRequest::Remove(owned),
         };
+
         if change == (MembershipChange::Remove { bar: true }) {
             // Go through the other nodes, because the denied one will be cut off.
-            let all = statuses.values().flatten().flat_map(|s| s.members.values());
-            client.nodes = all.filter(|m| m.name != name).map(|m| m.address.clone()).collect();
+            let all = statuses.values().flatten().flat_map(|status| status.members.values());
+            client.nodes = all
+                .filter(|member| member.name != name)
+                .map(|member| member.address.clone())
+                .collect();
             client.nodes.sort_unstable();
             client.nodes.dedup();
             client.propose(Command::Bar { name: name.into(), operator: false }).await?;
         }
+
         match client.call_leader(&request).await {
             Ok(ControlResponse::Done) => Ok(plan),
             Ok(other) => unexpected(&other),
@@ -167,11 +175,13 @@ impl ClusterClient {
     /// # Errors
     /// Returns [`Error::Declined`] if it is not, and another error if that cannot be determined.
     pub async fn verify_member(&self, caller: &Caller) -> Result<(), Error> {
-        let (identity, deny_list) = (&caller.identity, self.deny_list().await?);
+        let identity = &caller.identity;
+        let deny_list = self.deny_list().await?;
         let statuses = self.statuses().await?;
         let newest = statuses.values().flatten().max_by_key(|status| status.applied);
         let member = newest.and_then(|status| status.members.get(&caller.node));
         let revocations = self.revocations().await?;
+
         match &identity.principal {
             Principal::Node { name, .. } if deny_list.nodes.contains(name) => {
                 Err(Error::Declined(format!("{identity} is on the deny list")))
@@ -180,7 +190,8 @@ impl ClusterClient {
                 Err(Error::Declined(format!("this certificate of {identity} is revoked")))
             }
             Principal::Node { name, region }
-                if member.is_some_and(|m| (&m.name, &m.region) == (name, region)) =>
+                if member
+                    .is_some_and(|member| (&member.name, &member.region) == (name, region)) =>
             {
                 Ok(())
             }
@@ -199,7 +210,9 @@ impl ClusterClient {
     }
 
     pub async fn require_member(&self, name: &str) -> Result<(), Error> {
-        member(&self.first_reachable().await?.1, name).map(|_| ())
+        let (_, status) = self.first_reachable().await?;
+        member(&status, name)?;
+        Ok(())
     }
 
     /// Makes a member snapshot the control log and compact its log.
@@ -240,18 +253,20 @@ fn plan_change(
     name: &str,
     change: MembershipChange,
 ) -> Result<MembershipPlan, Error> {
-    let Some(latest) = statuses.values().flatten().max_by_key(|s| s.applied) else {
+    let Some(latest) = statuses.values().flatten().max_by_key(|status| status.applied) else {
         return Err(Error::Unreachable(node_errors(statuses).collect()));
     };
     member(latest, name)?;
-    let id = latest.members.iter().find(|(_, m)| m.name == name).map(|(id, _)| *id);
+
+    let id = latest.members.iter().find(|(_, member)| member.name == name).map(|(id, _)| *id);
     let mut voters = latest.voters.clone();
     if change == MembershipChange::Promote {
         voters.extend(id);
     } else {
         voters.retain(|voter| Some(*voter) != id);
     }
-    let name_of = |id: &u64| latest.members.get(id).map_or("?", |m| &m.name).to_owned();
+
+    let name_of = |id: &u64| latest.members.get(id).map_or("?", |member| &member.name).to_owned();
     // A node that this machine cannot reach may still be connected to the leader.
     let responds = |id: &u64| statuses.get(&name_of(id)).is_some_and(Result::is_ok);
     let silent = voters.iter().filter(|id| !responds(id) && !live.contains(id));

@@ -15,12 +15,14 @@ impl ClusterClient {
     pub async fn switch_models(&self, scope: &ModelScope, is_enabled: bool) -> Result<(), Error> {
         if !is_enabled {
             let (_, status) = self.first_reachable().await?;
-            let regions: BTreeSet<_> = status.members.values().map(|it| &it.region).collect();
-            if let Some(region) = scope.region.as_ref().filter(|it| !regions.contains(it)) {
+            let regions: BTreeSet<_> =
+                status.members.values().map(|member| &member.region).collect();
+            if let Some(region) = scope.region.as_ref().filter(|region| !regions.contains(region)) {
                 return Err(Error::unknown("region", region, regions));
             }
             return self.set_flag(&scope.flag(), Some("1")).await.map(drop);
         }
+
         let mut disabled = self.disabled_models().await?;
         disabled.retain(|other| scope.overlaps(other));
         if let Some(wider) = disabled.iter().find(|other| !scope.contains(other)) {
@@ -29,6 +31,7 @@ impl ClusterClient {
                  turn that on, then turn off what should stay off"
             )));
         }
+
         for other in disabled {
             self.set_flag(&other.flag(), None).await?;
         }

@@ -73,8 +73,11 @@ impl HealthChecker {
             let address = self.renewal.tls.renew.as_deref().unwrap_or_default();
             let failure = renewed.err().map(|error| format!("{address}: {error}"));
             *lock(&self.renewal_error) = failure;
+
             let due = lock(&self.logged).due(self.vitals().warnings(), clock.now());
-            due.values().for_each(|warning| tracing::warn!("{warning}"));
+            for warning in due.values() {
+                tracing::warn!("{warning}");
+            }
             self.monitor.poll();
             sleep(CHECK_INTERVAL).await;
         }
@@ -82,9 +85,11 @@ impl HealthChecker {
 
     /// Returns a service that runs the checks and watches the sources for the lifetime of the node.
     pub fn service(self: &Arc<Self>) -> Service {
-        let (health, observed) = (Arc::clone(self), Arc::clone(self));
+        let health = Arc::clone(self);
+        let observed = Arc::clone(self);
         Service::new("health", move |child| {
-            let (health, clock) = (Arc::clone(&health), Arc::clone(&child.context.clock));
+            let health = Arc::clone(&health);
+            let clock = Arc::clone(&child.context.clock);
             Box::pin(async move {
                 tokio::join!(health.check_regularly(&*clock), health.sources.watch());
                 Ok(())

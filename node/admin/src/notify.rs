@@ -37,8 +37,10 @@ async fn call(
 impl ClusterClient {
     /// Returns all channels with their status and without secrets.
     pub async fn channels(&self) -> Result<(Vec<ChannelView>, NodeErrors), Error> {
-        let (mut all, mut missing) = (BTreeMap::<String, ChannelView>::new(), NodeErrors::new());
+        let mut all = BTreeMap::<String, ChannelView>::new();
+        let mut missing = NodeErrors::new();
         let list = |node| call(node, NotifyRequest::List, NODE_TIMEOUT);
+
         for (node, response) in self.broadcast(list).await? {
             match response {
                 Ok(NotifyResponse::Channels(channels)) => {
@@ -51,8 +53,12 @@ impl ClusterClient {
                         }
                     }
                 }
-                Ok(other) => drop(missing.insert(node, format!("{other:?}"))),
-                Err(error) => drop(missing.insert(node, error.to_string())),
+                Ok(other) => {
+                    missing.insert(node, format!("{other:?}"));
+                }
+                Err(error) => {
+                    missing.insert(node, error.to_string());
+                }
             }
         }
         Ok((all.into_values().collect(), missing))
@@ -68,6 +74,8 @@ impl ClusterClient {
         let name = channel_document(name);
         let current_version = self.documents().await?.get(&name).map(|view| view.version);
         self.put_document(&name, current_version, &config.text()).await?;
+
+        // Give the contacted node a moment to load the channel.
         for _ in 0..MAX_POLLS {
             let all = self.documents().await?;
             if all.get(&name).is_none_or(|view| view.problem.is_none()) {
@@ -84,8 +92,9 @@ impl ClusterClient {
             Some(view) => drop(self.remove_document(&document, view.version).await?),
             None => return Err(self.missing_channel_error(name).await?),
         }
+
         // A later channel of the same name must not inherit these.
-        let flags = self.flags(false).await?.1;
+        let (_, flags) = self.flags(false).await?;
         for flag in [pause_flag(name), replay_flag(name)] {
             if flags.contains_key(&flag) {
                 self.set_flag(&flag, None).await?;
@@ -109,9 +118,10 @@ impl ClusterClient {
     }
 
     async fn require_channel(&self, name: &str) -> Result<(), Error> {
-        match self.documents().await?.contains_key(&channel_document(name)) {
-            true => Ok(()),
-            false => Err(self.missing_channel_error(name).await?),
+        if self.documents().await?.contains_key(&channel_document(name)) {
+            Ok(())
+        } else {
+            Err(self.missing_channel_error(name).await?)
         }
     }
 
@@ -129,6 +139,7 @@ impl ClusterClient {
                     _ => {}
                 }
             }
+
             if !self.documents().await?.contains_key(&channel_document(name)) {
                 break;
             }
@@ -139,7 +150,8 @@ impl ClusterClient {
     }
 
     async fn missing_channel_error(&self, name: &str) -> Result<Error, Error> {
-        let known: Vec<String> = self.channels().await?.0.into_iter().map(|t| t.name).collect();
+        let (channels, _) = self.channels().await?;
+        let known: Vec<String> = channels.into_iter().map(|channel| channel.name).collect();
         if known.iter().any(|known| known == name) {
             let reason = "no node is serving this channel yet; retry in a few seconds";
             return Ok(Error::Declined(reason.into()));
@@ -149,15 +161,21 @@ impl ClusterClient {
 
     /// Returns the recent deliveries of all nodes, oldest first.
     pub async fn deliveries(&self) -> Result<(Vec<DeliveryLogEntry>, NodeErrors), Error> {
-        let (mut all, mut missing) = (Vec::new(), NodeErrors::new());
+        let mut all = Vec::new();
+        let mut missing = NodeErrors::new();
         let log = |node| call(node, NotifyRequest::Log, NODE_TIMEOUT);
         for (node, response) in self.broadcast(log).await? {
             match response {
                 Ok(NotifyResponse::Log(entries)) => all.extend(entries),
-                Ok(other) => drop(missing.insert(node, format!("{other:?}"))),
-                Err(error) => drop(missing.insert(node, error.to_string())),
+                Ok(other) => {
+                    missing.insert(node, format!("{other:?}"));
+                }
+                Err(error) => {
+                    missing.insert(node, error.to_string());
+                }
             }
         }
+
         all.sort_by(|a, b| a.at.cmp(&b.at));
         Ok((all, missing))
     }

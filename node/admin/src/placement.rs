@@ -24,12 +24,18 @@ pub struct WorkloadStatus {
     pub served: bool,
 }
 
+/// The name and region of a member.
+pub(super) struct Member {
+    pub name: String,
+    pub region: String,
+}
+
 /// The placement state as reported by every node.
 pub(super) struct PlacementSnapshot {
     /// Each node's response, by name.
     pub responses: NodeResults<(NodeStatus, PlacementStatus)>,
     /// Each member's name and region by ID, according to the node with the highest applied index.
-    pub members: BTreeMap<u64, (String, String)>,
+    pub members: BTreeMap<u64, Member>,
     /// The authoritative view: the leader's, or else that of the node with the highest applied
     /// index.
     pub authoritative: PlacementStatus,
@@ -45,6 +51,7 @@ impl PlacementSnapshot {
             }
         };
         let responses = cluster.broadcast(request).await?;
+
         let reachable = || responses.values().flatten();
         let best = reachable().max_by_key(|(status, _)| status.applied);
         let authoritative =
@@ -52,8 +59,14 @@ impl PlacementSnapshot {
         let Some(((best, _), authoritative)) = best.zip(authoritative) else {
             return Err(Error::Unreachable(node_errors(&responses).collect()));
         };
-        let members =
-            best.members.iter().map(|(id, m)| (*id, (m.name.clone(), m.region.clone()))).collect();
+
+        let members = best
+            .members
+            .iter()
+            .map(|(id, view)| {
+                (*id, Member { name: view.name.clone(), region: view.region.clone() })
+            })
+            .collect();
         Ok(Self { members, authoritative: authoritative.clone(), responses })
     }
 
@@ -63,11 +76,11 @@ impl PlacementSnapshot {
     }
 
     pub fn name(&self, node: u64) -> &str {
-        self.members.get(&node).map_or("?", |(name, _)| name)
+        self.members.get(&node).map_or("?", |member| &member.name)
     }
 
     pub fn region_of(&self, node: u64) -> &str {
-        self.members.get(&node).map_or("?", |(_, region)| region)
+        self.members.get(&node).map_or("?", |member| &member.region)
     }
 
     /// Formats a failed node or region, replacing a node ID with its name.
@@ -77,17 +90,21 @@ impl PlacementSnapshot {
     }
 
     pub fn by_name(&self, name: &str) -> Result<u64, Error> {
-        let found = self.members.iter().find(|(_, (n, _))| n == name).map(|(id, _)| *id);
-        let known = self.members.values().map(|(name, _)| name);
+        let found = self.members.iter().find(|(_, member)| member.name == name).map(|(id, _)| *id);
+        let known = self.members.values().map(|member| &member.name);
         found.ok_or_else(|| Error::unknown("member", name, known))
     }
 
     pub fn regions(&self) -> BTreeSet<&str> {
-        self.members.values().map(|(_, region)| &**region).collect()
+        self.members.values().map(|member| member.region.as_str()).collect()
     }
 
     pub fn nodes_of(&self, region: &str) -> Vec<u64> {
-        self.members.iter().filter(|(_, (_, r))| r == region).map(|(id, _)| *id).collect()
+        self.members
+            .iter()
+            .filter(|(_, member)| member.region == region)
+            .map(|(id, _)| *id)
+            .collect()
     }
 
     /// Returns whether the workload's owner reports holding the lease for the current epoch.
@@ -116,8 +133,10 @@ impl PlacementSnapshot {
 
     pub fn describe_move(&self, step: &PlannedMove) -> String {
         let from = step.from.map_or("no owner", |id| self.name(id));
-        let (to, region) = (self.name(step.to), self.region_of(step.to));
+        let to = self.name(step.to);
+        let region = self.region_of(step.to);
         let PlannedMove { workload, fill, reason, .. } = step;
+
         let mut text =
             format!("workload {workload}: {from} -> {to} in {region} (new load: {fill}%)");
         if let Some(failover) = &step.failover {

@@ -27,9 +27,11 @@ impl ClusterClient {
     pub async fn plan_playbook(&self, bytes: &[u8]) -> Result<String, Error> {
         let name = playbook_name(bytes).map_err(Error::Declined)?;
         let all = self.rollouts().await?;
-        let versions = all.latest.playbooks.get(&name).map(|p| &p.versions);
+        let versions = all.latest.playbooks.get(&name).map(|playbook| &playbook.versions);
         let hash = hex_hash(bytes);
-        Ok(match versions.and_then(|v| v.iter().find(|(_, known)| **known == hash)) {
+        let published = versions.into_iter().flatten().find(|(_, known)| **known == hash);
+
+        Ok(match published {
             Some((version, _)) => format!("no change: already version {version} of {name}"),
             None => format!(
                 "{} nodes store a new version of {name} (earlier versions: {}); the active \

@@ -27,12 +27,15 @@ impl NodeClient {
             PrivacyResponse::Started(id) => PrivacyRequest::Read(id),
             other => unexpected(&other)?,
         };
+
         loop {
             let (lines, is_last) = match self.privacy(&request).await? {
                 PrivacyResponse::Lines { lines, is_last } => (lines, is_last),
                 other => unexpected(&other)?,
             };
-            lines.into_iter().try_for_each(&mut write)?;
+            for line in lines {
+                write(line)?;
+            }
             if is_last {
                 return Ok(());
             }
@@ -54,11 +57,14 @@ impl ClusterClient {
     /// Returns the erasures and holds, from the reachable node that knows the most.
     pub async fn erasure_list(&self) -> Result<ErasureList, Error> {
         let statuses = self.privacy_status().await?;
-        let versions =
-            statuses.iter().filter_map(|(name, it)| Some((it.as_ref().ok()?.version, name)));
+        let versions = statuses
+            .iter()
+            .filter_map(|(name, status)| Some((status.as_ref().ok()?.version, name)));
         let (_, name) =
             versions.max().ok_or_else(|| Error::Unreachable(node_errors(&statuses).collect()))?;
-        let (node, mut all) = (self.node(Some(name)).await?, ErasureList::default());
+
+        let node = self.node(Some(name)).await?;
+        let mut all = ErasureList::default();
         loop {
             let after = all.erasures.last().map(|erasure| erasure.subject.id);
             let page = match node.privacy(&PrivacyRequest::List { after }).await? {
@@ -75,14 +81,14 @@ impl ClusterClient {
 
     /// Returns the subject with this name, and the findings that concern it.
     pub async fn find_subject(&self, name: &str) -> Result<(Subject, Preview), Error> {
-        let subject =
-            |known: &_| privacy::subject(name, known).map_err(|it| Error::Declined(it.into()));
-        match self
-            .node(None)
-            .await?
-            .privacy(&PrivacyRequest::Preview(subject(&Default::default())?))
-            .await?
-        {
+        let subject = |known: &_| {
+            privacy::subject(name, known).map_err(|reason| Error::Declined(reason.into()))
+        };
+        let node = self.node(None).await?;
+
+        // The preview reveals the spellings of the name, which complete the subject.
+        let request = PrivacyRequest::Preview(subject(&Default::default())?);
+        match node.privacy(&request).await? {
             PrivacyResponse::Preview(preview) => Ok((subject(&preview.spellings)?, preview)),
             other => unexpected(&other),
         }

@@ -14,7 +14,8 @@ impl FindingSource {
             return Ok(None);
         }
         let filter = FindingQuery { limit: u32::MAX, ..FindingQuery::default() };
-        Ok(Some(self.search(filter, query).await?.records.iter().map(|it| it.id).collect()))
+        let matching = self.search(filter, query).await?;
+        Ok(Some(matching.records.iter().map(|record| record.id).collect()))
     }
 
     /// Like [`Self::list`], but only for the findings that also match `query`. Unless the query is
@@ -23,12 +24,17 @@ impl FindingSource {
         if query.is_empty() {
             return self.list(filter).await;
         }
+
         let mut query = query.clone();
         if query.needs_incidents() {
             query.resolve(&*self.incident_list(None).await?);
         }
+
+        // Only the node's name and its total are taken from this list.
         let list = self.list(FindingQuery { limit: 1, ..FindingQuery::default() }).await?;
-        let (mut records, filings) = (self.list_all().await?, self.filings().await?);
+        let mut records = self.list_all().await?;
+        let filings = self.filings().await?;
+
         let select = move || {
             records.retain(|record| {
                 filter.matches(record)

@@ -70,8 +70,14 @@ pub fn record_signature(fields: &RecordFields) -> Option<(&str, &str)> {
 
 fn zeek_fields(example: &Example) -> Option<RecordFields> {
     let cells: Vec<&str> = example.raw.split('\t').collect();
-    let is_address = |at: usize| cells.get(at)?.parse::<std::net::IpAddr>().ok();
-    is_address(2).and(is_address(4))?;
+    // The columns `id.orig_h` and `id.resp_h` identify a row of Zeek.
+    let is_address = |column: usize| {
+        cells.get(column).is_some_and(|cell| cell.parse::<std::net::IpAddr>().is_ok())
+    };
+    if !is_address(2) || !is_address(4) {
+        return None;
+    }
+
     let layouts = ZEEK_LAYOUTS.iter().filter(|(class, ..)| *class == example.class);
     let mut fitting = layouts.filter_map(|(_, key, rest)| {
         let names: Vec<&str> = ZEEK_ID.split(' ').chain(rest.split(' ')).collect();
@@ -81,17 +87,23 @@ fn zeek_fields(example: &Example) -> Option<RecordFields> {
         (is_confirmed && names.len() <= cells.len()).then_some(names)
     });
     let names = fitting.next().unwrap_or_else(|| ZEEK_ID.split(' ').collect());
-    let name = |at: usize| names.get(at).map_or(format!("column {}", at + 1), |it| (*it).into());
-    Some(cells.iter().enumerate().map(|(at, cell)| (name(at), (*cell).to_owned())).collect())
+
+    let name = |index: usize| {
+        names.get(index).map_or(format!("column {}", index + 1), |name| (*name).into())
+    };
+    Some(cells.iter().enumerate().map(|(index, cell)| (name(index), (*cell).to_owned())).collect())
 }
 
 /// Parses a JSON object. A long record is stored truncated, and yields its complete members.
 fn json_object(raw: &str) -> Option<Value> {
+    if !raw.trim_start().starts_with('{') {
+        return None;
+    }
+
     let parse = |text: &str| serde_json::from_str(text).ok().filter(Value::is_object);
     let cuts = raw.rmatch_indices(",\"").chain(raw.rmatch_indices(", \"")).take(MAX_CUTS);
     let mut closed =
         cuts.flat_map(|(at, _)| ["}", "}}", "}}}"].map(|end| format!("{}{end}", &raw[..at])));
-    raw.trim_start().starts_with('{').then_some(())?;
     parse(raw).or_else(|| closed.find_map(|text| parse(&text)))
 }
 
@@ -100,11 +112,15 @@ fn flatten(path: &str, value: &Value, fields: &mut RecordFields) {
         Value::Null => {}
         Value::Object(members) => {
             let dot = if path.is_empty() { "" } else { "." };
-            members
-                .iter()
-                .for_each(|(name, it)| flatten(&format!("{path}{dot}{name}"), it, fields));
+            for (name, member) in members {
+                flatten(&format!("{path}{dot}{name}"), member, fields);
+            }
         }
-        Value::Array(items) => items.iter().for_each(|item| flatten(path, item, fields)),
+        Value::Array(items) => {
+            for item in items {
+                flatten(path, item, fields);
+            }
+        }
         Value::String(text) => fields.push((path.into(), text.clone())),
         other => fields.push((path.into(), other.to_string())),
     }
@@ -119,38 +135,55 @@ fn decode(raw: &str) -> Option<Event> {
 }
 
 fn add_event(event: &Event, fields: &mut RecordFields) {
-    let mut add =
-        |name: &str, value: Option<String>| fields.extend(value.map(|it| (name.into(), it)));
+    let mut add = |name: &str, value: Option<String>| {
+        if let Some(value) = value {
+            fields.push((name.into(), value));
+        }
+    };
+
     add("log", Some(format!("{} {}", event.origin.product, event.origin.service)));
     for (name, side) in [("source", &event.src), ("destination", &event.dst)] {
-        add(name, side.as_ref().map(|it| it.host.to_string()));
-        add(&format!("{name} port"), side.as_ref().and_then(|it| Some(it.port?.to_string())));
+        add(name, side.as_ref().map(|endpoint| endpoint.host.to_string()));
+        add(
+            &format!("{name} port"),
+            side.as_ref().and_then(|endpoint| Some(endpoint.port?.to_string())),
+        );
     }
     add("user", event.user.as_ref().map(ToString::to_string));
+
     if let event::Body::Finding(alert) = &event.body {
         add("alert.signature", Some(alert.name.to_string()));
         add("alert.signature_id", alert.rule_id.as_ref().map(ToString::to_string));
     } else if let Ok(Value::Object(body)) = serde_json::to_value(&event.body) {
-        body.values().for_each(|members| flatten("", members, fields));
+        for members in body.values() {
+            flatten("", members, fields);
+        }
     }
-    event.extra.iter().for_each(|(name, value)| add_extra(name, value, fields));
+
+    for (name, value) in event.extra.iter() {
+        add_extra(name, value, fields);
+    }
 }
 
 fn add_extra(path: &str, value: &event::Value, fields: &mut RecordFields) {
     let text = match value {
         event::Value::Null => return,
         event::Value::List(items) => {
-            return items.iter().for_each(|it| add_extra(path, it, fields));
+            for item in items.iter() {
+                add_extra(path, item, fields);
+            }
+            return;
         }
         event::Value::Map(members) => {
-            return members
-                .iter()
-                .for_each(|(n, it)| add_extra(&format!("{path}.{n}"), it, fields));
+            for (name, member) in members.iter() {
+                add_extra(&format!("{path}.{name}"), member, fields);
+            }
+            return;
         }
-        event::Value::Bool(it) => it.to_string(),
-        event::Value::Int(it) => it.to_string(),
-        event::Value::Float(it) => it.to_string(),
-        event::Value::Text(it) => it.to_string(),
+        event::Value::Bool(value) => value.to_string(),
+        event::Value::Int(value) => value.to_string(),
+        event::Value::Float(value) => value.to_string(),
+        event::Value::Text(value) => value.to_string(),
     };
     fields.push((path.into(), text));
 }

@@ -131,6 +131,7 @@ impl ClusterClient {
     ) -> Result<MovePlan, Error> {
         let moves = self.would_move(region, order).await?;
         let snapshot = PlacementSnapshot::fetch(self).await?;
+
         let first = match order {
             Some(order) => format!("record the operation in the control log: {order} {region}"),
             None => format!("record in the control log that {region} is back in service"),
@@ -167,9 +168,10 @@ impl ClusterClient {
             Ok(other) => unexpected(&other),
             Err(Error::Declined(reason)) => {
                 let known = self.regions().await?.regions;
-                Err(match known.contains_key(region) {
-                    true => Error::Declined(reason),
-                    false => Error::unknown("region", region, known.keys()),
+                Err(if known.contains_key(region) {
+                    Error::Declined(reason)
+                } else {
+                    Error::unknown("region", region, known.keys())
                 })
             }
             Err(error) => Err(error),
@@ -193,6 +195,7 @@ impl ClusterClient {
                 sleep(POLL_INTERVAL).await;
             }
         };
+
         // Workloads that have not moved by the deadline are reported as missing.
         timeout(MOVE_TIMEOUT, waiting).await.unwrap_or(Ok(()))?;
         Ok(outcome)
@@ -209,8 +212,12 @@ pub(super) fn status(snapshot: &PlacementSnapshot) -> RegionsStatus {
         seen_by: snapshot.name(node).to_owned(),
         leads,
         applied,
-        regions: regions.map(|r| (r.to_owned(), region_status(snapshot, r))).collect(),
-        workloads: workloads.map(|(n, w)| (*n, snapshot.workload(*n, w))).collect(),
+        regions: regions
+            .map(|region| (region.to_owned(), region_status(snapshot, region)))
+            .collect(),
+        workloads: workloads
+            .map(|(number, workload)| (*number, snapshot.workload(*number, workload)))
+            .collect(),
         failed_names: failed.iter().map(|subject| snapshot.subject(subject)).collect(),
         failed,
         score: balance.value(),
@@ -229,6 +236,7 @@ fn move_outcome(snapshot: &PlacementSnapshot, to: &BTreeMap<u32, u64>) -> MoveOu
         let served = snapshot.is_served(*number, workload);
         let word = if served { "is active" } else { "is not processing it yet" };
         let text = format!("workload {number}: {owner} {word}, epoch {}", workload.epoch);
+
         if workload.owner == Some(*expected) && served {
             outcome.done.push(text);
         } else {
@@ -251,12 +259,17 @@ fn region_status(snapshot: &PlacementSnapshot, region: &str) -> RegionStatus {
     let ids = snapshot.nodes_of(region);
     let nodes = ids.iter().map(|id| (snapshot.name(*id).to_owned(), node_status(snapshot, *id)));
     let nodes: BTreeMap<String, NodeInRegion> = nodes.collect();
-    let home = || placement.workloads.iter().filter(|(_, w)| w.home == region);
-    let unserved = home().filter(|(number, w)| !snapshot.is_served(**number, w));
+
+    let home = || placement.workloads.iter().filter(|(_, workload)| workload.home == region);
+    let unserved = home().filter(|(number, workload)| !snapshot.is_served(**number, workload));
     let unserved: Vec<u32> = unserved.map(|(number, _)| *number).collect();
-    let owned = placement.workloads.values().filter(|w| w.owner.is_some_and(|o| ids.contains(&o)));
+    let owned = placement
+        .workloads
+        .values()
+        .filter(|workload| workload.owner.is_some_and(|owner| ids.contains(&owner)));
     let is_durable = |id: &&u64| snapshot.node(**id).is_some_and(|(status, _)| status.durable);
     let ages = nodes.values().map(|node| node.heard_ms).collect::<Option<Vec<u64>>>();
+
     RegionStatus {
         serving: unserved.is_empty(),
         durable: 2 * ids.iter().filter(is_durable).count() > ids.len(),

@@ -78,6 +78,7 @@ impl CertificateRenewer {
         if clock::now() < valid.end - lifetime / 3 {
             return Ok(());
         }
+
         let pair = generate_key()?;
         let request =
             codec::encode(FORMAT_VERSION, &RenewalRequest { public_key: pair.public_key })?;
@@ -86,6 +87,7 @@ impl CertificateRenewer {
             RenewalResponse::Renewed(certificate) => certificate,
             RenewalResponse::Refused(reason) => return Err(Error::Refused(reason)),
         };
+
         // Any member could respond at that address, so validate the certificate before using it.
         let authorities = read(&self.tls.authorities)?;
         verify_certificate(&authorities, &certificate, clock::now())?;
@@ -93,6 +95,7 @@ impl CertificateRenewer {
         if *new.identity() != transport.identity() || new.validity().end <= valid.end {
             return Err(Error::Unusable);
         }
+
         let pem = format!("{certificate}{}", pair.key);
         sealed::write(&self.data_dir.join(RENEWED_FILE), pem.as_bytes(), Content::Secret)?;
         tracing::info!(target: "audit", ca = address, "node certificate renewed");

@@ -33,6 +33,7 @@ impl ClusterClient {
                 }
             })
         };
+
         match request {
             PlaybookRequest::Start(..)
             | PlaybookRequest::Answer { .. }
@@ -132,8 +133,9 @@ impl ClusterClient {
         {
             reply.question = Some(question.key.clone());
         }
-        let (run, by) = (run.to_owned(), by.to_owned());
-        self.playbook_request(&PlaybookRequest::Answer { run, reply, by }).await.map(drop)
+
+        let request = PlaybookRequest::Answer { run: run.to_owned(), reply, by: by.to_owned() };
+        self.playbook_request(&request).await.map(drop)
     }
 
     /// Stops a run and undoes its actions.
@@ -148,7 +150,8 @@ impl ClusterClient {
     }
 
     pub async fn are_responses_stopped(&self) -> Result<bool, Error> {
-        Ok(self.flags(true).await?.1.contains_key(RESPONSES_STOPPED_FLAG))
+        let (_, flags) = self.flags(true).await?;
+        Ok(flags.contains_key(RESPONSES_STOPPED_FLAG))
     }
 
     /// Replaces the configuration of response integrations and their permitted actions.

@@ -43,24 +43,29 @@ struct RiskPartView {
     points: f64,
 }
 
-impl From<&EntityRisk> for RiskView {
-    fn from(it: &EntityRisk) -> Self {
-        let part = |it: &RiskPart| RiskPartView {
-            finding: it.finding.map(|(id, _)| id.to_string()),
-            severity: it.finding.map(|(_, severity)| severity_key(severity)),
-            title: it.title.to_string(),
-            time: it.time.into(),
-            criticality: it.criticality,
-            points: it.points,
-        };
+impl From<&RiskPart> for RiskPartView {
+    fn from(part: &RiskPart) -> Self {
         Self {
-            entity: it.entity.to_string(),
-            entity_kind: it.entity.kind(),
-            at: it.at.into(),
-            score: it.score,
-            level: it.level().name(),
-            parts: it.parts.iter().map(part).collect(),
-            history: it.history.clone(),
+            finding: part.finding.map(|(id, _)| id.to_string()),
+            severity: part.finding.map(|(_, severity)| severity_key(severity)),
+            title: part.title.to_string(),
+            time: part.time.into(),
+            criticality: part.criticality,
+            points: part.points,
+        }
+    }
+}
+
+impl From<&EntityRisk> for RiskView {
+    fn from(risk: &EntityRisk) -> Self {
+        Self {
+            entity: risk.entity.to_string(),
+            entity_kind: risk.entity.kind(),
+            at: risk.at.into(),
+            score: risk.score,
+            level: risk.level().name(),
+            parts: risk.parts.iter().map(RiskPartView::from).collect(),
+            history: risk.history.clone(),
         }
     }
 }

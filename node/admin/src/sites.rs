@@ -58,10 +58,12 @@ pub struct SiteStatus {
 impl SiteStatus {
     /// Describes whether the site's events are being analyzed.
     pub fn state(&self) -> String {
-        match self.served {
-            _ if !self.detached.is_empty() => format!("detached on {}", self.detached.join(", ")),
-            true => "active".into(),
-            false => "waiting".into(),
+        if !self.detached.is_empty() {
+            format!("detached on {}", self.detached.join(", "))
+        } else if self.served {
+            "active".into()
+        } else {
+            "waiting".into()
         }
     }
 }
@@ -128,15 +130,49 @@ impl NodeClient {
 }
 
 fn find<'a>(view: &'a SitesView, name: &str) -> Result<(u32, &'a SiteView), Error> {
-    let found = view.sites.iter().find(|(_, it)| it.site.name == name);
-    let known = view.sites.values().map(|it| &it.site.name);
-    found.map(|(number, it)| (*number, it)).ok_or_else(|| Error::unknown("site", name, known))
+    let found = view.sites.iter().find(|(_, entry)| entry.site.name == name);
+    let known = view.sites.values().map(|entry| &entry.site.name);
+    found.map(|(number, entry)| (*number, entry)).ok_or_else(|| Error::unknown("site", name, known))
 }
 
 fn unsupported() -> Error {
     Error::Declined(
         "sites are available once every member is upgraded; see `watchfire cluster status`".into(),
     )
+}
+
+/// The response of one node whose release has sites.
+struct NodeSites<'a> {
+    status: &'a NodeStatus,
+    view: &'a SitesView,
+}
+
+/// Describes a site as the `newest` node knows it. Only each node itself knows whether it is
+/// analyzing the site.
+fn site_status(
+    workload: u32,
+    entry: &SiteView,
+    newest: &NodeSites<'_>,
+    nodes: &[NodeSites<'_>],
+) -> SiteStatus {
+    let analyzing = || nodes.iter().filter(|node| node.view.analyzing.contains(&workload));
+    let detached = analyzing().filter(|node| node.view.is_detached);
+    let parent = entry.site.parent.and_then(|parent| newest.view.sites.get(&parent));
+
+    SiteStatus {
+        workload,
+        home: entry.home.clone(),
+        failover: entry.site.settings.failover.to_string(),
+        standby: Some(entry.standby.clone()).filter(|region| *region != entry.home),
+        parent: parent.map(|parent| parent.site.name.clone()),
+        networks: entry.site.settings.networks.clone(),
+        keys: entry.keys.clone(),
+        owner: entry.owner.map(|owner| node_name(newest.status, owner)),
+        epoch: entry.epoch,
+        served: analyzing().any(|node| Some(node.status.id) == entry.owner),
+        detached: detached.map(|node| node.status.name.clone()).collect(),
+        events_per_second: entry.rate,
+    }
 }
 
 impl ClusterClient {
@@ -151,40 +187,31 @@ impl ClusterClient {
         else {
             return Err(Error::Unreachable(node_errors(&responses).collect()));
         };
-        let views = || all().filter_map(|(status, view)| Some((status, view.as_ref()?)));
-        let site = |(number, it): (&u32, &SiteView)| {
-            let analyzing = || views().filter(|(_, view)| view.analyzing.contains(number));
-            let parent = it.site.parent.and_then(|parent| view.as_ref()?.sites.get(&parent));
-            let site = SiteStatus {
-                workload: *number,
-                home: it.home.clone(),
-                failover: it.site.settings.failover.to_string(),
-                standby: Some(it.standby.clone()).filter(|region| *region != it.home),
-                parent: parent.map(|parent| parent.site.name.clone()),
-                networks: it.site.settings.networks.clone(),
-                keys: it.keys.clone(),
-                owner: it.owner.map(|owner| node_name(status, owner)),
-                epoch: it.epoch,
-                served: analyzing().any(|(node, _)| Some(node.id) == it.owner),
-                detached: analyzing()
-                    .filter(|it| it.1.is_detached)
-                    .map(|it| it.0.name.clone())
-                    .collect(),
-                events_per_second: it.rate,
-            };
-            (it.site.name.clone(), site)
-        };
-        // Each node knows its own measurements best.
-        let node = |(id, known): (&u64, &NodeLoadView)| {
-            let own = views().find(|(node, _)| node.id == *id).and_then(|it| it.1.nodes.get(id));
-            (node_name(status, *id), node_load(status, *id, own.unwrap_or(known)))
-        };
-        Ok(SitesStatus {
+
+        let mut result = SitesStatus {
             enabled: view.as_ref().is_some_and(|view| view.is_enabled),
-            sites: view.iter().flat_map(|view| &view.sites).map(site).collect(),
-            nodes: view.iter().flat_map(|view| &view.nodes).map(node).collect(),
+            sites: BTreeMap::new(),
+            nodes: BTreeMap::new(),
             unreachable: node_errors(&responses).collect(),
-        })
+        };
+        let Some(view) = view else { return Ok(result) };
+
+        let newest = NodeSites { status, view };
+        let nodes: Vec<_> = all()
+            .filter_map(|(status, view)| Some(NodeSites { status, view: view.as_ref()? }))
+            .collect();
+        for (workload, entry) in &view.sites {
+            let site = site_status(*workload, entry, &newest, &nodes);
+            result.sites.insert(entry.site.name.clone(), site);
+        }
+
+        for (id, known) in &view.nodes {
+            // Each node knows its own measurements best.
+            let own = nodes.iter().find(|node| node.status.id == *id);
+            let load = own.and_then(|node| node.view.nodes.get(id)).unwrap_or(known);
+            result.nodes.insert(node_name(status, *id), node_load(status, *id, load));
+        }
+        Ok(result)
     }
 
     /// Returns a site with its workload, according to the leader.
@@ -205,18 +232,21 @@ impl ClusterClient {
                 "a site's name consists of letters and digits, with `-`, `_` or `.` among them";
             return Err(Error::Declined(reason.into()));
         }
+
         let inherited = match &parent {
             Some(parent) => Some(self.site(parent).await?.1),
             None => None,
         };
-        let home = home.map(Text::from).or(inherited.as_ref().map(|it| it.home.clone()));
+        let home = home.map(Text::from).or(inherited.as_ref().map(|parent| parent.home.clone()));
         let home =
             home.ok_or_else(|| Error::Declined("a site needs a home region or a parent".into()))?;
         let failover =
-            failover.or(inherited.map(|it| it.site.settings.failover)).unwrap_or_default();
+            failover.or(inherited.map(|parent| parent.site.settings.failover)).unwrap_or_default();
         let settings =
             SiteSettings { failover, networks: networks.iter().map(IpNet::trunc).collect() };
-        let (name, parent) = (name.into(), parent.map(Text::from));
+
+        let name = name.into();
+        let parent = parent.map(Text::from);
         self.propose(Command::AddSite { name, home, parent, settings }).await.map(drop)
     }
 
@@ -227,7 +257,8 @@ impl ClusterClient {
         failover: Option<FailoverRegions>,
         networks: Option<&[IpNet]>,
     ) -> Result<(), Error> {
-        let current = self.site(name).await?.1.site.settings;
+        let (_, view) = self.site(name).await?;
+        let current = view.site.settings;
         let settings = SiteSettings {
             failover: failover.unwrap_or(current.failover),
             networks: networks
@@ -241,12 +272,14 @@ impl ClusterClient {
     }
 
     pub async fn plan_site_move(&self, name: &str, to: &str) -> Result<MovePlan, Error> {
-        self.plan_move(self.site(name).await?.0, to).await
+        let (workload, _) = self.site(name).await?;
+        self.plan_move(workload, to).await
     }
 
     /// Moves a site to the named node, whose region becomes its home, and waits until it is active.
     pub async fn move_site(&self, name: &str, to: &str) -> Result<MoveOutcome, Error> {
-        self.move_workload(self.site(name).await?.0, to).await
+        let (workload, _) = self.site(name).await?;
+        self.move_workload(workload, to).await
     }
 
     /// Binds a new API key to a site. A key that cannot be bound is revoked, because its logs would
@@ -277,30 +310,27 @@ impl ClusterClient {
             (Some(name), None) => Some(member(&status, name)?.address.clone()),
             _ => address.map(ToOwned::to_owned),
         };
+
         let first = preferred.as_ref().or(self.nodes.first());
         let member = status.members.values().find(|member| Some(&member.address) == first);
         let region = member.map_or(&status.region, |member| &member.region);
         let node = NodeClient { transport: self.transport.clone(), address: contacted.clone() };
         let view = node.sites().await?.filter(|view| view.is_enabled);
-        let mut policies = view.iter().flat_map(|it| it.sites.values()).map(|it| &it.site.settings);
+
+        // Guessing the site could send logs out of the regions to which their site is restricted.
         if let Some(first) = first.filter(|first| member.is_none() && **first != contacted)
             && site.is_none()
-            && policies.any(|it| it.failover != FailoverRegions::Any)
+            && view.as_ref().is_some_and(has_restricted_failover)
         {
             let reason = "its region, and so the site of the logs, is unknown; pass --site";
             return Err(Error::Unreachable(vec![(first.clone(), reason.into())]));
         }
+
         // A tenant with a site of its own sees no other.
-        let names = view.iter().flat_map(|it| it.sites.values()).map(|it| &*it.site.name);
-        let names: Vec<&str> = names.filter(|name| *name != IDENTITY_SITE).collect();
-        let own = if let ([own], Some(_)) = (&*names, self.transport.tenant()) {
-            Some(*own)
-        } else {
-            None
-        };
-        let name = site.or(own).unwrap_or(default_site(region));
+        let tenant_site = self.transport.tenant().and(view.as_ref()).and_then(only_site);
+        let name = site.or(tenant_site).unwrap_or(default_site(region));
         // The leader creates the site of a region a moment after its first node has joined.
-        let is_default = status.members.values().any(|it| default_site(&it.region) == name);
+        let is_default = status.members.values().any(|member| default_site(&member.region) == name);
         let found = match &view {
             _ if name == IDENTITY_SITE => {
                 return Err(Error::Declined("the identity site accepts no logs".into()));
@@ -310,53 +340,82 @@ impl ClusterClient {
             None if site.is_some() => return Err(unsupported()),
             None => None,
         };
-        let members: Vec<String> = status.members.values().map(|it| it.address.clone()).collect();
+
+        let members: Vec<String> =
+            status.members.values().map(|member| member.address.clone()).collect();
         let others = match found {
-            Some((_, site)) => {
-                // An address that is not the member's own may be the only way to reach the cluster.
-                let alias = Some(contacted).filter(|it| !members.contains(it));
-                let is_allowed = site.site.settings.failover.allows(&status.region);
-                let (near, far) = match status.region == site.home {
-                    true => (alias, None),
-                    false => (None, alias.filter(|_| is_allowed)),
-                };
-                near.into_iter().chain(receivers(&status, site)).chain(far).collect()
-            }
+            Some((_, site)) => receivers_with_alias(&status, site, contacted),
             None => [vec![contacted], members.clone()].concat(),
         };
-        let (mut nodes, mut seen): (Vec<_>, _) =
-            (preferred.into_iter().chain(others).collect(), BTreeSet::new());
+        let mut nodes: Vec<_> = preferred.into_iter().chain(others).collect();
+        let mut seen = BTreeSet::new();
         nodes.retain(|node| seen.insert(node.clone()));
-        let names = status.members.iter().map(|(id, it)| (*id, it.name.clone())).collect();
+
+        let names = status.members.iter().map(|(id, member)| (*id, member.name.clone())).collect();
         Ok(IngestRoute { nodes, site: view.as_ref().map(|_| name.into()), members, names })
     }
+}
+
+fn has_restricted_failover(view: &SitesView) -> bool {
+    view.sites.values().any(|entry| entry.site.settings.failover != FailoverRegions::Any)
+}
+
+/// Returns the name of the site that accepts logs, if there is exactly one.
+fn only_site(view: &SitesView) -> Option<&str> {
+    let names: Vec<&str> = view
+        .sites
+        .values()
+        .map(|entry| &*entry.site.name)
+        .filter(|name| *name != IDENTITY_SITE)
+        .collect();
+    match names[..] {
+        [name] => Some(name),
+        _ => None,
+    }
+}
+
+/// Adds the `contacted` address, from which `status` came, to a site's [`receivers`]. An address
+/// that is not the member's own may be the only way to reach the cluster.
+fn receivers_with_alias(status: &NodeStatus, site: &SiteView, contacted: String) -> Vec<String> {
+    let mut addresses = receivers(status, site);
+    let is_alias = status.members.values().all(|member| member.address != contacted);
+    if is_alias && status.region == site.home {
+        addresses.insert(0, contacted);
+    } else if is_alias && site.site.settings.failover.allows(&status.region) {
+        addresses.push(contacted);
+    }
+    addresses
 }
 
 /// Returns the addresses of the nodes in a site's home region, the owner first. Those of another
 /// region follow only while the site has failed over to it.
 fn receivers(status: &NodeStatus, site: &SiteView) -> Vec<String> {
     let owner = site.owner.and_then(|owner| status.members.get(&owner));
-    let away = owner.map(|it| &it.region).filter(|it| site.site.settings.failover.allows(it));
+    let away = owner
+        .map(|owner| &owner.region)
+        .filter(|region| site.site.settings.failover.allows(region));
+
     let mut nodes: Vec<_> = status.members.iter().collect();
-    nodes.retain(|(_, it)| it.region == site.home || Some(&it.region) == away);
-    nodes.sort_by_key(|(id, it)| (it.region != site.home, Some(**id) != site.owner));
-    nodes.into_iter().map(|(_, it)| it.address.clone()).collect()
+    nodes.retain(|(_, member)| member.region == site.home || Some(&member.region) == away);
+    nodes.sort_by_key(|(id, member)| (member.region != site.home, Some(**id) != site.owner));
+    nodes.into_iter().map(|(_, member)| member.address.clone()).collect()
 }
 
 fn node_name(status: &NodeStatus, node: u64) -> String {
-    status.members.get(&node).map_or_else(|| format!("node {node}"), |it| it.name.clone())
+    status.members.get(&node).map_or_else(|| format!("node {node}"), |member| member.name.clone())
 }
 
 fn node_load(status: &NodeStatus, node: u64, view: &NodeLoadView) -> NodeLoad {
-    let (load, round_trips) = (&view.report.load, view.report.round_trips.iter());
+    let load = &view.report.load;
+    let round_trips = view.report.round_trips.iter();
     NodeLoad {
-        region: status.members.get(&node).map(|it| it.region.clone()).unwrap_or_default(),
+        region: status.members.get(&node).map(|member| member.region.clone()).unwrap_or_default(),
         cores: load.cores,
         events_per_second: load.rates.values().sum(),
         capacity: view.capacity,
         estimated: load.capacity.is_none(),
         round_trips_ms: round_trips
-            .map(|(peer, it)| (node_name(status, *peer), it.as_micros() as f64 / 1e3))
+            .map(|(peer, time)| (node_name(status, *peer), time.as_micros() as f64 / 1e3))
             .collect(),
     }
 }

@@ -88,6 +88,13 @@ pub struct SourceMonitor {
     saving: Mutex<()>,
 }
 
+/// A node's response to [`SourceRequest::Activity`].
+struct NodeActivity {
+    report: ActivityReport,
+    table_version: Timestamp,
+    node: NodeClient,
+}
+
 async fn call(
     node: NodeClient,
     request: Arc<SourceRequest>,
@@ -136,20 +143,30 @@ impl SourceMonitor {
     async fn gather(&self) -> Result<(Reports, BTreeMap<String, String>), Error> {
         let results = self.deps.cluster.broadcast(|node| async move {
             match call(node.clone(), SourceRequest::Activity.into(), NODE_TIMEOUT).await? {
-                SourceResponse::Activity(report, version) => Ok((report, version, node)),
+                SourceResponse::Activity(report, table_version) => {
+                    Ok(NodeActivity { report, table_version, node })
+                }
                 other => unexpected(&other),
             }
         });
         let results = results.await?;
-        let (missing, own) = (node_errors(&results).collect(), lock(&self.table).version);
-        let newest = results.values().flatten().filter(|it| it.1 > own).max_by_key(|it| it.1);
-        if let Some(node) = newest.map(|it| it.2.clone())
+        let missing = node_errors(&results).collect();
+
+        let own_version = lock(&self.table).version;
+        let newest = results
+            .values()
+            .flatten()
+            .filter(|activity| activity.table_version > own_version)
+            .max_by_key(|activity| activity.table_version);
+        if let Some(node) = newest.map(|activity| activity.node.clone())
             && let SourceResponse::Table(table) =
                 call(node, SourceRequest::GetTable.into(), NODE_TIMEOUT).await?
         {
             self.adopt(*table);
         }
-        let reports = results.into_iter().filter_map(|(name, it)| Some((name, it.ok()?.0)));
+
+        let reports =
+            results.into_iter().filter_map(|(name, activity)| Some((name, activity.ok()?.report)));
         Ok((reports.collect(), missing))
     }
 
@@ -171,12 +188,14 @@ impl SourceMonitor {
     async fn update(&self, dismissed: Option<&str>) -> Result<(), Error> {
         let (reports, _) = self.gather().await?;
         let request = {
-            let (mut table, now) = (lock(&self.table), self.deps.clock.wall());
+            let mut table = lock(&self.table);
+            let now = self.deps.clock.wall();
             let was_empty = table.sources.is_empty();
             table.merge(&reports, now, self.min_secs());
             if was_empty && table.sources.is_empty() {
                 return Ok(());
             }
+
             if let Some(name) = dismissed {
                 table.dismiss(name, now);
             }
@@ -186,6 +205,7 @@ impl SourceMonitor {
             self.publish_alerts(&table);
             Arc::new(SourceRequest::PutTable(Box::new(table.clone())))
         };
+
         // A node that misses this gets the next round's table.
         let put = |node| call(node, Arc::clone(&request), NODE_TIMEOUT);
         self.deps.cluster.broadcast(put).await.map(drop)
@@ -202,8 +222,10 @@ impl SourceMonitor {
     /// Returns the table with the arrivals since its last round, and the list of its sources.
     async fn current(&self) -> Result<(SourceTable, SourceList), Error> {
         let (reports, missing) = self.gather().await?;
-        let (mut table, now) = (lock(&self.table).clone(), self.deps.clock.wall());
+        let mut table = lock(&self.table).clone();
+        let now = self.deps.clock.wall();
         table.merge(&reports, now, self.min_secs());
+
         let sources = status::describe(&table, &reports, now, self.min_secs());
         let over_limit = table.over_limit.clone();
         Ok((table, SourceList { sources, missing, over_limit }))
@@ -211,7 +233,10 @@ impl SourceMonitor {
 
     async fn respond(self: Arc<Self>, request: SourceRequest) -> Result<SourceResponse, Error> {
         Ok(match request {
-            SourceRequest::List => SourceResponse::List(self.current().await?.1),
+            SourceRequest::List => {
+                let (_, list) = self.current().await?;
+                SourceResponse::List(list)
+            }
             SourceRequest::LogTypes => {
                 let (table, ..) = self.current().await?;
                 SourceResponse::LogTypes(table.arriving_log_types(self.deps.clock.wall()))
@@ -235,7 +260,7 @@ impl SourceMonitor {
     }
 
     fn outages(&self) -> Vec<SourceAlert> {
-        lock(&self.table).alerts().into_iter().filter(|it| it.outage.end.is_none()).collect()
+        lock(&self.table).alerts().into_iter().filter(|alert| alert.outage.end.is_none()).collect()
     }
 }
 
@@ -279,8 +304,10 @@ impl Reporter for SourceMonitor {
         if !self.is_owner() {
             return Vec::new();
         }
+
         let silent = |alert: &SourceAlert| {
-            let (source, since) = (&alert.source, time(alert.outage.last_received));
+            let source = &alert.source;
+            let since = time(alert.outage.last_received);
             format!("source {source} has been silent since {since}; {}", alert.advice())
         };
         let outages = self.outages();
@@ -292,6 +319,7 @@ impl Reporter for SourceMonitor {
                  them among several API keys or listeners"
             )
         });
+
         outages.iter().take(MAX_WARNINGS).map(silent).chain(more).chain(over_limit).collect()
     }
 
@@ -335,10 +363,11 @@ impl ClusterClient {
     pub async fn dismiss_source(&self, id: &str) -> Result<(), Error> {
         let source = self.sources().await?.sources.into_iter().find(|source| source.id == id);
         let name = source.ok_or_else(|| Error::unknown("source", id, [""; 0]))?.name;
+
         let request = Arc::new(SourceRequest::Dismiss(name));
         let results =
             self.broadcast(|node| call(node, Arc::clone(&request), RELAY_TIMEOUT)).await?;
-        let is_done = results.values().any(|it| matches!(it, Ok(SourceResponse::Done)));
+        let is_done = results.values().any(|result| matches!(result, Ok(SourceResponse::Done)));
         let reason = "no node that watches the sources has responded; retry in a few seconds";
         if is_done { Ok(()) } else { Err(Error::OutcomeUnknown(reason.into())) }
     }

@@ -25,7 +25,8 @@ impl ClusterClient {
     pub async fn source_progress(&self, nodes: &mut Vec<String>, source: &str) -> SourceProgress {
         let mut tasks = JoinSet::new();
         for address in nodes.iter().cloned() {
-            let (transport, source) = (Arc::clone(&self.transport), Text::from(source));
+            let transport = Arc::clone(&self.transport);
+            let source = Text::from(source);
             tasks.spawn(async move {
                 let body = encode(&DataRequest::Ledger { source }, &[]).ok()?;
                 let ledgers =
@@ -36,6 +37,7 @@ impl ClusterClient {
                 }
             });
         }
+
         let ledgers: BTreeMap<String, Vec<LedgerEntry>> =
             tasks.join_all().await.into_iter().flatten().collect();
         nodes.retain(|node| ledgers.contains_key(node));
@@ -47,12 +49,14 @@ impl ClusterClient {
 /// once, or consecutive ranges.
 fn sum(mut entries: Vec<LedgerEntry>) -> SourceProgress {
     entries.sort_by(|a, b| (&a.source, a.start, b.end).cmp(&(&b.source, b.start, a.end)));
+
     let mut all = SourceProgress::default();
     for of_workload in entries.chunk_by(|a, b| a.source == b.source) {
         let mut end = 0;
         for entry in of_workload.iter().filter(|entry| entry.end > entry.start) {
             if entry.start >= end {
-                (all.events, end) = (all.events + entry.events, entry.end);
+                all.events += entry.events;
+                end = entry.end;
             }
         }
         all.end = all.end.max(end);

@@ -42,8 +42,10 @@ impl ClusterClient {
     /// serve.
     pub async fn member_statuses(&self) -> Result<NodeResults<MemberStatus>, Error> {
         let statuses = self.statuses().await?;
-        let leaders = statuses.values().flatten().filter(|s| s.role == "leader" && s.durable);
+        let leaders =
+            statuses.values().flatten().filter(|status| status.role == "leader" && status.durable);
         let committed = leaders.map(|leader| leader.applied).max().unwrap_or_default();
+
         let mut checks = JoinSet::new();
         for (name, result) in statuses {
             let transport = Arc::clone(&self.transport);
@@ -62,6 +64,7 @@ async fn check(transport: &Transport, mut status: NodeStatus, committed: u64) ->
     if status.serving && status.applied < committed {
         status.serving = timeout(NODE_TIMEOUT, wait_for_progress(transport, &status)).await.is_ok();
     }
+
     let capabilities =
         control::capabilities(transport, &status.address, 0, NODE_TIMEOUT).await.ok();
     let feature_level = capabilities.as_ref().map(|capabilities| capabilities.level);

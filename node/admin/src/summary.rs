@@ -15,16 +15,23 @@ impl FindingSource {
         targets: &ResponseTargets,
         now: Timestamp,
     ) -> Result<Summary, Error> {
-        let (findings, filings) = (self.list_all().await?, self.filings().await?);
-        let (incidents, targets) = (self.incident_list(None).await?, *targets);
+        let findings = self.list_all().await?;
+        let filings = self.filings().await?;
+        let incidents = self.incident_list(None).await?;
+        let targets = *targets;
         let sources = match self.cluster() {
             Some(cluster) => Some(cluster.sources().await?.coverage()),
             None => None,
         };
+
         let build = move || {
-            let (findings, filings) = (findings.iter().collect(), &filings);
-            let inputs =
-                SummaryInputs { findings, filings, incidents: &incidents, targets, sources };
+            let inputs = SummaryInputs {
+                findings: findings.iter().collect(),
+                filings: &filings,
+                incidents: &incidents,
+                targets,
+                sources,
+            };
             Summary::new(inputs, days, now)
         };
         platform::task::spawn_blocking(build)
@@ -36,17 +43,21 @@ impl FindingSource {
 impl super::source_monitor::SourceList {
     pub fn coverage(&self) -> SourceCoverage {
         let named = |state| {
-            self.sources.iter().filter(move |it| it.state == state).map(|it| it.name.clone())
+            self.sources
+                .iter()
+                .filter(move |source| source.state == state)
+                .map(|source| source.name.clone())
         };
         // A host's records are also counted for its sender, but those of a file are not.
         let senders = || self.sources.iter().filter(|source| !source.name.starts_with(HOST_PREFIX));
+
         SourceCoverage {
             active: named(SourceState::Active).count() as u64,
             idle: named(SourceState::Idle).count() as u64,
             silent: named(SourceState::Silent).collect(),
             degraded: named(SourceState::Degraded).collect(),
-            received: senders().map(|it| it.received).sum(),
-            unanalyzed: senders().map(|it| it.unanalyzed).sum(),
+            received: senders().map(|source| source.received).sum(),
+            unanalyzed: senders().map(|source| source.unanalyzed).sum(),
             unreachable_nodes: self.missing.keys().cloned().collect(),
         }
     }

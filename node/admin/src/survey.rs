@@ -1,6 +1,6 @@
 //! A cluster overview from one round of queries: regions, workloads, Raft roles and link health.
 
-use super::placement::PlacementSnapshot;
+use super::placement::{Member, PlacementSnapshot};
 use super::regions::status;
 use super::{ClusterClient, Error, RegionsStatus};
 use std::collections::BTreeMap;
@@ -42,7 +42,8 @@ impl ClusterClient {
         let statuses = || snapshot.responses.values().flatten().map(|(status, _)| status);
         let newest = statuses().max_by_key(|status| status.applied);
         let voters = newest.map(|status| status.voters.clone()).unwrap_or_default();
-        let member = |(id, (name, region)): (&u64, &(String, String))| {
+
+        let member = |(id, Member { name, region }): (&u64, &Member)| {
             let report = snapshot.node(*id).map(|(status, view)| NodeReport {
                 role: status.role.clone(),
                 applied: status.applied,
@@ -52,9 +53,11 @@ impl ClusterClient {
                     .map(|(other, link)| (snapshot.name(*other).to_owned(), link.heard_ms))
                     .collect(),
             });
-            let (region, is_voter) = (region.clone(), voters.contains(id));
-            (name.clone(), MemberSummary { region, is_voter, report })
+            let summary =
+                MemberSummary { region: region.clone(), is_voter: voters.contains(id), report };
+            (name.clone(), summary)
         };
+
         Ok(ClusterSurvey {
             members: snapshot.members.iter().map(member).collect(),
             term: statuses().map(|status| status.term).max().unwrap_or_default(),

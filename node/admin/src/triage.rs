@@ -31,20 +31,22 @@ pub struct FindingList {
 }
 
 /// Describes the changes that a triage update would make.
-pub fn describe_changes(r: &ReplicatedFinding, update: &TriageUpdate) -> Vec<String> {
-    let state = r.triage().cloned().unwrap_or_default();
+pub fn describe_changes(record: &ReplicatedFinding, update: &TriageUpdate) -> Vec<String> {
+    let state = record.triage().cloned().unwrap_or_default();
     let mut all = Vec::new();
     let mut record_change = |field: &str, before: &str, after: &str| {
         if before != after {
             all.push(format!("{field}: {before} -> {after}"));
         }
     };
+
     if let Some(new) = update.status {
-        record_change("status", status_name(r.status()), status_name(new));
+        record_change("status", status_name(record.status()), status_name(new));
     }
     if let Some(new) = &update.assignee {
-        let name =
-            |assignee: Option<&Text>| assignee.map_or_else(|| "unassigned".into(), |n| visible(n));
+        let name = |assignee: Option<&Text>| {
+            assignee.map_or_else(|| "unassigned".into(), |user| visible(user))
+        };
         let before = state.assignee.get().and_then(Option::as_ref);
         record_change("assignee", &name(before), &name(new.as_ref()));
     }
@@ -53,7 +55,8 @@ pub fn describe_changes(r: &ReplicatedFinding, update: &TriageUpdate) -> Vec<Str
         record_change("classification", classification_name(before), classification_name(new));
     }
     if let Some(new) = update.severity {
-        let word = |s: Option<Severity>| s.map_or_else(|| "automatic".into(), severity_name);
+        let word =
+            |severity: Option<Severity>| severity.map_or_else(|| "automatic".into(), severity_name);
         let before = state.severity.get().copied().flatten();
         record_change("severity", &word(before), &word(new));
     }
@@ -81,13 +84,14 @@ pub(super) fn single_match(
     list: FindingList,
     reference: &FindingRef,
 ) -> Result<ReplicatedFinding, Error> {
-    let (matching, known, node) = (list.matching, list.total, list.node);
+    let FindingList { matching, total: known, node, records } = list;
     let text = match reference {
         FindingRef::Id(id) => id.to_string(),
         FindingRef::Prefix(digits) => digits.clone(),
     };
-    let examples = list.records.iter().map(|r| r.id.to_string()).collect();
-    match list.records.into_iter().next() {
+    let examples = records.iter().map(|record| record.id.to_string()).collect();
+
+    match records.into_iter().next() {
         Some(record) if matching == 1 => Ok(record),
         Some(_) => Err(Error::Ambiguous { kind: "findings", prefix: text, matching, examples }),
         None => Err(Error::FindingNotFound { prefix: text, location: node, known }),
@@ -114,6 +118,7 @@ impl NodeClient {
         let limit = u64::from(query.limit);
         let first = self.page(request(Box::new(query.clone()))).await?;
         let FindingPage { node, known: total, matching, mut records } = first;
+
         while (records.len() as u64) < matching.min(limit) {
             query.after = records.last().map(FindingRank::from_record);
             query.limit = (limit - records.len() as u64) as u32;

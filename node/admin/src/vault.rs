@@ -27,8 +27,9 @@ impl ClusterClient {
 
     /// Fails if a reachable node cannot load its keys. The others follow when they return.
     async fn prepare_vaults(&self) -> Result<Vec<VaultStatus>, Error> {
-        let (results, statuses) =
-            (self.call_vaults(|| VaultRequest::Prepare).await?, self.vault_status().await?);
+        let results = self.call_vaults(|| VaultRequest::Prepare).await?;
+        let statuses = self.vault_status().await?;
+
         let problem = |(name, result): (&String, &Result<_, Error>)| match result {
             Err(Error::Declined(reason)) => Some(format!("{name}: {reason}")),
             Err(error) if statuses.get(name).is_some_and(Result::is_ok) => {
@@ -46,7 +47,8 @@ impl ClusterClient {
     /// Makes all nodes seal at least `scope`.
     pub async fn enable_vault(&self, scope: Scope) -> Result<(), Error> {
         self.prepare_vaults().await?;
-        if self.flags(false).await?.1.get(SCOPE_FLAG).is_none_or(|it| it != Scope::All.name()) {
+        let (_, flags) = self.flags(false).await?;
+        if flags.get(SCOPE_FLAG).is_none_or(|current| current != Scope::All.name()) {
             self.set_flag(SCOPE_FLAG, Some(scope.name())).await?;
         }
         Ok(())
@@ -54,15 +56,24 @@ impl ClusterClient {
 
     /// Makes all nodes reload their master keys and replace all data keys. Returns the generation.
     pub async fn rotate_vault(&self) -> Result<u64, Error> {
-        if self.vault_status().await?.values().flatten().all(|it| it.scope == Scope::Nothing) {
+        if self
+            .vault_status()
+            .await?
+            .values()
+            .flatten()
+            .all(|status| status.scope == Scope::Nothing)
+        {
             return Err(Error::Declined("nothing is sealed; run `watchfire vault enable`".into()));
         }
+
         let applied = self.prepare_vaults().await?.into_iter().map(|status| status.generation);
-        let committed =
-            self.flags(false).await?.1.get(GENERATION_FLAG).and_then(|it| it.parse().ok());
+        let (_, flags) = self.flags(false).await?;
+        let committed = flags.get(GENERATION_FLAG).and_then(|value| value.parse().ok());
         let next = applied.chain(committed).max().unwrap_or(0) + 1;
         let generation = next.max(super::now().secs().unsigned_abs());
-        self.set_flag(GENERATION_FLAG, Some(&generation.to_string())).await.map(|_| generation)
+
+        self.set_flag(GENERATION_FLAG, Some(&generation.to_string())).await?;
+        Ok(generation)
     }
 
     pub async fn bundle_signers(&self) -> Result<Vec<Signer>, Error> {
@@ -77,6 +88,6 @@ impl ClusterClient {
         name: Option<&str>,
     ) -> Result<CommitOutcome, Error> {
         let signer = name.map(|name| Signer { key, is_node: false, name: name.to_owned() });
-        self.set_flag(&signer_flag(key), signer.map(|it| it.flag_value()).as_deref()).await
+        self.set_flag(&signer_flag(key), signer.map(|signer| signer.flag_value()).as_deref()).await
     }
 }

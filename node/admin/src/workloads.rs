@@ -27,6 +27,7 @@ impl ClusterClient {
         let mut snapshot = PlacementSnapshot::fetch(self).await?;
         first_steps(&snapshot, workload, to)?;
         let to = snapshot.by_name(to)?;
+
         for attempts_left in (0..MAX_ATTEMPTS).rev() {
             let mut overtaken = false;
             for (_, command) in steps(&snapshot, workload, to)? {
@@ -45,6 +46,7 @@ impl ClusterClient {
             }
             snapshot = PlacementSnapshot::fetch(self).await?;
         }
+
         self.wait_for_moves(&[(workload, to)].into()).await
     }
 }
@@ -64,15 +66,18 @@ fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps
         name: number.to_string(),
         known: Vec::new(),
     })?;
-    let (name, region) = (snapshot.name(to), snapshot.region_of(to));
+    let name = snapshot.name(to);
+    let region = snapshot.region_of(to);
     if let Some(order) = snapshot.authoritative.orders.get(region) {
         return Err(Error::Declined(format!(
             "cannot move workloads to {region} while its {order} is in effect; run `watchfire \
              region failback {region}` first"
         )));
     }
+
     let mut steps = Vec::new();
-    let (home, epoch) = (&current.home, current.epoch);
+    let home = &current.home;
+    let epoch = current.epoch;
     if home != region {
         // The old home becomes the failover region, because it holds the workload's state.
         let command = Command::RehomeWorkload {
@@ -86,6 +91,7 @@ fn steps(snapshot: &PlacementSnapshot, number: u32, to: u64) -> Result<MoveSteps
         let text = format!("workload {number}: home region {home} -> {region}, failover to {home}");
         steps.push((text, command));
     }
+
     if current.owner != Some(to) {
         let from = current.owner.map_or("no owner", |owner| snapshot.name(owner));
         let text = format!("workload {number}: {from} -> {name} ({region}), epoch {epoch}");

@@ -106,11 +106,13 @@ impl Actor for Endpoint {
         calls: &mut JoinSet<()>,
     ) -> Result<(), ActorProcessingErr> {
         while calls.try_join_next().is_some() {}
+
         let respond = |result: Result<ActorAdminResponse, Error>| {
             let response =
                 result.unwrap_or_else(|error| ActorAdminResponse::Refused(error.to_string()));
             let _gone = reply.send(encode(&response).unwrap_or_default());
         };
+
         if calls.len() >= MAX_CONCURRENT_CALLS {
             respond(Err(Error::rejected("the node has too many administration requests; retry")));
         } else {
@@ -132,6 +134,7 @@ async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Er
     if let Some(reason) = admin.deps()?.transport.rejection_reason(&caller) {
         return Err(Error::Rejected(reason));
     }
+
     let span = call.trace.map_or_else(Span::none, |parent| {
         parent.adopt(info_span!(
             target: trace::TARGET, "rpc", otel.kind = "server", lane = "Actors",

@@ -1,11 +1,11 @@
 //! Executes administration requests on this node, however they arrived.
 
-use super::ActorAdmin;
 use super::endpoint::AdminCall;
 use super::message::{
     ActorAdminResponse, ActorCommand, ActorView, FailureView, MailboxStats, NodeActors,
     NodeRequest, QueryTarget,
 };
+use super::{ActorAdmin, ActorAdminDeps};
 use actors::observe::{ActorListing, Directory};
 use actors::ports::Clock;
 use actors::supervise::ActorContext;
@@ -61,8 +61,10 @@ struct MailboxRate {
 impl ActorAdmin {
     /// Executes a call whose caller has been authorized.
     pub(super) async fn execute(&self, call: AdminCall) -> Result<ActorAdminResponse, Error> {
-        let (deps, AdminCall { caller, user, request, .. }) = (self.deps()?, call);
+        let deps = self.deps()?;
+        let AdminCall { caller, user, request, .. } = call;
         let actors = self.actors.get().ok_or_else(|| "the actors are still starting".to_owned());
+
         Ok(match request {
             NodeRequest::List { states } => ActorAdminResponse::Actors(vec![NodeActors {
                 node: deps.local.name.clone(),
@@ -71,25 +73,12 @@ impl ActorAdmin {
             }]),
             NodeRequest::Command { path, command } => {
                 tracing::warn!(path, ?command, caller, user, "actor command received");
-                actors
-                    .map_err(Error::Rejected)?
-                    .command(&path, command)
-                    .map_err(Error::Rejected)?;
+                let actors = actors.map_err(Error::Rejected)?;
+                actors.command(&path, command).map_err(Error::Rejected)?;
                 ActorAdminResponse::Done
             }
             NodeRequest::Query(target) => {
-                let query = async {
-                    match target {
-                        QueryTarget::Coordinator => {
-                            serde_json::to_string(&deps.view.query_coordinator().await?)
-                        }
-                        QueryTarget::Selector => {
-                            serde_json::to_string(&deps.responses.query_selector().await.ok()?)
-                        }
-                    }
-                    .ok()
-                };
-                let state = timeout(QUERY_TIMEOUT, query).await.ok().flatten();
+                let state = timeout(QUERY_TIMEOUT, query_state(deps, target)).await.ok().flatten();
                 let silent =
                     "the actor did not respond; see whether it is up in `watchfire actors`";
                 ActorAdminResponse::Text(state.ok_or_else(|| Error::rejected(silent))?)
@@ -105,9 +94,21 @@ impl ActorAdmin {
     }
 }
 
+/// Asks an actor for its state, as JSON.
+async fn query_state(deps: &ActorAdminDeps, target: QueryTarget) -> Option<String> {
+    let json = match target {
+        QueryTarget::Coordinator => serde_json::to_string(&deps.view.query_coordinator().await?),
+        QueryTarget::Selector => {
+            serde_json::to_string(&deps.responses.query_selector().await.ok()?)
+        }
+    };
+    json.ok()
+}
+
 impl LocalActors {
     pub(super) fn new(context: &ActorContext, steward: &str) -> Self {
-        let (directory, clock) = (context.directory.clone(), Arc::clone(&context.clock));
+        let directory = context.directory.clone();
+        let clock = Arc::clone(&context.clock);
         Self { directory, clock, steward: steward.to_owned(), rates: Mutex::default() }
     }
 
@@ -118,17 +119,20 @@ impl LocalActors {
         for listing in self.directory.list() {
             let Some(mailbox) = listing.mailbox else { continue };
             let last = before.get(&listing.path).copied().unwrap_or_default();
-            let (handled, busy) = (mailbox.handled(), mailbox.busy);
-            let more = handled.saturating_sub(last.handled) as f64;
-            let per_second = more / RATE_WINDOW.as_secs_f64();
-            let took = busy.saturating_sub(last.busy).as_secs_f64() * 1e3;
-            let handling_ms = if more > 0.0 { took / more } else { 0.0 };
+            let handled = mailbox.handled();
+            let busy = mailbox.busy;
+
+            let messages = handled.saturating_sub(last.handled) as f64;
+            let per_second = messages / RATE_WINDOW.as_secs_f64();
+            let busy_ms = busy.saturating_sub(last.busy).as_secs_f64() * 1e3;
+            let handling_ms = if messages > 0.0 { busy_ms / messages } else { 0.0 };
             rates.insert(listing.path, MailboxRate { handled, busy, per_second, handling_ms });
         }
     }
 
     fn list(&self, states: bool) -> Vec<ActorView> {
-        let (now, mut budget) = (self.clock.now(), if states { MAX_STATE_BYTES } else { 0 });
+        let now = self.clock.now();
+        let mut budget = if states { MAX_STATE_BYTES } else { 0 };
         let rates = lock(&self.rates).clone();
         let all = self.directory.list().into_iter().take(MAX_ACTORS);
         all.map(|listing| actor_view(listing, &rates, now, &mut budget)).collect()
@@ -141,6 +145,7 @@ impl LocalActors {
                 "actor {path} not found; `watchfire actors --output json` lists the paths"
             ));
         }
+
         let actor = || directory.actor(path).ok_or_else(|| format!("actor {path} is not running"));
         match command {
             ActorCommand::Stop | ActorCommand::Start if !is_stoppable(path) => {
@@ -155,14 +160,16 @@ impl LocalActors {
                 return Err(format!("cannot restart {path}: the whole node would exit"));
             }
             ActorCommand::Restart | ActorCommand::Kill => {
-                let (actor, directory, owned) = (actor()?, directory.clone(), path.to_owned());
+                let actor = actor()?;
+                let directory = directory.clone();
+                let owned = path.to_owned();
                 // In this order, so that a suspended actor starts none of its queued work.
                 let kill = move || {
                     actor.kill();
                     directory.set_suspended(&owned, false);
                 };
                 if contains(path, &self.steward) || !is_restartable(path) {
-                    after(KILL_DELAY, kill);
+                    run_after(KILL_DELAY, kill);
                 } else {
                     kill();
                 }
@@ -171,8 +178,9 @@ impl LocalActors {
                 actor()?;
                 directory.set_suspended(path, true);
                 if contains(path, LISTENER) {
-                    let (directory, path) = (directory.clone(), path.to_owned());
-                    after(MAX_LISTENER_SUSPENSION, move || {
+                    let directory = directory.clone();
+                    let path = path.to_owned();
+                    run_after(MAX_LISTENER_SUSPENSION, move || {
                         _ = directory.set_suspended(&path, false)
                     });
                 }
@@ -188,7 +196,7 @@ fn contains(path: &str, other: &str) -> bool {
     other.strip_prefix(path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
-fn after(delay: Duration, action: impl FnOnce() + Send + 'static) {
+fn run_after(delay: Duration, action: impl FnOnce() + Send + 'static) {
     tokio::spawn(async move {
         sleep(delay).await;
         action();
@@ -201,22 +209,24 @@ impl Reporter for ActorAdmin {
         let mut actors = local.list(false);
         // Run IDs would be labels without bound.
         actors.retain(|actor| !actor.path.contains("/run["));
-        let all = |value: fn(&ActorView) -> Option<f64>| {
+
+        let per_actor = |value: fn(&ActorView) -> Option<f64>| {
             actors.iter().filter_map(move |actor| Some(([("actor", &*actor.path)], value(actor)?)))
         };
-        let up = all(|actor| Some(f64::from(actor.status == LifecycleStatus::Up)));
+        let up = per_actor(|actor| Some(f64::from(actor.status == LifecycleStatus::Up)));
         out.add(("actor_up", "gauge", "Whether the actor is running."), up);
-        let restarts = all(|actor| Some(actor.restarts as f64));
+        let restarts = per_actor(|actor| Some(actor.restarts as f64));
         out.add(("actor_restarts_total", "counter", "Restarts of the actor."), restarts);
-        let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
+        let waiting = per_actor(|actor| Some(actor.mailbox?.depth as f64));
         out.add(("actor_mailbox_messages", "gauge", "Messages queued for the actor."), waiting);
-        let handled = all(|actor| Some(actor.mailbox?.handled as f64));
+        let handled = per_actor(|actor| Some(actor.mailbox?.handled as f64));
         out.add(("actor_messages_total", "counter", "Messages handled by the actor."), handled);
-        let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
+        let time = per_actor(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
         out.add(
             ("actor_handling_seconds", "gauge", "Recent mean time to handle one message."),
             time,
         );
+
         let help = "Time that messages are queued, by kind of actor.";
         out.histograms("actor_mailbox_wait_seconds", help, &local.directory.timings().mailbox_wait);
     }
@@ -243,17 +253,20 @@ fn actor_view(
         ms_ago: ms(now.saturating_sub(failure.at)),
         reason: failure.reason.to_string(),
     });
+
     let observation = listing.observation.filter(|_| *budget > 0);
-    let state = observation.as_ref().and_then(|o| serde_json::to_string(&*o.value).ok());
+    let state =
+        observation.as_ref().and_then(|observed| serde_json::to_string(&*observed.value).ok());
     let state = state.filter(|state| state.len() <= *budget);
     *budget -= state.as_ref().map_or(0, String::len);
+
     ActorView {
         status: listing.status,
         restarts: listing.restarts,
         failures: failures.collect(),
         mailbox,
         state,
-        state_age_ms: observation.map_or(0, |o| ms(o.age)),
+        state_age_ms: observation.map_or(0, |observed| ms(observed.age)),
         path: listing.path,
     }
 }

@@ -85,12 +85,14 @@ async fn receive(
         }
         let mut frame = vec![0; length as usize];
         timeout(SILENCE_TIMEOUT, peer.read_exact(&mut frame)).await??;
+
         if let Some(control) = NetworkMessage::decode(&*frame)?.control {
             announced += control.spawn.map_or(0, |spawn| spawn.actors.len());
             if announced > 1 || control.group_join.is_some() {
                 return Err(Error::TooManyActors);
             }
         }
+
         session.write_u64(length).await?;
         session.write_all(&frame).await?;
         sleep(FRAME_INTERVAL).await;

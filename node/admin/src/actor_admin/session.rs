@@ -65,13 +65,16 @@ pub(super) struct SessionPeers {
 #[derive(Default)]
 pub(super) struct Sessions(Mutex<BTreeMap<u64, ActorCell>>);
 
-/// SessionPeers a session when its task ends or is aborted.
-struct SessionGuard<'a>(&'a Sessions, ActorCell);
+/// Ends a session when its task ends or is aborted.
+struct SessionGuard<'a> {
+    sessions: &'a Sessions,
+    session: ActorCell,
+}
 
 impl Drop for SessionGuard<'_> {
     fn drop(&mut self) {
-        lock(&self.0.0).retain(|_, session| *session != self.1);
-        self.1.kill();
+        lock(&self.sessions.0).retain(|_, session| *session != self.session);
+        self.session.kill();
     }
 }
 
@@ -98,7 +101,9 @@ impl Sessions {
             reader: Box::new(reader),
             writer: Box::new(writer),
         };
-        let (number, parent) = (NEXT_SESSION.fetch_add(1, Relaxed), supervisor.get_cell());
+
+        let number = NEXT_SESSION.fetch_add(1, Relaxed);
+        let parent = supervisor.get_cell();
         let session = with_default(
             // TLS has authenticated the peer, so the cookie is empty.
             |name| {
@@ -111,14 +116,18 @@ impl Sessions {
                     NodeConnectionMode::Isolated,
                 )
             },
-            |name| (name.name, name.connection_string) = (local.to_string(), local.to_string()),
+            |name| {
+                name.name = local.to_string();
+                name.connection_string = local.to_string();
+            },
         );
         let session = session.with_max_inbound_frame_size(relay::MAX_FRAME_BYTES);
-        let session = match Actor::spawn_linked(None, session, network, parent).await {
-            Ok((session, _)) => SessionGuard(self, session.get_cell()),
+
+        let guard = match Actor::spawn_linked(None, session, network, parent).await {
+            Ok((session, _)) => SessionGuard { sessions: self, session: session.get_cell() },
             Err(error) => return io::Error::other(error.to_string()).into(),
         };
-        lock(&self.0).insert(peer, session.1.clone());
+        lock(&self.0).insert(peer, guard.session.clone());
         relay::run(stream, outer).await
     }
 }

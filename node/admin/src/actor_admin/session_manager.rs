@@ -78,6 +78,7 @@ impl SessionManager {
     async fn dial(&mut self, manager: &ActorCell) -> Handled {
         while self.tasks.try_join_next().is_some() {}
         self.sessions.retain(|_, session| !session.is_finished());
+
         let Ok(deps) = self.admin.deps() else { return Ok(()) };
         // An older node would count each attempt as a failed handshake. Tenants can only list
         // their actors, for which the control lane suffices.
@@ -88,12 +89,15 @@ impl SessionManager {
         if platform::is_simulated() {
             return Ok(());
         }
-        let (local, transport) = (deps.local.id, Arc::clone(&deps.transport));
+
+        let local = deps.local.id;
+        let transport = Arc::clone(&deps.transport);
         for peer in self.admin.members().unwrap_or_default() {
             if peer.id <= local || self.sessions.contains_key(&peer.id) {
                 continue;
             }
-            let (admin, supervisor) = (Arc::clone(&self.admin), self.supervisor(manager).await?);
+            let admin = Arc::clone(&self.admin);
+            let supervisor = self.supervisor(manager).await?;
             let transport = Arc::clone(&transport);
             self.replace_session(peer.id, async move {
                 // The coordinator reports unreachable peers.
@@ -120,6 +124,7 @@ async fn run_session(
             sleep(CHECK_INTERVAL).await;
         }
     };
+
     tokio::select! {
         () = rejected => {}
         error = admin.sessions.run(supervisor, peers, stream) => match error {
@@ -150,12 +155,14 @@ impl Behavior for SessionManager {
     ) -> Handled {
         match message {
             ManagerMessage::SampleRates => {
-                self.admin.actors.get().into_iter().for_each(|it| it.measure())
+                if let Some(actors) = self.admin.actors.get() {
+                    actors.measure();
+                }
             }
             ManagerMessage::Dial => self.dial(cx.cell()).await?,
             ManagerMessage::Accepted(peer, stream) => {
-                let (admin, supervisor) =
-                    (Arc::clone(&self.admin), self.supervisor(cx.cell()).await?);
+                let admin = Arc::clone(&self.admin);
+                let supervisor = self.supervisor(cx.cell()).await?;
                 self.replace_session(peer.node, run_session(admin, supervisor, peer, stream));
             }
         }
@@ -167,8 +174,8 @@ impl Behavior for SessionManager {
         let members = self.admin.members().unwrap_or_default().into_iter();
         ManagerStatus {
             sessions: members
-                .filter(|it| sessions.reference(it.id).is_some())
-                .map(|it| it.name)
+                .filter(|peer| sessions.reference(peer.id).is_some())
+                .map(|peer| peer.name)
                 .collect(),
             remote_calls: remote_calls.load(Relaxed),
             control_calls: control_calls.load(Relaxed),

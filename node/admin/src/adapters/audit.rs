@@ -61,9 +61,12 @@ impl AuditLine {
     }
 
     pub fn entry(&self) -> AuditEntry {
-        let (actor, action, detail) =
-            ((&*self.actor).into(), (&*self.action).into(), (&*self.detail).into());
-        AuditEntry { at: Timestamp::from_micros(self.micros), actor, action, detail }
+        AuditEntry {
+            at: Timestamp::from_micros(self.micros),
+            actor: self.actor.as_str().into(),
+            action: self.action.as_str().into(),
+            detail: self.detail.as_str().into(),
+        }
     }
 }
 
@@ -123,11 +126,12 @@ impl AuditFile {
         if !self.0.exists() {
             return Ok(0);
         }
+
         let text = sealed::read(&self.0).map_err(self.io_error())?;
-        let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
-        if whole < text.len() {
+        let complete_len = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
+        if complete_len < text.len() {
             // Drop a torn write, so that the next entry starts on a new line.
-            sealed::write(&self.0, &text[..whole], Content::Data)?;
+            sealed::write(&self.0, &text[..complete_len], Content::Data)?;
         }
         Ok(read(&self.0)?.last().map_or(0, |line| line.number))
     }

@@ -34,13 +34,14 @@ fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
 
 /// Lists all files under `dir` recursively, as relative paths.
 fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
-    let (mut found, mut pending) = (Vec::new(), vec![PathBuf::new()]);
+    let mut found = Vec::new();
+    let mut pending = vec![PathBuf::new()];
     while let Some(inner) = pending.pop() {
-        let at = dir.join(&inner);
-        for entry in fs::read_dir(&at).map_err(io_error(&at))? {
-            let entry = entry.map_err(io_error(&at))?;
+        let current_dir = dir.join(&inner);
+        for entry in fs::read_dir(&current_dir).map_err(io_error(&current_dir))? {
+            let entry = entry.map_err(io_error(&current_dir))?;
             let path = inner.join(entry.file_name());
-            let kind = entry.file_type().map_err(io_error(&at))?;
+            let kind = entry.file_type().map_err(io_error(&current_dir))?;
             if kind.is_dir() {
                 pending.push(path);
             } else if kind.is_file() {
@@ -50,27 +51,32 @@ fn list_files(dir: &Path) -> Result<Vec<PathBuf>, Error> {
             }
         }
     }
+
     found.sort();
     Ok(found)
 }
 
 /// Takes the same database locks as a running node.
 fn lock_databases(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
-    let databases = files.iter().filter(|f| f.extension().is_some_and(|e| e == "redb"));
-    let lock = |file: &PathBuf| {
-        let path = data.join(file);
-        let file = File::options().read(true).write(true).open(&path).map_err(io_error(&path))?;
-        match file.try_lock() {
-            Ok(()) => Ok(file),
-            Err(TryLockError::Error(error)) => Err(io_error(&path)(error)),
-            Err(TryLockError::WouldBlock) => Err(content_error(
-                data,
-                "the node is running; stop it before the backup so that its files do not change. \
-                 The other nodes continue to serve",
-            )),
-        }
-    };
-    databases.map(lock).collect()
+    files
+        .iter()
+        .filter(|file| file.extension().is_some_and(|extension| extension == "redb"))
+        .map(|file| lock_database(data, file))
+        .collect()
+}
+
+fn lock_database(data: &Path, file: &Path) -> Result<File, Error> {
+    let path = data.join(file);
+    let file = File::options().read(true).write(true).open(&path).map_err(io_error(&path))?;
+    match file.try_lock() {
+        Ok(()) => Ok(file),
+        Err(TryLockError::Error(error)) => Err(io_error(&path)(error)),
+        Err(TryLockError::WouldBlock) => Err(content_error(
+            data,
+            "the node is running; stop it before the backup so that its files do not change. \
+             The other nodes continue to serve",
+        )),
+    }
 }
 
 /// Copies a file and fsyncs it.
@@ -89,12 +95,13 @@ fn hash_file(path: &Path) -> Result<String, Error> {
 
 /// Transfers files restored by root to the parent directory's owner, the service user.
 fn chown_to_parent_owner(data: &Path) -> Result<(), Error> {
-    let parent = data.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let parent = data.parent().filter(|dir| !dir.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let owner = fs::metadata(parent).map_err(io_error(parent))?;
     let is_owned_by_root = fs::metadata(data).is_ok_and(|data| data.uid() == 0);
     if !is_owned_by_root || owner.uid() == 0 {
         return Ok(());
     }
+
     for file in list_files(data)? {
         for path in file.ancestors().map(|part| data.join(part)) {
             chown(&path, Some(owner.uid()), Some(owner.gid())).map_err(io_error(&path))?;
@@ -120,14 +127,16 @@ pub fn create(config: &Path, to: &Path) -> Result<BackupManifest, Error> {
     if cluster_files::load_identity(&config)?.is_none() {
         return Err(content_error(&config.data, "nothing to back up: the node never ran"));
     }
+
     let all = list_files(&config.data)?;
     let _locked = lock_databases(&config.data, &all)?;
-    let hash = |file: PathBuf| {
+    let mut files = BTreeMap::new();
+    for file in all {
         let saved = to.join(DATA_DIR).join(&file);
         copy(&config.data.join(&file), &saved)?;
-        Ok((file, hash_file(&saved)?))
-    };
-    let files = all.into_iter().map(hash).collect::<Result<_, Error>>()?;
+        files.insert(file, hash_file(&saved)?);
+    }
+
     let manifest =
         BackupManifest { format: FORMAT, cluster: config.cluster, node: config.name, files };
     let path = to.join(MANIFEST_FILE);
@@ -146,6 +155,7 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
     let path = from.join(MANIFEST_FILE);
     let manifest: BackupManifest =
         serde_json::from_str(&read(&path)?).map_err(|e| content_error(&path, e))?;
+
     if manifest.format != FORMAT {
         let hint = if manifest.format > FORMAT { "; a newer release wrote the backup" } else { "" };
         let reason = format!("unsupported format {} (expected {FORMAT}){hint}", manifest.format);
@@ -162,6 +172,7 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
         let reason = "the data directory is not empty; move it away, then restore again";
         return Err(content_error(&config.data, reason));
     }
+
     let data = from.join(DATA_DIR);
     for (file, hash) in &manifest.files {
         let source = data.join(file);
@@ -172,14 +183,17 @@ pub fn restore(config: &Path, from: &Path) -> Result<BackupManifest, Error> {
             return Err(content_error(&source, "checksum mismatch: the file was modified"));
         }
     }
+
     let saved = NodeConfig { data: data.clone(), ..config.clone() };
     let Some((identity, _)) = cluster_files::load_identity(&saved)? else {
         return Err(content_error(&path, "the backup contains no node identity"));
     };
+    // Fails before anything is copied if the master key is missing.
     NodeVault::open(VaultSetup {
         state_dir: saved.data,
         ..cluster_files::vault_setup(&config, false)
     })?;
+
     for file in manifest.files.keys() {
         copy(&data.join(file), &config.data.join(file))?;
     }

@@ -50,9 +50,30 @@ pub(super) fn content_error(path: &Path, reason: impl ToString) -> Error {
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     let mut config = NodeConfig::parse(&read(path)?).map_err(|e| content_error(path, e))?;
     let dir = path.parent().unwrap_or(Path::new("."));
+    for path in configured_paths(&mut config, dir) {
+        *path = dir.join(&path);
+    }
+    resolve(&mut config.tls, dir);
+    Ok(config)
+}
+
+/// Collects the paths outside `[tls]` that are relative to the configuration's directory, `dir`.
+fn configured_paths<'a>(config: &'a mut NodeConfig, dir: &Path) -> Vec<&'a mut PathBuf> {
     let NodeConfig {
-        data, detection, logs, api, syslog, archive, nats, kafka, vault, tenants, ..
-    } = &mut config;
+        data,
+        detection,
+        logs,
+        api,
+        syslog,
+        archive,
+        nats,
+        kafka,
+        vault,
+        tenants,
+        uplink,
+        ..
+    } = config;
+
     let mut paths = vec![data];
     paths.extend(tenants.values_mut().flat_map(|inputs| inputs.paths_mut()));
     paths.extend(archive.path.iter_mut().chain(&mut vault.key_file));
@@ -61,25 +82,20 @@ pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     paths.extend(api.openid.iter_mut().flat_map(|openid| &mut openid.client_secret));
     paths.extend([&mut detection.output, &mut api.certificate, &mut api.key].into_iter().flatten());
     paths.extend(kafka.iter_mut().flat_map(|topic| topic.paths_mut()));
+
     // Release 0.1.0 looked for a stream's files in the working directory.
     let is_beside_config = |path: &&mut PathBuf| dir.join(&**path).exists() || !path.exists();
     paths.extend(nats.iter_mut().flat_map(|stream| stream.paths_mut()).filter(is_beside_config));
+
     for syslog in syslog {
         let files = [&mut syslog.certificate, &mut syslog.key, &mut syslog.clients];
         paths.extend(files.into_iter().flatten());
     }
-    for path in paths {
-        *path = dir.join(&path);
+    if let Some(uplink) = uplink {
+        paths.extend(&mut uplink.authorities);
+        paths.push(&mut uplink.key_file);
     }
-    if let Some(uplink) = &mut config.uplink {
-        uplink
-            .authorities
-            .iter_mut()
-            .chain([&mut uplink.key_file])
-            .for_each(|it| *it = dir.join(&it));
-    }
-    resolve(&mut config.tls, dir);
-    Ok(config)
+    paths
 }
 
 /// Reads an operator's configuration, resolving relative paths against its directory.
@@ -118,10 +134,13 @@ pub(super) fn vault_setup(config: &NodeConfig, is_starting: bool) -> VaultSetup 
 /// # Errors
 /// Fails if a file is unreadable or invalid, or the certificate has expired.
 pub fn credentials(tls: &TlsConfig) -> Result<Credentials, Error> {
-    let (authorities, key) = (read(&tls.authorities)?, read(&tls.key)?);
-    let (path, certificate) = (tls.certificate.clone(), read(&tls.certificate)?);
+    let authorities = read(&tls.authorities)?;
+    let key = read(&tls.key)?;
+    let path = tls.certificate.clone();
+    let certificate = read(&tls.certificate)?;
     let credentials = Credentials::from_pem(&authorities, &certificate, &key)
         .map_err(|e| content_error(&path, e))?;
+
     let end = credentials.validity().end;
     if end <= now() {
         let on = jiff::Timestamp::try_from(end).unwrap_or_default().strftime("%F at %R UTC");
@@ -204,12 +223,14 @@ pub fn load_identity(config: &NodeConfig) -> Result<Option<(NodeIdentity, bool)>
     if !path.exists() {
         return Ok(None);
     }
-    let parsed = |e: serde_json::Error| content_error(&path, e);
+
+    let invalid_json = |e: serde_json::Error| content_error(&path, e);
     let IdentityFile { identity, check, fingerprint: known } =
-        serde_json::from_str(&read(&path)?).map_err(parsed)?;
-    if check.is_some() && check != IdentityFile::new(&identity).map_err(parsed)?.check {
+        serde_json::from_str(&read(&path)?).map_err(invalid_json)?;
+    if check.is_some() && check != IdentityFile::new(&identity).map_err(invalid_json)?.check {
         return Err(content_error(&path, "the file is corrupt: its checksum does not match"));
     }
+
     if (&identity.cluster, &identity.name) != (&config.cluster, &config.name) {
         let reason = format!(
             "the directory belongs to node {} of cluster {}, not to {} of {}",
@@ -220,8 +241,9 @@ pub fn load_identity(config: &NodeConfig) -> Result<Option<(NodeIdentity, bool)>
     if let Some(file) = CONSENSUS_FILES.into_iter().find(|file| !config.data.join(file).exists()) {
         return Err(Error::ConsensusStateLost { path, id: identity.id, name: identity.name, file });
     }
-    let here = file_fingerprint(&fs::metadata(&path).map_err(io_error(&path))?);
-    let is_copy = known.is_some_and(|known| known != here);
+
+    let current = file_fingerprint(&fs::metadata(&path).map_err(io_error(&path))?);
+    let is_copy = known.is_some_and(|known| known != current);
     Ok(Some((identity, is_copy)))
 }
 

@@ -87,10 +87,12 @@ impl InviteConfig {
             let bound = listener.address().map_err(host_error(&self.listen))?;
             let seed = self.seeds.first().map_or("", String::as_str);
             let address = self.advertise.unwrap_or_else(|| advertised_address(bound, seed));
-            let (seeds, votes, profile) = (self.seeds, self.votes, self.profile);
-            let settings = JoinSettings { seeds, votes, profile };
+
+            let settings =
+                JoinSettings { seeds: self.seeds, votes: self.votes, profile: self.profile };
             // Report settings that the new node could not use before issuing a token.
             validate(&template(&self.identity, &settings, &address, None)?)?;
+
             let invitation = enrollment::Invitation {
                 authorities: self.authorities,
                 authority_key: self.authority_key,
@@ -117,7 +119,8 @@ impl PendingInvite {
 
 /// Returns 128 bits of the host's entropy.
 fn secret() -> Result<JoinSecret, Error> {
-    let (mut bytes, source) = ([0; 16], "/dev/urandom");
+    let mut bytes = [0; 16];
+    let source = "/dev/urandom";
     let mut file = std::fs::File::open(source).map_err(host_error(source))?;
     file.read_exact(&mut bytes).map_err(host_error(source))?;
     Ok(JoinSecret(bytes))
@@ -173,20 +176,24 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
                 return Err(Error::AlreadyExists(path.clone()));
             }
         }
+
         // Validate before the token is consumed.
         config::check_address("--listen", &to.listen).map_err(|e| invalid_config(&e))?;
         if let Some(address) = &to.advertise {
             config::check_address("--advertise", address).map_err(|e| invalid_config(&e))?;
         }
+
         let pair = authority::generate_key().map_err(enrollment::Error::from)?;
         let (welcome, admission) = redeem(&token, &pair).await?;
         let issued = Credentials::from_pem(&welcome.authorities, &welcome.certificate, &pair.key)
             .map_err(|e| invalid_config(&e))?;
         let identity = issued.identity().clone();
+
         let mut template =
             template(&identity, &welcome.settings, &to.listen, advertised(to, &token.address))?;
         template.data = to.data.join(&template.name);
         validate(&template)?;
+
         let name = &template.name;
         let node_file = |extension: &str| to.dir.join(format!("{name}.{extension}"));
         if name == "ca" || node_file("key").exists() {
@@ -198,6 +205,7 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
         write(&to.dir.join("ca.pem"), welcome.authorities.as_bytes(), false)?;
         // Write the configuration last: it marks the directory as complete.
         write(&file, template.text().as_bytes(), false)?;
+
         credentials(&node_config(&file)?.tls)?;
         admission.confirm().await;
         let address = template.advertise.unwrap_or(template.listen);
@@ -240,7 +248,8 @@ fn validate(template: &NodeConfigTemplate) -> Result<(), Error> {
 
 /// Returns the address to advertise. A wildcard address cannot be advertised.
 fn advertised(to: &JoinConfig, other: &str) -> Option<String> {
-    let bound = to.listen.parse::<SocketAddr>().ok().filter(|a| a.ip().is_unspecified());
+    let bound =
+        to.listen.parse::<SocketAddr>().ok().filter(|address| address.ip().is_unspecified());
     to.advertise.clone().or_else(|| bound.map(|bound| advertised_address(bound, other)))
 }
 
@@ -255,11 +264,13 @@ async fn redeem(
             Ok(admission) => return Ok(admission),
             Err(error) => error,
         };
+
         // Retry network failures with the same key.
         let is_transient = matches!(error, enrollment::Error::Io(_) | enrollment::Error::Link(_));
         if is_transient && attempts < MAX_ATTEMPTS {
             continue;
         }
+
         let since = now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         return Err(match since.as_secs().checked_sub(token.expires) {
             Some(late) if matches!(error, enrollment::Error::Unreachable { .. }) => {

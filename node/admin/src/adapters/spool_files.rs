@@ -15,7 +15,7 @@ pub(crate) fn list(dir: &Path) -> Result<BTreeSet<PathBuf>, Error> {
         all => all.and_then(|all| all.map(|file| Ok(file?.path())).collect()),
     };
     let mut all: BTreeSet<PathBuf> = all.map_err(io_error(dir))?;
-    all.retain(|path| path.extension().is_some_and(|it| it == "json"));
+    all.retain(|path| path.extension().is_some_and(|extension| extension == "json"));
     Ok(all)
 }
 

@@ -39,11 +39,11 @@ pub struct TenantConfig {
 
 impl TenantConfig {
     pub(crate) fn check(&self) -> Result<(), String> {
-        self.syslog.iter().try_for_each(|it| it.check())?;
-        self.netflow.iter().try_for_each(|it| it.check())?;
-        self.nats.iter().try_for_each(|it| it.check())?;
-        self.kafka.iter().try_for_each(|it| it.check())?;
-        self.s3.iter().try_for_each(|it| it.check())
+        self.syslog.iter().try_for_each(|input| input.check())?;
+        self.netflow.iter().try_for_each(|input| input.check())?;
+        self.nats.iter().try_for_each(|input| input.check())?;
+        self.kafka.iter().try_for_each(|input| input.check())?;
+        self.s3.iter().try_for_each(|input| input.check())
     }
 
     pub(crate) fn paths_mut(&mut self) -> Vec<&mut PathBuf> {
@@ -74,17 +74,23 @@ impl NodeConfig {
         let tenants = [(name.to_owned(), TenantConfig { content_mb, ..Default::default() })].into();
         let mut own =
             Self { data, logs, syslog, netflow, nats, kafka, s3, tenants, ..self.clone() };
-        own.archive.path = self.archive.path.as_ref().map(|it| it.join(TENANTS_DIR).join(name));
+
+        own.archive.path = self.archive.path.as_ref().map(|dir| dir.join(TENANTS_DIR).join(name));
         if let Some(bucket) = &mut own.archive.bucket {
             bucket.url = format!("{}/{TENANTS_DIR}/{name}", bucket.url.trim_end_matches('/'));
         }
+
         let detection = &mut own.detection;
-        (detection.rules, detection.indicators, detection.output) = Default::default();
+        detection.rules.clear();
+        detection.indicators.clear();
+        detection.output = None;
         detection.shards = shards.unwrap_or(DEFAULT_SHARDS);
+
         own.api.timezones.clear();
         own.api.timezones.extend(self.api.timezones.iter().filter_map(|(key, zone)| {
             Some((key.strip_prefix(name)?.strip_prefix('/')?.to_owned(), zone.clone()))
         }));
+
         // The default tenant renews the node's certificate.
         own.tls.renew = None;
         own.uplink = None;

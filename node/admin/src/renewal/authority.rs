@@ -52,9 +52,10 @@ impl RenewalServer {
         let transport = Arc::new(Transport::new(own, Arc::new(TcpConnector), None, random()));
         let cluster = ClusterClient::new(Arc::clone(&transport), nodes);
         let handler = RenewalHandler { dir: dir.clone(), cluster, lifetime };
-        let gate = TransportServer::start(&transport, Box::new(listener), Arc::new(handler));
+        let server = TransportServer::start(&transport, Box::new(listener), Arc::new(handler));
+
         Ok(Box::pin(async move {
-            let _gate = gate;
+            let _server = server;
             loop {
                 sleep(REISSUE_INTERVAL).await;
                 match credentials(&dir, &name) {
@@ -68,7 +69,8 @@ impl RenewalServer {
 
 /// Issues the credentials that the authority presents to nodes.
 fn credentials(dir: &Path, cluster: &str) -> Result<Credentials, Error> {
-    let (authorities, key) = (read(&dir.join("ca.pem"))?, read(&dir.join("ca.key"))?);
+    let authorities = read(&dir.join("ca.pem"))?;
+    let key = read(&dir.join("ca.key"))?;
     let own =
         issue(&key, &Identity::operator(cluster, OPERATOR_NAME)?, now(), OWN_CERTIFICATE_LIFETIME)?;
     // Check that the key belongs to the CA certificate.
@@ -88,6 +90,7 @@ impl RenewalHandler {
             codec::decode(FORMAT_VERSION, request).map_err(|e| e.to_string())?;
         let verified = timeout(MEMBERSHIP_TIMEOUT, self.cluster.verify_member(caller)).await;
         verified.map_err(|_| "the membership check timed out")?.map_err(|e| e.to_string())?;
+
         let key = read(&self.dir.join("ca.key")).map_err(|e| e.to_string())?;
         sign(&key, &caller.identity, &public_key, (now(), self.lifetime)).map_err(|e| e.to_string())
     }
@@ -100,7 +103,8 @@ impl RequestHandler for RenewalHandler {
         request: Vec<u8>,
     ) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
-            let (name, renewed) = (&caller.identity, self.renew(caller, &request).await);
+            let name = &caller.identity;
+            let renewed = self.renew(caller, &request).await;
             let response = match renewed {
                 Ok(certificate) => {
                     tracing::info!(target: "audit", node = %name, "certificate renewed");

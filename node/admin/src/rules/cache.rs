@@ -24,9 +24,10 @@ impl RuleCache {
     ) -> Result<Arc<RuleCatalog>, Error> {
         let version = document.as_ref().map(|(_, document)| document.version);
         let mut cached = self.0.lock().await;
-        if let Some(catalog) = cached.as_ref().filter(|it| it.version == version) {
+        if let Some(catalog) = cached.as_ref().filter(|catalog| catalog.version == version) {
             return Ok(Arc::clone(catalog));
         }
+
         let store = match document {
             Some((cluster, document)) => RuleStore::from_json(&download(cluster, &document).await?)
                 .map_err(|reason| Error::Unexpected(format!("{RULES}: {reason}")))?,

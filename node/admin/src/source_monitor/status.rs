@@ -89,11 +89,15 @@ pub(super) fn describe(
         *rate += source.rate;
         counts.add(source.counts);
     }
+
     let mut all = Vec::new();
     for (name, entry) in table.sources.iter().filter(|(_, entry)| !entry.is_hidden) {
         let (rate, counts) = totals.get(name.as_str()).copied().unwrap_or_default();
-        let (latest, threshold) = (&entry.latest, entry.threshold(min_secs));
-        let (quiet, unanalyzed) = (now.since(latest.at), counts.failed + counts.unsupported);
+        let latest = &entry.latest;
+        let threshold = entry.threshold(min_secs);
+        let quiet = now.since(latest.at);
+        let unanalyzed = counts.failed + counts.unsupported;
+
         let is_over = |count: u64, share: f64| count as f64 > counts.received as f64 * share;
         let is_cut_off = table.sender_of(name).is_some_and(|sender| sender.has_outage());
         let state = if entry.has_outage() || (is_cut_off && threshold.is_some()) {
@@ -107,6 +111,7 @@ pub(super) fn describe(
         } else {
             SourceState::Active
         };
+
         let live_event = latest.newest_event.filter(|_| !latest.is_replay);
         all.push(SourceStatus {
             id: source_id(name),
@@ -125,6 +130,7 @@ pub(super) fn describe(
             silent_after_secs: threshold.map(|secs| secs as u64),
         });
     }
+
     // A sender comes before its hosts, whose problem it often explains.
     all.sort_by_key(|source| (source.state, source.name != source.sender));
     all

@@ -49,7 +49,8 @@ impl Rhythm {
             self.pauses.truncate(3);
         }
         if at.since(self.counted_at) >= min_secs / f64::from(MIN_ARRIVALS - 1) {
-            (self.arrivals, self.counted_at) = (self.arrivals.saturating_add(1), at);
+            self.arrivals = self.arrivals.saturating_add(1);
+            self.counted_at = at;
         }
     }
 }
@@ -78,7 +79,8 @@ impl SourceEntry {
     }
 
     fn ended_at(&self) -> Option<Timestamp> {
-        Some(self.outage.as_ref()?.end?.0)
+        let (ended_at, _reason) = self.outage.as_ref()?.end?;
+        Some(ended_at)
     }
 
     fn end_outage(&mut self, at: Timestamp, reason: OutageEnd) {
@@ -90,7 +92,8 @@ impl SourceEntry {
     /// Hides the source. If it sends again, it is a new one.
     pub fn hide(&mut self, now: Timestamp, reason: OutageEnd) {
         self.end_outage(now, reason);
-        (self.is_hidden, self.rhythm) = (true, Rhythm::default());
+        self.is_hidden = true;
+        self.rhythm = Rhythm::default();
     }
 
     fn receive(&mut self, node: &str, arrival: &Arrival, min_secs: f64) {
@@ -98,7 +101,9 @@ impl SourceEntry {
             self.rhythm.observe(self.latest.at, arrival.at, min_secs);
         }
         self.end_outage(arrival.at, OutageEnd::Resumed);
-        (self.latest, self.node, self.is_hidden) = (arrival.clone(), node.to_owned(), false);
+        self.latest = arrival.clone();
+        self.node = node.to_owned();
+        self.is_hidden = false;
     }
 }
 
@@ -119,7 +124,7 @@ impl SourceTable {
     /// Returns the types of the logs that have delivered within a day. That includes their rare
     /// events of earlier days.
     pub fn arriving_log_types(&self, now: Timestamp) -> Vec<LogType> {
-        let recent = self.log_types.iter().filter(|(_, at)| now.since(*at) < 86_400.0);
+        let recent = self.log_types.iter().filter(|(_, at)| now.since(*at) < DAY_SECS);
         let logs: BTreeSet<_> = recent.map(|(log, _)| (&log.product, &log.service)).collect();
         let all = self.log_types.iter().map(|(log, _)| log);
         all.filter(|log| logs.contains(&(&log.product, &log.service))).cloned().collect()
@@ -127,9 +132,19 @@ impl SourceTable {
 
     /// Adds the latest arrival of each source, at whichever node.
     pub fn merge(&mut self, reports: &Reports, now: Timestamp, min_secs: f64) {
-        let all = reports.iter().flat_map(|(node, it)| it.sources.iter().map(move |it| (node, it)));
-        let mut all: Vec<_> = all.collect();
+        self.merge_arrivals(reports, now, min_secs);
+        self.merge_log_types(reports, now);
+        self.over_limit = reports.values().flat_map(|report| report.over_limit.clone()).collect();
+        self.trim(now, min_secs);
+    }
+
+    fn merge_arrivals(&mut self, reports: &Reports, now: Timestamp, min_secs: f64) {
+        let mut all: Vec<_> = reports
+            .iter()
+            .flat_map(|(node, report)| report.sources.iter().map(move |source| (node, source)))
+            .collect();
         all.sort_by_key(|(_, source)| Reverse(source.latest.at));
+
         let mut abandoned = BTreeSet::new();
         for (node, source) in all {
             let entry = self.sources.entry(source.name.clone()).or_default();
@@ -140,6 +155,7 @@ impl SourceTable {
                 entry.receive(node, &source.latest, min_secs);
             }
         }
+
         // A listener whose last host has moved to another one is not expected to receive more.
         for (_, host) in self.sources.iter().filter(|(name, _)| name.starts_with(HOST_PREFIX)) {
             if !host.is_hidden {
@@ -150,6 +166,9 @@ impl SourceTable {
             sender.end_outage(now, OutageEnd::Resumed);
             sender.rhythm = Rhythm::default();
         }
+    }
+
+    fn merge_log_types(&mut self, reports: &Reports, now: Timestamp) {
         let mut log_types: BTreeMap<_, _> = self.log_types.drain(..).collect();
         for (log_type, at) in reports.values().flat_map(|report| &report.log_types) {
             if log_types.len() < MAX_LOG_TYPES || log_types.contains_key(log_type) {
@@ -157,9 +176,9 @@ impl SourceTable {
                 *latest = (*at).max(*latest);
             }
         }
-        self.log_types.extend(log_types.into_iter().filter(|it| now.since(it.1) < RETENTION_SECS));
-        self.over_limit = reports.values().flat_map(|it| it.over_limit.clone()).collect();
-        self.trim(now, min_secs);
+
+        log_types.retain(|_, last_seen| now.since(*last_seen) < RETENTION_SECS);
+        self.log_types.extend(log_types);
     }
 
     /// Forgets old sources and applies the limits. Senders come first, and a source with a rhythm
@@ -167,13 +186,14 @@ impl SourceTable {
     fn trim(&mut self, now: Timestamp, min_secs: f64) {
         let is_watched = |entry: &SourceEntry| entry.threshold(min_secs).is_some();
         let mut all: Vec<_> = std::mem::take(&mut self.sources).into_iter().collect();
-        all.retain(|(_, it)| {
-            let changed = it.latest.at.max(it.ended_at().unwrap_or_default());
-            is_watched(it) || now.since(changed) < RETENTION_SECS
+        all.retain(|(_, entry)| {
+            let changed = entry.latest.at.max(entry.ended_at().unwrap_or_default());
+            is_watched(entry) || now.since(changed) < RETENTION_SECS
         });
-        all.sort_by_key(|(name, it)| {
-            (*name != it.latest.sender, !is_watched(it), Reverse(it.latest.at))
+        all.sort_by_key(|(name, entry)| {
+            (*name != entry.latest.sender, !is_watched(entry), Reverse(entry.latest.at))
         });
+
         let mut used = BTreeMap::<String, usize>::new();
         for (name, entry) in all {
             let used = used.entry(entry.latest.sender.clone()).or_default();
@@ -198,21 +218,24 @@ impl SourceTable {
         if now.since(self.version) > (min_secs / 2.0).max(MAX_ROUND_SECS) {
             self.watched_since = now;
         }
+
+        // Senders come first, because the outage of a host depends on that of its sender.
         let mut names: Vec<String> = self.sources.keys().cloned().collect();
         names.sort_by_key(|name| name.starts_with(HOST_PREFIX));
         for name in names {
             // The outage of a sender stands for those of its hosts, until they had time to return.
             let sender = self.sender_of(&name);
             let is_covered = sender.is_some_and(SourceEntry::has_outage);
-            let from =
+            let expected_since =
                 self.watched_since.max(sender.and_then(SourceEntry::ended_at).unwrap_or_default());
+
             let Some(entry) = self.sources.get_mut(&name) else { continue };
             let Some(threshold) = entry.threshold(min_secs) else { continue };
             let overdue = now.since(entry.latest.at) - threshold;
             if overdue > RETENTION_SECS {
                 entry.hide(now, OutageEnd::Expired);
             } else if overdue > 0.0
-                && now.since(from) > min_secs
+                && now.since(expected_since) > min_secs
                 && !is_covered
                 && !entry.has_outage()
             {
@@ -221,7 +244,7 @@ impl SourceTable {
                     last_received: entry.latest.at,
                     threshold_secs: threshold as u64,
                     unreachable_node: Some(entry.node.clone())
-                        .filter(|it| !reports.contains_key(it)),
+                        .filter(|node| !reports.contains_key(node)),
                     end: None,
                 });
             }
