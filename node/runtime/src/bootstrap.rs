@@ -215,6 +215,7 @@ pub fn start<'a>(
         let stored = cluster_files::load_identity(config)?;
         check_start(config, stored.is_some(), bootstrap)?;
         let (listener, address) = bind_listener(config).await?;
+
         // The files are locked from here on, so two processes cannot run as one node.
         files::create_private_dir(&config.data)?;
         let (storage, findings) = open_storage(config, fatal.clone())?;
@@ -222,9 +223,9 @@ pub fn start<'a>(
         let storage = mark_restored(storage, mode, stored.as_ref());
         // Opening can be slow. Do it before the node can be elected, so it never leads idly.
         let events = pipeline::open_event_store(config)?;
+
         let transport = build_transport(config, credentials);
-        let identity =
-            next_identity(config, mode, stored, (&listener, &address), &transport).await?;
+        let identity = next_identity(config, mode, stored, &listener, &address, &transport).await?;
         let me = LocalNode {
             id: identity.id,
             name: identity.name.clone(),
@@ -233,6 +234,7 @@ pub fn start<'a>(
             incarnation: identity.incarnation,
             is_voter: config.votes,
         };
+
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
         let subsystems = Subsystems::new();
@@ -256,18 +258,25 @@ pub fn start<'a>(
             // Only once the cluster is on disk, so that `--found` can be retried until then.
             cluster_files::store_identity(config, &identity, false)?;
         }
+
         // Validated when the configuration was parsed.
         let api_address = config.api.address(&config.listen).unwrap_or_default();
-        let shared = (Arc::clone(&vault), identity.clone());
         let api = |state| Api::new(state, config.api.clone(), api_address);
-        let mut node = subsystems.assemble(config, member, events, shared, api);
+        let mut node =
+            subsystems.assemble(config, member, events, Arc::clone(&vault), identity.clone(), api);
         if let Some(traces) = &config.traces {
             let losses = node.monitor.losses().clone();
             telemetry::export::start(traces, &config.name, &config.region, losses);
         }
-        let (config, log, api) = (config.clone(), node.member.reader(), Arc::downgrade(&node.api));
-        let deps = tenants::TenantHostDeps { config, log, api, vault, identity, fatal };
-        node.tenants = Some(TenantHost::new(deps));
+
+        node.tenants = Some(TenantHost::new(tenants::TenantHostDeps {
+            config: config.clone(),
+            log: node.member.reader(),
+            api: Arc::downgrade(&node.api),
+            vault,
+            identity,
+            fatal,
+        }));
         node.instrumentation = instrumentation;
         Ok(node)
     }))
@@ -303,20 +312,25 @@ impl Subsystems {
         config: &NodeConfig,
         member: Member,
         events: Arc<Store>,
-        (vault, identity): (Arc<NodeVault>, NodeIdentity),
+        vault: Arc<NodeVault>,
+        identity: NodeIdentity,
         new_api: impl FnOnce(ApiState) -> Api,
     ) -> RunningNode {
         let Self { data, rollout, registry, progress } = self;
-        let (transport, gateway) = (Arc::clone(member.transport()), Arc::new(Gateway::new(&data)));
+        let transport = Arc::clone(member.transport());
+        let gateway = Arc::new(Gateway::new(&data));
+
         let state = api_state(config, &member, &transport, &gateway);
         let monitor = Arc::clone(&state.monitor);
         let api = Arc::new(new_api(state).with_frontend(Console::new));
         monitor.register_weak(&api);
         monitor.register_weak(&gateway);
+
         let cluster = Arc::new(cluster_view(&member));
         let traces = Arc::new(FindingTraces::new(member.replication(), transport.clone(), cluster));
         let changed = FindingChanges::new(FINDING_CHANNEL_CAPACITY);
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
+
         RunningNode {
             events,
             member,
@@ -384,13 +398,14 @@ fn api_state(
     let cluster = ClusterClient::new(Arc::clone(transport), vec![address.clone()]);
     let findings =
         FindingSource::Cluster(cluster, NodeClient { transport: Arc::clone(transport), address });
-    let (agreement, secure) =
-        (ControlLogHandle::Cluster(member.reader()), config.api.certificate.is_some());
+    let control_log = ControlLogHandle::Cluster(member.reader());
+    let secure = config.api.certificate.is_some();
     let audit = AuditFile::in_dir(&config.data);
-    let mut shared = ApiState::new(agreement, findings, &config.cluster, Some(audit), secure);
-    shared.response_targets = config.response_targets;
-    shared.uploads = Some(Uploads::new(Arc::clone(gateway), config.api.timezones.clone()).into());
-    shared
+
+    let mut state = ApiState::new(control_log, findings, &config.cluster, Some(audit), secure);
+    state.response_targets = config.response_targets;
+    state.uploads = Some(Uploads::new(Arc::clone(gateway), config.api.timezones.clone()).into());
+    state
 }
 
 /// Determines the node's identity for this incarnation, and stores it unless bootstrapping.
@@ -398,7 +413,8 @@ async fn next_identity(
     config: &NodeConfig,
     mode: StartMode,
     stored: Option<(NodeIdentity, bool)>,
-    (listener, address): (&PeerListener, &str),
+    listener: &PeerListener,
+    address: &str,
     transport: &Arc<Transport>,
 ) -> Result<NodeIdentity, Error> {
     let bootstrap = mode == StartMode::Bootstrap;
@@ -410,10 +426,12 @@ async fn next_identity(
                 id = first_start::obtain_id(config, address, bootstrap, transport) => id?,
                 never = listener.reject_all() => match never {},
             };
-            let (cluster, name) = (config.cluster.clone(), config.name.clone());
+            let cluster = config.cluster.clone();
+            let name = config.name.clone();
             (NodeIdentity { cluster, name, id, incarnation: 0 }, false)
         }
     };
+
     let before = identity.incarnation;
     identity.incarnation = if is_copy { restored_incarnation(before) } else { before + 1 };
     if !bootstrap {
@@ -440,6 +458,7 @@ fn open_storage(
         }
         other => other.into(),
     })?;
+
     let (limits, retention) = match config.uplink {
         Some(_) => (uplink::QUEUE_LIMITS, uplink::RETENTION),
         None => (Default::default(), config.retention()),

@@ -29,12 +29,14 @@ pub(super) fn open(
         let log = log.clone();
         move |id| log.read(|log| log.nodes().has_left(id)).unwrap_or(false)
     };
+
     let mut settings = config.archive.clone();
     let max_seal_mb = config.memory_budget().scale(::archive::MAX_SEAL_MB as usize);
     if settings.seal_mb > max_seal_mb as u64 {
         settings.seal_mb = max_seal_mb as u64;
         tracing::info!(settings.seal_mb, "lowered `archive.seal_mb` to fit `memory_mb`");
     }
+
     let archive = Archive::new(ArchiveDeps {
         config: settings,
         dir: config.archive_dir(),
@@ -98,7 +100,7 @@ impl Analyzer for DeferredAnalysis {
             let site = Some(site).filter(|site| !site.is_empty());
             data.analyze(site, stream, Durability::Region, batches)
                 .await
-                .map_err(|it| it.to_string())
+                .map_err(|error| error.to_string())
         })
     }
 }

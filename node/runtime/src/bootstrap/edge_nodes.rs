@@ -19,6 +19,7 @@ pub(super) fn service(config: &NodeConfig, running: &RunningNode) -> Result<Serv
         findings: Arc::downgrade(member.replication()),
         store: Arc::downgrade(events),
     });
+
     let Some(config) = &config.uplink else { return Ok(idle("uplink")) };
     let uplink = Uplink::new(UplinkDeps {
         cluster: Arc::new(ApiClient::open(config).map_err(Error::Uplink)?),

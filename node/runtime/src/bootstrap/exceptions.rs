@@ -9,7 +9,13 @@ use std::sync::{Arc, Mutex};
 /// Reads exceptions from the control log and compiles them once per change.
 pub struct ClusterExceptions {
     view: ControlLogReader,
-    cached: Mutex<(u64, Arc<Exceptions>)>,
+    cached: Mutex<CompiledExceptions>,
+}
+
+#[derive(Default)]
+struct CompiledExceptions {
+    version: u64,
+    exceptions: Arc<Exceptions>,
 }
 
 impl ClusterExceptions {
@@ -24,12 +30,14 @@ impl ValueProvider<Exceptions> for ClusterExceptions {
         let changed = self.view.read(|log| {
             let committed = log.exceptions();
             let copy = || committed.all().values().cloned().collect::<Vec<_>>();
-            (committed.changed() != cached.0).then(|| (committed.changed(), copy()))
+            (committed.changed() != cached.version).then(|| (committed.changed(), copy()))
         });
+
         // During shutdown the log is gone, so keep the cached value.
         if let Some(Some((version, exceptions))) = changed {
-            *cached = (version, Arc::new(search::compile_exceptions(exceptions)));
+            let exceptions = Arc::new(search::compile_exceptions(exceptions));
+            *cached = CompiledExceptions { version, exceptions };
         }
-        Arc::clone(&cached.1)
+        Arc::clone(&cached.exceptions)
     }
 }

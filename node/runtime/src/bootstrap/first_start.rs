@@ -31,7 +31,8 @@ pub(super) async fn obtain_id(
     transport: &Arc<Transport>,
 ) -> Result<u64, Error> {
     // All nodes may share one seed list, and this node is not serving yet.
-    let others: Vec<String> = config.seeds.iter().filter(|s| *s != address).cloned().collect();
+    let others: Vec<String> =
+        config.seeds.iter().filter(|seed| *seed != address).cloned().collect();
     if bootstrap {
         return match find_existing_cluster(others, transport).await {
             None => Ok(BOOTSTRAP_NODE_ID),
@@ -79,6 +80,7 @@ async fn find_existing_cluster(
             (call(&transport, &address, &status, PROBE_TIMEOUT).await, address)
         });
     }
+
     while let Some(result) = probes.join_next().await {
         if let Ok((Err(control::Error::Link(LinkError::Refused(reason))), address)) = result {
             return Some((address, format!("it rejected this node: {reason}")));
@@ -86,7 +88,7 @@ async fn find_existing_cluster(
         if let Ok((Ok(ControlResponse::Status(status)), address)) = result
             && !status.members.is_empty()
         {
-            let names: Vec<&str> = status.members.values().map(|m| &*m.name).collect();
+            let names: Vec<&str> = status.members.values().map(|member| &*member.name).collect();
             return Some((address, format!("members: {}", names.join(", "))));
         }
     }

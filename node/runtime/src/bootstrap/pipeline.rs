@@ -4,6 +4,8 @@ use super::archive::{self, DeferredAnalysis};
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::networks::ClusterNetworks;
+use super::planning::PlanningServices;
+use super::protection::ProtectionServices;
 use super::services::services;
 use super::{Error, RunningNode, edge_nodes, planning, protection};
 use ::archive::Archive;
@@ -81,8 +83,13 @@ fn load_models(store: &Store, learns: bool) -> Result<ModelHost, Error> {
 }
 
 fn window_config(config: &NodeConfig, store: Arc<Bundles>) -> WindowConfig {
-    let (budget, seed) = (config.detection.incident_budget, config.detection.seed);
-    WindowConfig { budget, seed, store: Some(store), requires_site: true, resumed: None }
+    WindowConfig {
+        budget: config.detection.incident_budget,
+        seed: config.detection.seed,
+        store: Some(store),
+        requires_site: true,
+        resumed: None,
+    }
 }
 
 /// Prepares a node's actors. The returned future participates in the cluster and analyzes events
@@ -95,6 +102,7 @@ pub fn prepare_pipeline<'a>(
     Box::pin(async move {
         let Prepared { actors, .. } = prepare(config, running, rules)?;
         let Some(tenants) = running.tenants.clone() else { return Ok(actors) };
+
         running.registry.register(&tenants.rpc_service(running.member.reader()));
         running.monitor.register_weak(&tenants);
         Ok(Box::pin(async move {
@@ -112,34 +120,66 @@ pub(super) struct Prepared {
     pub archive: Arc<Archive>,
 }
 
+/// The services of a tenant on which several others depend.
+pub(super) struct SharedServices {
+    pub responses: Arc<ResponseService>,
+    pub incidents: Arc<IncidentService>,
+    pub notifier: Arc<Notifier>,
+    pub retraining: Arc<Retraining>,
+}
+
+impl SharedServices {
+    fn open(
+        config: &NodeConfig,
+        running: &RunningNode,
+        view: &Arc<dyn ClusterView>,
+        rules: &Arc<ReloadableRules>,
+        models: &ModelHost,
+        clock: &Arc<dyn Clock>,
+    ) -> Result<Self, Error> {
+        let responses = responses(config, running, view, clock);
+        let incidents = incidents(running, view, rules, Arc::clone(&responses), clock)?;
+        let notifier = notifier(config, running, view, &incidents, clock);
+        let retraining = retraining(config, running, models, clock);
+        Ok(Self { responses, incidents, notifier, retraining })
+    }
+}
+
+/// Creates one tenant's services and its detection pipeline.
 pub(super) fn prepare(
     config: &NodeConfig,
     running: &RunningNode,
     rules: Arc<ReloadableRules>,
 ) -> Result<Prepared, Error> {
     let store = Arc::clone(&running.events);
-    let (settings, bundle_store) = (&config.detection, Arc::new(Bundles(Some(store.clone()))));
+    let settings = &config.detection;
+    let bundle_store = Arc::new(Bundles(Some(store.clone())));
+
     // Training needs more memory than an edge node has, so it uses only the cluster's models.
     let learns = config.uplink.is_none();
     let models = load_models(&store, learns)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-    let (host, region, seed) = (models.clone(), config.region.clone(), settings.seed);
+    let region = config.region.clone();
     // The feedback service applies labels on top of these models.
-    let learner = Learner { host, store: bundle_store.clone(), seed, labels: Arc::default() };
+    let learner = Learner {
+        host: models.clone(),
+        store: bundle_store.clone(),
+        seed: settings.seed,
+        labels: Arc::default(),
+    };
+
     let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
-    let responses = responses(config, running, &view, &clock);
-    let incidents = incidents(running, &view, &rules, Arc::clone(&responses), &clock)?;
-    let notifications = notifier(config, running, (&view, &incidents), &clock);
-    let retraining = retraining(config, running, &models, &clock);
-    let planning =
-        planning::services(config, running, (&incidents, &notifications, &retraining), &clock);
-    let owners = vec![notifications.clone() as _, responses.clone() as _];
+    let shared = SharedServices::open(config, running, &view, &rules, &models, &clock)?;
+    let planning = planning::services(config, running, &shared, &clock);
+
+    let owners = vec![shared.notifier.clone() as _, shared.responses.clone() as _];
     let rollout = rollout_deps(config, running, &models, &rules, owners, &clock);
     let shadowing = running.rollout.init(rollout);
-    let sampler = if learns { retraining.clone() as _ } else { Arc::new(NoopObserver) as _ };
+    let sampler = if learns { shared.retraining.clone() as _ } else { Arc::new(NoopObserver) as _ };
     let sources = SourceNames::default();
-    let inspector = inspector(config, running, (&sources, &models), &clock);
+    let inspector = inspector(config, running, &sources, &models, &clock);
     let probe = running.instrumentation.verdict_observer(&sources, &view);
+
     let pipeline = PipelineDeps {
         shards: shard_count(settings.shards),
         memory: config.memory_budget(),
@@ -164,14 +204,30 @@ pub(super) fn prepare(
         threads: ThreadMode::default(),
         clock,
     };
+    prepare_data_path(config, running, pipeline, view, &shared, planning)
+}
+
+/// Creates the remaining services, and hands all to the data path, which runs them.
+fn prepare_data_path(
+    config: &NodeConfig,
+    running: &RunningNode,
+    pipeline: PipelineDeps,
+    view: Arc<dyn ClusterView>,
+    shared: &SharedServices,
+    planning: PlanningServices,
+) -> Result<Prepared, Error> {
+    let SharedServices { responses, incidents, notifier, retraining } = shared;
+    let store = Arc::clone(&running.events);
+
     let feedback = Arc::new(feedback_service(running, &store, &view, &pipeline));
-    let health = Arc::new(health(config, running, source_monitor(config, running, &notifications)));
+    let health = Arc::new(health(config, running, source_monitor(config, running, notifier)));
     let logs = group("logs", log_follower(config, running).services());
     let own = [Arc::clone(&feedback).service(), health.service(), logs, incidents.service()];
     let (consensus, services) = services(running, own);
+
     let archive = archive::open(config, running, &view, &pipeline)?;
-    let stores = (&incidents, &retraining, &notifications, &archive);
-    let others = [planning, protection::services(config, running, stores, &pipeline.clock)];
+    let protection = protection::services(config, running, shared, &archive, &pipeline.clock);
+
     let deps = DataPathDeps {
         pipeline,
         output: open_output(config, &store)?,
@@ -183,12 +239,12 @@ pub(super) fn prepare(
         consensus,
         services,
         learning: retraining.services(),
-        edge: edge_services(config, running, &notifications, &responses, &archive, others)?,
+        edge: edge_services(config, running, shared, &archive, planning, protection)?,
         archive: Some(Arc::clone(&archive)),
         checkpoint_interval: running.instrumentation.checkpoint_interval(),
         capacity: capacity(config),
     };
-    init_admin(running, health, &responses, &incidents, &feedback);
+    init_admin(running, health, responses, incidents, &feedback);
     Ok(Prepared { actors: Arc::clone(&running.data).run(deps), archive })
 }
 
@@ -196,7 +252,8 @@ pub(super) fn prepare(
 fn inspector(
     config: &NodeConfig,
     running: &RunningNode,
-    (sources, models): (&SourceNames, &ModelHost),
+    sources: &SourceNames,
+    models: &ModelHost,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Inspector> {
     let inspector = Inspector::new(InspectorDeps {
@@ -228,6 +285,7 @@ fn incidents(
         clock: Arc::clone(clock),
         rules: rules.clone(),
     })?;
+
     incidents.follow_responses(Box::new(move |version| responses.incident_notes(version)));
     running.registry.register(&incidents);
     running.incidents.get_or_init(|| Arc::clone(&incidents));
@@ -250,6 +308,7 @@ fn init_admin(
         responses: Arc::clone(responses),
     };
     running.actor_admin.init(deps, &running.registry);
+
     running.registry.register(&running.rollout);
     running.registry.register(&Arc::new(ParserService(Arc::clone(&running.rollout))));
     running.registry.register(&running.traces);
@@ -259,38 +318,39 @@ fn init_admin(
 fn edge_services(
     config: &NodeConfig,
     running: &RunningNode,
-    notifications: &Arc<Notifier>,
-    responses: &Arc<ResponseService>,
+    shared: &SharedServices,
     archive: &Arc<Archive>,
-    [[deadlines, capacity], [vault, privacy]]: [[Service; 2]; 2],
+    planning: PlanningServices,
+    protection: ProtectionServices,
 ) -> Result<[Service; EDGE.len()], Error> {
     let nats = NatsIngest { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
     let syslog =
         SyslogIngest { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
     let netflow =
         NetflowIngest { gateway: Arc::clone(&running.gateway), listeners: config.netflow.clone() };
-    let [run_manager, selector, optimizer] = responses.services();
+    let [run_manager, selector, optimizer] = shared.responses.services();
     let deferred = Arc::new(DeferredAnalysis(Arc::downgrade(&running.data)));
+
     Ok([
         group("archive", archive.services(deferred)),
         running.api.service(),
         group("channels", Vec::new()),
-        notifications.service(),
+        shared.notifier.service(),
         syslog.service(),
         group("netflow", netflow.services()),
         nats.service(),
         group("kafka", ingest::kafka::services(&running.gateway, &config.kafka)),
         group("s3", ingest::s3::services(&running.gateway, &config.s3)),
-        deadlines,
-        capacity,
-        vault,
-        privacy,
+        planning.deadlines,
+        planning.capacity,
+        protection.vault,
+        protection.privacy,
         group("runs", Vec::new()),
         run_manager,
         selector,
         optimizer,
         edge_nodes::service(config, running)?,
-        running.tenants.as_ref().map_or_else(|| idle("tenants"), |it| it.service()),
+        running.tenants.as_ref().map_or_else(|| idle("tenants"), |tenants| tenants.service()),
     ])
 }
 
@@ -339,6 +399,7 @@ fn source_monitor(
         path: config.data.join(SOURCES_FILE),
         min_silence: Duration::from_secs(config.sources.min_silence_secs),
     });
+
     running.monitor.register_weak(&sources);
     running.registry.register(&sources);
     sources
@@ -356,6 +417,7 @@ fn health(
     running.monitor.register_weak(running.data.stats());
     running.monitor.register_weak(&running.data.stats().quality);
     running.monitor.register_weak(&running.rollout);
+
     HealthChecker {
         monitor: Arc::clone(&running.monitor),
         transport: Arc::clone(&running.transport),
@@ -371,10 +433,11 @@ fn health(
 fn notifier(
     config: &NodeConfig,
     running: &RunningNode,
-    (view, incidents): (&Arc<dyn ClusterView>, &Arc<IncidentService>),
+    view: &Arc<dyn ClusterView>,
+    incidents: &Arc<IncidentService>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Notifier> {
-    let notifications = Notifier::new(notify::NotifierDeps {
+    let notifier = Notifier::new(notify::NotifierDeps {
         transport: Arc::clone(&running.transport),
         view: running.member.reader(),
         me: running.member.me().clone(),
@@ -386,10 +449,11 @@ fn notifier(
         losses: running.monitor.losses().clone(),
         clock: Arc::clone(clock),
     });
-    running.monitor.register_weak(&notifications);
-    running.api.enable_consumers(&notifications);
-    running.registry.register(&notifications);
-    notifications
+
+    running.monitor.register_weak(&notifier);
+    running.api.enable_consumers(&notifier);
+    running.registry.register(&notifier);
+    notifier
 }
 
 fn responses(
@@ -398,8 +462,11 @@ fn responses(
     view: &Arc<dyn ClusterView>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<ResponseService> {
-    let (store, data) = (Arc::clone(&running.events), config.data.clone());
-    let executor = HostExecutor { store, data, log: running.member.reader() };
+    let executor = HostExecutor {
+        store: Arc::clone(&running.events),
+        data: config.data.clone(),
+        log: running.member.reader(),
+    };
     let responses = ResponseService::new(respond::ResponseDeps {
         control_log: running.member.reader(),
         cluster: Arc::clone(view),
@@ -410,6 +477,7 @@ fn responses(
         io: Arc::new(executor),
         clock: Arc::clone(clock),
     });
+
     running.monitor.register_weak(&responses);
     running.registry.register(&responses);
     responses
@@ -433,6 +501,7 @@ fn retraining(
         budget: config.detection.budget,
         clock: Arc::clone(clock),
     });
+
     running.registry.register(&retraining);
     running.registry.register(&Arc::new(RegionalTrainer(Arc::clone(&retraining))));
     retraining
@@ -456,16 +525,16 @@ fn feedback_service(
     running: &RunningNode,
     store: &Arc<Store>,
     view: &Arc<dyn ClusterView>,
-    parts: &PipelineDeps,
+    pipeline: &PipelineDeps,
 ) -> FeedbackService {
     FeedbackService {
         store: Arc::clone(store),
         transport: Arc::clone(&running.transport),
         view: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),
-        host: parts.models.clone(),
+        host: pipeline.models.clone(),
         bundle_store: Arc::new(Bundles(Some(Arc::clone(store)))),
-        threads: parts.threads,
+        threads: pipeline.threads,
         losses: running.monitor.losses().clone(),
         applied: Default::default(),
     }

@@ -1,6 +1,7 @@
 //! Wires up encryption at rest, erasure and retention, and the audit file's evidence.
 
 use super::RunningNode;
+use super::pipeline::SharedServices;
 use actors::ports::Clock;
 use actors::service::Service;
 use admin::adapters::audit::AuditFile;
@@ -8,25 +9,24 @@ use admin::config::NodeConfig;
 use archive::Archive;
 use compliance::AuditService;
 use encryption::VaultService;
-use models::retraining::Retraining;
-use notify::Notifier;
 use pipeline::supervision_tree::idle;
 use privacy::{NodeData, PrivacyService};
 use std::sync::Arc;
-use triage::IncidentService;
+
+pub(super) struct ProtectionServices {
+    pub vault: Service,
+    pub privacy: Service,
+}
 
 /// Returns the actors `vault` and `privacy`, and registers their services.
 pub(super) fn services(
     config: &NodeConfig,
     running: &RunningNode,
-    (incidents, retraining, notifier, archive): (
-        &Arc<IncidentService>,
-        &Arc<Retraining>,
-        &Arc<Notifier>,
-        &Arc<Archive>,
-    ),
+    shared: &SharedServices,
+    archive: &Arc<Archive>,
     clock: &Arc<dyn Clock>,
-) -> [Service; 2] {
+) -> ProtectionServices {
+    let SharedServices { incidents, retraining, notifier, .. } = shared;
     let data = NodeData {
         findings: Arc::clone(running.member.replication()),
         store: Arc::clone(&running.events),
@@ -45,13 +45,19 @@ pub(super) fn services(
         config.retention,
         Arc::clone(clock),
     );
-    let (file, targets) = (AuditFile::in_dir(&config.data), config.response_targets);
+
+    let file = AuditFile::in_dir(&config.data);
+    let targets = config.response_targets;
     running.registry.register(&Arc::new(AuditService { file, log, targets }));
     running.monitor.register_weak(&vault);
     running.monitor.register_weak(&privacy);
     running.registry.register(&vault);
     running.registry.register(&privacy);
+
     // The default tenant's actor migrates the files of all.
     let is_default = running.member.tenant().is_none();
-    [if is_default { vault.service() } else { idle("vault") }, privacy.service()]
+    ProtectionServices {
+        vault: if is_default { vault.service() } else { idle("vault") },
+        privacy: privacy.service(),
+    }
 }

@@ -21,18 +21,17 @@ pub(super) fn services(running: &RunningNode, local: [Service; 4]) -> (Service, 
         member.services().map(service);
     if member.tenant().is_some() {
         // The default tenant runs these for all.
-        let [listener, membership, coordinator] =
-            ["listener", "membership", "coordinator"].map(idle);
         let own = [
-            listener,
-            membership,
+            idle("listener"),
+            idle("membership"),
             replication,
-            coordinator,
+            idle("coordinator"),
             rollout.service(),
             actor_admin.service(),
         ];
         return (idle("consensus"), own.into_iter().chain(local).collect());
     }
+
     let coordinator = member.coordinator_factory();
     let coordinator =
         Service::actor("coordinator", &Inbox::new(), move |_| Coordinator(coordinator()));
@@ -41,13 +40,15 @@ pub(super) fn services(running: &RunningNode, local: [Service; 4]) -> (Service, 
         let sent = view.listener_stats().map_or(0, |stats| stats.accepted);
         MailboxMetrics { sent, ..MailboxMetrics::default() }
     });
+    let replica_status = read(&view, |view| view.status().map(|status| status.threats));
+
     let shared = [
         listener
             .with_observer(observe_state(read(&view, ControlLogReader::listener_stats)))
             .with_observer(observe_work(accepted)),
         membership.with_observer(observe_state(read(&view, ControlLogReader::status))),
         replication
-            .with_observer(observe_state(read(&view, |view| view.status().map(|it| it.threats))))
+            .with_observer(observe_state(replica_status))
             .with_observer(observe_work(queued(&view, |status| status.threats.unsent))),
         // Only the leader's coordinator grants leases, so a node without one must not lead.
         coordinator
@@ -73,9 +74,11 @@ fn observe_consensus(consensus: Service, view: ControlLogReader) -> Service {
         let NodeStatus { role, term, leader, last_log, applied, .. } = view.status()?;
         Some(ConsensusStatus { role, term, leader, last_log, applied })
     });
+    let unapplied = queued(&view, |status| status.last_log.saturating_sub(status.applied));
+
     consensus
         .with_observer(observe_state(status))
-        .with_observer(observe_work(queued(&view, |it| it.last_log.saturating_sub(it.applied))))
+        .with_observer(observe_work(unapplied))
         .with_observer(pause_consensus("consensus", view))
 }
 
@@ -90,6 +93,7 @@ fn pause_consensus(
     }
 }
 
+/// Binds a reading function to its own handle of the control log.
 fn read<T>(
     view: &ControlLogReader,
     read: fn(&ControlLogReader) -> T,
@@ -129,7 +133,8 @@ impl Behavior for Coordinator {
     type Status = ();
 
     fn start(&mut self, cx: &mut Context<CoordinatorMessage>) {
-        let (events, mailbox) = (self.0.start(), cx.inbox().credited(COORDINATOR_CREDITS));
+        let events = self.0.start();
+        let mailbox = cx.inbox().credited(COORDINATOR_CREDITS);
         cx.spawn(async move {
             let Some(mut events) = events.await else { return };
             while let Some(message) = events.next().await {

@@ -68,17 +68,15 @@ pub struct TenantHost {
 
 impl TenantHost {
     pub(super) fn new(deps: TenantHostDeps) -> Arc<Self> {
-        let (rules, deleted, meters, failure) = Default::default();
-        let running = Some(BTreeMap::new()).into();
         Arc::new(Self {
             deps,
-            rules,
-            running,
-            deleted,
-            meters,
+            rules: OnceLock::new(),
+            running: Some(BTreeMap::new()).into(),
+            deleted: Mutex::default(),
+            meters: Meters::default(),
             monitors: Mutex::default(),
             corrupt_files: Mutex::default(),
-            failure,
+            failure: watch::Sender::default(),
         })
     }
 
@@ -112,16 +110,20 @@ impl TenantHost {
         }
     }
 
+    /// Starts the tenants that the control log has added, and deletes those that it has removed.
     async fn reconcile(&self) {
         let mut running = self.running.lock().await;
         let (Some(running), Some(rules)) = (running.as_mut(), self.rules.get()) else { return };
+
         let changes = self.deps.log.read(|log| {
-            let (tenants, deleted) = (log.tenants(), lock(&self.deleted));
+            let tenants = log.tenants();
+            let deleted = lock(&self.deleted);
             let added = tenants.all().keys().filter(|name| !running.contains_key(*name)).cloned();
             let removed = tenants.removed().difference(&deleted).cloned();
             (added.collect::<Vec<_>>(), removed.collect::<Vec<_>>())
         });
         let (added, removed) = changes.unwrap_or_default();
+
         for name in added {
             match self.start(&name, rules).await {
                 Ok(tenant) => _ = running.insert(name, tenant),
@@ -139,13 +141,16 @@ impl TenantHost {
     async fn start(&self, name: &Text, rules: &TenantRules) -> Result<RunningTenant, Error> {
         let TenantHostDeps { log, api, vault, identity, fatal, .. } = &self.deps;
         let config = self.deps.config.for_tenant(name);
-        let (own, fatal, rules) = (config.clone(), fatal.clone(), Arc::clone(rules));
+
+        let own = config.clone();
+        let fatal = fatal.clone();
+        let rules = Arc::clone(rules);
         let opened = spawn_blocking(move || {
             let (findings, events) = tenant_stores::open(&own, &fatal)?;
             Ok::<_, Error>((findings, events, rules(&own).map_err(Error::Tenant)?))
         });
         let (findings, events, rules) =
-            opened.await.map_err(|it| Error::Tenant(it.to_string()))??;
+            opened.await.map_err(|error| Error::Tenant(error.to_string()))??;
         let corrupt_files = tenant_stores::corrupt_files(&config.data);
         lock(&self.corrupt_files).insert(name.clone(), corrupt_files);
 
@@ -165,17 +170,21 @@ impl TenantHost {
             name,
             TenantFiles { data: config.data.clone(), archive: config.archive_dir(), store },
         );
-        let shared = (Arc::clone(vault), identity.clone());
-        let node = parts
-            .assemble(&config, member, events, shared, |state| api.for_tenant(state, &config.api));
+
+        let new_api = |state| api.for_tenant(state, &config.api);
+        let node =
+            parts.assemble(&config, member, events, Arc::clone(vault), identity.clone(), new_api);
         let Prepared { actors, archive } = pipeline::prepare(&config, &node, Arc::new(rules))?;
         let meter =
             Arc::new(UsageMeter::open(&config.data, Arc::clone(node.data.stats()), archive)?);
+
         lock(&self.monitors).insert(name.clone(), Arc::clone(&node.monitor));
         lock(&self.meters).insert(name.clone(), Arc::downgrade(&meter));
         node.registry.register(&self.rpc_service(node.member.reader()));
         api.add_tenant(name.clone(), Arc::clone(&node.api));
-        let (failure, name) = (self.failure.clone(), name.clone());
+
+        let failure = self.failure.clone();
+        let name = name.clone();
         let actors = tokio::spawn(async move {
             if let Err(error) = actors.await {
                 fail(&failure, &name, &error);
@@ -185,13 +194,17 @@ impl TenantHost {
     }
 
     async fn stop(&self, name: &Text, RunningTenant { node, meter, actors }: RunningTenant) {
-        self.deps.api.upgrade().inspect(|api| api.remove_tenant(name));
+        if let Some(api) = self.deps.api.upgrade() {
+            api.remove_tenant(name);
+        }
         node.api.shutdown().await;
         actors.abort();
         let _aborted = actors.await;
+
         lock(&self.monitors).remove(name);
         lock(&self.meters).remove(name);
         save_usage(vec![meter]).await;
+
         // Only the default tenant's shutdown can fail.
         let _ = node.member.shutdown().await;
         node.data.shutdown().await;
@@ -200,7 +213,8 @@ impl TenantHost {
     async fn delete_files(&self, name: Text) {
         let config = self.deps.config.for_tenant(&name);
         let delete = move || {
-            [config.archive_dir(), config.data].iter().try_for_each(|it| files::remove_dir(it))
+            files::remove_dir(&config.archive_dir())?;
+            files::remove_dir(&config.data)
         };
         // A blocking task may still be writing, so the next tick checks again.
         match spawn_blocking(delete).await {
@@ -297,6 +311,7 @@ impl Behavior for TenantActor {
         // In a task, so that a restart of this actor cannot leave a tenant half started.
         let host = Arc::clone(&self.0);
         tokio::spawn(async move { host.reconcile().await }).await?;
+
         if count == 0 {
             let meters = lock(&self.0.meters).values().filter_map(Weak::upgrade).collect();
             save_usage(meters).await;
