@@ -98,6 +98,7 @@ impl ActiveLog {
         if position.sorting.is_some_and(|plan| plan.start < from) {
             log.sorted_until = position.sorted_until;
         }
+
         let mut current = Self { log, position, before, from, earlier, segment };
         // Save immediately, so that an interrupted run resumes under the same source name.
         current.save_position(ctx)?;
@@ -169,8 +170,9 @@ impl Feed {
     ) -> Result<Option<Self>, Error> {
         let name = ctx.config.name.clone();
         let name = name.as_deref();
-        let (from, head_len) =
-            (location.clone(), name.map_or(0, |name| ctx.positions.head_bytes(name)));
+        let from = location.clone();
+        let head_len = name.map_or(0, |name| ctx.positions.head_bytes(name));
+
         // A pipe may block until it has enough data.
         let mut input = run_blocking(move || {
             let mut input = ByteSource::open(&from)?;
@@ -178,6 +180,7 @@ impl Feed {
             Ok(input)
         })
         .await?;
+
         let mut position = match (location, name) {
             (InputLocation::File(path), _) if path.is_file() => {
                 ctx.positions.for_file(path, path, name)?
@@ -188,23 +191,25 @@ impl Feed {
         if busy.contains(&position.source) {
             return Ok(None);
         }
+
         let before = ctx.resolve_source(&mut position).await;
         let source = position.source.clone();
-        let asserted = name == Some(&*source) && !ctx.positions.has(&source);
+        let is_new_explicit_name = name == Some(&*source) && !ctx.positions.has(&source);
         if ctx.config.resend {
             position.rewind();
-        } else if before.events > 0 && asserted {
+        } else if before.events > 0 && is_new_explicit_name {
             return Err(Error::SourceInUse { name: source, events: before.events });
         } else {
-            let passed = run_blocking(move || {
+            let skipped = run_blocking(move || {
                 Ok((position.skip_acknowledged(&mut input)?, position, input))
             });
-            let same;
-            (same, position, input) = passed.await?;
-            if !same {
+            let is_same_content;
+            (is_same_content, position, input) = skipped.await?;
+            if !is_same_content {
                 return Err(Error::ContentMismatch { name: source, offset: position.at.offset });
             }
         }
+
         let mut feed = Self::new(location, Reader::Once(input, location.clone()));
         feed.current = Some(ActiveLog::start(ctx, position, before, None)?);
         Ok(Some(feed))
@@ -229,11 +234,13 @@ impl Feed {
         else {
             return Ok(0);
         };
+
         // Analyzed records are recognized only in the order in which they were first sent.
         let is_resumed = current.position.sorting.is_some_and(|plan| plan.start == current.from);
         if !is_resumed && current.before.end.max(current.log.sorted_until) > current.from {
             return Ok(0);
         }
+
         let (pass, buffered) =
             SortedPass::probe(path, &current.position, &ctx.config.options, limit).await?;
         if let Some(pass) = pass {
@@ -254,24 +261,29 @@ impl Feed {
         let Some((pass, current)) = done.zip(self.current.as_mut()) else { return Ok(false) };
         let range = pass.range(&current.log.source);
         client.mark_analyzed(range.clone()).await?;
+
         self.outcome.retries += pass.buffer.sent.retries;
         current.log.sent.analyzed_by = std::mem::take(&mut pass.buffer.sent.analyzed_by);
-        (current.log.sorted_until, current.position.sorted_until) = (range.end, range.end);
+        current.log.sorted_until = range.end;
+        current.position.sorted_until = range.end;
         self.sorting = None;
         Ok(true)
     }
 
     /// Returns whether the next records have already been analyzed in sorted order.
     pub fn is_repeating(&self) -> bool {
-        self.current.as_ref().is_some_and(|it| it.log.is_repeating())
+        self.current.as_ref().is_some_and(|current| current.log.is_repeating())
     }
 
     /// Returns the bytes to show as done. Each pass over an unsorted file counts half.
     pub fn progress(&self) -> u64 {
         let Some(log) = self.current.as_ref().map(|current| &current.log) else { return 0 };
-        let sorted = self.sorting.as_ref().map(|pass| pass.range("").end);
-        let sorted = sorted.or(Some(log.sorted_until).filter(|until| *until > log.sent.offset()));
-        sorted.map_or(log.sent.offset(), |sorted| sorted.midpoint(log.sent.offset()))
+        let sent = log.sent.offset();
+        match &self.sorting {
+            Some(pass) => pass.range("").end.midpoint(sent),
+            None if log.sorted_until > sent => log.sorted_until.midpoint(sent),
+            None => sent,
+        }
     }
 
     /// Returns whether the input is exhausted and its last log is finished.
@@ -284,6 +296,7 @@ impl Feed {
         if let Some(pass) = &mut self.sorting {
             return pass.fill().await;
         }
+
         while !self.exhausted
             && self.current.as_ref().is_none_or(|current| current.log.wants_more())
         {
@@ -296,6 +309,7 @@ impl Feed {
             self.exhausted =
                 matches!((&outcome, &reader), (ReadOutcome::End { .. }, Reader::Once(..)));
             self.reader = Some(reader);
+
             match outcome {
                 ReadOutcome::Bytes(bytes) => {
                     self.last_warning = None;
@@ -335,6 +349,7 @@ impl Feed {
             _ => false,
         };
         let read_timeout = if is_file { Duration::MAX } else { POLL_INTERVAL };
+
         let mut reading = match (self.reading.take(), self.reader.take()) {
             (Some(reading), _) => reading,
             (None, Some(mut reader)) => spawn_blocking(move || (reader.read(), reader)),
@@ -354,6 +369,7 @@ impl Feed {
         let Some(Reader::Follow(follower, path)) = &mut self.reader else { return Ok(()) };
         let Some(segment) = follower.segment() else { return Ok(()) };
         let start = follower.offset() - bytes.len() as u64;
+
         // Reading resumes here after a failure or a rotation, or if the saved position differs.
         let mut from = start;
         let started = async {
@@ -369,6 +385,7 @@ impl Feed {
             let before = ctx.resolve_source(&mut position).await;
             ActiveLog::start(ctx, position, before, Some(Arc::clone(&segment))).map(Some)
         };
+
         match started.await {
             Ok(Some(mut current)) => {
                 current.log.push(bytes);
@@ -397,10 +414,12 @@ impl Feed {
     }
 
     pub fn save_position(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
-        (self.saved_at, self.dirty) = (ctx.now(), false);
+        self.saved_at = ctx.now();
+        self.dirty = false;
         self.current.as_mut().map_or(Ok(()), |current| current.save_position(ctx))
     }
 
+    /// Closes the current log, and adds its counts to the outcome.
     pub async fn finish(&mut self, ctx: &mut ShipperContext) -> Result<(), Error> {
         self.save_position(ctx)?;
         self.sorting = None;
@@ -409,15 +428,17 @@ impl Feed {
         if log.has_partial_record() && self.exhausted && self.outcome.error.is_none() {
             self.outcome.error = Some(INCOMPLETE_LINE.to_owned());
         }
-        let now = log.sent.counts.events.saturating_sub(earlier);
+
+        let sent_events = log.sent.counts.events.saturating_sub(earlier);
         if before.end > from {
             let after = ctx.query_ledger(&log.source).await;
             // The difference is unreliable if fewer nodes responded than before.
             if after.nodes >= before.nodes {
                 let analyzed = after.events.saturating_sub(before.events);
-                self.outcome.duplicates += now.saturating_sub(analyzed);
+                self.outcome.duplicates += sent_events.saturating_sub(analyzed);
             }
         }
+
         self.outcome.add(log, earlier);
         Ok(())
     }

@@ -116,12 +116,17 @@ pub struct ShipOutcome {
 }
 
 impl ShipOutcome {
+    fn failed(input: &InputLocation, reason: String) -> Self {
+        Self { name: input.to_string(), error: Some(reason), ..Self::default() }
+    }
+
     pub const fn analyzed(&self) -> u64 {
         self.counts.events.saturating_sub(self.earlier + self.duplicates)
     }
 
     fn add(&mut self, log: LogBuffer, earlier: u64) {
-        let (sent, kinds) = (log.sent, log.kinds);
+        let sent = log.sent;
+        let kinds = log.kinds;
         self.offset = sent.offset();
         self.counts.add(&sent.counts);
         self.earlier += earlier;
@@ -173,8 +178,10 @@ impl ShipperContext {
         self.config.site = self.config.site.take().or(route.site.as_ref().map(ToString::to_string));
         let is_replay = !self.config.follow;
         let site = route.site.map(|site| SiteChoice { is_replay, ..SiteChoice::new(site) });
-        (self.query_nodes, self.has_site) = (route.members, site.is_some());
+        self.query_nodes = route.members;
+        self.has_site = site.is_some();
         self.names.extend(route.names);
+
         client.set_destination(route.nodes.clone(), site);
         if !self.is_stalled {
             client.reset_order(&route.nodes);
@@ -192,7 +199,10 @@ impl ShipperContext {
     /// Adopts the cluster's parsers, without which the logs that need them are not merged by time.
     async fn load_parsers(&mut self) {
         match self.cluster.parsers().await {
-            Ok(parsers) => (self.config.options.parsers, self.has_parsers) = (parsers, true),
+            Ok(parsers) => {
+                self.config.options.parsers = parsers;
+                self.has_parsers = true;
+            }
             Err(error) => (self.config.warn)(&format!(
                 "cannot load the cluster's parsers, so unsorted logs are sent as they are: {error}"
             )),
@@ -209,7 +219,8 @@ impl ShipperContext {
                 Err(error @ admin::Error::Unreachable(_)) => error,
                 found => return Ok(found?),
             };
-            if !std::mem::replace(&mut warned, true) {
+            if !warned {
+                warned = true;
                 warn(&format!("{error}\nwaiting for a node to respond"));
             }
             tokio::select! {
@@ -249,20 +260,18 @@ pub struct LogShipper {
 
 impl LogShipper {
     pub fn new(cluster: ClusterClient, positions: PositionStore, config: ShipperConfig) -> Self {
-        let ((query_nodes, names, has_site, discovered_at), clock) =
-            (Default::default(), SystemClock::start());
         Self {
             ctx: ShipperContext {
                 cluster,
-                query_nodes,
-                names,
-                has_site,
+                query_nodes: Vec::new(),
+                names: BTreeMap::new(),
+                has_site: false,
                 has_parsers: false,
-                discovered_at,
+                discovered_at: Duration::ZERO,
                 is_stalled: false,
                 positions,
                 config,
-                clock,
+                clock: SystemClock::start(),
             },
             waiting: VecDeque::new(),
             deferred: Vec::new(),
@@ -285,6 +294,7 @@ impl LogShipper {
             found = self.ctx.discover() => found?,
             _ = stop.changed() => return Ok((Vec::new(), BTreeMap::new())),
         };
+
         let ShipperConfig { durability, timeout, .. } = self.ctx.config;
         let mut client = IngestClient::new(&transport, Vec::new(), durability, timeout);
         self.ctx.use_route(&mut client, route);
@@ -292,6 +302,7 @@ impl LogShipper {
             self.ctx.load_parsers().await;
         }
         self.init_inputs(inputs);
+
         while !*stop.borrow() {
             // A stalled site may be failing over to a region that is not among the nodes yet.
             let interval =
@@ -302,6 +313,7 @@ impl LogShipper {
                     _ = stop.changed() => break,
                 }
             }
+
             match self.step(&mut client, &mut stop, &mut on_progress).await {
                 Ok(true) => {}
                 Ok(false) => break,
@@ -319,6 +331,7 @@ impl LogShipper {
                 Err(error) => return Err(error),
             }
         }
+
         if *stop.borrow() && !self.ctx.config.follow {
             self.fail_all("interrupted");
         }
@@ -338,6 +351,7 @@ impl LogShipper {
             self.waiting = inputs.into();
             return;
         }
+
         for input in inputs {
             let InputLocation::File(path) = input else { continue };
             match Feed::follow(&self.ctx, path) {
@@ -366,23 +380,40 @@ impl LogShipper {
         if self.open.is_empty() && self.waiting.is_empty() {
             return Ok(false);
         }
-        // Their successors must join the merge before the other logs advance.
-        if is_changed {
-            return Ok(true);
+
+        // The successors of closed logs must join the merge before the other logs advance.
+        if !is_changed {
+            self.send_round(client, stop, on_progress).await?;
         }
+        Ok(true)
+    }
+
+    /// Sends the next records of the open logs, and applies the cluster's responses.
+    async fn send_round(
+        &mut self,
+        client: &mut IngestClient<'_>,
+        stop: &mut watch::Receiver<bool>,
+        on_progress: &mut impl FnMut(ShipProgress<'_>),
+    ) -> Result<(), Error> {
         let is_repeating = self.open.iter().any(Feed::is_repeating);
-        let feeds =
-            self.open.iter_mut().enumerate().filter(|(_, it)| !is_repeating || it.is_repeating());
+        let feeds = self
+            .open
+            .iter_mut()
+            .enumerate()
+            .filter(|(_, feed)| !is_repeating || feed.is_repeating());
         let (indices, mut logs): (Vec<usize>, Vec<&mut LogBuffer>) =
             feeds.filter_map(|(index, feed)| Some((index, feed.log()?))).unzip();
-        logs.iter_mut().for_each(|log| log.has_successor = !self.waiting.is_empty());
+        for log in &mut logs {
+            log.has_successor = !self.waiting.is_empty();
+        }
         for log in logs.iter_mut().filter(|log| log.skipped > 0 && self.ctx.config.follow) {
             let count = std::mem::take(&mut log.skipped);
             (self.ctx.config.warn)(&format!("{}: oversized records skipped: {count}", log.source));
         }
+
         let mut round = tokio::select! {
             round = client.send_round(&mut logs) => round?,
-            _ = stop.changed() => return Ok(true),
+            _ = stop.changed() => return Ok(()),
         };
         self.ctx.is_stalled = round.advanced.is_empty() && round.retry_reason.is_some();
         if round.is_empty() && self.ctx.config.follow {
@@ -391,10 +422,12 @@ impl LogShipper {
                 _ = stop.changed() => {}
             }
         }
+
         for index in &round.advanced {
             self.open[indices[*index]].dirty = true;
         }
         self.save_position()?;
+
         // Remove in reverse order, so that the remaining indices stay valid.
         round.refused.sort();
         for (index, reason) in round.refused.into_iter().rev() {
@@ -403,12 +436,14 @@ impl LogShipper {
             feed.finish(&mut self.ctx).await?;
             self.remove_feed(indices[index]);
         }
+
         let open = self.open.iter().map(Feed::progress);
         let bytes = self.outcomes.iter().map(|outcome| outcome.offset).chain(open).sum();
         on_progress(ShipProgress { bytes, stall_reason: round.retry_reason.as_deref() });
-        Ok(true)
+        Ok(())
     }
 
+    /// Opens as many of the waiting inputs as can be merged.
     async fn open(&mut self) {
         let max_open = if self.ctx.config.sequential { 1 } else { MAX_MERGED_INPUTS };
         let mut buffered: usize = self.open.iter().map(Feed::sort_buffer_bytes).sum();
@@ -421,19 +456,16 @@ impl LogShipper {
                     return Ok(None);
                 };
                 if self.ctx.has_parsers {
-                    buffered += feed
-                        .sort(&mut self.ctx, MAX_REORDER_BYTES.saturating_sub(buffered))
-                        .await?;
+                    let limit = MAX_REORDER_BYTES.saturating_sub(buffered);
+                    buffered += feed.sort(&mut self.ctx, limit).await?;
                 }
                 Ok::<_, Error>(Some(feed))
             };
+
             match opened.await {
                 Ok(Some(feed)) => self.open.push(feed),
                 Ok(None) => self.deferred.push(input),
-                Err(error) => {
-                    let (name, error) = (input.to_string(), Some(error.to_string()));
-                    self.outcomes.push(ShipOutcome { name, error, ..ShipOutcome::default() });
-                }
+                Err(error) => self.outcomes.push(ShipOutcome::failed(&input, error.to_string())),
             }
         }
     }
@@ -452,7 +484,8 @@ impl LogShipper {
 
     /// Closes the logs that are fully acknowledged. Returns whether a pass or an input has ended.
     async fn close(&mut self, client: &mut IngestClient<'_>) -> Result<bool, Error> {
-        let (mut index, mut is_changed) = (0, false);
+        let mut index = 0;
+        let mut is_changed = false;
         while index < self.open.len() {
             let feed = &mut self.open[index];
             if feed.end_sorting(client).await? {
@@ -483,6 +516,7 @@ impl LogShipper {
             return Ok(());
         }
         self.saved_at = now;
+
         let moved = self.open.iter_mut().filter(|feed| feed.dirty);
         let Some(feed) = moved.min_by_key(|feed| feed.saved_at) else { return Ok(()) };
         match feed.save_position(&mut self.ctx) {
@@ -497,8 +531,7 @@ impl LogShipper {
             feed.outcome.error.get_or_insert_with(|| reason.to_owned());
         }
         for input in self.waiting.drain(..).chain(self.deferred.drain(..)) {
-            let (name, error) = (input.to_string(), Some(reason.to_owned()));
-            self.outcomes.push(ShipOutcome { name, error, ..ShipOutcome::default() });
+            self.outcomes.push(ShipOutcome::failed(&input, reason.to_owned()));
         }
     }
 }

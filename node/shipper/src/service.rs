@@ -53,28 +53,29 @@ impl LogFollowService {
     /// Returns one actor per group. The logs of a group are merged by time, so they are one
     /// source.
     pub fn services(self) -> Vec<Service> {
-        let mut groups: Vec<&(PathBuf, LogGroup)> = Vec::new();
-        for entry in &self.paths {
-            if groups.iter().all(|(_, group)| *group != entry.1) {
-                groups.push(entry);
+        // A group is named after its first file.
+        let mut groups: Vec<&LogGroup> = Vec::new();
+        let mut first_files = Vec::new();
+        for (path, group) in &self.paths {
+            if !groups.contains(&group) {
+                groups.push(group);
+                first_files
+                    .push(path.file_name().unwrap_or_default().to_string_lossy().into_owned());
             }
         }
-        let first_file = |(path, _): &&(PathBuf, LogGroup)| {
-            path.file_name().unwrap_or_default().to_string_lossy().into_owned()
-        };
-        let service = |(name, (_, group)): (String, &&(PathBuf, LogGroup))| {
-            let (logs, group) = (self.clone(), group.clone());
-            Service::actor(name, &Inbox::new(), move |_| LogSource {
-                logs: logs.clone(),
-                group: group.clone(),
-                following: None,
-            })
-        };
-        member_names("source", groups.iter().map(first_file))
-            .into_iter()
-            .zip(&groups)
-            .map(service)
-            .collect()
+
+        let names = member_names("source", first_files);
+        names.into_iter().zip(groups).map(|(name, group)| self.service(name, group)).collect()
+    }
+
+    fn service(&self, name: String, group: &LogGroup) -> Service {
+        let logs = self.clone();
+        let group = group.clone();
+        Service::actor(name, &Inbox::new(), move |_| LogSource {
+            logs: logs.clone(),
+            group: group.clone(),
+            following: None,
+        })
     }
 
     /// Returns the existing logs of a group, and the problems with any others.
@@ -94,12 +95,15 @@ impl LogFollowService {
         for input in &inputs {
             tracing::info!(target: "logs", path = %input, "following log");
         }
+
         let clock = SystemClock::start();
         let mut options = DecoderOptions::default();
         group.timezone.configure(&mut options, clock.wall());
         let offset = options.utc_offset_seconds;
         set_reference_date(&mut options, clock.wall());
-        let (stats, source) = (Arc::clone(&self.stats), self.source.clone());
+
+        let stats = Arc::clone(&self.stats);
+        let source = self.source.clone();
         let settings = ShipperConfig {
             to: Some(self.address.clone()),
             site: group.site.clone(),
@@ -115,6 +119,7 @@ impl LogFollowService {
                 stats.record_error(&source, problem);
             }),
         };
+
         let cluster = ClusterClient::new(Arc::clone(&self.transport), vec![self.address.clone()]);
         let (stop, stopped) = watch::channel(false);
         let shipper =
@@ -166,7 +171,8 @@ impl Behavior for LogSource {
         match (message, &*following) {
             (LogMessage::Rescan, None) => *following = Some(logs.follow(group, cx)),
             (LogMessage::Rescan, Some(FollowedLogs { inputs, offset, stop })) => {
-                let has_new = logs.logs(group).0.iter().any(|input| !inputs.contains(input));
+                let (existing, _problems) = logs.logs(group);
+                let has_new = existing.iter().any(|input| !inputs.contains(input));
                 if has_new || group.timezone.offset_at(SystemClock::start().wall()) != *offset {
                     stop.send_replace(true);
                 }
@@ -178,11 +184,14 @@ impl Behavior for LogSource {
                 }
             }
         }
+
         cx.schedule(RESCAN_INTERVAL, LogMessage::Rescan);
         Ok(())
     }
 
     fn status(&self) -> LogSourceStatus {
-        LogSourceStatus { files: self.following.as_ref().map_or(0, |it| it.inputs.len()) }
+        LogSourceStatus {
+            files: self.following.as_ref().map_or(0, |followed| followed.inputs.len()),
+        }
     }
 }

@@ -43,7 +43,8 @@ impl SortedPass {
         options: &DecoderOptions,
         limit: usize,
     ) -> Result<(Option<Self>, usize), Error> {
-        let (location, start) = (InputLocation::File(path.to_owned()), position.at.offset);
+        let location = InputLocation::File(path.to_owned());
+        let start = position.at.offset;
         let Some(length) = length(path)? else { return Ok((None, 0)) };
         let is_growing = is_growing(&location);
         let input = run_blocking(move || {
@@ -52,17 +53,20 @@ impl SortedPass {
             Ok(input)
         })
         .await?;
+
         let is_whole = !is_growing || !matches!(input.packing(), Packing::Plain | Packing::Utf16);
         // An interrupted pass is repeated exactly, even if the file has grown since.
         let interrupted = position.sorting.filter(|plan| plan.start == start);
         let plan = interrupted.unwrap_or(SortPlan { start, length, limit, is_whole });
-        let mut reader = SortingReader::new(path, input, (position, plan), options);
+
+        let mut reader = SortingReader::new(path, input, position, plan, options);
         let first = reader.next_batch().await?.filter(|_| reader.sorter.is_reordering());
         let buffered = reader.sorter.buffered_bytes();
         let Some((first, stream)) = first.zip(stream_name(&position.source, &plan.to_string()))
         else {
             return Ok((None, buffered));
         };
+
         let mut pass = Self { buffer: LogBuffer::sorted(stream, options), plan, reader, events: 0 };
         pass.push(first)?;
         Ok((Some(pass), buffered))
@@ -90,7 +94,8 @@ impl SortedPass {
 
     /// Returns the range of the log `source` that has been read so far.
     pub fn range(&self, source: &str) -> AnalyzedRange {
-        let (start, end) = (self.plan.start, self.reader.decoder.checkpoint().offset);
+        let start = self.plan.start;
+        let end = self.reader.decoder.checkpoint().offset;
         AnalyzedRange { source: source.into(), start, end, events: self.events }
     }
 }
@@ -99,7 +104,8 @@ impl SortingReader {
     fn new(
         path: &Path,
         input: ByteSource,
-        (position, plan): (&LogPosition, SortPlan),
+        position: &LogPosition,
+        plan: SortPlan,
         options: &DecoderOptions,
     ) -> Self {
         let max_record_bytes = options.max_record_bytes.min(MAX_RECORD_BYTES);
@@ -108,6 +114,7 @@ impl SortingReader {
             0 => Decoder::new(SourceId::default(), options.clone()),
             _ => Decoder::resume(options.clone(), &position.at),
         };
+
         // Only a whole file can be reread from its end.
         let mut sorter = Sorter::new((plan.start == 0).then(|| path.to_owned()));
         sorter.limit = plan.limit;
@@ -121,6 +128,7 @@ impl SortingReader {
             if let Some(batch) = self.sorter.next_batch(&mut self.decoder, self.input.is_none()) {
                 return Ok(Some(batch));
             }
+
             let Some(mut input) = self.input.take() else { return Ok(None) };
             let id = SourceId::default();
             match self.sorter.read_reversed(id, &self.options, &mut self.decoder).await? {
@@ -131,6 +139,7 @@ impl SortingReader {
                 }
                 ReverseStep::Ended => continue,
             }
+
             let (mut bytes, read, input) = run_blocking(move || {
                 let mut bytes = Vec::new();
                 let read = input.read_chunk(&mut bytes);
@@ -140,6 +149,7 @@ impl SortingReader {
             bytes.truncate(usize::try_from(self.remaining).unwrap_or(usize::MAX));
             self.remaining -= bytes.len() as u64;
             self.decoder.push(&bytes);
+
             match read {
                 Ok(_) if !bytes.is_empty() => self.input = Some(input),
                 Ok(_) if self.is_whole => self.decoder.finish(),

@@ -127,6 +127,48 @@ impl LogPosition {
     }
 }
 
+/// A file whose saved position is being looked up.
+struct CandidateFile<'a> {
+    path: &'a Path,
+    /// The source name, if the user has chosen one.
+    name: Option<&'a str>,
+    /// The source name that earlier releases derived for it.
+    legacy_name: String,
+    /// The start of its decoded content.
+    text: &'a [u8],
+    decoded: Option<LogFile>,
+}
+
+impl CandidateFile<'_> {
+    /// Returns whether this file is the log for which `position` was saved.
+    fn continues(&self, position: &LogPosition) -> bool {
+        let offset = position.at.offset;
+        let has_content =
+            |head, tail| self.decoded.as_ref().is_some_and(|file| file.matches(head, tail, offset));
+        let Some(saved) = &position.file else {
+            // Earlier releases saved only the name.
+            return position.source == self.name.unwrap_or(&self.legacy_name)
+                && has_content(Fingerprint::default(), Fingerprint::default());
+        };
+
+        let has_name = match self.name {
+            Some(name) => has_base_name(&position.source, name),
+            None => saved.has_similar_name(self.path),
+        };
+        let is_identical = has_name
+            && saved.head.len > 0
+            && saved.head.matches_start(self.text)
+            && has_content(saved.head, saved.tail);
+        if !is_identical {
+            return false;
+        }
+
+        self.name.is_some()
+            || saved.path.parent() == self.path.parent()
+            || !saved.is_in_place(offset)
+    }
+}
+
 /// The saved positions for one cluster.
 pub struct PositionStore {
     dir: PathBuf,
@@ -178,34 +220,25 @@ impl PositionStore {
         let mut prefix = Vec::new();
         let file = File::open(path).map_err(failed)?;
         file.take(MAX_PREFIX_BYTES as u64).read_to_end(&mut prefix).map_err(failed)?;
+
         // Fingerprint the decompressed content, which compression does not change.
         let mut text = ByteSource::open(&InputLocation::File(path.to_owned()))?;
         let text = text.peek(MAX_PREFIX_BYTES)?;
         let head = Fingerprint::new(identifying_prefix(text));
+
         let log_path = log_path.canonicalize().unwrap_or_else(|_| log_path.to_owned());
         let log_path = format!("{}:{}", hostname(), log_path.display());
         let legacy_name =
             format!("{log_path}#{}", short_hash(&prefix[..prefix.len().min(HEAD_BYTES)]));
-        let sibling = decoded_file(&full).map_err(failed)?;
-        let holds = |head, tail, at: &Checkpoint| {
-            sibling.as_ref().is_some_and(|file| file.matches(head, tail, at.offset))
-        };
-        let is_match = |position: &&LogPosition| {
-            let Some(fingerprint) = &position.file else {
-                // Earlier releases saved only the name.
-                let same = position.source == name.unwrap_or(&legacy_name);
-                return same && holds(Fingerprint::default(), Fingerprint::default(), &position.at);
-            };
-            let by_name = name.map(|name| has_base_name(&position.source, name));
-            by_name.unwrap_or_else(|| fingerprint.has_similar_name(&full))
-                && fingerprint.head.len > 0
-                && fingerprint.head.matches_start(text)
-                && holds(fingerprint.head, fingerprint.tail, &position.at)
-                && (by_name.is_some()
-                    || fingerprint.path.parent() == full.parent()
-                    || !fingerprint.is_in_place(position.at.offset))
-        };
-        let found = self.all.values().filter(is_match).max_by_key(|position| position.at.offset);
+
+        let decoded = decoded_file(&full).map_err(failed)?;
+        let candidate = CandidateFile { path: &full, name, legacy_name, text, decoded };
+        let found = self
+            .all
+            .values()
+            .filter(|position| candidate.continues(position))
+            .max_by_key(|position| position.at.offset);
+
         let hash = short_hash(identifying_prefix(&prefix));
         let fingerprint = LogFingerprint { path: full, head, tail: Fingerprint::default() };
         Ok(match found.cloned() {
@@ -234,14 +267,18 @@ impl PositionStore {
 
     /// Returns a piped log's position by its first bytes. Skipping to it verifies the match.
     pub fn for_pipe(&self, prefix: &[u8], name: &str) -> LogPosition {
-        let fingerprint =
+        let candidates =
             self.heads(name).filter(|(_, head)| head.len > 0 && head.matches_start(prefix));
-        if let Some((position, _)) = fingerprint.max_by_key(|(position, _)| position.at.offset) {
+        if let Some((position, _)) = candidates.max_by_key(|(position, _)| position.at.offset) {
             return position.clone();
         }
+
         let prefix = identifying_prefix(prefix);
-        let (head, tail) = (Fingerprint::new(prefix), Fingerprint::default());
-        let fingerprint = LogFingerprint { path: "-".into(), head, tail };
+        let fingerprint = LogFingerprint {
+            path: "-".into(),
+            head: Fingerprint::new(prefix),
+            tail: Fingerprint::default(),
+        };
         LogPosition::new(self.unused_name(name.to_owned(), &short_hash(prefix)), fingerprint)
     }
 
@@ -296,8 +333,10 @@ fn start_checkpoint() -> Checkpoint {
     Decoder::new(SourceId::default(), DecoderOptions::default()).checkpoint().clone()
 }
 
+/// Increments a name's numeric suffix, which starts at `-2`.
 fn next_name(name: &str) -> String {
-    let numbered = name.rsplit_once('-').and_then(|(name, n)| Some((name, n.parse::<u64>().ok()?)));
+    let numbered =
+        name.rsplit_once('-').and_then(|(name, suffix)| Some((name, suffix.parse::<u64>().ok()?)));
     let (name, number) = numbered.unwrap_or((name, 1));
     format!("{name}-{}", number + 1)
 }
