@@ -32,6 +32,9 @@ use traffic::writers::{Writer, ZeekLog};
 /// Number of rows that the benchmark's models are trained on.
 const TRAINING_ROWS: usize = 20_000;
 
+/// The approximate size of a generated record, by which reads are paced.
+const RECORD_BYTES: f64 = 130.0;
+
 /// An error that prevents a benchmark from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
@@ -81,15 +84,17 @@ impl fmt::Display for BenchReport {
         for (stage, nanos) in &self.stages {
             writeln!(f, "  {stage:28} {nanos:8.0} ns/event on one thread")?;
         }
-        let (wall, cpu) = self.direct;
-        writeln!(f, "detection only  {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
-        let (wall, cpu) = self.actors;
-        writeln!(f, "whole pipeline  {wall:8.0} events/s, {cpu:8.0} per CPU second")?;
-        let share = 100.0 * self.actors.1 / self.direct.1;
+
+        let (wall, direct_cpu) = self.direct;
+        writeln!(f, "detection only  {wall:8.0} events/s, {direct_cpu:8.0} per CPU second")?;
+        let (wall, actors_cpu) = self.actors;
+        writeln!(f, "whole pipeline  {wall:8.0} events/s, {actors_cpu:8.0} per CPU second")?;
+        let share = 100.0 * actors_cpu / direct_cpu;
         writeln!(
             f,
             "per CPU second, the whole pipeline is {share:.0}% as fast as detection alone"
         )?;
+
         writeln!(f, "peak memory {:.0} MiB", self.memory)?;
         let (rate, Latency { p50, p95, p99, max }) = self.latency;
         write!(
@@ -102,29 +107,38 @@ impl fmt::Display for BenchReport {
 
 /// Runs the benchmark. Fails if training or the detection run fails.
 pub async fn run(config: &BenchConfig) -> Result<BenchReport, Error> {
-    let mut log = Vec::new();
-    let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
-    writer.begin(&mut log, Timestamp::default())?;
-    let (events, entities, hot) = (config.events as u64, config.entities as u32, config.hot as u32);
-    for record in throughput(config.seed, events, entities, hot) {
-        writer.write(&mut log, &record, &[])?;
-    }
-    let log = Arc::new(log);
+    let log = Arc::new(generate_log(config)?);
     let (rules, _) = RuleSet::load(true, &[]);
     let rules = Arc::new(rules);
     let cpus = std::thread::available_parallelism().map_or(1, usize::from);
     let shards = if config.shards == 0 { cpus } else { config.shards };
+
     let mut report = BenchReport { events: config.events, ..BenchReport::default() };
     let bundle = Arc::new(train_bundle(&log, config.seed)?);
     time_stages(&log, &rules, &bundle, &mut report);
     report.direct = run_direct(&log, &rules, &bundle, shards);
+
     let unpaced = run_with_actors(&log, &rules, &bundle, shards, None).await?;
-    report.actors = (unpaced.0, unpaced.1);
+    report.actors = (unpaced.events_per_second, unpaced.events_per_cpu_second);
     report.memory = usage::peak_memory_mib();
-    let rate = config.rate.unwrap_or(unpaced.0 / 2.0);
+
+    let rate = config.rate.unwrap_or(unpaced.events_per_second / 2.0);
     let paced = run_with_actors(&log, &rules, &bundle, shards, Some(rate)).await?;
-    report.latency = (rate, paced.2);
+    report.latency = (rate, paced.latency);
     Ok(report)
+}
+
+fn generate_log(config: &BenchConfig) -> Result<Vec<u8>, Error> {
+    let mut log = Vec::new();
+    let mut writer = ZeekTsv::new(ZeekLog::Conn, false);
+    writer.begin(&mut log, Timestamp::default())?;
+
+    let records =
+        throughput(config.seed, config.events as u64, config.entities as u32, config.hot as u32);
+    for record in records {
+        writer.write(&mut log, &record, &[])?;
+    }
+    Ok(log)
 }
 
 fn batches(log: &[u8]) -> impl Iterator<Item = EventBatch> + '_ {
@@ -144,15 +158,16 @@ fn batches(log: &[u8]) -> impl Iterator<Item = EventBatch> + '_ {
 }
 
 fn train_bundle(log: &[u8], seed: u64) -> Result<Bundle, Error> {
-    let mut surroundings = CrossShardState::default();
+    let mut cross_shard = CrossShardState::default();
     let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
     let mut sample = TrainingSample::default();
     for batch in batches(log).take(TRAINING_ROWS / domain::limits::MAX_BATCH_EVENTS) {
         let batch = Arc::new(batch);
-        let around = surroundings.observe(&batch);
+        let context = cross_shard.observe(&batch);
         let rows = (0..batch.events.len() as u32).collect();
-        sample.add(&featurizer.extract(&batch, rows, &around, None), |_| true);
+        sample.add(&featurizer.extract(&batch, rows, &context, None), |_| true);
     }
+
     let settings =
         TrainingConfig { seed, version: 1, origin: "bench".into(), class_rows: CLASS_MIN_ROWS };
     Ok(learning::train(sample.blocks(), &settings, None)?)
@@ -179,37 +194,42 @@ impl StageTimer {
 fn time_stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, report: &mut BenchReport) {
     let clock = SystemClock::start();
     let mut decode = StageTimer::new("decode");
-    let mut around = StageTimer::new("cross-shard state");
+    let mut observe = StageTimer::new("cross-shard state");
     let mut features = StageTimer::new("features and encoding");
     let mut rule = StageTimer::new("rules");
     let mut voters =
         DetectorKind::PER_EVENT.map(|kind| (Scorers::new(kind), StageTimer::new(kind.name())));
     let mut vote = StageTimer::new("ensemble");
+
     let mut ensemble = Ensemble::new(Budget::PerMillion(10.0));
-    let mut surroundings = CrossShardState::default();
+    let mut cross_shard = CrossShardState::default();
     let mut featurizer = Featurizer::new(FeatureLimits::per_shard(1));
     let mut source = batches(log);
     let mut events = 0usize;
+
     while let Some(batch) = decode.time(&clock, || source.next()) {
         let batch = Arc::new(batch);
         events += batch.events.len();
-        let context: Vec<EventContext> = around.time(&clock, || surroundings.observe(&batch));
+        let context: Vec<EventContext> = observe.time(&clock, || cross_shard.observe(&batch));
         let rows = (0..batch.events.len() as u32).collect();
         let feature_batch: FeatureBatch = features
             .time(&clock, || featurizer.extract(&batch, rows, &context, Some(Arc::clone(bundle))));
+
         let hits = rule.time(&clock, || match_rules(rules, &feature_batch));
         let mut answers = DetectorResults::new();
         for (scorers, stage) in &mut voters {
             let scores = stage.time(&clock, || scorers.score(&feature_batch));
             answers.insert(scorers.kind(), scores.map_err(|_| domain::verdict::Absence::Failed));
         }
-        let hits = hits.into_iter().map(|m| m.hits).collect();
+        let hits = hits.into_iter().map(|matched| matched.hits).collect();
         vote.time(&clock, || ensemble.decide(&feature_batch, &answers, hits));
     }
-    let all = [decode, around, features, rule].into_iter();
-    let all = all.chain(voters.into_iter().map(|v| v.1)).chain([vote]);
-    report.stages =
-        all.map(|s| (s.name, s.total.as_nanos() as f64 / events.max(1) as f64)).collect();
+
+    let all = [decode, observe, features, rule].into_iter();
+    let all = all.chain(voters.into_iter().map(|(_, timer)| timer)).chain([vote]);
+    report.stages = all
+        .map(|timer| (timer.name, timer.total.as_nanos() as f64 / events.max(1) as f64))
+        .collect();
 }
 
 /// Measures the same work without actors. This thread decodes batches and feeds one engine thread
@@ -220,92 +240,126 @@ fn run_direct(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: us
     let mut events = 0usize;
     let budget = Budget::PerMillion(10.0);
     let names = SourceNames::from_iter(["bench".into()]);
-    let judgement = Mutex::new(VerdictProcessor::new(rules, budget, 0, names));
+    let processor = Mutex::new(VerdictProcessor::new(rules, budget, 0, names));
+
     std::thread::scope(|scope| {
         let queues: Vec<SyncSender<ShardWork>> = (0..shards)
             .map(|_| {
                 let (send, receive) = sync_channel::<ShardWork>(domain::limits::SHARD_CREDITS);
                 let mut engine =
                     Engine::new(FeatureLimits::per_shard(shards), Arc::clone(rules), budget);
-                let (bundle, judgement) = (Arc::clone(bundle), &judgement);
+                let bundle = Arc::clone(bundle);
+                let processor = &processor;
                 scope.spawn(move || {
                     while let Ok(work) = receive.recv() {
-                        process_shard_work(&mut engine, &bundle, judgement, work);
+                        process_shard_work(&mut engine, &bundle, processor, work);
                     }
                 });
                 send
             })
             .collect();
-        let mut surroundings = CrossShardState::default();
+
+        let mut cross_shard = CrossShardState::default();
         for batch in batches(log) {
             events += batch.events.len();
-            let around = Arc::new(surroundings.observe(&batch));
+            let context = Arc::new(cross_shard.observe(&batch));
             let mut rows: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
             for (row, event) in batch.events.iter().enumerate() {
                 rows.entry(event.entity_id().shard(shards)).or_default().push(row as u32);
             }
-            let (batch, parts) = (Arc::new(batch), rows.len());
+
+            let batch = Arc::new(batch);
+            let parts = rows.len();
             for (shard, rows) in rows {
-                let work = (Arc::clone(&batch), rows, Arc::clone(&around), parts);
+                let work = ShardWork {
+                    batch: Arc::clone(&batch),
+                    rows,
+                    context: Arc::clone(&context),
+                    parts,
+                };
                 // The queue is closed only if the shard panicked, and the scope propagates that
                 // panic.
                 let _closed = queues[shard].send(work).is_err();
             }
         }
     });
+
     let wall = clock.now().as_secs_f64();
     let used = usage::cpu_time().saturating_sub(cpu).as_secs_f64();
     (events as f64 / wall, events as f64 / used.max(1e-9))
 }
 
 /// One shard's share of a batch.
-type ShardWork = (Arc<EventBatch>, Vec<u32>, Arc<Vec<EventContext>>, usize);
+struct ShardWork {
+    batch: Arc<EventBatch>,
+    rows: Vec<u32>,
+    context: Arc<Vec<EventContext>>,
+    /// The number of shards that have a share of the batch.
+    parts: usize,
+}
 
 fn process_shard_work(
     engine: &mut Engine,
     bundle: &Arc<Bundle>,
-    judgement: &Mutex<VerdictProcessor>,
+    processor: &Mutex<VerdictProcessor>,
     work: ShardWork,
 ) {
-    let (batch, rows, around, parts) = work;
+    let ShardWork { batch, rows, context, parts } = work;
     let (features, verdicts, correlations) =
-        engine.process(&batch, rows, &around, Some(Arc::clone(bundle)));
+        engine.process(&batch, rows, &context, Some(Arc::clone(bundle)));
     let features = Arc::new(features);
-    let judged =
-        verdicts.into_iter().zip(correlations).enumerate().map(|(place, (v, c))| ShardVerdict {
+    let shard_verdicts = verdicts
+        .into_iter()
+        .zip(correlations)
+        .enumerate()
+        .map(|(position, (verdict, correlation))| ShardVerdict {
             features: Arc::clone(&features),
-            position: place as u32,
-            verdict: v,
-            correlation: c,
-        });
-    let judged = judged.collect();
-    let mut judgement = lock(judgement);
-    judgement.push(&batch, parts, judged);
-    while judgement.finalize_next().is_some() {}
+            position: position as u32,
+            verdict,
+            correlation,
+        })
+        .collect();
+
+    let mut processor = lock(processor);
+    processor.push(&batch, parts, shard_verdicts);
+    while processor.finalize_next().is_some() {}
 }
 
-/// Runs the full pipeline over the in-memory log. Returns events per wall-clock second, events per
-/// CPU second, and latency percentiles.
+struct PipelineMeasurement {
+    events_per_second: f64,
+    events_per_cpu_second: f64,
+    latency: Latency,
+}
+
+/// Runs the full pipeline over the in-memory log, at `rate` events per second if that is given.
 async fn run_with_actors(
     log: &Arc<Vec<u8>>,
     rules: &Arc<RuleSet>,
     bundle: &Arc<Bundle>,
     shards: usize,
     rate: Option<f64>,
-) -> Result<(f64, f64, Latency), Error> {
+) -> Result<PipelineMeasurement, Error> {
     let mut request = RunRequest::new(Vec::new(), Arc::clone(rules), Budget::PerMillion(10.0));
-    let (log, clock) = (Arc::clone(log), SystemClock::start());
+    let log = Arc::clone(log);
+    let clock = SystemClock::start();
     let reader = PacedReader { log, offset: 0, lines: 0, rate, clock };
     request.readers.push(("bench".into(), Box::new(reader)));
     request.bundle = Some(Arc::clone(bundle));
     request.shards = shards;
+
     let (_stop, stopped) = watch::channel(false);
-    let (clock, cpu) = (SystemClock::start(), usage::cpu_time());
+    let clock = SystemClock::start();
+    let cpu = usage::cpu_time();
     let report = detect(request, stopped, |_| ()).await?;
+
     let wall = clock.now().as_secs_f64();
     let used = usage::cpu_time().saturating_sub(cpu).as_secs_f64();
     let events = report.verdicts.total as f64;
-    Ok((events / wall, events / used.max(1e-9), report.latency_ms))
+    Ok(PipelineMeasurement {
+        events_per_second: events / wall,
+        events_per_cpu_second: events / used.max(1e-9),
+        latency: report.latency_ms,
+    })
 }
 
 /// A reader that yields at most `rate` lines per second.
@@ -320,19 +374,20 @@ struct PacedReader {
 impl Read for PacedReader {
     fn read(&mut self, buffer: &mut [u8]) -> std::io::Result<usize> {
         let rest = &self.log[self.offset..];
-        let mut n = rest.len().min(buffer.len());
+        let mut len = rest.len().min(buffer.len());
         if let Some(rate) = self.rate {
             // Yield two milliseconds of data at a time, like a busy sensor.
-            n = n.min((rate * 0.002 * 130.0) as usize + 1);
-            self.lines += rest[..n].iter().filter(|&&b| b == b'\n').count() as u64;
+            len = len.min((rate * 0.002 * RECORD_BYTES) as usize + 1);
+            self.lines += rest[..len].iter().filter(|&&b| b == b'\n').count() as u64;
             let due = Duration::from_secs_f64(self.lines as f64 / rate);
             let early = due.saturating_sub(self.clock.now());
             if !early.is_zero() {
                 std::thread::sleep(early);
             }
         }
-        buffer[..n].copy_from_slice(&rest[..n]);
-        self.offset += n;
-        Ok(n)
+
+        buffer[..len].copy_from_slice(&rest[..len]);
+        self.offset += len;
+        Ok(len)
     }
 }

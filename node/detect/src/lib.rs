@@ -182,7 +182,7 @@ pub struct RunHandles {
 impl RunHandles {
     /// Returns the analysis progress so far.
     pub fn analyzed(&self) -> Option<FindingsStatus> {
-        self.directory.read::<FindingsStatus>("node/detection/threats").map(|(v, _)| *v)
+        self.directory.read::<FindingsStatus>("node/detection/threats").map(|(status, _)| *status)
     }
 }
 
@@ -199,18 +199,21 @@ pub async fn run(
     if let Some(store) = &store {
         request.exceptions = Arc::new(compile_exceptions(store.view()?.exceptions()?));
     }
+
     let mut output = open_output(&request, store.as_deref())?;
     let run = (!request.follow).then(|| format!("run {}/", started.micros()));
-    let (stream, names) = (output.take_if(|_| request.follow), request.source_names());
-    let recorder = StoreRecorder::new(store.clone(), stream, run, names, started);
+    // A follower streams its findings. Any other run writes them at its end.
+    let stream = output.take_if(|_| request.follow);
+    let recorder = StoreRecorder::new(store.clone(), stream, run, request.source_names(), started);
     let recorder = RecorderHandle(Arc::new(recorder));
+
     let bundle_store = Arc::new(Bundles(store.clone()));
     let warnings = train_on_baseline(&mut request).await?;
     let (models, labels) = init_models(&mut request, &bundle_store).await?;
     let restored = resumed_state(&request, store.as_deref())?;
     recorder.0.resume(&restored.findings);
-    let models_and_labels = (&models, bundle_store, labels);
-    let deps = pipeline_deps(&request, &recorder, models_and_labels, restored, &clock);
+
+    let deps = pipeline_deps(&request, &recorder, &models, bundle_store, labels, restored, &clock);
     let networks = Arc::clone(&deps.internal_networks);
     let node = supervision_tree::start(deps).await.map_err(|e| Error::Start(e.to_string()))?;
     let reading = Observed::new(Arc::clone(&clock), reader::ReadProgress::default());
@@ -220,12 +223,12 @@ pub async fn run(
         models: models.clone(),
         warnings,
     });
-    let (shards, findings) = (node.shards.clone(), node.findings.clone());
+
     let is_finite = !request.follow;
     let rules = Arc::new(FixedValue(Arc::clone(&request.rules)));
     let dispatcher = ShardDispatcher::new(
-        shards,
-        findings,
+        node.shards.clone(),
+        node.findings.clone(),
         models.clone(),
         rules,
         networks,
@@ -237,11 +240,11 @@ pub async fn run(
     inputs.period = request.period.from..=request.period.to;
     let (mut totals, node) = dispatch_all(&mut inputs, node, stop).await?;
     node.stop().await;
-    let rejected =
-        |(name, reason)| InputSummary { name, problems: vec![reason], ..Default::default() };
-    let mut sources: Vec<_> = request.problems.iter().cloned().map(rejected).collect();
+
+    let mut sources = rejected_inputs(&request);
     sources.extend(inputs.into_summaries());
-    let filed = store.map(|it| finish_store(&it, &request, &mut sources, &*clock)).transpose()?;
+    let filed =
+        store.map(|store| finish_store(&store, &request, &mut sources, &*clock)).transpose()?;
     let mut recorded = recorder.0.take_report_data();
     if request.follow {
         // Leave out the findings that were resumed but have not changed.
@@ -250,6 +253,8 @@ pub async fn run(
     if let Some(output) = &mut output {
         write_findings(output, &totals.findings, &recorded.examples).map_err(Error::Write)?;
     }
+
+    let (progress, _) = reading.read();
     Ok(report_builder::build_report(ReportInputs {
         filed,
         request: &request,
@@ -260,8 +265,16 @@ pub async fn run(
         totals,
         recorded,
         bundle: models.current(),
-        backpressure_stalls: reading.read().0.held_back,
+        backpressure_stalls: progress.held_back,
     }))
+}
+
+/// Summarizes the inputs that were rejected before the run.
+fn rejected_inputs(request: &RunRequest) -> Vec<InputSummary> {
+    let problems = request.problems.iter().cloned();
+    problems
+        .map(|(name, reason)| InputSummary { name, problems: vec![reason], ..Default::default() })
+        .collect()
 }
 
 /// Commits the final position in each input, and returns the incidents of the store.
@@ -272,6 +285,7 @@ fn finish_store(
     clock: &dyn Clock,
 ) -> Result<incidents::IncidentList, Error> {
     request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
+
     // A later `--follow` must not skip the events that this run has left out.
     let is_whole = request.period == TimeRange::ALL;
     let ends = sources.iter_mut().filter_map(|input| input.end.take());
@@ -292,12 +306,14 @@ struct ResumedState {
 /// rebuilds the state instead.
 fn resumed_state(request: &RunRequest, store: Option<&Store>) -> Result<ResumedState, Error> {
     let Some(store) = store.filter(|_| request.follow) else { return Ok(ResumedState::default()) };
+
     let mut continues = store.view()?.checkpoint(NEWEST_CHECKPOINT)?.is_some();
     for (location, _) in &request.inputs {
         if let InputLocation::File(path) = location {
             continues = continues || follow_position(store, path)?.is_some();
         }
     }
+
     let findings =
         if continues { recorder::load_open_findings(store, &request.losses)? } else { Vec::new() };
     Ok(ResumedState { findings, windows: Some(recorder::load_windows(store, continues)?.into()) })
@@ -308,6 +324,7 @@ async fn train_on_baseline(request: &mut RunRequest) -> Result<Vec<String>, Erro
     if request.baseline.is_empty() {
         return Ok(Vec::new());
     }
+
     let origin = request.baseline.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let class_rows = CLASS_MIN_ROWS;
     let settings = TrainingConfig { seed: request.seed, version: 1, origin, class_rows };
@@ -333,6 +350,7 @@ async fn init_models(
         Some(store) => store.view()?.labels()?.into(),
         None => Arc::default(),
     };
+
     let first = match request.bundle.as_ref().or(stored_bundle.as_ref()) {
         Some(bundle) => {
             let stored = save_with_labels(bundle_store, Arc::clone(bundle), &labels).await;
@@ -340,6 +358,7 @@ async fn init_models(
         }
         None => None,
     };
+
     let models = match request.bundle {
         None if request.learns => ModelHost::with_learning(first),
         _ => ModelHost::new(first),
@@ -360,6 +379,7 @@ async fn dispatch_all(
         dispatched = inputs.run(stop) => dispatched?,
         _ended = &mut node.terminated => return Err(Error::Terminated(node.exit_reason())),
     };
+
     let (reply, response) = oneshot::channel();
     if node.findings.send(FindingsMessage::Finish(dispatched, reply)).is_err() {
         return Err(Error::Terminated(node.exit_reason()));
@@ -391,7 +411,9 @@ fn open_output(
 fn pipeline_deps(
     request: &RunRequest,
     recorder: &RecorderHandle,
-    (models, bundle_store, labels): (&ModelHost, Arc<Bundles>, Arc<[Label]>),
+    models: &ModelHost,
+    bundle_store: Arc<Bundles>,
+    labels: Arc<[Label]>,
     restored: ResumedState,
     clock: &Arc<dyn Clock>,
 ) -> PipelineDeps {
@@ -442,8 +464,8 @@ const _: () = assert!(
 
 /// Returns the number of shards: `requested`, or one per CPU if that is 0, up to the limit.
 pub fn shard_count(requested: usize) -> usize {
-    let cpus = platform::task::cores;
-    if requested == 0 { cpus() } else { requested }.clamp(1, MAX_SHARDS)
+    let shards = if requested == 0 { platform::task::cores() } else { requested };
+    shards.clamp(1, MAX_SHARDS)
 }
 
 /// Returns the order in which to open the inputs. If they cannot all be open at once, they are
@@ -451,7 +473,10 @@ pub fn shard_count(requested: usize) -> usize {
 fn open_order(request: &RunRequest) -> Vec<usize> {
     let mut order: Vec<usize> = (0..request.inputs.len()).collect();
     if !request.follow && order.len() > MAX_MERGED_INPUTS {
-        order.sort_by_cached_key(|&number| start_time(&request.inputs[number].0, &request.options));
+        order.sort_by_cached_key(|&number| {
+            let (location, _size) = &request.inputs[number];
+            start_time(location, &request.options)
+        });
     }
     order
 }
@@ -460,14 +485,16 @@ fn open_order(request: &RunRequest) -> Vec<usize> {
 fn openers(request: &mut RunRequest, store: Option<&Store>) -> Result<Vec<InputOpener>, Error> {
     let mut openers: Vec<InputOpener> = Vec::new();
     for number in open_order(request) {
-        let location = request.inputs[number].0.clone();
-        let (id, options) = (SourceId(number as u32), request.options.clone());
+        let (location, _size) = request.inputs[number].clone();
+        let id = SourceId(number as u32);
+        let options = request.options.clone();
         let stored = match (store, &location) {
             (Some(store), InputLocation::File(path)) if request.follow => {
                 follow_position(store, path)?
             }
             _ => None,
         };
+
         let follow = request.follow;
         openers.push(Box::new(move || {
             let name = location.to_string();
@@ -480,14 +507,17 @@ fn openers(request: &mut RunRequest, store: Option<&Store>) -> Result<Vec<InputO
             opened.map_err(|e| (name, e))
         }));
     }
+
     for (name, reader) in std::mem::take(&mut request.readers) {
-        let (id, options) = (SourceId(openers.len() as u32), request.options.clone());
+        let id = SourceId(openers.len() as u32);
+        let options = request.options.clone();
         openers.push(Box::new(move || {
             Input::from_reader(id, name.clone(), reader, &options).map_err(|e| (name, e))
         }));
     }
     for datagrams in std::mem::take(&mut request.listeners) {
-        let (id, options) = (SourceId(openers.len() as u32), request.options.clone());
+        let id = SourceId(openers.len() as u32);
+        let options = request.options.clone();
         openers.push(Box::new(move || Ok(Input::datagrams(id, datagrams, &options))));
     }
     Ok(openers)

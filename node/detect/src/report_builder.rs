@@ -52,15 +52,18 @@ pub struct ReportInputs<'a> {
 
 pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
     let ReportInputs { request, sources, totals, recorded, bundle, .. } = inputs;
-    let (mut tally, findings) = (totals.tally, totals.findings);
+    let mut tally = totals.tally;
+    let findings = totals.findings;
     let filed = inputs.filed.unwrap_or_default();
     let incidents =
         group_incidents(&findings, &recorded.filings, request, &recorded.examples, &filed);
     let seconds = inputs.elapsed.as_secs_f64();
+
     let mut shed = BTreeMap::new();
-    for (reason, datagrams) in sources.iter().flat_map(|d| d.received.lost()) {
+    for (reason, datagrams) in sources.iter().flat_map(|source| source.received.lost()) {
         *shed.entry(reason.to_owned()).or_default() += datagrams;
     }
+
     let needed = FIRST_BUNDLE_ROWS as u64;
     RunReport {
         version: host::VERSION.to_owned(),
@@ -87,7 +90,7 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         timeline: timeline(&tally),
         forecasts: forecast_totals(&recorded.hours),
         histograms: histograms(&tally, bundle.as_deref(), &request.budget),
-        bundle: bundle.as_deref().map(|b| bundle_report(b, &request.budget)),
+        bundle: bundle.as_deref().map(|bundle| bundle_report(bundle, &request.budget)),
         labelled: labelled(&tally),
         drift: tally.drift.drifts(),
         overload: OverloadReport {
@@ -99,15 +102,22 @@ pub fn build_report(inputs: ReportInputs<'_>) -> RunReport {
         losses: request.losses.totals(),
         outputs: OutputPaths {
             report: None,
-            findings: request.output.as_ref().map(|p| p.display().to_string()),
+            findings: request.output.as_ref().map(|path| path.display().to_string()),
         },
         accounts: tally.accounts.top(MAX_ACCOUNTS),
         new_devices: tally
             .digest
-            .report(|id| bundle.as_ref().is_some_and(|b| b.is_unseen_entity(id))),
+            .report(|id| bundle.as_ref().is_some_and(|bundle| bundle.is_unseen_entity(id))),
         top_entities: top_entities(&mut tally),
         findings,
     }
+}
+
+/// The groups of findings that make up one incident.
+struct IncidentParts {
+    /// The position of the first group in the run's own order.
+    rank: usize,
+    groups: Vec<Incident>,
 }
 
 /// Returns the incidents of a run, each with the techniques of all rules that matched. They follow
@@ -119,10 +129,12 @@ fn group_incidents(
     examples: &ExampleStore,
     filed: &IncidentList,
 ) -> Vec<Incident> {
-    let stored = filed.incidents.iter().flat_map(|it| it.findings().map(|id| (id, it.id)));
+    let stored =
+        filed.incidents.iter().flat_map(|incident| incident.findings().map(|id| (id, incident.id)));
     let stored: BTreeMap<FindingId, IncidentId> = stored.collect();
-    let by_id: BTreeMap<FindingId, &Finding> = findings.iter().map(|it| (it.id, it)).collect();
-    let mut members = BTreeMap::<Option<IncidentId>, (usize, Vec<Incident>)>::new();
+    let by_id: BTreeMap<FindingId, &Finding> =
+        findings.iter().map(|finding| (finding.id, finding)).collect();
+
     let mut escalations = Escalations::new(
         &findings.iter().collect::<Vec<_>>(),
         filings,
@@ -132,22 +144,28 @@ fn group_incidents(
     escalations.background_severity = request.background_severity;
 
     let group = |findings: &[Finding]| group_with(findings, filings, &escalations);
+    let mut members = BTreeMap::<Option<IncidentId>, IncidentParts>::new();
     for (rank, whole) in group(findings).into_iter().enumerate() {
+        // A finding that is not stored follows the first one of its group that is.
         let own = || whole.findings.iter().filter_map(|id| by_id.get(id).copied());
-        let first = own().find_map(|it| stored.get(&it.id).copied());
+        let first = own().find_map(|finding| stored.get(&finding.id).copied());
         let default = first.or_else(|| IncidentId::for_findings(own()));
         let mut parts = BTreeMap::<_, Vec<Finding>>::new();
         for finding in own() {
             let id = stored.get(&finding.id).copied().or(default);
             parts.entry(id).or_default().push(finding.clone());
         }
+
+        // Only a group that the store has divided needs to be grouped again.
         let mut whole = Some(whole).filter(|_| parts.len() == 1);
         for (id, part) in parts {
             let groups = whole.take().map_or_else(|| group(&part), |whole| vec![whole]);
-            members.entry(id).or_insert((rank, Vec::new())).1.extend(groups);
+            let entry = members.entry(id).or_insert(IncidentParts { rank, groups: Vec::new() });
+            entry.groups.extend(groups);
         }
     }
-    let describe = |(id, (rank, groups)): (Option<IncidentId>, (usize, Vec<Incident>))| {
+
+    let describe = |(id, IncidentParts { rank, groups }): (Option<IncidentId>, IncidentParts)| {
         let mut incident = Incident { id: id?.into(), ..combine(groups)? };
         for id in incident.findings.clone() {
             add_techniques(&mut incident, examples.get(id).iter());
@@ -167,6 +185,7 @@ fn forecast_totals(counts: &BTreeMap<(i64, CounterKind), u64>) -> Vec<Outlook> {
         counts.add("", *counted, *count);
         history.add(&counts);
     }
+
     let Some(last) = history.last() else { return Vec::new() };
     let mut forecasters = Forecasters::new(ForecastConfig::default(), ForecastersSnapshot::new());
     // Exclude the last hour, because a capture can end at any point within it.
@@ -245,7 +264,8 @@ fn timeline(tally: &Tally) -> Vec<TimelineBucket> {
 
 fn histograms(tally: &Tally, bundle: Option<&Bundle>, budget: &Budget) -> Vec<Histogram> {
     let histograms = tally.scores().map(|(class, detector, bins)| {
-        let limits = bundle.and_then(|b| b.classes.get(&class)).map(|m| thresholds(m, budget));
+        let models = bundle.and_then(|bundle| bundle.classes.get(&class));
+        let limits = models.map(|models| thresholds(models, budget));
         let (raw, calibrated) = limits.unwrap_or((0.0, 0.0));
         Histogram {
             class,
@@ -261,22 +281,26 @@ fn histograms(tally: &Tally, bundle: Option<&Bundle>, budget: &Budget) -> Vec<Hi
 
 fn bundle_report(bundle: &Bundle, budget: &Budget) -> BundleReport {
     let classes = bundle.classes.iter().map(|(&class, models)| {
-        let (rows, threshold) = (models.rows, thresholds(models, budget).0);
-        (class, ClassReport { voters: voters(class).to_vec(), rows, threshold })
+        let (threshold, _calibrated) = thresholds(models, budget);
+        (class, ClassReport { voters: voters(class).to_vec(), rows: models.rows, threshold })
     });
     BundleReport {
         version: bundle.version.to_string(),
         id: format!("{:016x}", bundle.id()),
-        rows: bundle.classes.values().map(|m| m.rows).sum(),
+        rows: bundle.classes.values().map(|models| models.rows).sum(),
         classes: classes.collect(),
     }
 }
 
 fn labelled(tally: &Tally) -> Option<BTreeMap<domain::Text, LabelReport>> {
-    (!tally.labels.is_empty()).then(|| {
-        let label = |c: &detection::tally::LabelCount| LabelReport { rows: c.rows, found: c.found };
-        tally.labels.iter().map(|(name, count)| (name.clone(), label(count))).collect()
-    })
+    if tally.labels.is_empty() {
+        return None;
+    }
+    let reports = tally
+        .labels
+        .iter()
+        .map(|(name, count)| (name.clone(), LabelReport { rows: count.rows, found: count.found }));
+    Some(reports.collect())
 }
 
 fn top_entities(tally: &mut Tally) -> Vec<EntityReport> {

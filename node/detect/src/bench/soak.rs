@@ -72,7 +72,7 @@ impl SoakReport {
     fn median_memory(&self, from: f64, to: f64) -> f64 {
         let part = |share: f64| (self.samples.len() as f64 * share) as usize;
         let samples = self.samples.get(part(from)..part(to)).unwrap_or_default();
-        let mut all: Vec<f64> = samples.iter().map(|l| l.memory).collect();
+        let mut all: Vec<f64> = samples.iter().map(|sample| sample.memory).collect();
         all.sort_unstable_by(f64::total_cmp);
         all.get(all.len() / 2).copied().unwrap_or(f64::NAN)
     }
@@ -91,16 +91,17 @@ impl SoakReport {
             problems.push(format!("record counts do not add up: {counts:?}"));
         }
         if counts.read != self.lines || counts.quarantined != self.malformed {
-            let (lines, malformed) = (self.lines, self.malformed);
+            let Self { lines, malformed, .. } = self;
             problems
                 .push(format!("wrote {lines} lines ({malformed} malformed), but read {counts:?}"));
         }
         if self.verdicts != counts.events {
             problems.push(format!("got {} results for {} events", self.verdicts, counts.events));
         }
-        if self.samples.last().is_none_or(|l| l.backpressure_stalls == 0) {
+        if self.samples.last().is_none_or(|sample| sample.backpressure_stalls == 0) {
             problems.push("backpressure was not tested: the log generator was too slow".into());
         }
+
         let (early, late) = self.growth();
         if late.is_nan() || early.is_nan() {
             problems.push("the run was too short to measure memory growth".into());
@@ -128,8 +129,9 @@ impl fmt::Display for SoakReport {
             "read {} = events {} + quarantined {} + comments {}; events analyzed {}",
             counts.read, counts.events, counts.quarantined, counts.comments, self.verdicts
         )?;
+
         let (early, late) = self.growth();
-        let peak = self.samples.iter().map(|l| l.memory).fold(0.0, f64::max);
+        let peak = self.samples.iter().map(|sample| sample.memory).fold(0.0, f64::max);
         if early.is_nan() || late.is_nan() {
             return write!(f, "peak resident memory {peak:.0} MiB");
         }
@@ -149,17 +151,20 @@ pub async fn run(
 ) -> Result<SoakReport, Error> {
     let shared = Arc::new(GeneratorState::default());
     let source = LineGenerator::new(soak, Arc::clone(&shared))?;
-    let mut request =
-        RunRequest::new(Vec::new(), Arc::new(RuleSet::load(true, &[]).0), Budget::PerMillion(10.0));
+    let (rules, _) = RuleSet::load(true, &[]);
+    let mut request = RunRequest::new(Vec::new(), Arc::new(rules), Budget::PerMillion(10.0));
     request.readers.push(("soak".into(), Box::new(source)));
     // Run in follow mode, as for an endless log: findings are closed and read positions are
     // persisted.
     request.follow = true;
     request.state = Some(dir.join("soak.redb"));
+
     let (_stop, stopped) = watch::channel(false);
     let (progress_tx, mut progress_rx) = oneshot::channel();
     let clock = SystemClock::start();
-    let mut running = Box::pin(detect(request, stopped, move |p| drop(progress_tx.send(p))));
+    let mut running =
+        Box::pin(detect(request, stopped, move |handles| drop(progress_tx.send(handles))));
+
     let mut samples = Vec::new();
     let mut progress: Option<RunHandles> = None;
     let report = loop {
@@ -172,19 +177,25 @@ pub async fn run(
         if at >= soak.duration {
             shared.finished.store(true, SeqCst);
         }
+
         let Some(progress) = &progress else { continue };
         let sample = SoakSample {
             at,
-            events: progress.analyzed().map_or(0, |v| v.events),
+            events: progress.analyzed().map_or(0, |status| status.events),
             backpressure_stalls: progress.reading.read().0.held_back,
             memory: usage::memory_mib(),
         };
         samples.push(sample);
         on_sample(sample);
     };
-    let (counts, verdicts) = (report.total_counts(), report.verdicts.total);
-    let (lines, malformed) = (shared.lines.load(SeqCst), shared.malformed.load(SeqCst));
-    Ok(SoakReport { lines, malformed, counts, verdicts, samples })
+
+    Ok(SoakReport {
+        lines: shared.lines.load(SeqCst),
+        malformed: shared.malformed.load(SeqCst),
+        counts: report.total_counts(),
+        verdicts: report.verdicts.total,
+        samples,
+    })
 }
 
 /// The counts that a [`LineGenerator`] reports, and the flag that stops it.
@@ -221,6 +232,7 @@ impl LineGenerator {
         if self.shared.finished.load(SeqCst) {
             return Ok(());
         }
+
         for _ in 0..LINES_PER_REFILL {
             self.generated += 1;
             if self.generated.is_multiple_of(MALFORMED_EVERY) {

@@ -74,13 +74,17 @@ impl Sorter {
         let mut order = BinaryHeap::new();
         for run in 0..self.runs.len() {
             let head = self.take_first(run)?;
-            order.extend(head.as_ref().map(|head| Reverse((head.key(), run))));
+            if let Some(head) = &head {
+                order.push(Reverse((head.key(), run)));
+            }
             heads.push(head);
         }
 
         while let Some(Reverse((_, run))) = order.pop() {
             let next = self.take_first(run)?;
-            order.extend(next.as_ref().map(|next| Reverse((next.key(), run))));
+            if let Some(next) = &next {
+                order.push(Reverse((next.key(), run)));
+            }
             if let Some(head) = std::mem::replace(&mut heads[run], next) {
                 visit(&head)?;
             }
