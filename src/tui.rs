@@ -60,6 +60,35 @@ enum SnapshotSource {
     Replay(Recording),
 }
 
+impl SnapshotSource {
+    /// Passes new snapshots and responses to `app`, and returns whether there were any.
+    fn update(&mut self, app: &mut App) -> Result<bool> {
+        let mut updated = false;
+        match self {
+            Self::Live(live, recorder) => {
+                for snapshot in live.snapshots.try_iter() {
+                    if let Some(recorder) = recorder {
+                        recorder.append(&snapshot)?;
+                    }
+                    app.update(snapshot);
+                    updated = true;
+                }
+                for response in live.responses.try_iter() {
+                    app.handle_response(response);
+                    updated = true;
+                }
+            }
+            Self::Replay(replay) => {
+                if let Some(snapshot) = replay.next() {
+                    app.update(snapshot.clone());
+                    updated = true;
+                }
+            }
+        }
+        Ok(updated)
+    }
+}
+
 pub fn run(args: &Arguments) -> Result<()> {
     if !std::io::stdout().is_terminal() {
         bail!(
@@ -67,6 +96,7 @@ pub fn run(args: &Arguments) -> Result<()> {
              incidents list` instead"
         );
     }
+
     let mut source = match &args.replay {
         Some(path) => SnapshotSource::Replay(Recording::read(path)?),
         None => {
@@ -75,6 +105,7 @@ pub fn run(args: &Arguments) -> Result<()> {
             SnapshotSource::Live(Box::new(LiveClient::start(&args.cluster, every)?), recorder)
         }
     };
+
     let mut terminal = try_init()?;
     let result = event_loop(&mut terminal, &mut source);
     restore();
@@ -85,30 +116,14 @@ fn event_loop(terminal: &mut DefaultTerminal, source: &mut SnapshotSource) -> Re
     let mut app = App::new(matches!(source, SnapshotSource::Replay(_)));
     let mut last_draw = None::<Instant>;
     loop {
-        let updated = match source {
-            SnapshotSource::Live(live, recorder) => {
-                let mut updated = false;
-                for snapshot in live.snapshots.try_iter() {
-                    recorder.as_mut().map_or(Ok(()), |recorder| recorder.append(&snapshot))?;
-                    app.update(snapshot);
-                    updated = true;
-                }
-                for response in live.responses.try_iter() {
-                    app.handle_response(response);
-                    updated = true;
-                }
-                updated
-            }
-            SnapshotSource::Replay(replay) => {
-                replay.next().map(|snapshot| app.update(snapshot.clone())).is_some()
-            }
-        };
+        let updated = source.update(&mut app)?;
         // Redraw every second even without updates, so that the displayed age advances.
         if updated || last_draw.is_none_or(|last_draw| last_draw.elapsed() > Duration::from_secs(1))
         {
             terminal.draw(|frame| draw::draw(frame, &mut app))?;
             last_draw = Some(Instant::now());
         }
+
         if !event::poll(POLL_INTERVAL)? {
             continue;
         }
@@ -117,6 +132,7 @@ fn event_loop(terminal: &mut DefaultTerminal, source: &mut SnapshotSource) -> Re
         if key.kind == KeyEventKind::Release {
             continue;
         }
+
         match (app.handle_key(key), &mut *source) {
             (Some(UiCommand::Quit), _) => return Ok(()),
             (Some(UiCommand::Request(request)), SnapshotSource::Live(live, _)) => {

@@ -100,7 +100,8 @@ impl App {
             return;
         }
         self.headline = headline(&snapshot);
-        (self.snapshot, self.updated_at) = (snapshot, Some(Instant::now()));
+        self.snapshot = snapshot;
+        self.updated_at = Some(Instant::now());
         self.refresh_rows();
     }
 
@@ -118,11 +119,14 @@ impl App {
                 (incident, history, Some(explanation))
             }
         };
+
         if let Some(open) = &mut self.open
-            && open.incident.as_ref().is_some_and(|it| it.id == id.to_string())
+            && open.incident.as_ref().is_some_and(|incident| incident.id == id.to_string())
         {
             open.history = history;
-            explanation.into_iter().for_each(|text| open.explanation = text);
+            if let Some(explanation) = explanation {
+                open.explanation = explanation;
+            }
         }
     }
 
@@ -137,16 +141,20 @@ impl App {
         let (header, mut all) = rows(&self.snapshot, self.page);
         let filter = self.filter.to_lowercase();
         all.retain(|row| row.text.to_lowercase().contains(&filter));
+
         if let Some(index) =
-            selected_id.and_then(|id| all.iter().position(|r| r.subject.as_ref() == Some(&id)))
+            selected_id.and_then(|id| all.iter().position(|row| row.subject.as_ref() == Some(&id)))
         {
             self.selection[self.page] = index;
         }
-        (self.header, self.rows) = (header, all);
+        self.header = header;
+        self.rows = all;
     }
 
     fn switch_page(&mut self, page: usize) {
-        (self.page, self.open, self.rows) = (page, None, Vec::new());
+        self.page = page;
+        self.open = None;
+        self.rows = Vec::new();
         self.refresh_rows();
     }
 
@@ -170,7 +178,7 @@ impl App {
             Some(open) => open.incident.as_ref(),
             None => {
                 let id = self.selected_subject()?;
-                self.snapshot.incidents.iter().find(|one| one.id == id)
+                self.snapshot.incidents.iter().find(|incident| incident.id == id)
             }
         }
     }
@@ -178,16 +186,19 @@ impl App {
     fn open(&mut self) -> Option<UiCommand> {
         let Some(incident) = self.incident().cloned() else {
             let run = self.selected_subject()?;
-            let approval = self.snapshot.approvals.iter().find(|it| it.run == run)?;
+            let approval = self.snapshot.approvals.iter().find(|approval| approval.run == run)?;
             self.open = Some(Detail { heading: approval_heading(approval), ..Detail::default() });
             return None;
         };
+
         let request = ConsoleRequest::Open(incident.id.parse().ok()?, *incident.findings.first()?);
-        let explanation = match self.is_replay {
-            true => "Recordings have no explanations; use `watchfire explain`.".into(),
-            false => "Loading the explanation…".into(),
+        let explanation = if self.is_replay {
+            "Recordings have no explanations; use `watchfire explain`.".into()
+        } else {
+            "Loading the explanation…".into()
         };
-        let (heading, incident) = (heading(&incident), Some(incident));
+        let heading = heading(&incident);
+        let incident = Some(incident);
         self.open = Some(Detail { incident, heading, explanation, ..Detail::default() });
         Some(UiCommand::Request(request))
     }
@@ -227,9 +238,13 @@ impl App {
             (Prompt::Assignee, name) => Change::Assign(name.into()),
             (_, "") => return None,
             (Prompt::Comment, text) => Change::Comment(text.into()),
-            (Prompt::Merge, id) => Change::Merge(
-                id.parse().inspect_err(|e| self.message = format!("failed: {e}")).ok()?,
-            ),
+            (Prompt::Merge, id) => match id.parse() {
+                Ok(other) => Change::Merge(other),
+                Err(error) => {
+                    self.message = format!("failed: {error}");
+                    return None;
+                }
+            },
         };
         self.send(ConsoleRequest::Change(incident, change))
     }
@@ -260,9 +275,11 @@ impl App {
             self.edit_filter(key.code);
             return None;
         }
+        // Any key closes the help.
         if std::mem::take(&mut self.help) {
             return None;
         }
+
         let seek = |step| Some(UiCommand::Seek(step));
         match key.code {
             KeyCode::Char('q') => return Some(UiCommand::Quit),
@@ -318,19 +335,24 @@ impl App {
 }
 
 /// Returns the lines of an incident's detail view that need no request to the cluster.
-fn heading(it: &Incident) -> Vec<String> {
-    let time = text::span(it.first_seen, it.last_seen);
+fn heading(incident: &Incident) -> Vec<String> {
+    let time = text::span(incident.first_seen, incident.last_seen);
     vec![
-        format!("{}  {}", it.id, visible(&it.title)),
-        format!("{} severity, {} matching events, {time}", it.severity.name(), it.count),
-        format!("Recommended action: {}", visible(&it.advice)),
+        format!("{}  {}", incident.id, visible(&incident.title)),
+        format!(
+            "{} severity, {} matching events, {time}",
+            incident.severity.name(),
+            incident.count
+        ),
+        format!("Recommended action: {}", visible(&incident.advice)),
     ]
 }
 
-fn approval_heading(it: &Approval) -> Vec<String> {
-    let mut lines = vec![format!("{}: {}", it.playbook, it.question)];
-    lines.extend(it.plan.iter().map(|step| format!("  {step}")));
-    lines.push(format!("It counts as rejected at {}.", it.deadline));
-    lines.push(format!("To answer, run `watchfire respond approve {}`, or `reject`.", it.run));
+fn approval_heading(approval: &Approval) -> Vec<String> {
+    let mut lines = vec![format!("{}: {}", approval.playbook, approval.question)];
+    lines.extend(approval.plan.iter().map(|step| format!("  {step}")));
+    lines.push(format!("It counts as rejected at {}.", approval.deadline));
+    lines
+        .push(format!("To answer, run `watchfire respond approve {}`, or `reject`.", approval.run));
     lines.iter().map(|line| visible(line)).collect()
 }

@@ -44,9 +44,11 @@ pub fn draw(frame: &mut Frame<'_>, app: &mut App) {
     let line = Constraint::Length(1);
     let areas = Layout::vertical([line, line, line, Constraint::Min(1), line]);
     let [pages, headline, header, body, footer] = areas.areas(frame.area());
+
     frame.render_widget(tabs(app), pages);
     let (level, text) = &app.headline;
     frame.render_widget(Line::from(&**text).bold().fg(colour(*level)), headline);
+
     if app.help {
         frame.render_widget(Text::from(KEY_HELP), body);
     } else if let Some(open) = &app.open {
@@ -67,6 +69,7 @@ fn tabs(app: &App) -> Line<'_> {
         spans.push(if number == app.page { tab.add_modifier(Modifier::REVERSED) } else { tab });
         spans.push(Span::raw(" "));
     }
+
     let serving = app.snapshot.nodes.iter().any(|node| node.serving);
     let durable = app.snapshot.nodes.iter().any(|node| node.durable);
     for (name, on) in [("serving", serving), ("durable", durable)] {
@@ -78,12 +81,14 @@ fn tabs(app: &App) -> Line<'_> {
 
 /// Renders only the rows that are visible around the selection, however long the list is.
 fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
-    let (height, selected) = (usize::from(area.height), app.selected());
+    let height = usize::from(area.height);
+    let selected = app.selected();
     let from = selected.saturating_sub(height.saturating_sub(1));
     let line = |(at, row): (usize, &super::rows::Row)| {
         let line = Line::from(row.text.clone()).fg(colour(row.urgency));
         if from + at == selected { line.add_modifier(Modifier::REVERSED) } else { line }
     };
+
     let lines: Vec<Line<'_>> =
         app.rows.iter().skip(from).take(height).enumerate().map(line).collect();
     let lines = if lines.is_empty() { vec![Line::from("no entries").dim()] } else { lines };
@@ -93,7 +98,8 @@ fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
 fn status(app: &App, width: u16) -> String {
     if let Some(draft) = &app.draft {
         // The end of a long comment stays in view.
-        let (prompt, text) = (draft.prompt(), &draft.text);
+        let prompt = draft.prompt();
+        let text = &draft.text;
         let room = usize::from(width).saturating_sub(prompt.len() + 1);
         let end: String = text.chars().skip(text.chars().count().saturating_sub(room)).collect();
         return format!("{prompt}{end}_");
@@ -101,6 +107,7 @@ fn status(app: &App, width: u16) -> String {
     if app.editing_filter || !app.filter.is_empty() {
         return format!("/{}   {} rows   {}", app.filter, app.rows.len(), app.message);
     }
+
     let age = match app.updated_at.map(|since| since.elapsed().as_secs()) {
         _ if app.paused => format!("paused at {}", app.snapshot.at),
         _ if app.is_replay => format!("recorded at {}", app.snapshot.at),

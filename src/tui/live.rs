@@ -50,6 +50,7 @@ impl LiveClient {
         // come back.
         let cluster = ClusterClient::open(config)?;
         let runtime = crate::runtime()?;
+
         let (snapshot_tx, snapshots) = mpsc::channel();
         let (response_tx, responses) = mpsc::channel();
         let (requests, request_rx) = unbounded_channel();
@@ -80,7 +81,9 @@ async fn poll_cluster(
     response_tx: Sender<ConsoleResponse>,
     mut request_rx: UnboundedReceiver<ConsoleRequest>,
 ) {
-    let (clock, mut known, mut undo) = (SystemClock::start(), None, None);
+    let clock = SystemClock::start();
+    let mut known = None;
+    let mut undo = None;
     loop {
         // Reconnect every time, because the previous node may be down.
         let findings = FindingSource::connect(&config, None).await;
@@ -91,6 +94,7 @@ async fn poll_cluster(
         if snapshot_tx.send(snapshot).is_err() {
             return;
         }
+
         let next = tokio::select! {
             () = sleep(interval) => continue,
             next = request_rx.recv() => next,
@@ -115,14 +119,8 @@ async fn execute(
     match request {
         ConsoleRequest::Open(incident, id) => {
             let history = history(findings, incident).await;
-            let (_, record) = findings.get(&FindingRef::Id(id)).await?;
-            let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
-            let (explained, missing) = findings.explain(id, &depth).await?;
-            let mut text = explanation::text(&record.to_finding(), &explained).unwrap_or_default();
-            for (node, error) in missing {
-                text += &format!("\n{node} is unreachable, so its events are missing: {error}\n");
-            }
-            Ok(ConsoleResponse::Details { incident, history, explanation: text })
+            let explanation = explain(findings, id).await?;
+            Ok(ConsoleResponse::Details { incident, history, explanation })
         }
         ConsoleRequest::Change(incident, change) => {
             // After a failure, an undo must not revert the change before it.
@@ -135,12 +133,25 @@ async fn execute(
         ConsoleRequest::Undo => {
             let revert = undo.as_mut().context("nothing to undo")?;
             revert.apply(findings).await?;
-            let (incident, message) = (revert.incident, "undo: done".into());
+            let incident = revert.incident;
+            let message = "undo: done".into();
             *undo = None;
             let history = history(findings, incident).await;
             Ok(ConsoleResponse::Changed { incident, history, message })
         }
     }
+}
+
+async fn explain(findings: &FindingSource, id: FindingId) -> Result<String> {
+    let (_, record) = findings.get(&FindingRef::Id(id)).await?;
+    let options = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
+    let (explained, missing) = findings.explain(id, &options).await?;
+
+    let mut text = explanation::text(&record.to_finding(), &explained).unwrap_or_default();
+    for (node, error) in missing {
+        text += &format!("\n{node} is unreachable, so its events are missing: {error}\n");
+    }
+    Ok(text)
 }
 
 async fn history(findings: &FindingSource, incident: IncidentId) -> Vec<String> {

@@ -64,6 +64,7 @@ impl Recording {
                 }
             }
         }
+
         ensure!(!snapshots.is_empty(), "{}: the recording is empty", name());
         Ok(Self { snapshots, position: 0, shown: None, last_advance: None })
     }

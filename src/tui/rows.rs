@@ -1,6 +1,6 @@
 //! Builds the rows of each console page.
 
-use super::snapshot::{Approval, Snapshot};
+use super::snapshot::{Approval, BundleSummary, NodeSummary, RegionSummary, Snapshot};
 use crate::commands::actors::{HEADER, columns, indented_name};
 use crate::commands::incidents::assignee_names;
 use crate::prompt::yes_no;
@@ -57,28 +57,33 @@ pub fn rows(snapshot: &Snapshot, page: usize) -> (String, Vec<Row>) {
 
 /// Counts the approvals, the open incidents and the system problems.
 pub fn headline(snapshot: &Snapshot) -> (Urgency, String) {
-    let (problems, mut parts) = (problems(snapshot), Vec::new());
+    let problems = problems(snapshot);
+    let mut parts = Vec::new();
     let mut urgency = problems.iter().map(|row| row.urgency).max().unwrap_or_default();
+
     if !snapshot.approvals.is_empty() {
         urgency = Urgency::Critical;
         parts.push(plural(snapshot.approvals.len() as u64, "approval", "approvals"));
     }
-    if let Some(worst) = snapshot.incidents.iter().map(|it| it.severity).max() {
+    if let Some(worst) = snapshot.incidents.iter().map(|incident| incident.severity).max() {
         urgency = urgency.max(severity_urgency(worst));
-        let count = snapshot.incidents.iter().filter(|it| it.severity == worst).count();
+        let count = snapshot.incidents.iter().filter(|incident| incident.severity == worst).count();
         let all = plural(snapshot.incidents.len() as u64, "open incident", "open incidents");
         parts.push(format!("{all} ({count} {})", severity_key(worst)));
     }
     if !problems.is_empty() {
         parts.push(plural(problems.len() as u64, "system problem", "system problems"));
     }
+
     (urgency, if parts.is_empty() { "Nothing needs attention".into() } else { parts.join(", ") })
 }
 
 /// Returns the work queue: pending approvals, the most severe incidents, and system problems.
 fn queue(snapshot: &Snapshot) -> Vec<Row> {
-    let mut all: Vec<Row> = snapshot.approvals.iter().map(|it| approval(snapshot, it)).collect();
-    all.extend(incident_rows(snapshot, MAX_QUEUED_INCIDENTS).1);
+    let mut all: Vec<Row> =
+        snapshot.approvals.iter().map(|approval| approval_row(snapshot, approval)).collect();
+    let (_header, incidents) = incident_rows(snapshot, MAX_QUEUED_INCIDENTS);
+    all.extend(incidents);
     if let more @ 1.. = snapshot.incidents.len().saturating_sub(MAX_QUEUED_INCIDENTS) {
         let more = plural(more as u64, "more incident", "more incidents");
         all.push(Row::new(Urgency::Normal, format!("and {more} on page 2")));
@@ -87,17 +92,22 @@ fn queue(snapshot: &Snapshot) -> Vec<Row> {
     all
 }
 
-fn approval(snapshot: &Snapshot, it: &Approval) -> Row {
+fn approval_row(snapshot: &Snapshot, approval: &Approval) -> Row {
     let secs = |time: &str| time.parse().ok().map(jiff::Timestamp::as_second);
-    let left = match secs(&it.deadline).zip(secs(&snapshot.at)) {
+    let left = match secs(&approval.deadline).zip(secs(&snapshot.at)) {
         Some((deadline, now)) if deadline > now => {
             format!("{} left", text::duration((deadline - now) as f64))
         }
         _ => "due now".into(),
     };
-    let subject = if it.entity.is_empty() { String::new() } else { format!(" for {}", it.entity) };
-    let text = format!("Approval {left:21} {}{subject}: {}", it.playbook, it.question);
-    Row { subject: Some(it.run.clone()), ..Row::new(Urgency::Critical, visible(&text)) }
+
+    let subject = if approval.entity.is_empty() {
+        String::new()
+    } else {
+        format!(" for {}", approval.entity)
+    };
+    let text = format!("Approval {left:21} {}{subject}: {}", approval.playbook, approval.question);
+    Row { subject: Some(approval.run.clone()), ..Row::new(Urgency::Critical, visible(&text)) }
 }
 
 /// Returns the faults of the cluster, most urgent first.
@@ -116,6 +126,7 @@ fn problems(snapshot: &Snapshot) -> Vec<Row> {
     }
     let down = actors(snapshot).into_iter().filter(|row| row.urgency > Urgency::Normal);
     all.extend(down.map(|row| Row { text: format!("actor {}", row.text), ..row }));
+
     all.sort_by_key(|row| std::cmp::Reverse(row.urgency));
     all
 }
@@ -132,20 +143,31 @@ const fn severity_urgency(severity: Severity) -> Urgency {
 fn incident_rows(snapshot: &Snapshot, limit: usize) -> (String, Vec<Row>) {
     let shown = &snapshot.incidents[..limit.min(snapshot.incidents.len())];
     let times: Vec<String> =
-        shown.iter().map(|it| short_time(it.last_seen, &snapshot.at)).collect();
+        shown.iter().map(|incident| short_time(incident.last_seen, &snapshot.at)).collect();
     let width = times.iter().map(String::len).max().unwrap_or_default().max("last seen".len());
     let line = |[severity, status, assignee, seen, title]: [&str; 5]| {
         format!("{severity:8} {status:11} {assignee:9} {seen:width$} {title}")
     };
-    let row = |(it, seen): (&Incident, &String)| {
-        let triage = snapshot.triage_of(it);
+
+    let row = |(incident, seen): (&Incident, &String)| {
+        let triage = snapshot.triage_of(incident);
         let assignee = truncate(&assignee_names(&triage.assignees), 9);
-        let is_lowest = it.severity == Severity::Informational;
-        let severity = if is_lowest { "Info" } else { it.severity.name() };
-        let text =
-            line([severity, status_name(triage.status), &assignee, seen, &visible(&it.title)]);
-        Row { urgency: severity_urgency(it.severity), text, subject: Some(it.id.to_string()) }
+        let is_lowest = incident.severity == Severity::Informational;
+        let severity = if is_lowest { "Info" } else { incident.severity.name() };
+        let text = line([
+            severity,
+            status_name(triage.status),
+            &assignee,
+            seen,
+            &visible(&incident.title),
+        ]);
+        Row {
+            urgency: severity_urgency(incident.severity),
+            text,
+            subject: Some(incident.id.to_string()),
+        }
     };
+
     let header = line(["severity", "status", "assignee", "last seen", "incident"]);
     (header, shown.iter().zip(&times).map(row).collect())
 }
@@ -161,19 +183,23 @@ fn short_time(at: Timestamp, now: &str) -> String {
 
 /// Lists the actors that are not up, followed by each node's supervision tree.
 fn actors(snapshot: &Snapshot) -> Vec<Row> {
-    let (mut problems, mut all) = (Vec::new(), Vec::new());
+    let mut problems = Vec::new();
+    let mut all = Vec::new();
     for node in &snapshot.actors {
         let actors = match &node.actors {
             Ok(actors) => actors,
             Err(reason) => {
                 // An unreachable node is flagged only once, in its own row.
-                let is_unreachable =
-                    snapshot.nodes.iter().any(|it| it.name == node.node && it.role.is_empty());
+                let is_unreachable = snapshot
+                    .nodes
+                    .iter()
+                    .any(|summary| summary.name == node.node && summary.role.is_empty());
                 let urgency = if is_unreachable { Urgency::Normal } else { Urgency::Critical };
                 problems.push(Row::new(urgency, format!("{} unavailable: {reason}", node.node)));
                 continue;
             }
         };
+
         all.push(Row::new(Urgency::Normal, format!("{} ({})", node.node, node.region)));
         for actor in actors {
             let name = indented_name(actor);
@@ -189,48 +215,54 @@ fn actors(snapshot: &Snapshot) -> Vec<Row> {
 }
 
 fn cluster(snapshot: &Snapshot) -> Vec<Row> {
-    let mut all = Vec::new();
-    for it in &snapshot.nodes {
-        let role = match (&*it.role, it.votes) {
-            ("", _) => "unknown",
-            (role, true) => role,
-            (_, false) => "learner",
-        };
-        let (serving, durable) = (yes_no(it.serving), yes_no(it.durable));
-        let troubles = it.problems.join("; ");
-        let urgency = if it.serving && it.durable { Urgency::Normal } else { Urgency::Critical };
-        let (name, region) = (&it.name, &it.region);
-        let text = format!("{name:14} {region:8} {role:10} {serving:9} {durable:8} {troubles}");
-        all.push(Row::new(urgency, text));
-    }
-    for it in &snapshot.regions {
-        let order =
-            it.order.as_ref().map_or_else(String::new, |order| format!(", directive: {order}"));
-        let text = format!(
-            "region {}: {}, {} home workloads, {} owned, {} without an active owner{order}",
-            it.name,
-            plural(it.nodes as u64, "node", "nodes"),
-            it.home,
-            it.owned,
-            it.unserved
-        );
-        all.push(Row::new(if it.unserved > 0 { Urgency::Critical } else { Urgency::Normal }, text));
-    }
-    all
+    let nodes = snapshot.nodes.iter().map(node_row);
+    nodes.chain(snapshot.regions.iter().map(region_row)).collect()
+}
+
+fn node_row(node: &NodeSummary) -> Row {
+    let role = match (&*node.role, node.votes) {
+        ("", _) => "unknown",
+        (role, true) => role,
+        (_, false) => "learner",
+    };
+    let serving = yes_no(node.serving);
+    let durable = yes_no(node.durable);
+    let problems = node.problems.join("; ");
+    let urgency = if node.serving && node.durable { Urgency::Normal } else { Urgency::Critical };
+    let name = &node.name;
+    let region = &node.region;
+    let text = format!("{name:14} {region:8} {role:10} {serving:9} {durable:8} {problems}");
+    Row::new(urgency, text)
+}
+
+fn region_row(region: &RegionSummary) -> Row {
+    let order =
+        region.order.as_ref().map_or_else(String::new, |order| format!(", directive: {order}"));
+    let text = format!(
+        "region {}: {}, {} home workloads, {} owned, {} without an active owner{order}",
+        region.name,
+        plural(region.nodes as u64, "node", "nodes"),
+        region.home,
+        region.owned,
+        region.unserved
+    );
+    Row::new(if region.unserved > 0 { Urgency::Critical } else { Urgency::Normal }, text)
 }
 
 fn bundles(snapshot: &Snapshot) -> Vec<Row> {
-    let bundle = |it: &super::snapshot::BundleSummary| {
-        let last = visible(&describe_evidence(&it.last));
-        let text = format!("{:>7} {:12} {:>8}  {last}", it.version, it.stage, it.used_by);
+    let row = |bundle: &BundleSummary| {
+        let last = visible(&describe_evidence(&bundle.last));
+        let text =
+            format!("{:>7} {:12} {:>8}  {last}", bundle.version, bundle.stage, bundle.used_by);
         Row::new(Urgency::Normal, text)
     };
-    snapshot.bundles.iter().rev().map(bundle).collect()
+    snapshot.bundles.iter().rev().map(row).collect()
 }
 
 fn audit(snapshot: &Snapshot) -> Vec<Row> {
     let line = |(number, entry, _): &admin::NumberedAuditEntry| {
-        let (time, line) = (text::time(entry.at), admin::changes::line(entry));
+        let time = text::time(entry.at);
+        let line = admin::changes::line(entry);
         Row::new(Urgency::Normal, format!("{number:>6}  {time:20}  {line}"))
     };
     let requests = admin::changes::outcomes(snapshot.audit.iter().collect(), |(_, entry, _)| entry);

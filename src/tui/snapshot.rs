@@ -129,21 +129,26 @@ impl Snapshot {
             findings.incident_list(known.as_ref()),
             approvals(cluster),
         );
+
         let mut missing = Vec::new();
         let health = health.unwrap_or_default();
-        let nodes = nodes.map(|all| all.into_iter().map(|one| node(one, &health)).collect());
+        let nodes = nodes
+            .map(|all| all.into_iter().map(|(name, status)| node(name, status, &health)).collect());
         *known = incidents.as_ref().ok().cloned();
         let list = unwrap_or_record("incidents", incidents, &mut missing);
-        let triage = list.open().map(|it| {
-            (it.id.into(), IncidentTriage { status: it.status, assignees: it.assignees.clone() })
+        let triage = list.open().map(|incident| {
+            let triage =
+                IncidentTriage { status: incident.status, assignees: incident.assignees.clone() };
+            (incident.id.into(), triage)
         });
         let audit = audit.map(|(_, all)| all.into_iter().rev().take(MAX_AUDIT_ENTRIES).collect());
         let bundles = bundles.map(|all| bundle_summaries(&all));
+
         Self {
             at: time(now),
             nodes: unwrap_or_record("nodes", nodes, &mut missing),
             regions: unwrap_or_record("regions", regions, &mut missing),
-            incidents: list.open().map(|it| it.summary.clone()).collect(),
+            incidents: list.open().map(|incident| incident.summary.clone()).collect(),
             triage: triage.collect(),
             approvals: unwrap_or_record("approvals", approvals, &mut missing),
             handled: BTreeMap::new(),
@@ -168,19 +173,20 @@ fn unwrap_or_record<T: Default>(
 }
 
 fn node(
-    (name, result): (String, Result<NodeStatus, Error>),
+    name: String,
+    result: Result<NodeStatus, Error>,
     health: &NodeResults<HealthView>,
 ) -> NodeSummary {
     let node_health = health.get(&name).and_then(|health| health.as_ref().ok());
     match result {
-        Ok(it) => NodeSummary {
+        Ok(status) => NodeSummary {
             name,
-            region: it.region,
-            votes: it.voters.contains(&it.id),
-            role: it.role,
-            serving: it.serving,
-            durable: it.durable,
-            applied: it.applied,
+            region: status.region,
+            votes: status.voters.contains(&status.id),
+            role: status.role,
+            serving: status.serving,
+            durable: status.durable,
+            applied: status.applied,
             problems: node_health.map_or_else(Vec::new, |health| health.warnings.clone()),
         },
         Err(error) => {
@@ -196,6 +202,7 @@ async fn approvals(cluster: &ClusterClient) -> Result<Vec<Approval>, Error> {
         let cluster = cluster.clone();
         requests.spawn(async move { cluster.get_run(&run.id).await });
     }
+
     let mut all = Vec::new();
     for run in requests.join_all().await {
         let run = run?;
@@ -214,13 +221,13 @@ async fn approvals(cluster: &ClusterClient) -> Result<Vec<Approval>, Error> {
 
 async fn regions(cluster: &ClusterClient) -> Result<Vec<RegionSummary>, Error> {
     let all = cluster.regions().await?.regions.into_iter();
-    let region = |(name, it): (String, RegionStatus)| RegionSummary {
+    let region = |(name, status): (String, RegionStatus)| RegionSummary {
         name,
-        nodes: it.nodes.len(),
-        home: it.home,
-        owned: it.owned,
-        unserved: it.unserved.len(),
-        order: it.order.map(|order| order.to_string()),
+        nodes: status.nodes.len(),
+        home: status.home,
+        owned: status.owned,
+        unserved: status.unserved.len(),
+        order: status.order.map(|order| order.to_string()),
     };
     Ok(all.map(region).collect())
 }
@@ -232,11 +239,11 @@ fn bundle_summaries(all: &Rollouts) -> Vec<BundleSummary> {
     };
     let bundles = all.latest.bundles.iter();
     bundles
-        .map(|(version, it)| BundleSummary {
+        .map(|(version, bundle)| BundleSummary {
             version: *version,
-            stage: it.stage.clone(),
+            stage: bundle.stage.clone(),
             used_by: uses(*version),
-            last: it.steps.last().map_or_else(String::new, |(_, evidence)| evidence.clone()),
+            last: bundle.steps.last().map_or_else(String::new, |(_, evidence)| evidence.clone()),
         })
         .collect()
 }

@@ -38,12 +38,40 @@ pub async fn apply(
     let incident = source.incident(id).await?;
     let mut undo = Undo { incident: id, action: None, labels: Vec::new(), exceptions: Vec::new() };
     let mut warning = String::new();
-    let (description, action) = match change {
+
+    let warn = |text: &str| warning = format!("; {text}");
+    let (description, action) = prepare(source, &incident, change, &mut undo, warn).await?;
+    if let Action::Update(update) = &action {
+        undo.action = Some(Action::Update(inverse(update, &incident)));
+    }
+
+    let outcome = source.act_on_incident(id, action, &author(source)).await?;
+    if let Some(id) = outcome.comment {
+        undo.action = Some(Action::EditComment { id, text: None, is_admin: false });
+    }
+    let result = if outcome.is_changed { "done" } else { "no change" };
+    Ok((format!("{description}: {result}{warning}"), undo))
+}
+
+/// Turns a change into its description and action, and notes in `undo` what must be restored.
+/// Closing as expected adds its exceptions here.
+async fn prepare(
+    source: &FindingSource,
+    incident: &IncidentRecord,
+    change: Change,
+    undo: &mut Undo,
+    warn: impl FnOnce(&str),
+) -> Result<(String, Action)> {
+    Ok(match change {
         Change::Acknowledge(findings) => {
             // Acknowledging must not take an incident away from a colleague.
             let assignee = incident.assignees.is_empty().then(|| Some(author(source)));
-            let (status, findings) = (Some(TriageStatus::InProgress), Some(findings));
-            let update = Update { status, assignee, findings, ..Update::default() };
+            let update = Update {
+                status: Some(TriageStatus::InProgress),
+                assignee,
+                findings: Some(findings),
+                ..Update::default()
+            };
             ("acknowledged".into(), Action::Update(update))
         }
         Change::Close(findings, reason) => {
@@ -54,9 +82,13 @@ pub async fn apply(
                 Some(_) => undo.labels = labels(source, &findings).await?,
                 None => {}
             }
-            let (status, findings) = (Some(TriageStatus::Closed), Some(findings));
-            let update = Update { status, reason, findings, ..Update::default() };
-            let reason = reason.map(|it| format!(" as {}", it.name().replace('_', " ")));
+            let update = Update {
+                status: Some(TriageStatus::Closed),
+                reason,
+                findings: Some(findings),
+                ..Update::default()
+            };
+            let reason = reason.map(|reason| format!(" as {}", reason.name().replace('_', " ")));
             (format!("closed{}", reason.unwrap_or_default()), Action::Update(update))
         }
         Change::Assign(name) if name.is_empty() => (
@@ -64,7 +96,6 @@ pub async fn apply(
             Action::Update(Update { assignee: Some(None), ..Update::default() }),
         ),
         Change::Assign(name) => {
-            let warn = |text: &str| warning = format!("; {text}");
             let name = check_assignee(source, &name, &incident.assignees, warn).await?;
             let update = Update { assignee: Some(Some(name)), ..Update::default() };
             ("assigned".into(), Action::Update(update))
@@ -83,16 +114,7 @@ pub async fn apply(
             ("merged".into(), Action::Merge(other.id))
         }
         Change::Comment(text) => ("comment".into(), Action::Comment(text)),
-    };
-    if let Action::Update(update) = &action {
-        undo.action = Some(Action::Update(inverse(update, &incident)));
-    }
-    let outcome = source.act_on_incident(id, action, &author(source)).await?;
-    if let Some(id) = outcome.comment {
-        undo.action = Some(Action::EditComment { id, text: None, is_admin: false });
-    }
-    let result = if outcome.is_changed { "done" } else { "no change" };
-    Ok((format!("{description}: {result}{warning}"), undo))
+    })
 }
 
 /// Returns the update that restores the fields of `before` that `update` sets.
@@ -101,7 +123,7 @@ fn inverse(update: &Update, before: &IncidentRecord) -> Update {
         status: update.status.and(Some(before.status)),
         reason: update.status.and(before.closing_reason),
         assignee: update.assignee.as_ref().map(|_| before.assignees.first().cloned()),
-        contained: update.contained.map(|it| !it),
+        contained: update.contained.map(|is_contained| !is_contained),
         findings: update.findings.clone(),
     }
 }
@@ -111,7 +133,8 @@ async fn labels(
     findings: &[FindingId],
 ) -> Result<Vec<(FindingId, Option<Classification>)>> {
     let all = source.labelled().await?;
-    let all: BTreeMap<_, _> = all.iter().map(|it| (it.id, it.classification())).collect();
+    let all: BTreeMap<_, _> =
+        all.iter().map(|record| (record.id, record.classification())).collect();
     Ok(findings.iter().map(|id| (*id, all.get(id).copied().flatten())).collect())
 }
 
@@ -125,9 +148,15 @@ impl Undo {
         if let Some(action) = self.action.clone() {
             source.act_on_incident(self.incident, action, &author(source)).await?;
         }
+
         for label in [None, Some(Classification::TruePositive), Some(Classification::FalsePositive)]
         {
-            let ids = self.labels.iter().filter(|it| it.1 == label).map(|it| it.0).collect();
+            let ids = self
+                .labels
+                .iter()
+                .filter(|(_, before)| *before == label)
+                .map(|(id, _)| *id)
+                .collect();
             let update = TriageUpdate { classification: Some(label), ..TriageUpdate::default() };
             if let Some((_, error)) = source.triage_all(ids, &update).await.pop() {
                 return Err(error.into());
