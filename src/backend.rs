@@ -55,6 +55,7 @@ impl BackendArgs {
             _ if !Path::new(LOCAL_CLUSTER).exists() => return Ok(Backend::Local(None)),
             _ => {}
         }
+
         let cluster = FindingSource::connect(Path::new(LOCAL_CLUSTER), None).await;
         let cluster =
             cluster.context("cannot reach ./watchfire-cluster; start it or use --state")?;
@@ -76,6 +77,7 @@ impl Backend {
             Self::Cluster(config) => return Ok(FindingSource::connect(config, node).await?),
             Self::Local(dir) => state_file(dir.clone()),
         };
+
         if !path.exists() {
             let path = path.display();
             bail!("no state at {path}: run `watchfire detect` first, or use --state or --cluster");

@@ -29,7 +29,9 @@ impl BackendArgs {
         edit: impl FnOnce(Option<PathBuf>) -> Result<T>,
     ) -> Result<T> {
         let backend = crate::runtime()?.block_on(self.select(None));
-        with_documents(&backend, &[prefix], edit).inspect(|_| backend.report_change())
+        let result = with_documents(&backend, &[prefix], edit)?;
+        backend.report_change();
+        Ok(result)
     }
 }
 
@@ -44,7 +46,8 @@ pub fn with_documents<T>(
         Backend::Cluster(config) => ClusterClient::open(config)?,
     };
     let is_wanted =
-        |name: &str| is_valid_name(name) && prefixes.iter().any(|it| name.starts_with(it));
+        |name: &str| is_valid_name(name) && prefixes.iter().any(|prefix| name.starts_with(prefix));
+
     let runtime = crate::runtime()?;
     let checkout = runtime.block_on(Checkout::fetch(&cluster, is_wanted))?;
     let result = edit(Some(checkout.dir.path().to_owned()))?;
@@ -61,12 +64,14 @@ struct Checkout {
 
 impl Checkout {
     async fn fetch(cluster: &ClusterClient, is_wanted: impl Fn(&str) -> bool) -> Result<Self> {
-        let (dir, mut original) = (tempfile::tempdir()?, BTreeMap::new());
+        let dir = tempfile::tempdir()?;
+        let mut original = BTreeMap::new();
         for (name, view) in cluster.documents().await? {
             if !is_wanted(&name) {
                 continue;
             }
-            let (path, text) = (dir.path().join(&name), cluster.document(&view).await?);
+            let path = dir.path().join(&name);
+            let text = cluster.document(&view).await?;
             fs::create_dir_all(path.parent().unwrap_or(dir.path()))?;
             fs::write(&path, &text)?;
             original.insert(name, (view.version, text));
@@ -90,12 +95,14 @@ impl Checkout {
                 changed = true;
             }
         }
+
         for (name, (version, _)) in &self.original {
             if !current.contains_key(name) {
                 cluster.remove_document(name, *version).await?;
                 changed = true;
             }
         }
+
         if changed {
             print_adoption(cluster).await?;
         }

@@ -48,12 +48,15 @@ const GROUPS: [(&str, &[&str]); 8] = [
 
 /// Returns a clap help template that lists the subcommands of `cli` by group.
 pub fn template(cli: &clap::Command) -> String {
-    let (header, literal) = (cli.get_styles().get_header(), cli.get_styles().get_literal());
+    let header = cli.get_styles().get_header();
+    let literal = cli.get_styles().get_literal();
+
     let mut text = String::from("{about-with-newline}\n{usage-heading} {usage}\n");
     for (title, names) in GROUPS {
         text += &format!("\n{header}{title}:{header:#}\n");
         for command in names.iter().filter_map(|name| cli.find_subcommand(name)) {
-            let (name, about) = (command.get_name(), command.get_about().cloned());
+            let name = command.get_name();
+            let about = command.get_about().cloned();
             text += &format!("  {literal}{name:12}{literal:#} {}\n", about.unwrap_or_default());
         }
     }

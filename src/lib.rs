@@ -271,30 +271,40 @@ pub fn execute(arguments: Vec<OsString>) -> ExitCode {
 fn parse(arguments: Vec<OsString>) -> Result<Cli, clap::Error> {
     let matches = Cli::command().try_get_matches_from(arguments)?;
     let cli = Cli::from_arg_matches(&matches)?;
-    let Some(tenant) = cli.tenant.clone() else { return Ok(cli) };
-    if tenant == DEFAULT_TENANT {
+    if let Some(tenant) = cli.tenant.clone() {
+        if tenant != DEFAULT_TENANT {
+            check_tenant_option(&tenant, &matches)?;
+        }
         admin::select_tenant(tenant);
-        return Ok(cli);
     }
-    let (mut command, mut matches) = (Cli::command(), &matches);
+    Ok(cli)
+}
+
+fn check_tenant_option(tenant: &str, matches: &clap::ArgMatches) -> Result<(), clap::Error> {
+    let problem = match check_tenant_name(tenant) {
+        Ok(()) if is_cluster_command(matches) => return Ok(()),
+        Ok(()) => "it applies only to commands on a cluster".into(),
+        Err(error) => error.to_string(),
+    };
+    Err(Cli::command().error(clap::error::ErrorKind::InvalidValue, format!("--tenant: {problem}")))
+}
+
+/// Returns whether the innermost subcommand accepts `--cluster`, and has not been directed to the
+/// local state.
+fn is_cluster_command(mut matches: &clap::ArgMatches) -> bool {
+    let mut command = Cli::command();
     // Propagates global options to the subcommands.
     command.build();
     while let Some((name, inner)) = matches.subcommand() {
-        (command, matches) = (command.find_subcommand(name).cloned().unwrap_or(command), inner);
+        command = command.find_subcommand(name).cloned().unwrap_or(command);
+        matches = inner;
     }
-    let has_cluster = command.get_arguments().any(|it| it.get_long() == Some("cluster"));
+
+    let has_cluster = command.get_arguments().any(|option| option.get_long() == Some("cluster"));
     // The state of `send` holds its positions, and does not stand in for a cluster.
     let is_local =
         matches.try_contains_id("state").unwrap_or(false) && command.get_name() != "send";
-    let problem = match check_tenant_name(&tenant) {
-        Err(error) => error.to_string(),
-        Ok(()) if !has_cluster || is_local => "it applies only to commands on a cluster".into(),
-        Ok(()) => {
-            admin::select_tenant(tenant);
-            return Ok(cli);
-        }
-    };
-    Err(Cli::command().error(clap::error::ErrorKind::InvalidValue, format!("--tenant: {problem}")))
+    has_cluster && !is_local
 }
 
 /// Runs a command. Those that choose their own exit code return early.

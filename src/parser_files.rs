@@ -25,13 +25,15 @@ pub struct ParserFile {
 pub fn read(paths: &[PathBuf]) -> Result<Vec<ParserFile>> {
     let mut all: Vec<ParserFile> = Vec::new();
     for path in paths {
-        let files = match path.is_dir() {
-            true => paths::yaml_files(std::slice::from_ref(path))?,
-            false => vec![(path.display().to_string(), paths::read_text(path)?)],
+        let files = if path.is_dir() {
+            paths::yaml_files(std::slice::from_ref(path))?
+        } else {
+            vec![(path.display().to_string(), paths::read_text(path)?)]
         };
         if files.is_empty() {
             bail!("{}: the directory has no .yml files", path.display());
         }
+
         for (file, yaml) in files {
             let parser = Parser::from_yaml(&yaml).map_err(|error| anyhow!("{file}: {error}"))?;
             if all.iter().any(|other| other.parser.name() == parser.name()) {
@@ -49,7 +51,7 @@ impl ParserArgs {
     pub fn load(&self, state: Option<PathBuf>) -> Result<Parsers> {
         let mut store = ParserStore::open(&state_dir(state))?;
         let files = read(&self.parsers)?.into_iter();
-        store.parsers.extend(files.map(|it| (it.parser.name().to_owned(), it.yaml)));
+        store.parsers.extend(files.map(|file| (file.parser.name().to_owned(), file.yaml)));
         store.compile().map_err(Error::msg)
     }
 }

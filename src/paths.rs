@@ -15,6 +15,9 @@ pub type ExpandedInputs = (Inputs, Vec<(String, String)>);
 
 const STATE_FILE: &str = "state.redb";
 
+/// The problems with rules that are printed. The others are counted.
+const MAX_PROBLEMS: usize = 10;
+
 /// Expands paths into inputs. Unreadable paths are returned as problems rather than failing the
 /// call.
 pub fn logs(paths: &[PathBuf]) -> ExpandedInputs {
@@ -44,6 +47,7 @@ fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
     if paths.iter().any(|path| path.as_os_str() == "-") {
         bail!("--follow reads files, not `-`; omit --follow to read standard input");
     }
+
     let (walked, rotated) = host::walk_followable(paths);
     if let Some(first) = rotated.first() {
         let more = match rotated.len() - 1 {
@@ -56,12 +60,15 @@ fn followed(paths: &[PathBuf]) -> Result<ExpandedInputs> {
 }
 
 fn expand(walked: WalkResult) -> ExpandedInputs {
-    let mut problems: Vec<(String, String)> =
-        walked.problems.into_iter().map(|p| (p.location.to_string(), p.reason)).collect();
+    let mut problems: Vec<(String, String)> = walked
+        .problems
+        .into_iter()
+        .map(|problem| (problem.location.to_string(), problem.reason))
+        .collect();
     if walked.more_problems > 0 {
         problems.push(("(others)".into(), format!("{} more problems", walked.more_problems)));
     }
-    (walked.inputs.into_iter().map(|i| (i.location, i.size)).collect(), problems)
+    (walked.inputs.into_iter().map(|input| (input.location, input.size)).collect(), problems)
 }
 
 fn explain_no_input(paths: &[PathBuf]) -> String {
@@ -76,6 +83,7 @@ fn explain_no_input(paths: &[PathBuf]) -> String {
     if walked.special > 0 {
         reasons.push(format!("sockets, devices and pipes skipped: {}", walked.special));
     }
+
     match (reasons.is_empty(), walked.problems.is_empty()) {
         (false, _) => reasons.join("; "),
         (true, false) => "none of the files can be read as a log".to_owned(),
@@ -84,12 +92,12 @@ fn explain_no_input(paths: &[PathBuf]) -> String {
 }
 
 pub fn report_problems(problems: &[LoadProblem]) {
-    for problem in problems.iter().take(10) {
+    for problem in problems.iter().take(MAX_PROBLEMS) {
         let outcome = if problem.loaded { "rule loaded partially" } else { "rule not loaded" };
         eprintln!("watchfire: {outcome}: {}: {}", problem.file, problem.reason);
     }
-    if problems.len() > 10 {
-        eprintln!("watchfire: {} more problems with rules", problems.len() - 10);
+    if problems.len() > MAX_PROBLEMS {
+        eprintln!("watchfire: {} more problems with rules", problems.len() - MAX_PROBLEMS);
     }
 }
 
@@ -113,9 +121,10 @@ pub fn is_yaml(path: &Path) -> bool {
 
 fn collect(path: &Path, files: &mut Vec<(String, String)>) -> Result<()> {
     if path.is_dir() {
-        return entries(path)?.iter().try_for_each(|entry| collect(entry, files));
-    }
-    if is_yaml(path) {
+        for entry in entries(path)? {
+            collect(&entry, files)?;
+        }
+    } else if is_yaml(path) {
         let text = read_text(path)?;
         if text.trim().is_empty() {
             eprintln!("watchfire: {}: the file is empty", path.display());
@@ -128,7 +137,7 @@ fn collect(path: &Path, files: &mut Vec<(String, String)>) -> Result<()> {
 /// Returns the entries of a directory, sorted by name.
 pub fn entries(dir: &Path) -> Result<Vec<PathBuf>> {
     let read = std::fs::read_dir(dir).with_context(|| dir.display().to_string())?;
-    let mut entries: Vec<PathBuf> = read.filter_map(|e| e.ok().map(|e| e.path())).collect();
+    let mut entries: Vec<PathBuf> = read.flatten().map(|entry| entry.path()).collect();
     entries.sort();
     Ok(entries)
 }

@@ -74,8 +74,10 @@ impl LocalChangeArgs {
 /// terminal.
 pub fn style(to_stdout: bool) -> TerminalStyle {
     let terminal = to_stdout && platform::process::stdout().is_terminal();
-    let colour = terminal && std::env::var_os("NO_COLOR").is_none_or(|v| v.is_empty());
-    let width = platform::process::variable("COLUMNS").and_then(|c| c.parse().ok()).unwrap_or(100);
+    let colour = terminal && std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty());
+    let width = platform::process::variable("COLUMNS")
+        .and_then(|columns| columns.parse().ok())
+        .unwrap_or(100);
     TerminalStyle { colour, width }
 }
 
@@ -89,22 +91,25 @@ pub fn progress_bar(length: Option<u64>, template: &str) -> ProgressBar {
 }
 
 /// Detects that work which is being waited for has stopped making progress.
-pub struct Stall(String, tokio::time::Instant);
+pub struct Stall {
+    progress: String,
+    changed_at: tokio::time::Instant,
+}
 
 impl Stall {
     const AFTER: std::time::Duration = std::time::Duration::from_secs(120);
 
     pub fn new() -> Self {
-        Self(String::new(), tokio::time::Instant::now())
+        Self { progress: String::new(), changed_at: tokio::time::Instant::now() }
     }
 
     /// Shows the progress, and returns whether it has been the same for two minutes.
     pub fn is_stalled(&mut self, bar: &ProgressBar, progress: String) -> bool {
-        if progress != self.0 {
+        if progress != self.progress {
             bar.set_message(progress.clone());
-            *self = Self(progress, tokio::time::Instant::now());
+            *self = Self { progress, changed_at: tokio::time::Instant::now() };
         }
-        self.1.elapsed() > Self::AFTER
+        self.changed_at.elapsed() > Self::AFTER
     }
 }
 

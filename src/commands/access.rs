@@ -6,9 +6,11 @@ use admin::api_config::ApiConfig;
 use anyhow::Result;
 use api::sign_in_path;
 use clap::{Args, Subcommand};
+use coordination::control_log::RegionScopes;
+use coordination::control_log::access::{AccessControl, AccessToken, TokenId};
 use domain::Text;
 use node::bootstrap::Role;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 use text::{time, visible};
@@ -107,7 +109,8 @@ pub async fn run(command: &AccessCommand) -> Result<()> {
         AccessCommand::List(common) => list(common).await,
         AccessCommand::Revoke(args) => {
             let (id, token) = args.common.open()?.revoke(&args.id).await?;
-            let (id, name) = (id.to_string(), visible(&token.name));
+            let id = id.to_string();
+            let name = visible(&token.name);
             let text = || format!("revoked {id} ({name})");
             emit(args.common.output, &json!({ "revoked": id, "name": &*token.name }), text)
         }
@@ -121,12 +124,17 @@ async fn invite(args: &InviteArgs) -> Result<()> {
     let secs = api::limits::LINK_TTL_SECS;
     let issued =
         cluster.create_token(TokenKind::Link, &args.name, args.role, secs, &args.regions).await?;
+
     let url = match &args.url {
         Some(url) => url.trim_end_matches('/').to_owned(),
-        None => local_api_url(&cluster.first_reachable().await?.0),
+        None => {
+            let (node, _) = cluster.first_reachable().await?;
+            local_api_url(&node)
+        }
     };
     let link = format!("{url}{}", sign_in_path(cluster.transport.tenant(), &issued.secret));
-    let (id, until) = (issued.id.to_string(), time(issued.until));
+    let id = issued.id.to_string();
+    let until = time(issued.until);
     emit(args.common.output, &json!({ "link": link, "id": id, "until": until }), || {
         format!("{link}\nSingle-use sign-in link for {}, valid until {until}", visible(&args.name))
     })
@@ -146,7 +154,10 @@ async fn create_key(args: &KeyArgs) -> Result<()> {
     if let Some(site) = &args.site {
         cluster.bind_new_key(issued.id, site).await?;
     }
-    let (key, id, until) = (issued.secret, issued.id.to_string(), time(issued.until));
+
+    let key = issued.secret;
+    let id = issued.id.to_string();
+    let until = time(issued.until);
     emit(args.common.output, &json!({ "key": key, "id": id, "until": until }), || {
         format!(
             "{key}\nThis key is shown only once. Send it as `Authorization: Bearer KEY`. ID {id}, \
@@ -157,7 +168,16 @@ async fn create_key(args: &KeyArgs) -> Result<()> {
 
 async fn list(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
-    let (access, scopes) = (cluster.access().await?, cluster.region_scopes().await?);
+    let access = cluster.access().await?;
+    let scopes = cluster.region_scopes().await?;
+    emit(common.output, &access_json(&access, &scopes), || access_text(&access, &scopes))
+}
+
+fn keys_and_links(access: &AccessControl) -> impl Iterator<Item = (&TokenId, &AccessToken)> {
+    access.tokens().iter().filter(|(_, token)| token.kind != TokenKind::Session)
+}
+
+fn access_json(access: &AccessControl, scopes: &RegionScopes) -> Value {
     let users = access.users().iter().map(|(name, user)| {
         json!({
             "name": &**name,
@@ -168,8 +188,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
             "regions": scopes.for_user(name),
         })
     });
-    let tokens = || access.tokens().iter().filter(|(_, token)| token.kind != TokenKind::Session);
-    let listed = tokens().map(|(id, token)| {
+    let listed = keys_and_links(access).map(|(id, token)| {
         json!({
             "id": id.to_string(),
             "kind": token.kind,
@@ -180,28 +199,34 @@ async fn list(common: &ClusterArgs) -> Result<()> {
             "regions": scopes.for_token(id),
         })
     });
-    let value = json!({
+
+    json!({
         "people": users.collect::<Vec<_>>(),
         "keys_and_links": listed.collect::<Vec<_>>(),
-    });
-    emit(common.output, &value, || {
-        let mut text = String::new();
-        for (name, user) in access.users() {
-            let locked = if user.locked { ", locked" } else { "" };
-            let regions = region_suffix(&scopes.for_user(name));
-            _ = writeln!(text, "user    {:24} {}{regions}{locked}", visible(name), user.role);
-        }
-        for (id, token) in tokens() {
-            let kind = if token.kind == TokenKind::Key { "key" } else { "link" };
-            let (name, until) = (visible(&token.name), time(token.until));
-            let (role, regions) = (token.role, region_suffix(&scopes.for_token(id)));
-            _ = writeln!(text, "{kind:7} {name:24} {role}{regions}, id {id}, until {until}");
-        }
-        if text.is_empty() {
-            text = "no users yet; run `watchfire access invite NAME --role admin`".into();
-        }
-        text.trim_end().to_owned()
     })
+}
+
+fn access_text(access: &AccessControl, scopes: &RegionScopes) -> String {
+    let mut text = String::new();
+    for (name, user) in access.users() {
+        let locked = if user.locked { ", locked" } else { "" };
+        let regions = region_suffix(&scopes.for_user(name));
+        _ = writeln!(text, "user    {:24} {}{regions}{locked}", visible(name), user.role);
+    }
+
+    for (id, token) in keys_and_links(access) {
+        let kind = if token.kind == TokenKind::Key { "key" } else { "link" };
+        let name = visible(&token.name);
+        let until = time(token.until);
+        let role = token.role;
+        let regions = region_suffix(&scopes.for_token(id));
+        _ = writeln!(text, "{kind:7} {name:24} {role}{regions}, id {id}, until {until}");
+    }
+
+    if text.is_empty() {
+        text = "no users yet; run `watchfire access invite NAME --role admin`".into();
+    }
+    text.trim_end().to_owned()
 }
 
 /// Formats a region restriction as a suffix, which is empty if there is no restriction.
@@ -212,7 +237,8 @@ fn region_suffix(regions: &BTreeSet<Text>) -> String {
 
 async fn lock(args: &UserArgs, locked: bool) -> Result<()> {
     args.common.open()?.set_user_locked(&args.name, locked).await?;
-    let (name, state) = (visible(&args.name), if locked { "locked" } else { "unlocked" });
+    let name = visible(&args.name);
+    let state = if locked { "locked" } else { "unlocked" };
     let value = json!({ "name": args.name, "locked": locked });
     emit(args.common.output, &value, || format!("{name} is {state}"))
 }

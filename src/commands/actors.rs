@@ -76,6 +76,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     if let Some(command) = &arguments.command {
         return control::run(command).await.map(|()| ExitCode::SUCCESS);
     }
+
     let cluster = ClusterClient::open(&arguments.cluster)?;
     let with_state = arguments.output == OutputFormat::Json;
     let nodes = cluster.actors(arguments.node.as_deref(), with_state).await?;
@@ -85,10 +86,14 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         (None, OutputFormat::Json) => print_json(&nodes.iter().map(node_json).collect())?,
         (None, OutputFormat::Dot) => print(&graph(&nodes))?,
     }
-    let up = |node: &NodeActors| {
-        node.actors.as_ref().is_ok_and(|all| all.iter().all(|actor| actor.status.name() == "up"))
-    };
-    Ok(crate::exit::success_if(nodes.iter().all(up)))
+
+    let is_healthy =
+        |node: &NodeActors| node.actors.as_ref().is_ok_and(|all| all.iter().all(is_up));
+    Ok(crate::exit::success_if(nodes.iter().all(is_healthy)))
+}
+
+fn is_up(actor: &ActorView) -> bool {
+    actor.status.name() == "up"
 }
 
 /// Formats the columns that follow an actor's name.
@@ -109,16 +114,19 @@ pub const HEADER: &str = "status     restarts   queued     msg/s    ms/msg  last
 
 /// Returns the last segment of an actor's path, indented by its depth in the tree.
 pub fn indented_name(actor: &ActorView) -> String {
-    let (depth, name) = (actor.path.matches('/').count(), actor.path.rsplit('/').next());
+    let depth = actor.path.matches('/').count();
+    let name = actor.path.rsplit('/').next();
     "  ".repeat(depth + 1) + name.unwrap_or_default()
 }
 
 fn tree(node: &NodeActors) -> String {
     let mut text = format!("{:36} {HEADER}\n", format!("{} ({})", node.node, node.region));
     match &node.actors {
-        Ok(actors) => actors.iter().for_each(|actor| {
-            let _ = writeln!(text, "{:36} {}", indented_name(actor), columns(actor));
-        }),
+        Ok(actors) => {
+            for actor in actors {
+                let _ = writeln!(text, "{:36} {}", indented_name(actor), columns(actor));
+            }
+        }
         Err(reason) => _ = writeln!(text, "  unavailable: {reason}"),
     }
     text
@@ -132,11 +140,13 @@ fn top(nodes: &[NodeActors], metric: TopMetric) -> String {
         TopMetric::Time => mailbox(actor).handling_ms,
         TopMetric::Restarts => actor.restarts as f64,
     };
+
     let mut all = Vec::new();
     for node in nodes {
         all.extend(node.actors.iter().flatten().map(|actor| (&node.node, actor)));
     }
-    all.sort_by(|a, b| measure(b.1).total_cmp(&measure(a.1)));
+    all.sort_by(|(_, a), (_, b)| measure(b).total_cmp(&measure(a)));
+
     let mut text = format!("{:56} {HEADER}\n", "actor");
     for (node, actor) in all.iter().take(TOP_COUNT) {
         let _ = writeln!(text, "{:56} {}", format!("{node} {}", actor.path), columns(actor));
@@ -157,7 +167,8 @@ fn actor_json(actor: &ActorView) -> Value {
 }
 
 fn node_json(node: &NodeActors) -> Value {
-    let (name, region) = (&node.node, &node.region);
+    let name = &node.node;
+    let region = &node.region;
     match &node.actors {
         Ok(actors) => {
             let actors: Vec<Value> = actors.iter().map(actor_json).collect();
@@ -176,7 +187,7 @@ fn graph(nodes: &[NodeActors]) -> String {
         for actor in node.actors.as_deref().unwrap_or_default() {
             let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
             let id = |path: &str| format!("\"{}/{path}\"", node.node);
-            let color = if actor.status.name() == "up" { "" } else { ", color=red" };
+            let color = if is_up(actor) { "" } else { ", color=red" };
             let _ = writeln!(text, "    {} [label=\"{name}\"{color}];", id(&actor.path));
             if !parent.is_empty() {
                 let _ = writeln!(text, "    {} -> {};", id(parent), id(&actor.path));

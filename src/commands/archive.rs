@@ -43,10 +43,13 @@ pub struct ExportArgs {
 
 pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCode> {
     let range = TimeRange::parse(args.since.as_deref(), args.until.as_deref(), admin::now());
-    let (range, cluster) = (range.map_err(|error| anyhow!(error.0))?, args.common.open()?);
+    let range = range.map_err(|error| anyhow!(error.0))?;
+    let cluster = args.common.open()?;
     let admin::ArchiveListing { segments, mut failures } = cluster.list_segments(range).await?;
+
     host::files::create_private_dir(&args.to)?;
-    let (bar, mut files) = (progress_bar(Some(segments.len() as u64), "{bar} {pos}/{len}"), 0);
+    let bar = progress_bar(Some(segments.len() as u64), "{bar} {pos}/{len}");
+    let mut files = 0;
     for (id, holders) in bar.wrap_iter(segments.iter()) {
         ensure!(!id.contains(['/', '.']), "a node listed the invalid segment {id:?}");
         match cluster.segment(id, holders).await {
@@ -58,9 +61,12 @@ pub async fn run(ArchiveCommand::Export(args): &ArchiveCommand) -> Result<ExitCo
         }
     }
     bar.finish_and_clear();
+
     let missing: Vec<String> =
         failures.iter().map(|(part, error)| format!("{part}: {error}")).collect();
-    missing.iter().for_each(|problem| eprintln!("watchfire: not exported: {problem}"));
+    for problem in &missing {
+        eprintln!("watchfire: not exported: {problem}");
+    }
     emit(args.common.output, &json!({ "files": files, "missing": missing }), || {
         format!("wrote {files} segments to {}", args.to.display())
     })?;

@@ -7,7 +7,7 @@ use anyhow::{Context as _, Result};
 use clap::{Args, Subcommand};
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 const AFTER_HELP: &str = "\
@@ -61,13 +61,16 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     }
 }
 
+fn to_lines(entries: &[admin::NumberedAuditEntry]) -> Vec<AuditLine> {
+    entries.iter().map(|(number, entry, hash)| AuditLine::new(*number, entry, hash)).collect()
+}
+
 async fn list(args: &Arguments) -> Result<()> {
     let (_, entries) = args.common.open()?.audit(args.after).await?;
-    let lines: Vec<AuditLine> =
-        entries.iter().map(|(n, entry, link)| AuditLine::new(*n, entry, link)).collect();
     if args.common.output == crate::prompt::Output::Json {
-        return print_json(&json!(lines));
+        return print_json(&json!(to_lines(&entries)));
     }
+
     let line = |(number, entry, _): &admin::NumberedAuditEntry| {
         format!("{number:>6}  {}  {}\n", text::time(entry.at), admin::changes::line(entry))
     };
@@ -78,31 +81,21 @@ async fn list(args: &Arguments) -> Result<()> {
 
 async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
     let (before, entries) = args.common.open()?.audit(0).await?;
-    let lines: Vec<AuditLine> =
-        entries.iter().map(|(n, entry, link)| AuditLine::new(*n, entry, link)).collect();
+    let lines = to_lines(&entries);
     let first = lines.first().map_or(0, |line| line.number - 1);
     let broken = verify_chain(&lines, (first, before));
-    let mut problems: Vec<String> = broken.iter().map(|it| format!("cluster: {it}")).collect();
+    let mut problems: Vec<String> =
+        broken.iter().map(|problem| format!("cluster: {problem}")).collect();
+
     let mut checked = lines.len();
     if let Some(path) = &args.file {
         let _vault =
             args.key_file.as_deref().map(|key| super::vault::mount(key, path)).transpose()?;
         let file_lines = read(path).with_context(|| path.display().to_string())?;
         checked += file_lines.len();
-        let name = path.display();
-        let broken = verify_chain(&file_lines, (0, [0; 32]));
-        problems.extend(broken.iter().map(|problem| format!("{name}: {problem}")));
-        let committed: BTreeMap<u64, &AuditLine> =
-            lines.iter().map(|line| (line.number, line)).collect();
-        let differs = |line: &&AuditLine| {
-            committed.get(&line.number).is_some_and(|expected| expected != line)
-        };
-        problems.extend(
-            file_lines.iter().filter(differs).map(|line| {
-                format!("{name}: entry {} differs from the cluster's entry", line.number)
-            }),
-        );
+        problems.extend(verify_file(path, &file_lines, &lines));
     }
+
     emit(args.common.output, &json!({ "checked": checked, "broken": problems }), || {
         if problems.is_empty() {
             format!("{checked} entries verified")
@@ -111,4 +104,22 @@ async fn verify(args: &VerifyArgs) -> Result<ExitCode> {
         }
     })?;
     Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::NOT_VERIFIED) })
+}
+
+/// Returns the breaks in a node's audit file, and its differences from the cluster's entries.
+fn verify_file(path: &Path, lines: &[AuditLine], cluster_lines: &[AuditLine]) -> Vec<String> {
+    let name = path.display();
+    let broken = verify_chain(lines, (0, [0; 32]));
+    let mut problems: Vec<String> =
+        broken.iter().map(|problem| format!("{name}: {problem}")).collect();
+
+    let committed: BTreeMap<u64, &AuditLine> =
+        cluster_lines.iter().map(|line| (line.number, line)).collect();
+    for line in lines {
+        if committed.get(&line.number).is_some_and(|expected| *expected != line) {
+            problems
+                .push(format!("{name}: entry {} differs from the cluster's entry", line.number));
+        }
+    }
+    problems
 }

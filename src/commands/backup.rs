@@ -5,7 +5,7 @@ use admin::adapters::backup::{self, BackupManifest};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 const AFTER_HELP: &str = "\
 A cluster replicates its state, so a node that loses its disk can simply rejoin. Backups protect
@@ -50,14 +50,19 @@ pub struct NodeArgs {
 }
 
 pub fn run(command: &BackupCommand) -> Result<()> {
-    let (printed, manifest, path, verb) = match command {
+    match command {
         BackupCommand::Create { node, to } => {
-            (&node.printed, backup::create(&node.config, to)?, to, "saved to")
+            let manifest = backup::create(&node.config, to)?;
+            report(&node.printed, manifest, "saved to", to)
         }
         BackupCommand::Restore { node, from } => {
-            (&node.printed, backup::restore(&node.config, from)?, from, "restored from")
+            let manifest = backup::restore(&node.config, from)?;
+            report(&node.printed, manifest, "restored from", from)
         }
-    };
+    }
+}
+
+fn report(printed: &OutputArgs, manifest: BackupManifest, verb: &str, path: &Path) -> Result<()> {
     let BackupManifest { cluster, node, files, .. } = manifest;
     let path = path.display().to_string();
     let value = json!({ "node": node, "cluster": cluster, "files": files.len(), "backup": path });

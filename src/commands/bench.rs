@@ -76,6 +76,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         jobs::run(arguments)?;
         return Ok(ExitCode::SUCCESS);
     }
+
     let Arguments { events, entities, hot, seed, shards, rate, .. } = *arguments;
     let config = BenchConfig { events, entities, hot, seed, shards, rate };
     println!("{}", runtime()?.block_on(bench::run(&config))?);
@@ -91,6 +92,7 @@ fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
         hot: u32::try_from(arguments.hot)?,
         seed: arguments.seed,
     };
+
     let dir = tempfile::tempdir()?;
     let mut next_progress = Duration::ZERO;
     let report = runtime()?.block_on(soak::run(&config, dir.path(), |sample| {
@@ -103,6 +105,7 @@ fn run_soak(arguments: &Arguments, duration: Duration) -> Result<ExitCode> {
             );
         }
     }))?;
+
     println!("{report}");
     let problems = report.problems();
     for problem in &problems {

@@ -129,16 +129,20 @@ async fn register(args: &RegisterArgs) -> Result<()> {
     if bytes.len() > MAX_BUNDLE_BYTES {
         bail!("{}: bundle exceeds the limit of {MAX_BUNDLE_BYTES} bytes", file());
     }
-    let (cluster, output) = (args.common.open()?, args.common.output);
+
+    let cluster = args.common.open()?;
+    let output = args.common.output;
     if args.plan {
         let plan = cluster.plan_bundle(&bytes, args.auto).await.with_context(file)?;
         return emit_field(output, "plan", &plan);
     }
+
     let signature = signing::read_signature(&args.file)?;
     let version = cluster.register_bundle(&bytes, signature, args.auto).await.with_context(file)?;
-    let next = match args.auto {
-        true => "watchfire bundle list".to_owned(),
-        false => format!("watchfire bundle shadow {version}"),
+    let next = if args.auto {
+        "watchfire bundle list".to_owned()
+    } else {
+        format!("watchfire bundle shadow {version}")
     };
     emit(output, &json!({ "version": version, "next": next }), || {
         format!("bundle {version} is registered\nnext: {next}")
@@ -158,12 +162,15 @@ async fn retire(args: &RetireArgs) -> Result<()> {
 }
 
 async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
-    let (cluster, output, version) = (args.common.open()?, args.common.output, args.version);
+    let cluster = args.common.open()?;
+    let output = args.common.output;
+    let version = args.version;
     let rollouts = cluster.rollouts().await?;
     let plan = rollouts.plan(version, &step)?;
     if args.plan {
         return emit_field(output, "plan", &plan);
     }
+
     let stage = rollouts.latest.bundles.get(&version).map_or("", |bundle| &bundle.stage);
     match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
         Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", hint(stage)),
@@ -210,19 +217,28 @@ fn is_lagging(status: &RolloutStatus) -> bool {
     status.assigned.is_some() && status.uses != status.assigned
 }
 
+fn node_json(status: &Result<RolloutStatus, Error>) -> serde_json::Value {
+    match status {
+        Ok(status) => json!({
+            "node": status.node,
+            "region": status.region,
+            "applied": status.applied,
+            "uses": status.uses,
+            "meant": status.assigned,
+            "bundle": status.bundle,
+            "lagging": is_lagging(status),
+            "held": status.local_state,
+            "reports": status.reports,
+        }),
+        Err(error) => json!({ "unreachable": error.to_string() }),
+    }
+}
+
 async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     let rollouts = common.open()?.rollouts().await?;
     if common.output == Output::Json {
-        let node = |status: &Result<RolloutStatus, Error>| match status {
-            Ok(s) => json!({
-                "node": s.node, "region": s.region, "applied": s.applied, "uses": s.uses,
-                "meant": s.assigned, "bundle": s.bundle, "lagging": is_lagging(s),
-                "held": s.local_state, "reports": s.reports,
-            }),
-            Err(error) => json!({ "unreachable": error.to_string() }),
-        };
         let nodes: BTreeMap<_, _> =
-            rollouts.nodes.iter().map(|(name, s)| (name, node(s))).collect();
+            rollouts.nodes.iter().map(|(name, status)| (name, node_json(status))).collect();
         let RolloutStatus { active, epoch, bundles, .. } = &rollouts.latest;
         print_json(
             &json!({ "active": active, "epoch": epoch, "bundles": bundles, "nodes": nodes }),
@@ -230,7 +246,9 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     } else {
         print(&rollouts);
     }
-    let is_current = |status: &Result<_, _>| status.as_ref().is_ok_and(|s| !is_lagging(s));
+
+    let is_current =
+        |status: &Result<_, _>| status.as_ref().is_ok_and(|status| !is_lagging(status));
     Ok(exit::success_if(rollouts.nodes.values().all(is_current)))
 }
 
@@ -239,14 +257,17 @@ fn print(rollouts: &Rollouts) {
         println!("no bundles; `watchfire bundle register FILE` uploads one");
     }
     for (version, bundle) in &rollouts.latest.bundles {
-        let region = bundle.region.as_ref().map(|r| format!(" in {r}")).unwrap_or_default();
+        let region = bundle.region.as_ref().map(|name| format!(" in {name}")).unwrap_or_default();
         let auto = if bundle.auto { ", advances automatically" } else { "" };
-        let (stage, ready, all) = (&bundle.stage, bundle.ready.len(), rollouts.nodes.len());
+        let stage = &bundle.stage;
+        let ready = bundle.ready.len();
+        let all = rollouts.nodes.len();
         println!("bundle {version}  {stage}{region}{auto}  {ready} of {all} nodes ready");
+
         for (stage, evidence) in &bundle.steps {
             println!("  {stage:12} {}", visible(&describe_evidence(evidence)));
         }
-        for (node, evidence) in bundle.ready.iter().filter(|(_, e)| !e.is_empty()) {
+        for (node, evidence) in bundle.ready.iter().filter(|(_, evidence)| !evidence.is_empty()) {
             println!("  ready        node {node}: {}", visible(&describe_evidence(evidence)));
         }
         for (name, status) in &rollouts.nodes {
@@ -257,10 +278,11 @@ fn print(rollouts: &Rollouts) {
         }
         println!("  blake3       {}", bundle.hash);
     }
+
     println!("{:12} {:8} bundle", "node", "region");
     for (name, status) in &rollouts.nodes {
         match status {
-            Ok(s) => println!("{name:12} {:8} {}", s.region, describe_node(s)),
+            Ok(status) => println!("{name:12} {:8} {}", status.region, describe_node(status)),
             Err(error) => println!("{name:12} unreachable: {error}"),
         }
     }

@@ -106,7 +106,8 @@ pub fn run(command: &CaCommand) -> Result<()> {
         CaCommand::Issue(args) => run_issue(args),
         CaCommand::Invite(arguments) => crate::block_on(invite::run(arguments)),
         CaCommand::Serve(arguments) => crate::block_on(serve::run(arguments)),
-        CaCommand::Rotate { finish, folder, local } => rotate(&folder.path, *finish, local),
+        CaCommand::Rotate { finish: false, folder, local } => start_rotation(&folder.path, local),
+        CaCommand::Rotate { finish: true, folder, local } => finish_rotation(&folder.path, local),
     }
 }
 
@@ -121,7 +122,9 @@ fn run_init(dir: &Path, cluster: &str, local: &LocalChangeArgs) -> Result<()> {
     if !local.plan {
         init(dir, cluster)?;
     }
-    let (certificate, key) = (display_path(dir, "ca.pem"), display_path(dir, "ca.key"));
+
+    let certificate = display_path(dir, "ca.pem");
+    let key = display_path(dir, "ca.key");
     let plan = format!("new certificate authority for {cluster}: {certificate} and {key}");
     local.report(&plan, json!({ "authorities": certificate, "key": key }), || {
         format!("{certificate}: CA certificate for all nodes\n{key}: private key; keep it secret")
@@ -130,7 +133,8 @@ fn run_init(dir: &Path, cluster: &str, local: &LocalChangeArgs) -> Result<()> {
 
 fn run_issue(args: &IssueArgs) -> Result<()> {
     let validity = Duration::from_secs(args.days * 24 * 3600);
-    let (dir, region) = (&args.folder.path, args.region.as_deref());
+    let dir = &args.folder.path;
+    let region = args.region.as_deref();
     let (mut identity, key) = identity(dir, &args.name, region, args.role)?;
     if let Some(tenant) = &args.tenant {
         coordination::control_log::tenants::check_tenant_name(tenant)?;
@@ -139,8 +143,10 @@ fn run_issue(args: &IssueArgs) -> Result<()> {
     if !args.local.plan {
         sign(dir, &args.name, &identity, &key, validity)?;
     }
+
     let path = |extension| display_path(dir, &format!("{}.{extension}", args.name));
-    let (certificate, key) = (path("pem"), path("key"));
+    let certificate = path("pem");
+    let key = path("key");
     let text = format!("{certificate}: {identity}, valid for {} days", args.days);
     let plan =
         format!("new certificate for {identity}, valid for {} days: {certificate}", args.days);
@@ -159,7 +165,8 @@ fn ensure_no_authority(dir: &Path) -> Result<()> {
 /// Creates a cluster's CA in a directory that does not have one yet.
 pub fn init(dir: &Path, cluster: &str) -> Result<()> {
     ensure_no_authority(dir)?;
-    let (certificate, key) = (dir.join("ca.pem"), dir.join("ca.key"));
+    let certificate = dir.join("ca.pem");
+    let key = dir.join("ca.key");
     let issued = authority::create(cluster, now())?;
     write_key_pair(&certificate, &key, &issued)?;
     Ok(write(&dir.join("cluster"), cluster.as_bytes(), false)?)
@@ -184,6 +191,7 @@ fn identity(
     if name == "ca" {
         bail!("the name \"ca\" is reserved for the authority's files");
     }
+
     let identity = match region {
         Some(region) => Identity::node(cluster.trim(), region, name)?,
         None => Identity::operator_as(cluster.trim(), name, role)?,
@@ -199,29 +207,37 @@ fn sign(dir: &Path, name: &str, subject: &Identity, key: &str, validity: Duratio
 
 const PEM_END: &str = "-----END CERTIFICATE-----";
 
-fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {
+/// Removes the old authority from the trusted ones.
+fn finish_rotation(dir: &Path, local: &LocalChangeArgs) -> Result<()> {
     let path = dir.join("ca.pem");
     let trusted = read(&path)?;
-    let count = trusted.matches(PEM_END).count();
     let file = path.display().to_string();
-    if finish {
-        if count < 2 {
-            bail!("{file} has one authority: no rotation is in progress");
-        }
-        // The newest certificate comes first.
-        let end = trusted.find(PEM_END).map_or(0, |at| at + PEM_END.len());
-        if !local.plan {
-            write(&path, format!("{}\n", &trusted[..end]).as_bytes(), false)?;
-        }
-        let plan = format!("remove the old authority from {file}, so that it is no longer trusted");
-        let next = "copy it to all nodes and send them SIGHUP";
-        return local.report(&plan, json!({ "authorities": file, "next": next }), || {
-            format!("{file} has only the new authority: {next}")
-        });
+    if trusted.matches(PEM_END).count() < 2 {
+        bail!("{file} has one authority: no rotation is in progress");
     }
-    if count > 1 {
+
+    // The newest certificate comes first.
+    let end = trusted.find(PEM_END).map_or(0, |at| at + PEM_END.len());
+    if !local.plan {
+        write(&path, format!("{}\n", &trusted[..end]).as_bytes(), false)?;
+    }
+
+    let plan = format!("remove the old authority from {file}, so that it is no longer trusted");
+    let next = "copy it to all nodes and send them SIGHUP";
+    local.report(&plan, json!({ "authorities": file, "next": next }), || {
+        format!("{file} has only the new authority: {next}")
+    })
+}
+
+/// Creates a new authority, and trusts it beside the old one.
+fn start_rotation(dir: &Path, local: &LocalChangeArgs) -> Result<()> {
+    let path = dir.join("ca.pem");
+    let trusted = read(&path)?;
+    let file = path.display().to_string();
+    if trusted.matches(PEM_END).count() > 1 {
         bail!("a rotation is in progress: complete it with --finish first");
     }
+
     let cluster = read(&dir.join("cluster"))?;
     if !local.plan {
         let issued = authority::create(cluster.trim(), now())?;
@@ -230,6 +246,7 @@ fn rotate(dir: &Path, finish: bool, local: &LocalChangeArgs) -> Result<()> {
         write(&path, format!("{}{trusted}", issued.certificate).as_bytes(), false)?;
         write(&dir.join("ca.key"), issued.key.as_bytes(), true)?;
     }
+
     let plan = format!("add a new authority to {file}, keep the old one, and replace ca.key");
     local.report(&plan, json!({ "authorities": file, "next": ROTATE_HELP }), || {
         format!("{ROTATE_HELP}\nThe files of step 1 are written. Now copy {file}.")

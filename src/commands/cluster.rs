@@ -135,11 +135,14 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
     let (statuses, health, uncopied) =
         tokio::join!(cluster.member_statuses(), cluster.health(), cluster.records_without_copy());
     let uncopied = |name: &String| uncopied.as_ref().ok()?.get(name)?.as_ref().ok().copied();
-    let (statuses, health) = (statuses?, health.unwrap_or_default());
+    let statuses = statuses?;
+    let health = health.unwrap_or_default();
     let reachable = |(name, view): (String, Result<HealthView, _>)| Some((name, view.ok()?));
     let health: BTreeMap<String, HealthView> = health.into_iter().filter_map(reachable).collect();
+
     let is_healthy = |member: &MemberStatus| member.status.serving && member.status.durable;
     let all_healthy = statuses.values().all(|result| result.as_ref().is_ok_and(is_healthy));
+
     if common.output == Output::Json {
         let value = |(name, result): (&String, &Result<MemberStatus, _>)| {
             let mut value = match result {
@@ -156,9 +159,11 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
         print_json(&statuses.iter().map(value).collect())?;
     } else {
         let releases = release_table(&statuses);
-        let node_status =
-            |(name, result): (String, Result<MemberStatus, _>)| (name, result.map(|m| m.status));
+        let node_status = |(name, result): (String, Result<MemberStatus, _>)| {
+            (name, result.map(|member| member.status))
+        };
         let statuses: NodeResults<NodeStatus> = statuses.into_iter().map(node_status).collect();
+
         print(&statuses);
         println!("\n{releases}");
         println!("\n{:12} archived records without a second copy", "node");
@@ -175,24 +180,29 @@ pub fn print(statuses: &NodeResults<NodeStatus>) {
         "node         region     id role      voter  serving  durable   applied   term  address"
     );
     for (name, result) in statuses {
-        let s = match result {
+        let status = match result {
             Ok(status) => status,
             Err(reason) => {
                 println!("{name:12} unreachable: {reason}");
                 continue;
             }
         };
-        let NodeStatus { region, id, role, applied, term, address, .. } = s;
-        let votes = if s.voters.contains(id) { "yes" } else { "no" };
-        let (serving, durable) = (yes_no(s.serving), yes_no(s.durable));
+        let NodeStatus { region, id, role, applied, term, address, .. } = status;
+        let votes = if status.voters.contains(id) { "yes" } else { "no" };
+        let serving = yes_no(status.serving);
+        let durable = yes_no(status.durable);
         println!(
             "{name:12} {region:8} {id:>4} {role:9} {votes:6} {serving:8} {durable:8} {applied:>8} \
              {term:>6}  {address}"
         );
     }
-    let digests = statuses.values().flatten().filter_map(|s| Some((s.applied, s.digest.as_ref()?)));
+
+    let digests = statuses
+        .values()
+        .flatten()
+        .filter_map(|status| Some((status.applied, status.digest.as_ref()?)));
     let digests: BTreeSet<_> = digests.collect();
-    let applied: BTreeSet<u64> = digests.iter().map(|d| d.0).collect();
+    let applied: BTreeSet<u64> = digests.iter().map(|(applied, _)| *applied).collect();
     if digests.len() > applied.len() {
         println!("THE CONTROL LOG DIFFERS between nodes at the same index: please report this");
     }
@@ -203,7 +213,8 @@ fn release_table(statuses: &NodeResults<MemberStatus>) -> String {
     let newest = statuses.values().flatten().filter_map(|member| member.feature_level).max();
     let mut lines = vec![format!("{:12} {:8} feature level", "node", "release")];
     for member in statuses.values().flatten() {
-        let (name, release) = (&member.status.name, member.release.as_deref().unwrap_or("-"));
+        let name = &member.status.name;
+        let release = member.release.as_deref().unwrap_or("-");
         let level = member.feature_level.map_or("-".into(), |level| level.to_string());
         let is_older = member.feature_level.is_some() && member.feature_level < newest;
         let advice = match (member.status.serving, is_older) {
@@ -242,16 +253,23 @@ fn print_health<'a>(
 }
 
 async fn members(common: &ClusterArgs) -> Result<()> {
-    let (_, s) = common.open()?.first_reachable().await?;
+    let (_, status) = common.open()?.first_reachable().await?;
     if common.output == Output::Json {
-        return print_json(&json!(s.members));
+        return print_json(&json!(status.members));
     }
-    for (id, m) in &s.members {
-        let votes = if s.voters.contains(id) { "voter" } else { "learner" };
-        let admitted = if m.admitted { "" } else { ", cannot own workloads yet" };
-        println!("{:12} {:8} {id:>4} {votes:7} {}{admitted}", m.name, m.region, m.address);
+
+    for (id, member) in &status.members {
+        let votes = if status.voters.contains(id) { "voter" } else { "learner" };
+        let admitted = if member.admitted { "" } else { ", cannot own workloads yet" };
+        println!(
+            "{:12} {:8} {id:>4} {votes:7} {}{admitted}",
+            member.name, member.region, member.address
+        );
     }
-    println!("as seen by {}, which has applied the control log up to entry {}", s.name, s.applied);
+    println!(
+        "as seen by {}, which has applied the control log up to entry {}",
+        status.name, status.applied
+    );
     Ok(())
 }
 
@@ -290,6 +308,7 @@ async fn flag(args: &FlagArgs) -> Result<ExitCode> {
         show_outcome(&args.common, cluster.set_flag(name, args.value.as_deref()).await?)?;
         return Ok(ExitCode::SUCCESS);
     }
+
     let (applied, mut flags) = cluster.flags(args.local).await?;
     if let Some(name) = &args.name {
         flags.retain(|flag, _| flag == name);
@@ -297,8 +316,11 @@ async fn flag(args: &FlagArgs) -> Result<ExitCode> {
     if args.common.output == Output::Json {
         print_json(&json!({ "applied": applied, "flags": flags }))?;
     } else {
-        flags.iter().for_each(|(name, value)| println!("{name} = {value}"));
+        for (name, value) in &flags {
+            println!("{name} = {value}");
+        }
     }
+
     // An unset flag gives a failure exit code, as is usual in shells.
     Ok(exit::success_if(args.name.is_none() || !flags.is_empty()))
 }

@@ -95,36 +95,40 @@ impl RegionLayout {
 pub fn run(command: &ConfigCommand) -> Result<ExitCode> {
     match command {
         ConfigCommand::Check(file) => return check::run(file),
-        ConfigCommand::Print(ConfigFileArgs { file, printed }) => {
-            let config = node_config(file)?;
-            if printed.output == Output::Json {
-                print_json(&serde_json::to_value(&config)?)?;
-                return Ok(ExitCode::SUCCESS);
-            }
-            let dir = file.parent().unwrap_or(Path::new("."));
-            let template = NodeConfigTemplate {
-                advertise: config.advertise,
-                cluster: config.cluster,
-                region: config.region,
-                name: config.name,
-                listen: config.listen,
-                data: config.data.strip_prefix(dir).unwrap_or(&config.data).to_owned(),
-                seeds: config.seeds,
-                votes: config.votes,
-                profile: config.profile,
-                wan_ms: config.wan_ms,
-            };
-            print(&template.text())?;
-        }
+        ConfigCommand::Print(args) => print_config(args)?,
         ConfigCommand::Template(args) => template(args)?,
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn template(args: &TemplateArgs) -> Result<()> {
+fn print_config(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<()> {
+    let config = node_config(file)?;
+    if printed.output == Output::Json {
+        return print_json(&serde_json::to_value(&config)?);
+    }
+
+    let dir = file.parent().unwrap_or(Path::new("."));
+    let template = NodeConfigTemplate {
+        advertise: config.advertise,
+        cluster: config.cluster,
+        region: config.region,
+        name: config.name,
+        listen: config.listen,
+        data: config.data.strip_prefix(dir).unwrap_or(&config.data).to_owned(),
+        seeds: config.seeds,
+        votes: config.votes,
+        profile: config.profile,
+        wan_ms: config.wan_ms,
+    };
+    print(&template.text())
+}
+
+/// Returns the path and text of each node's configuration, and of the operator's.
+fn template_files(args: &TemplateArgs) -> Vec<(PathBuf, String)> {
     let nodes = args.regions.nodes();
     let address = |name: &str| format!("{name}.example.net:7800");
     let profile = if matches!(args.regions, RegionLayout::One) { "lan" } else { "wan150" };
+
     let mut files = Vec::new();
     for (region, name) in nodes {
         let template = NodeConfigTemplate {
@@ -134,28 +138,44 @@ fn template(args: &TemplateArgs) -> Result<()> {
             listen: "0.0.0.0:7800".into(),
             advertise: Some(address(name)),
             data: args.data.clone().unwrap_or_default().join(name),
-            seeds: nodes.iter().filter(|(_, n)| n != name).map(|(_, n)| address(n)).collect(),
+            seeds: nodes
+                .iter()
+                .filter(|(_, other)| other != name)
+                .map(|(_, other)| address(other))
+                .collect(),
             votes: true,
             profile: profile.into(),
             wan_ms: 0,
         };
         files.push((args.out.join(format!("{name}.toml")), template.text()));
     }
+
     let addresses: Vec<String> = nodes.iter().map(|(_, name)| address(name)).collect();
     files.push((args.out.join("operator.toml"), OperatorConfig::text(&addresses, OPERATOR)));
+    files
+}
+
+fn template(args: &TemplateArgs) -> Result<()> {
+    let files = template_files(args);
     if let Some((path, _)) = files.iter().find(|(path, _)| path.exists()) {
         bail!("{} already exists; no files were written", path.display());
     }
-    for (path, text) in files.iter().filter(|_| !args.local.plan) {
-        write(path, text.as_bytes(), false)?;
+    if !args.local.plan {
+        for (path, text) in &files {
+            write(path, text.as_bytes(), false)?;
+        }
     }
+
     let files: Vec<String> = files.iter().map(|(path, _)| path.display().to_string()).collect();
     let plan = format!("written: {}", files.join(", "));
     args.local.report(&plan, json!({ "files": files }), || files.join("\n") + &next_steps(args))
 }
 
 fn next_steps(args: &TemplateArgs) -> String {
-    let (cluster, dir, nodes) = (&args.cluster, args.out.display(), args.regions.nodes());
+    let cluster = &args.cluster;
+    let dir = args.out.display();
+    let nodes = args.regions.nodes();
+
     let mut text = format!(
         "\nEdit the addresses, then create the authority and the certificates:\n  watchfire ca \
          init {cluster} --folder {dir}\n"
@@ -163,6 +183,7 @@ fn next_steps(args: &TemplateArgs) -> String {
     for (region, name) in nodes {
         text += &format!("  watchfire ca issue {name} --region {region} --folder {dir}\n");
     }
+
     text += &format!(
         "  watchfire ca issue {OPERATOR} --operator --folder {dir}\nCopy ca.pem and each node's \
          .toml, .pem and .key to its machine, and start it:\n"
@@ -172,6 +193,7 @@ fn next_steps(args: &TemplateArgs) -> String {
         let file = args.out.join(format!("{name}.toml"));
         text += &format!("  watchfire node --config {}{bootstrap_flag}\n", file.display());
     }
+
     let operator = args.out.join("operator.toml");
     text + &format!(
         "Check the cluster:\n  watchfire cluster status --cluster {}",

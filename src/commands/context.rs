@@ -88,9 +88,11 @@ impl ContextArgs {
         if !follow {
             return Ok(tables);
         }
-        let (shared, mut previous) = (tables.clone(), loaded.clone());
+
+        let shared = tables.clone();
         // The thread ends with the process.
         std::thread::spawn(move || {
+            let mut previous = loaded.clone();
             loop {
                 std::thread::sleep(POLL_INTERVAL);
                 let current = sources.stamps();
@@ -150,18 +152,23 @@ fn list(place: &TableStoreArgs) -> Result<()> {
         let all = TableStore(&state_dir(state)).all()?;
         all.into_iter().map(|(name, path)| Ok((name, read(&path)?.summary))).collect()
     })?;
+
     let value: Value = all.iter().map(|(name, summary)| to_json(name, summary)).collect();
     emit(place.printed.output, &value, || match &all[..] {
         [] => "no tables; `watchfire context add NAME PATH` adds one".to_owned(),
-        all => all.iter().map(|(name, it)| describe(name, it)).collect::<Vec<_>>().join("\n"),
+        all => {
+            all.iter().map(|(name, summary)| describe(name, summary)).collect::<Vec<_>>().join("\n")
+        }
     })
 }
 
 fn lookup(subject: &str, place: &TableStoreArgs) -> Result<()> {
     let tables = fetch_tables(&place.store)?.current();
-    let (host, account) = (tables.host(&Host::parse(subject), false), tables.account(subject));
+    let host = tables.host(&Host::parse(subject), false);
+    let account = tables.account(subject);
     let fields = named(&host, Party::Source).chain(named(&account, Party::User));
     let fields: BTreeMap<_, _> = fields.map(|(name, value)| (name, to_text(&value))).collect();
+
     emit(place.printed.output, &json!(fields), || {
         if fields.is_empty() {
             return format!("no table lists {}", visible(subject));

@@ -276,6 +276,7 @@ fn serve(state: &Path, address: SocketAddr) -> Result<()> {
     let api = Arc::new(
         Api::standalone(FindingSource::open_local(state)?, address).with_frontend(Console::new),
     );
+
     runtime()?.block_on(async {
         let print_link = async {
             if let (Some(url), Some(link)) =
@@ -316,6 +317,7 @@ pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<
             tokio::spawn(update_progress(progress, bar.clone()));
         }
     };
+
     let state = request.state.clone().unwrap_or_default();
     let report = detect::run(request, stopped.clone(), show_progress).await;
     bar.finish_and_clear();
@@ -362,6 +364,7 @@ fn triage_hint(arguments: &Arguments, report: &RunReport) -> String {
     format!("Triage  watchfire incidents show {} --state{}\n", incident.id, dir.unwrap_or_default())
 }
 
+/// Writes the report, prints the summary and returns the exit code.
 fn finish(
     arguments: &Arguments,
     mut report: RunReport,
@@ -369,18 +372,37 @@ fn finish(
     verbose: bool,
     only_shipped: bool,
 ) -> Result<ExitCode> {
-    let mut write_result = Ok(());
-    if let Some(path) = &arguments.report {
-        report.outputs.report = Some(path.display().to_string());
-        write_result = std::fs::write(path, page(&report))
-            .map_err(|e| anyhow::anyhow!("cannot write the report {}: {e}", path.display()));
-        if write_result.is_err() {
-            report.outputs.report = None;
-        }
+    // The summary is printed even if the report cannot be written.
+    let written = match &arguments.report {
+        Some(path) => write_report(path, &mut report),
+        None => Ok(()),
+    };
+    print_summary(arguments, &mut report, verbose, only_shipped)?;
+    written?;
+
+    report.examples.check()?;
+    Ok(exit_code(arguments, &report, interrupted))
+}
+
+/// Writes the HTML report, and lists it among the run's outputs if that succeeds.
+fn write_report(path: &Path, report: &mut RunReport) -> Result<()> {
+    report.outputs.report = Some(path.display().to_string());
+    if let Err(error) = std::fs::write(path, page(report)) {
+        report.outputs.report = None;
+        bail!("cannot write the report {}: {error}", path.display());
     }
-    let to_stdout = arguments.output.as_ref().is_some_and(|p| p.as_os_str() == "-");
+    Ok(())
+}
+
+fn print_summary(
+    arguments: &Arguments,
+    report: &mut RunReport,
+    verbose: bool,
+    only_shipped: bool,
+) -> Result<()> {
+    let to_stdout = arguments.output.as_ref().is_some_and(|path| path.as_os_str() == "-");
     let text = if arguments.json {
-        format!("{:#}\n", terminal::json(&report))
+        format!("{:#}\n", terminal::json(report))
     } else {
         if !verbose {
             report.hide_routine_diagnostics(
@@ -389,13 +411,16 @@ fn finish(
         }
         let has_windows_logs = report.sources.iter().any(|source| source.format == "windows");
         let hint = if only_shipped && has_windows_logs { COMMUNITY_RULES_HINT } else { "" };
-        terminal::text(&report, &style(!to_stdout)) + &triage_hint(arguments, &report) + hint
+        terminal::text(report, &style(!to_stdout)) + &triage_hint(arguments, report) + hint
     };
+
+    // Standard output may be taken by the findings.
     if to_stdout {
         eprint!("{text}");
     } else {
         print_styled(&text)?;
     }
+
     if arguments.json {
         // The text summary already includes this warning.
         for source in report.sources.iter().filter(|source| source.has_unanalyzed()) {
@@ -406,23 +431,28 @@ fn finish(
     if let Some(warning) = report.examples.warning() {
         eprintln!("watchfire: {warning}");
     }
-    write_result?;
-    report.examples.check()?;
-    let worst = report.incidents.iter().map(|i| i.severity).max();
-    if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|w| w >= limit)) {
-        return Ok(ExitCode::from(exit::SEVERITY_REACHED));
+    Ok(())
+}
+
+/// Chooses the exit code, and says why a run without results has failed.
+fn exit_code(arguments: &Arguments, report: &RunReport, interrupted: bool) -> ExitCode {
+    let worst = report.incidents.iter().map(|incident| incident.severity).max();
+    if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|severity| severity >= limit)) {
+        return ExitCode::from(exit::SEVERITY_REACHED);
     }
-    if report.verdicts.total == 0 && report.sources.iter().all(|s| s.counts.read == 0) {
-        let has_problems = report.sources.iter().any(|s| !s.problems.is_empty());
+
+    if report.verdicts.total == 0 && report.sources.iter().all(|source| source.counts.read == 0) {
+        let has_problems = report.sources.iter().any(|source| !source.problems.is_empty());
         let reason = if has_problems { "see the sources above" } else { "the input is empty" };
         eprintln!("watchfire: nothing was read: {reason}");
-        return Ok(ExitCode::from(exit::FAILED));
+        return ExitCode::from(exit::FAILED);
     }
+
     let follow = arguments.follows();
     let is_analyzed = worst.is_some() || report.sources.iter().any(SourceReport::is_understood);
     if !follow && !interrupted && !is_analyzed {
         eprintln!("watchfire: no events were analyzed: see the sources above");
-        return Ok(ExitCode::from(exit::FAILED));
+        return ExitCode::from(exit::FAILED);
     }
-    Ok(if interrupted { ExitCode::from(exit::INTERRUPTED) } else { ExitCode::SUCCESS })
+    if interrupted { ExitCode::from(exit::INTERRUPTED) } else { ExitCode::SUCCESS }
 }

@@ -87,7 +87,8 @@ fn check_name(name: &str) -> Result<()> {
 }
 
 async fn edge_nodes(cluster: &ClusterClient) -> Result<Vec<EdgeStatus>> {
-    let (access, (_, flags)) = (cluster.access().await?, cluster.flags(true).await?);
+    let access = cluster.access().await?;
+    let (_, flags) = cluster.flags(true).await?;
     Ok(uplink::list(&access, |name| flags.get(name).map(String::as_str), admin::now()))
 }
 
@@ -95,12 +96,14 @@ async fn invite(args: &InviteArgs) -> Result<()> {
     let name = args.name.clone();
     check_name(&name)?;
     let urls = args.urls.iter().map(|url| base_url(url)).collect::<Result<_>>()?;
-    let (authorities, cluster) =
-        (tls_options(args.ca.as_deref())?.authorities, args.common.open()?);
+    let authorities = tls_options(args.ca.as_deref())?.authorities;
+    let cluster = args.common.open()?;
     if edge_nodes(&cluster).await?.iter().any(|edge| edge.name == name) {
         bail!("edge node {name} already exists; to replace it, run `watchfire edge remove {name}`");
     }
-    let (key, secs) = (format!("{name}{}", EdgeToken::KEY_SUFFIX), api::limits::LINK_TTL_SECS);
+
+    let key = format!("{name}{}", EdgeToken::KEY_SUFFIX);
+    let secs = api::limits::LINK_TTL_SECS;
     let issued = cluster.create_token(TokenKind::Key, &key, Role::Edge, secs, &[]).await?;
     let token = EdgeToken { name, urls, authorities, key: issued.secret }.encode();
     let until = time(issued.until);
@@ -114,28 +117,32 @@ async fn invite(args: &InviteArgs) -> Result<()> {
 
 async fn list(common: &ClusterArgs) -> Result<()> {
     let all = edge_nodes(&common.open()?).await?;
-    emit(common.output, &json!({ "edges": all }), || {
-        let mut text = String::new();
-        for EdgeStatus { name, state, last_seen, health, .. } in &all {
-            _ = write!(text, "{:24} {state:8}", visible(name));
-            if let Some((seen, health)) = last_seen.as_ref().zip(health.as_ref()) {
-                let settings = if health.is_current { "current" } else { "outdated" };
-                let (queued, version) = (health.queued, &health.version);
-                _ = write!(
-                    text,
-                    " last seen {seen}, {queued} queued, rules {settings}, release {version}"
-                );
-                health.warning.iter().for_each(|warning| _ = write!(text, "\n  {warning}"));
+    emit(common.output, &json!({ "edges": all }), || describe(&all))
+}
+
+fn describe(edges: &[EdgeStatus]) -> String {
+    if edges.is_empty() {
+        return "no edge nodes; run `watchfire edge invite NAME`".to_owned();
+    }
+
+    let mut text = String::new();
+    for EdgeStatus { name, state, last_seen, health, .. } in edges {
+        _ = write!(text, "{:24} {state:8}", visible(name));
+        if let Some((seen, health)) = last_seen.as_ref().zip(health.as_ref()) {
+            let settings = if health.is_current { "current" } else { "outdated" };
+            let queued = health.queued;
+            let version = &health.version;
+            _ = write!(
+                text,
+                " last seen {seen}, {queued} queued, rules {settings}, release {version}"
+            );
+            if let Some(warning) = &health.warning {
+                _ = write!(text, "\n  {warning}");
             }
-            text.push('\n');
         }
-        if text.is_empty() {
-            "no edge nodes; run `watchfire edge invite NAME`"
-        } else {
-            text.trim_end()
-        }
-        .to_owned()
-    })
+        text.push('\n');
+    }
+    text.trim_end().to_owned()
 }
 
 async fn remove(name: &str, common: &ClusterArgs) -> Result<()> {
@@ -147,6 +154,7 @@ async fn remove(name: &str, common: &ClusterArgs) -> Result<()> {
     if keys.clone().next().is_none() {
         bail!("edge node {} not found; `watchfire edge list` shows all", visible(name));
     }
+
     for (id, _) in keys {
         cluster.propose(Command::EndPass(*id)).await?;
     }

@@ -144,7 +144,8 @@ pub async fn run(command: &ExceptionsCommand) -> Result<()> {
             let (findings, backend) = args.place.open(None).await?;
             let removed = findings.remove_exception(&args.id).await?;
             backend.report_change();
-            let (id, scope) = (removed.id().to_string(), removed.scope());
+            let id = removed.id().to_string();
+            let scope = removed.scope();
             let text = || format!("removed exception {id} ({})", visible(&scope));
             emit(args.place.printed.output, &json!({ "removed": id, "scope": scope }), text)
         }
@@ -154,33 +155,28 @@ pub async fn run(command: &ExceptionsCommand) -> Result<()> {
 /// Adds the narrowest exception for a finding that is correct but benign.
 pub async fn add_for_finding(finding: &str, backend: BackendArgs) -> Result<()> {
     let place = ExceptionStoreArgs { backend, printed: OutputArgs { output: Output::Text } };
-    let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED_REASON.into()));
-    let length = parse_lifetime(DEFAULT_LIFETIME).map_err(anyhow::Error::msg)?;
-    let (host, account, address, rule, until) = Default::default();
-    add(&AddArgs {
-        host,
-        account,
-        address,
-        rule,
+    let args = AddArgs {
+        host: None,
+        account: None,
+        address: None,
+        rule: Vec::new(),
         filter: None,
-        finding,
-        reason,
-        length,
-        until,
+        finding: Some(finding.into()),
+        reason: Some(admin::EXPECTED_REASON.into()),
+        length: parse_lifetime(DEFAULT_LIFETIME).map_err(anyhow::Error::msg)?,
+        until: None,
         place,
-    })
-    .await
+    };
+    add(&args).await
 }
 
-async fn add(args: &AddArgs) -> Result<()> {
-    let (findings, backend) = args.place.open(args.finding.as_deref()).await?;
-    let found = match &args.finding {
-        Some(id) => Some(findings.get(&parse_finding_id(id)?).await?.1),
-        None => None,
-    };
-    let added = now();
-    let named = match &found {
-        Some(record) => findings.exception_for(record)?,
+/// Builds the exception from the options, taking its scope from the finding if one is named.
+async fn build_exception(args: &AddArgs, findings: &FindingSource) -> Result<Exception> {
+    let scope = match &args.finding {
+        Some(id) => {
+            let (_, record) = findings.get(&parse_finding_id(id)?).await?;
+            findings.exception_for(&record)?
+        }
         None => Exception {
             host: args.host.clone(),
             account: args.account.clone(),
@@ -189,27 +185,38 @@ async fn add(args: &AddArgs) -> Result<()> {
             ..Exception::default()
         },
     };
-    let exception = Exception {
+
+    let added = now();
+    Ok(Exception {
         reason: args.reason.clone().unwrap_or_default(),
         by: platform::process::variable("USER").unwrap_or_default().into(),
         added,
         until: args.until.unwrap_or_else(|| added.plus_secs(args.length)),
         filter: args.filter.clone(),
-        ..named
-    };
+        ..scope
+    })
+}
+
+async fn add(args: &AddArgs) -> Result<()> {
+    let (findings, backend) = args.place.open(args.finding.as_deref()).await?;
+    let exception = build_exception(args, &findings).await?;
     let effect = findings.preview_exception(&with_titles(&exception)).await?;
-    let (id, scope) = (exception.id().to_string(), exception.scope());
-    let proposal = args.reason.is_none();
-    if !proposal {
+    let id = exception.id().to_string();
+    let scope = exception.scope();
+
+    let is_proposal = args.reason.is_none();
+    if !is_proposal {
         findings.add_exception(exception.clone()).await?;
         backend.report_change();
         warn_unknown_rules(&findings, &exception).await?;
     }
-    let outcome = if proposal { "proposed" } else { "added" };
+
+    let outcome = if is_proposal { "proposed" } else { "added" };
+    let hidden: Vec<_> = effect.hidden.iter().map(|finding| finding.id.to_string()).collect();
     let value = json!({
         outcome: id,
         "exception": exception,
-        "would_have_hidden": effect.hidden.iter().map(|t| t.id.to_string()).collect::<Vec<_>>(),
+        "would_have_hidden": hidden,
         "of_findings": effect.scanned,
     });
     emit(args.place.printed.output, &value, || {
@@ -222,14 +229,11 @@ async fn add(args: &AddArgs) -> Result<()> {
         } else {
             describe_effect(&effect)
         };
-        if proposal && exception.filter.is_some() {
+
+        if is_proposal && exception.filter.is_some() {
             text += "to add it, repeat the command with --reason TEXT\n";
-        } else if let (true, Some(finding)) = (proposal, &args.finding) {
-            let place = match &backend {
-                Backend::Cluster(config) => format!(" --cluster {}", config.display()),
-                Backend::Local(Some(dir)) => format!(" --state {}", dir.display()),
-                Backend::Local(None) => " --state".to_owned(),
-            };
+        } else if is_proposal && let Some(finding) = &args.finding {
+            let place = backend_option(&backend);
             text += &format!(
                 "to add it: watchfire exceptions add --finding {finding} --reason TEXT{place}\n"
             );
@@ -238,12 +242,24 @@ async fn add(args: &AddArgs) -> Result<()> {
     })
 }
 
+/// Returns the option that selects a backend, with a leading space.
+fn backend_option(backend: &Backend) -> String {
+    match backend {
+        Backend::Cluster(config) => format!(" --cluster {}", config.display()),
+        Backend::Local(Some(dir)) => format!(" --state {}", dir.display()),
+        Backend::Local(None) => " --state".to_owned(),
+    }
+}
+
 fn describe_effect(effect: &ExceptionPreview) -> String {
-    let (hidden, total) = (effect.hidden.len(), plural(effect.scanned, "finding", "findings"));
+    let hidden = effect.hidden.len();
+    let total = plural(effect.scanned, "finding", "findings");
     let mut text =
         format!("  would have suppressed {} of the last {total}\n", number(hidden as u64));
+
     for finding in effect.hidden.iter().take(MAX_PREVIEW_FINDINGS) {
-        let (id, at) = (finding.id.to_string(), time(finding.last_seen));
+        let id = finding.id.to_string();
+        let at = time(finding.last_seen);
         let entity = visible(&finding.entity.to_string());
         text += &format!("    {id:.12}  {at}  {}: {entity}\n", finding.class.title());
     }
@@ -259,7 +275,9 @@ fn with_titles(exception: &Exception) -> Exception {
     let (shipped, _) = RuleSet::load(true, &[]);
     let mut extended = exception.clone();
     let named = |id: &str| exception.rules.iter().any(|rule| rule.eq_ignore_ascii_case(id));
-    extended.rules.extend(shipped.rules().filter(|r| named(r.id)).map(|r| r.title.into()));
+    extended.rules.extend(
+        shipped.rules().filter(|builtin| named(builtin.id)).map(|builtin| builtin.title.into()),
+    );
     extended
 }
 
@@ -269,7 +287,8 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
     let (shipped, _) = RuleSet::load(true, &[]);
     for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {
         let matches_name = |name: &str| name.eq_ignore_ascii_case(current_title(rule));
-        let mut known = shipped.rules().any(|r| matches_name(r.id) || matches_name(r.title));
+        let mut known =
+            shipped.rules().any(|builtin| matches_name(builtin.id) || matches_name(builtin.title));
         if !known {
             let anywhere =
                 Exception { until: Timestamp::from_micros(i64::MAX), ..Default::default() };
@@ -289,10 +308,12 @@ async fn warn_unknown_rules(findings: &FindingSource, exception: &Exception) -> 
 }
 
 async fn list(args: &ExceptionStoreArgs) -> Result<()> {
-    let (all, missing) = args.open(None).await?.0.exceptions().await?;
+    let (findings, _) = args.open(None).await?;
+    let (all, missing) = findings.exceptions().await?;
     for (node, reason) in &missing {
         eprintln!("watchfire: suppression counts from {node} are missing: {reason}");
     }
+
     if args.printed.output == Output::Json {
         return crate::prompt::print_json(&json!({ "exceptions": all, "missing": missing }));
     }
@@ -302,8 +323,8 @@ async fn list(args: &ExceptionStoreArgs) -> Result<()> {
     print(&all.iter().map(format_exception).collect::<String>())
 }
 
-fn format_exception(one: &ExceptionStatus) -> String {
-    let ExceptionStatus { id, scope, exception, is_over, hidden } = one;
+fn format_exception(status: &ExceptionStatus) -> String {
+    let ExceptionStatus { id, scope, exception, is_over, hidden } = status;
     let SuppressionCounts { verdicts, partly, last } = *hidden;
     let ends = if *is_over { "expired" } else { "until" };
     let all = plural(verdicts, "event", "events");
@@ -318,6 +339,7 @@ fn format_exception(one: &ExceptionStatus) -> String {
     let last =
         if verdicts + partly > 0 { format!(", last match {}", time(last)) } else { String::new() };
     let by = if exception.by.is_empty() { String::new() } else { format!(", by {}", exception.by) };
+
     format!(
         "{id}  {}\n  {}{}\n  {ends} {}; {summary}{last}\n",
         visible(scope),

@@ -47,6 +47,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let (_, record) = findings.get(&reference).await?;
     let depth = ExplainOptions { budget: args.budget, verify: args.verify };
     let (explained, missing) = findings.explain(record.id, &depth).await?;
+
     for (node, reason) in &missing {
         eprintln!("watchfire: {node} is unreachable, so its matching events are missing: {reason}");
     }
@@ -59,19 +60,20 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
              make room, or their node was removed"
         );
     }
+
     let incident = findings.incident_of(record.id).await?;
     if args.output == Output::Json {
         let incident =
             incident.map(|(incident, examples)| with_timeline_json(&incident, &examples));
         let view = FindingView::from(&record);
-        let example = |e: &ExplainedVerdict| {
-            let verdict = StoredVerdict::from(&e.example);
-            json!({ "verdict": verdict, "models": e.models })
+        let example = |explained: &ExplainedVerdict| {
+            let verdict = StoredVerdict::from(&explained.example);
+            json!({ "verdict": verdict, "models": explained.models })
         };
         let examples: Vec<_> = explained.iter().map(example).collect();
         print_json(&json!({
             "threat": view, "examples": examples, "incident": incident, "missing": missing,
-            "matched_rules": rules_json(explained.iter().map(|one| &one.example)),
+            "matched_rules": rules_json(explained.iter().map(|verdict| &verdict.example)),
         }))?;
     } else {
         print(&text(&findings.full_finding(&record)?, &explained)?)?;
@@ -85,6 +87,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
             print_styled(&format!("\nPart of this incident:\n{timeline}"))?;
         }
     }
+
     let verified = !args.verify || explained.iter().all(ExplainedVerdict::is_verified);
     Ok(if verified { ExitCode::SUCCESS } else { ExitCode::from(exit::NOT_VERIFIED) })
 }

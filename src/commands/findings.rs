@@ -208,18 +208,21 @@ pub struct SetArgs {
 struct SeverityArg(Option<Severity>);
 
 fn parse_severity(text: &str) -> Result<Severity, String> {
-    let levels = Severity::ALL.map(|s| s.name().to_lowercase()).join(", ");
+    let levels = Severity::ALL.map(|severity| severity.name().to_lowercase()).join(", ");
     Severity::parse(text).ok_or_else(|| format!("{text:?} is not a severity: use {levels}"))
 }
 
 fn parse_severity_override(text: &str) -> Result<SeverityArg, String> {
-    Ok(SeverityArg((text != "none").then(|| parse_severity(text)).transpose()?))
+    if text == "none" {
+        return Ok(SeverityArg(None));
+    }
+    Ok(SeverityArg(Some(parse_severity(text)?)))
 }
 
 impl SetArgs {
     fn triage_update(&self) -> TriageUpdate {
         let status = self.status.map(Into::into);
-        let classification = self.classification.map(|w| match w {
+        let classification = self.classification.map(|choice| match choice {
             ClassificationArg::Tp => Some(Classification::TruePositive),
             ClassificationArg::Fp => Some(Classification::FalsePositive),
             ClassificationArg::None => None,
@@ -250,6 +253,7 @@ async fn list(args: &ListArgs) -> Result<()> {
     };
     let search = args.search.as_deref().unwrap_or_default();
     let search = admin::query::Query::parse(search, admin::now())?;
+
     let (findings, _) = args.common.place.open(None).await?;
     let listing = findings.search(query, &search).await?;
     if args.common.output == Output::Json {
@@ -259,18 +263,22 @@ async fn list(args: &ListArgs) -> Result<()> {
             "threats": all,
         }));
     }
+
     let mut text = String::new();
     if !listing.records.is_empty() {
         text = format!("{}\n", output::HEADING);
     }
-    let has_alerts = listing.records.iter().any(|it| it.class == domain::FindingClass::Signature);
+    let has_alerts =
+        listing.records.iter().any(|record| record.class == domain::FindingClass::Signature);
     let filings = if has_alerts { findings.filings().await? } else { Default::default() };
     for record in &listing.records {
         let signatures = search.signatures(record, filings.get(&record.id));
-        let signatures = signatures.map(|it| format!(": {}", text::visible(&it)));
+        let signatures = signatures.map(|names| format!(": {}", text::visible(&names)));
         text += &format!("{}{}\n", output::line(record), signatures.unwrap_or_default());
     }
-    let (shown, all) = (number(listing.records.len() as u64), number(listing.matching));
+
+    let shown = number(listing.records.len() as u64);
+    let all = number(listing.matching);
     let known = number(listing.total);
     print(&format!("{text}{shown} of {all}; {} has {known} findings\n", listing.node))
 }
@@ -282,6 +290,7 @@ async fn show(args: &ShowArgs) -> Result<()> {
     for name in missing {
         eprintln!("watchfire: node {name} is unreachable, so the evidence may be incomplete");
     }
+
     if args.common.output == Output::Json {
         let mut view = json!(FindingView::from(&record));
         view["matched_rules"] = rules_json(&examples);
@@ -291,20 +300,22 @@ async fn show(args: &ShowArgs) -> Result<()> {
 }
 
 async fn show_incidents(args: &IncidentsArgs) -> Result<()> {
-    let all = args.common.place.open(None).await?.0.incidents().await?;
+    let (findings, _) = args.common.place.open(None).await?;
+    let all = findings.incidents().await?;
+
     let is_json = args.common.output == Output::Json;
     let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
     let from = args.offset.min(all.len());
     let to = from.saturating_add(limit).min(all.len());
+
     if is_json {
         return print_json(&all[from..to].iter().map(incident_json).collect());
     }
     if all.is_empty() {
         return print("no open findings\n");
     }
-    print_styled(
-        &(incidents(&all[from..to], &style(true)) + &page_note(from, to - from, all.len())),
-    )
+    let page = incidents(&all[from..to], &style(true));
+    print_styled(&(page + &page_note(from, to - from, all.len())))
 }
 
 /// Returns the note below a page of incidents. It is empty if the page shows all of them.
@@ -327,12 +338,13 @@ pub async fn check_assignee(
     current: &[Text],
     warn: impl FnOnce(&str),
 ) -> Result<Text> {
-    let is_current = current.iter().any(|it| *it == *name);
+    let is_current = current.iter().any(|assignee| *assignee == *name);
     let Some(cluster) = source.cluster().filter(|_| !is_current) else { return Ok(name.into()) };
     let operator = source.operator().map(|(name, _)| name).unwrap_or_default();
     if operator == name {
         return Ok(operator);
     }
+
     if let Ok(Ok(access)) = timeout(USERS_TIMEOUT, cluster.access()).await {
         return Ok(resolve_assignee(&access, name, &operator, admin::now(), warn)?);
     }
@@ -352,11 +364,13 @@ async fn set(args: &SetArgs) -> Result<()> {
         let current = admin::assignee(&record).cloned();
         *name = check_assignee(&findings, name, current.as_slice(), print_warning).await?;
     }
+
     let changes = admin::describe_changes(&record, &update);
     if args.plan || changes.is_empty() {
         let summary = if changes.is_empty() { "no change".into() } else { changes.join("; ") };
         return print_result(args, "plan", &summary, &record);
     }
+
     let changed = findings.triage(record, &update).await?;
     backend.report_change();
     let text = format!("{} (stored on {node})", changed.descriptions.join("; "));

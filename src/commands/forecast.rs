@@ -143,34 +143,39 @@ impl Arguments {
         if !(self.times.is_finite() && self.times > 0.0) {
             bail!("--times {}: must be greater than 0", self.times);
         }
+
         Ok(ForecastRequest {
             grid: Grid::from_step(parse_step(&self.step)?)
                 .with_context(|| format!("--step {}", self.step))?,
-            treatment: RowPolicy {
-                gaps: match self.gaps {
-                    GapsAre::Zero => GapPolicy::Zero,
-                    GapsAre::Unknown => GapPolicy::Unknown,
-                },
-                duplicates: match self.duplicates {
-                    DuplicatesAre::Sum => DuplicatePolicy::Sum,
-                    DuplicatesAre::Mean => DuplicatePolicy::Mean,
-                    DuplicatesAre::Largest => DuplicatePolicy::Largest,
-                    DuplicatesAre::Refused => DuplicatePolicy::Refuse,
-                },
-                negatives: match self.negatives {
-                    NegativesAre::Refused => NegativePolicy::Refuse,
-                    NegativesAre::Zero => NegativePolicy::Zero,
-                    NegativesAre::Kept => NegativePolicy::Keep,
-                },
-                not_a_number: match self.missing {
-                    MissingPolicy::Refused => NanPolicy::Refuse,
-                    MissingPolicy::Gaps => NanPolicy::Missing,
-                },
-            },
+            treatment: self.row_policy(),
             settings: ForecastConfig { horizon: self.horizon, levels },
             rule: WindowRule { threshold, ..WindowRule::default() },
             past: self.report.is_some(),
         })
+    }
+
+    fn row_policy(&self) -> RowPolicy {
+        RowPolicy {
+            gaps: match self.gaps {
+                GapsAre::Zero => GapPolicy::Zero,
+                GapsAre::Unknown => GapPolicy::Unknown,
+            },
+            duplicates: match self.duplicates {
+                DuplicatesAre::Sum => DuplicatePolicy::Sum,
+                DuplicatesAre::Mean => DuplicatePolicy::Mean,
+                DuplicatesAre::Largest => DuplicatePolicy::Largest,
+                DuplicatesAre::Refused => DuplicatePolicy::Refuse,
+            },
+            negatives: match self.negatives {
+                NegativesAre::Refused => NegativePolicy::Refuse,
+                NegativesAre::Zero => NegativePolicy::Zero,
+                NegativesAre::Kept => NegativePolicy::Keep,
+            },
+            not_a_number: match self.missing {
+                MissingPolicy::Refused => NanPolicy::Refuse,
+                MissingPolicy::Gaps => NanPolicy::Missing,
+            },
+        }
     }
 }
 
@@ -179,26 +184,38 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     if arguments.seen.threats {
         return findings::run(arguments, &request.rule);
     }
+
     let bar = progress_bar(None, "{spinner} {msg} {pos}/{len} {elapsed}");
     if let Some(path) = &arguments.backtest {
         let windows = read(path, request.grid, &bar)?;
         return run_backtest(arguments, &request, &windows, &bar);
     }
     let Some(input) = &arguments.input else { bail!("--input is missing") };
-    let windows = read(input, request.grid, &bar)?;
+    forecast_table(arguments, &request, input, &bar)
+}
+
+fn forecast_table(
+    arguments: &Arguments,
+    request: &ForecastRequest,
+    input: &Path,
+    bar: &ProgressBar,
+) -> Result<()> {
+    let windows = read(input, request.grid, bar)?;
     let all = windows.len();
     let mut output = arguments.output.as_deref().map(create).transpose()?;
     let to_terminal = arguments.output.is_none();
     if let Some(output) = &mut output {
         output.write_all(header(&request.settings.levels).as_bytes())?;
     }
+
     bar.set_length(all as u64);
     bar.set_message("forecasting");
     let mut results = Vec::new();
-    let (mut critical, mut weak) = (0, 0);
+    let mut critical = 0;
+    let mut weak = 0;
     for window in windows {
         let result =
-            forecast_window(window, &request).with_context(|| input.display().to_string())?;
+            forecast_window(window, request).with_context(|| input.display().to_string())?;
         bar.inc(1);
         critical += result.critical.len();
         weak += usize::from(result.forecast.weak);
@@ -210,6 +227,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         }
     }
     bar.finish_and_clear();
+
     if let Some(mut output) = output {
         output.flush()?;
     }
@@ -246,6 +264,7 @@ fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>>
     // `ByteSource` handles compression, UTF-16 and foreign line endings.
     let mut text = ByteSource::open(&input)?;
     let read = table::read(BufReader::new(&mut text), grid, on_progress);
+
     bar.set_position(0);
     for problem in text.problems() {
         eprintln!("watchfire: {input}: {problem}");
@@ -273,28 +292,33 @@ fn run_backtest(
     let origins = Origins { count: arguments.origins, every: day };
     // Evaluate at the end of each day and at the full horizon.
     let mut horizons: Vec<usize> =
-        (1..).map(|d| d * day).take_while(|steps| *steps < arguments.horizon).collect();
+        (1..).map(|days| days * day).take_while(|steps| *steps < arguments.horizon).collect();
     horizons.push(arguments.horizon);
+
     let mut all = BacktestSummary::default();
     for window in windows {
         all.add(window, request, origins, &horizons)?;
         bar.inc(1);
     }
     bar.finish_and_clear();
+
     let mut out = platform::process::stdout();
     writeln!(out, "{} forecasts of {} series, started one day apart", all.windows, all.series)?;
     if !all.short.is_empty() {
-        let names = all.short.iter().take(5).map(|n| visible(n)).collect::<Vec<_>>().join(", ");
+        let names =
+            all.short.iter().take(5).map(|name| visible(name)).collect::<Vec<_>>().join(", ");
         writeln!(out, "series too short to backtest: {} ({names})", all.short.len())?;
     }
     if all.series == 0 {
         bail!("no series is long enough: the minimum is two days plus {} steps", arguments.horizon);
     }
+
     write!(out, "{:>8} {:<16} {:>10} {:>7} {:>7}", "steps", "method", "MAE", "MASE", "sMAPE")?;
     for level in &request.settings.levels {
         write!(out, " {:>7} {:>7}", format!("in {}%", percent(*level)), "MSIS")?;
     }
     writeln!(out)?;
+
     let lines = all.lines();
     for index in 0..horizons.len() {
         for line in &lines {
@@ -308,7 +332,8 @@ fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Re
     writeln!(out, "\nCritical windows: predicted ones that were correct, real ones that were")?;
     writeln!(out, "found, median advance warning (lead), and precision / recall / F1 by step")?;
     writeln!(out, "method       correct/all   found/all     F1     lead   by step: P / R / F1")?;
-    let share = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.2}"));
+
+    let share = |value: Option<f64>| value.map_or("-".into(), |number| format!("{number:.2}"));
     for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
         let hours = f64::from(grid.step_secs()) / 3_600.0;
         let lead = tally.median_lead().map(|steps| format!("{:.0} h", steps * hours));
@@ -328,9 +353,13 @@ fn print_critical(out: &mut impl Write, scores: &WindowScores, grid: Grid) -> Re
 
 fn print_measures(out: &mut impl Write, line: &MethodMetrics, index: usize) -> Result<()> {
     let Some(measures) = line.measures.get(index) else { return Ok(()) };
-    let or_none = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.3}"));
-    let (steps, name, smape) = (measures.horizon, &line.name, measures.smape);
-    let (mae, mase) = (format_compact(measures.mae), or_none(measures.mase));
+    let or_none = |value: Option<f64>| value.map_or("-".into(), |number| format!("{number:.3}"));
+    let steps = measures.horizon;
+    let name = &line.name;
+    let smape = measures.smape;
+    let mae = format_compact(measures.mae);
+    let mase = or_none(measures.mase);
+
     write!(out, "{steps:>8} {name:<16} {mae:>10} {mase:>7} {smape:>6.2}%")?;
     for interval in &measures.intervals {
         write!(out, " {:>6.1}% {:>7}", interval.coverage * 100.0, or_none(interval.msis))?;

@@ -95,13 +95,14 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let (lines, campaigns) = write(arguments)?;
     let labels_path = labels_path(dir);
     println!("{lines} records in {}, campaigns in {}", dir.display(), labels_path.display());
-    campaigns.iter().for_each(|campaign| println!("  {campaign}"));
+    for campaign in &campaigns {
+        println!("  {campaign}");
+    }
     println!("next: watchfire detect {}", dir.display());
     Ok(())
 }
 
-/// Writes the logs. Returns the number of records and a description of each attack campaign.
-pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
+fn build_scenario(arguments: &Arguments) -> Result<Scenario> {
     let mut scenario = Scenario {
         seed: arguments.seed,
         start: Timestamp::from_micros(arguments.start * 1_000_000),
@@ -112,6 +113,7 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
         public_addresses: arguments.public_addresses,
         ..Scenario::default()
     };
+
     if let Some(rate) = arguments.rate {
         scenario.rate = rate;
     }
@@ -119,16 +121,24 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
         let campaign: Campaign = text.parse().with_context(|| format!("campaign `{text}`"))?;
         scenario.campaigns.push(campaign);
     }
+    Ok(scenario)
+}
+
+/// Writes the logs. Returns the number of records and a description of each attack campaign.
+pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
+    let mut scenario = build_scenario(arguments)?;
     let (formats, service_logs) = parse_formats(&arguments.format)?;
     ensure!(
         scenario.campaigns.is_empty() || !formats.is_empty(),
         "campaigns do not appear in cloud, identity and web logs; add a format such as zeek-tsv"
     );
-    scenario.host_logs = formats.iter().any(|f| f.is_host_log());
+    scenario.host_logs = formats.iter().any(|format| format.is_host_log());
     scenario.validate()?;
+
     let dir = &arguments.out;
     std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
-    let (mut lines, mut campaigns) = (0, Vec::new());
+    let mut lines = 0;
+    let mut campaigns = Vec::new();
     if !formats.is_empty() {
         (lines, campaigns) = write_traffic(arguments, &scenario, &formats)?;
     }
@@ -136,6 +146,7 @@ pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
         lines += write_services(dir, &scenario, &service_logs)?;
     }
     labels::write(&mut File::create(labels_path(dir))?, &campaigns)?;
+
     let describe = |label: &Label| {
         let actors: Vec<String> = label.actors.iter().map(ToString::to_string).collect();
         format!("{}: {} records by {}", label.kind.name(), label.records, actors.join(", "))
@@ -159,12 +170,14 @@ fn write_traffic(
             streams.push((file, writer));
         }
     }
+
     let mut lines = 0;
     while let Some(record) = traffic.next() {
         for (file, writer) in &mut streams {
             lines += writer.write(file, &record, traffic.labels())?;
         }
     }
+
     for (file, writer) in &mut streams {
         writer.end(file, scenario.end())?;
         file.flush()?;
@@ -180,6 +193,7 @@ fn write_services(dir: &Path, scenario: &Scenario, logs: &ServiceLogs) -> Result
         let file = File::create(&path).with_context(|| path.display().to_string())?;
         files.insert(*log, BufWriter::new(file));
     }
+
     let mut lines = 0;
     for record in ServiceTraffic::new(scenario)? {
         if let Some(file) = files.get_mut(record.log) {
@@ -187,7 +201,10 @@ fn write_services(dir: &Path, scenario: &Scenario, logs: &ServiceLogs) -> Result
             lines += 1;
         }
     }
-    files.values_mut().try_for_each(Write::flush)?;
+
+    for file in files.values_mut() {
+        file.flush()?;
+    }
     Ok(lines)
 }
 
@@ -195,7 +212,8 @@ fn write_services(dir: &Path, scenario: &Scenario, logs: &ServiceLogs) -> Result
 type ServiceLogs = BTreeMap<&'static str, &'static str>;
 
 fn parse_formats(names: &[String]) -> Result<(Vec<Format>, ServiceLogs)> {
-    let (mut formats, mut logs) = (Vec::new(), ServiceLogs::new());
+    let mut formats = Vec::new();
+    let mut logs = ServiceLogs::new();
     for name in names {
         if let Some(format) = Format::parse(name) {
             formats.push(format);

@@ -210,26 +210,32 @@ pub async fn run(command: &IncidentsCommand) -> Result<()> {
         IncidentsCommand::Comment(args) => comment(args).await,
         IncidentsCommand::Tag { incident, add, remove } => {
             let tags = Annotation::Tags { add: add.clone(), remove: remove.clone() };
-            act(incident, incident.common.open().await?, Action::Annotate(tags)).await
+            open_and_act(incident, Action::Annotate(tags)).await
         }
         IncidentsCommand::Severity { incident, severity } => {
             let chosen = Annotation::Severity(Severity::parse(severity));
-            act(incident, incident.common.open().await?, Action::Annotate(chosen)).await
+            open_and_act(incident, Action::Annotate(chosen)).await
         }
         IncidentsCommand::Merge { incident, other } => {
-            act(incident, incident.common.open().await?, Action::Merge(*other)).await
+            open_and_act(incident, Action::Merge(*other)).await
         }
         IncidentsCommand::Unmerge { incident, alias } => {
-            act(incident, incident.common.open().await?, Action::Unmerge(*alias)).await
+            open_and_act(incident, Action::Unmerge(*alias)).await
         }
         IncidentsCommand::Split { incident, findings } => split(incident, findings).await,
     }
 }
 
+async fn open_and_act(args: &IncidentArgs, action: Action) -> Result<()> {
+    let (source, backend) = args.common.open().await?;
+    act(args, source, backend, action).await
+}
+
 /// Carries out an action, and prints the state of the incident that results.
 async fn act(
     args: &IncidentArgs,
-    (source, backend): (FindingSource, Backend),
+    source: FindingSource,
+    backend: Backend,
     action: Action,
 ) -> Result<()> {
     let mut done = visible(&action.describe(args.id));
@@ -237,10 +243,12 @@ async fn act(
         Action::Split(findings) => findings.first().copied(),
         _ => None,
     };
+
     let outcome = source.act_on_incident(args.id, action, &author(&source)).await?;
-    match outcome.is_changed {
-        true => backend.report_change(),
-        false => done = "no change".into(),
+    if outcome.is_changed {
+        backend.report_change();
+    } else {
+        done = "no change".into();
     }
 
     let list = source.incident_list(None).await?;
@@ -249,6 +257,7 @@ async fn act(
         None => list.resolve(args.id),
     };
     let incident = incident.ok_or(incidents::Error::UnknownIncident(args.id))?;
+
     let value = json!({
         "done": done, "changed": outcome.is_changed, "comment": outcome.comment,
         "incident": incident_record_json(incident),
@@ -283,11 +292,12 @@ async fn set(args: &SetArgs) -> Result<()> {
         contained: args.contained,
         findings: Some(findings).filter(|listed| !listed.is_empty()),
     });
+
     if args.plan {
         let plan = visible(&action.describe(incident.id));
         return emit_field(args.incident.common.output, "plan", &plan);
     }
-    act(&args.incident, (source, backend), action).await
+    act(&args.incident, source, backend, action).await
 }
 
 /// Resolves IDs and ID prefixes to findings of `incident`.
@@ -311,7 +321,7 @@ async fn split(args: &IncidentArgs, ids: &[String]) -> Result<()> {
     let (source, backend) = args.common.open().await?;
     let incident = source.incident(args.id).await?;
     let findings = own_findings(&source, &incident, ids).await?;
-    act(args, (source, backend), Action::Split(findings)).await
+    act(args, source, backend, Action::Split(findings)).await
 }
 
 async fn comment(args: &CommentArgs) -> Result<()> {
@@ -322,7 +332,7 @@ async fn comment(args: &CommentArgs) -> Result<()> {
         Some(id) => Action::EditComment { id, text: args.text.clone(), is_admin },
         None => Action::Comment(args.text.clone().unwrap_or_default()),
     };
-    act(&args.incident, (source, backend), action).await
+    act(&args.incident, source, backend, action).await
 }
 
 async fn list(args: &ListArgs) -> Result<()> {
@@ -332,17 +342,19 @@ async fn list(args: &ListArgs) -> Result<()> {
     let search =
         admin::query::Query::parse(args.search.as_deref().unwrap_or_default(), admin::now())?;
     let (source, _) = args.common.open().await?;
-    (wanted.is_folded, wanted.findings) =
-        (args.folded.then_some(true), source.matching_ids(&search).await?);
+    wanted.is_folded = args.folded.then_some(true);
+    wanted.findings = source.matching_ids(&search).await?;
+
     let list = source.incident_list(None).await?;
     let is_json = args.common.output == Output::Json;
     let hides_noise = !is_json && !args.folded && args.search.is_none() && args.status.is_none();
-    let all = list.incidents.iter().filter(|it| wanted.matches(it));
+    let all = list.incidents.iter().filter(|incident| wanted.matches(incident));
     let (folded, all): (Vec<&IncidentRecord>, Vec<_>) =
-        all.partition(|it| hides_noise && it.is_folded());
+        all.partition(|incident| hides_noise && incident.is_folded());
     if !folded.is_empty() {
         eprintln!("watchfire: {} folded as noise; `--folded` lists them", folded.len());
     }
+
     let limit = args.limit.unwrap_or(if is_json { usize::MAX } else { PAGE_SIZE });
     let page = all.iter().copied().skip(args.offset).take(limit);
     if is_json {
@@ -352,18 +364,26 @@ async fn list(args: &ListArgs) -> Result<()> {
         let total = plural(list.incidents.len() as u64, "incident", "incidents");
         return print(&format!("no matching incidents; `--status all` lists {total}\n"));
     }
+    let note = page_note(args.offset, page.len(), all.len());
+    print(&(table(page) + &note))
+}
+
+fn table<'a>(page: impl Iterator<Item = &'a IncidentRecord>) -> String {
     let line = |[id, severity, status, assignee, seen, title]: [&str; 6]| {
         format!("{id:16}  {severity:13} {status:11} {assignee:12} {seen:20}  {title}\n")
     };
+
     let mut text = line(["id", "severity", "status", "assignee", "last seen", "incident"]);
-    let note = page_note(args.offset, page.len(), all.len());
-    for it in page {
-        let (summary, assignee) = (&it.summary, truncate(&assignee_names(&it.assignees), 12));
-        let (severity, status) = (summary.severity.name(), status_name(it.status));
-        let (seen, title) = (time(summary.last_seen), visible(&summary.title));
+    for incident in page {
+        let summary = &incident.summary;
+        let assignee = truncate(&assignee_names(&incident.assignees), 12);
+        let severity = summary.severity.name();
+        let status = status_name(incident.status);
+        let seen = time(summary.last_seen);
+        let title = visible(&summary.title);
         text += &line([&summary.id, severity, status, &assignee, &seen, &title]);
     }
-    print(&(text + &note))
+    text
 }
 
 /// Formats assignees for a column of a table.
@@ -372,18 +392,20 @@ pub fn assignee_names(all: &[Text]) -> String {
 }
 
 /// Describes the status and the assignees, such as "in-progress, assigned to ann".
-fn describe_state(it: &IncidentRecord) -> String {
-    let mut text = status_name(it.status).to_owned();
-    if let Some(reason) = it.closing_reason {
+fn describe_state(incident: &IncidentRecord) -> String {
+    let mut text = status_name(incident.status).to_owned();
+    if let Some(reason) = incident.closing_reason {
         text += &format!(" as {}", reason.name().replace('_', " "));
     }
-    if !it.closed_findings.is_empty() {
-        let (open, all) = (it.summary.findings.len(), it.findings().count());
+    if !incident.closed_findings.is_empty() {
+        let open = incident.summary.findings.len();
+        let all = incident.findings().count();
         text += &format!(" ({open} of {all} findings not closed)");
     }
-    match it.assignees.is_empty() {
-        true => text + ", unassigned",
-        false => format!("{text}, assigned to {}", assignee_names(&it.assignees)),
+    if incident.assignees.is_empty() {
+        text + ", unassigned"
+    } else {
+        format!("{text}, assigned to {}", assignee_names(&incident.assignees))
     }
 }
 
@@ -396,8 +418,15 @@ async fn show(args: &IncidentArgs) -> Result<()> {
         value["history"] = incident_history_json(&history);
         return print_json(&value);
     }
+
     let examples = source.add_evidence(&mut incident.summary).await?;
-    let mut text = with_timeline(&incident.summary, &examples, &style(true)) + "\n";
+    let timeline = with_timeline(&incident.summary, &examples, &style(true));
+    let history = history_lines(&history).join("\n");
+    print_styled(&format!("{timeline}\n{}\n{history}\n", field_lines(&incident)))
+}
+
+/// Formats a line for each field of an incident that has a value.
+fn field_lines(incident: &IncidentRecord) -> String {
     let short = |id: FindingId| id.to_string()[..12].to_owned();
     let mut findings: Vec<String> = incident.findings().take(MAX_FINDING_IDS).map(short).collect();
     if let more @ 1.. = incident.findings().count() - findings.len() {
@@ -405,9 +434,10 @@ async fn show(args: &IncidentArgs) -> Result<()> {
     }
     let aliases: Vec<String> = incident.aliases.iter().map(ToString::to_string).collect();
     let tags = Vec::from_iter(incident.annotations.tags.iter().map(|tag| visible(tag)));
-    for (name, value) in [
+
+    let fields = [
         ("incident", Some(incident.id.to_string())),
-        ("status", Some(describe_state(&incident))),
+        ("status", Some(describe_state(incident))),
         ("tags", Some(tags.join(", ")).filter(|all| !all.is_empty())),
         (
             "detected as",
@@ -417,15 +447,13 @@ async fn show(args: &IncidentArgs) -> Result<()> {
         ("acknowledged", incident.acknowledged_at.map(time)),
         ("contained", incident.contained_at.map(time)),
         ("closed", incident.closed_at.map(time)),
-        ("relevance", incident.relevance.map(|it| format!("{:.0}%", it * 100.0))),
+        ("relevance", incident.relevance.map(|share| format!("{:.0}%", share * 100.0))),
         ("folded", incident.is_folded().then(|| "its findings resemble false positives".into())),
         ("aliases", Some(aliases.join(", ")).filter(|all| !all.is_empty())),
         ("previous", incident.previous.map(String::from)),
         ("findings", Some(findings.join(", "))),
-    ] {
-        text.extend(value.map(|value| format!("{name:14} {value}\n")));
-    }
-    print_styled(&format!("{text}\n{}\n", history_lines(&history).join("\n")))
+    ];
+    fields.into_iter().filter_map(|(name, value)| Some(format!("{name:14} {}\n", value?))).collect()
 }
 
 /// Formats each change and comment as a line. A comment's text follows it, indented.

@@ -90,7 +90,9 @@ impl ListStoreArgs {
     ) -> Result<()> {
         let archive = look_back.as_deref().map(|since| self.open_archive(since)).transpose()?;
         let list = self.edit(edit)?;
-        let (mut value, mut text) = (json!(list), format_list(&list));
+
+        let mut value = json!(list);
+        let mut text = format_list(&list);
         if let Some(cluster) = archive {
             let request = BacktestRequest {
                 subject: BacktestSubject::Indicators(list.name.clone()),
@@ -138,37 +140,44 @@ pub fn run(command: &IndicatorsCommand) -> Result<()> {
             place.edit(|lists| Ok(lists.remove(name)?))?;
             emit(place.printed.output, &json!({ "removed": name }), || format!("removed {name}"))
         }
-        IndicatorsCommand::List(place) => {
-            let read = |state| Ok(IndicatorLists::new(&state_dir(state)).each()?);
-            let lists = place.store.read(LISTS, read)?;
-            let readable: Vec<&IndicatorListInfo> = lists.iter().flatten().collect();
-            if place.printed.output == Output::Json {
-                print_json(&json!(readable))?;
-            } else if lists.is_empty() {
-                print("no lists; `watchfire indicators add NAME PATH` adds one\n")?;
-            } else {
-                print(&readable.into_iter().map(format_list).collect::<String>())?;
-            }
-
-            let errors: Vec<String> =
-                lists.iter().filter_map(|list| Some(list.as_ref().err()?.to_string())).collect();
-            if !errors.is_empty() {
-                bail!(errors.join("; "));
-            }
-            Ok(())
-        }
+        IndicatorsCommand::List(place) => print_lists(place),
     }
 }
 
+/// Prints the readable lists, and fails if there are others.
+fn print_lists(place: &ListStoreArgs) -> Result<()> {
+    let read = |state| Ok(IndicatorLists::new(&state_dir(state)).each()?);
+    let lists = place.store.read(LISTS, read)?;
+    let readable: Vec<&IndicatorListInfo> = lists.iter().flatten().collect();
+    if place.printed.output == Output::Json {
+        print_json(&json!(readable))?;
+    } else if lists.is_empty() {
+        print("no lists; `watchfire indicators add NAME PATH` adds one\n")?;
+    } else {
+        print(&readable.into_iter().map(format_list).collect::<String>())?;
+    }
+
+    let errors: Vec<String> =
+        lists.iter().filter_map(|list| Some(list.as_ref().err()?.to_string())).collect();
+    if !errors.is_empty() {
+        bail!(errors.join("; "));
+    }
+    Ok(())
+}
+
 fn format_list(list: &IndicatorListInfo) -> String {
-    let (name, source) = (&list.name, visible(&list.source.display().to_string()));
+    let name = &list.name;
+    let source = visible(&list.source.display().to_string());
     let head = format!("{name}  {}\n", describe_counts(&list.account));
     format!("{head}  from {source} at {}\n{}", time(list.updated), describe_skipped(&list.account))
 }
 
 fn describe_counts(stats: &ImportReport) -> String {
-    let kinds: Vec<String> =
-        stats.accepted.iter().map(|(kind, n)| format!("{} {}", number(*n), kind.name())).collect();
+    let kinds: Vec<String> = stats
+        .accepted
+        .iter()
+        .map(|(kind, count)| format!("{} {}", number(*count), kind.name()))
+        .collect();
     if kinds.is_empty() { "no indicators".to_owned() } else { list(&kinds) }
 }
 
@@ -186,6 +195,7 @@ pub fn load_set(files: &[PathBuf], states: &[PathBuf]) -> Result<IndicatorSet> {
         let name = path.file_stem().map_or("-".into(), |stem| stem.to_string_lossy());
         builder.start_list(&name);
         let stats = read(path, &mut |indicator| builder.add(indicator))?;
+
         // Only a warning: a feed that happens to be empty must not prevent a node from starting.
         if stats.total() == 0 {
             eprintln!("watchfire: {} has no usable indicators", path.display());
@@ -195,6 +205,7 @@ pub fn load_set(files: &[PathBuf], states: &[PathBuf]) -> Result<IndicatorSet> {
             eprint!("watchfire: indicators in {}:\n{skipped}", path.display());
         }
     }
+
     for state in states {
         IndicatorLists::new(state).load(&mut builder)?;
     }

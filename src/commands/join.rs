@@ -60,8 +60,10 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
         advertise: args.advertise.clone(),
     };
     let joined = crate::runtime()?.block_on(join(&args.token, &options))?;
+
     let config = joined.config;
-    let (file, identity) = (config.display().to_string(), joined.identity.to_string());
+    let file = config.display().to_string();
+    let identity = joined.identity.to_string();
     let next = args.prepare.then(|| format!("watchfire node --config {file}"));
     let value = json!({
         "config": file, "identity": identity, "address": joined.address, "next": next,
@@ -73,6 +75,7 @@ pub fn run(args: &Arguments) -> Result<ExitCode> {
     if args.prepare {
         return Ok(ExitCode::SUCCESS);
     }
+
     let node =
         super::node::Arguments { config, while_stdin: args.while_stdin, ..Default::default() };
     crate::block_on(super::node::run(&node))

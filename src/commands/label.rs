@@ -7,7 +7,7 @@ use anyhow::{Result, bail};
 use clap::{Args, ValueEnum};
 use detection::calibration::Budget;
 use domain::Classification;
-use node::bootstrap::TriageUpdate;
+use node::bootstrap::{ReplicatedFinding, Stamp, TriageUpdate};
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::classification_name;
 use pipeline::labels::LabelEffect;
@@ -65,23 +65,32 @@ pub async fn run(args: &Arguments) -> Result<()> {
     if let (Some(finding), Some(LabelArg::Expected)) = (&args.finding, args.label) {
         return super::exceptions::add_for_finding(finding, args.backend.clone()).await;
     }
+
     let backend = args.backend.select(args.finding.as_deref()).await;
     let findings = backend.findings(None).await?;
     let (Some(finding), Some(label)) = (&args.finding, args.label) else {
         return list(&findings).await;
     };
-    apply_label(findings, finding, label, args).await.inspect(|()| backend.report_change())
+    apply_label(findings, finding, label, args).await?;
+    backend.report_change();
+    Ok(())
+}
+
+fn label_stamp(record: &ReplicatedFinding) -> Option<Stamp> {
+    record.triage()?.classification.stamp()
 }
 
 async fn list(findings: &FindingSource) -> Result<()> {
     let mut labelled = findings.labelled().await?;
-    labelled.sort_by_key(|r| (r.triage().and_then(|h| h.classification.stamp()), r.id));
+    labelled.sort_by_key(|record| (label_stamp(record), record.id));
+
     let mut text = String::new();
-    for r in &labelled {
-        let at = r.triage().and_then(|h| h.classification.stamp()).unwrap_or_default();
-        let (at, kind) = (time(at.wall), classification_name(r.classification()));
-        let (class, entity) = (r.name(), visible(&r.entity.to_string()));
-        text += &format!("{}  {at}  {kind:14}  {class}: {entity}\n", r.id);
+    for record in &labelled {
+        let at = time(label_stamp(record).unwrap_or_default().wall);
+        let kind = classification_name(record.classification());
+        let class = record.name();
+        let entity = visible(&record.entity.to_string());
+        text += &format!("{}  {at}  {kind:14}  {class}: {entity}\n", record.id);
     }
     if labelled.is_empty() {
         text = "no labels yet: `watchfire label FINDING tp|fp` adds one\n".into();
@@ -96,34 +105,46 @@ async fn apply_label(
     args: &Arguments,
 ) -> Result<()> {
     let (_, record) = findings.get(&parse_finding_id(finding)?).await?;
-    let (id, before) = (record.id, record.classification());
+    let id = record.id;
+    let before = record.classification();
     let new = match label {
         LabelArg::Tp => Some(Classification::TruePositive),
         LabelArg::Fp => Some(Classification::FalsePositive),
         _ if before.is_none() => bail!("finding {id} has no label"),
         _ => None,
     };
+
     let update = TriageUpdate { classification: Some(new), ..TriageUpdate::default() };
     let record = findings.triage(record, &update).await?.record;
     if new.is_none() {
         return print(&format!("removed the label of {id}; models no longer use it\n"));
     }
-    let (class, entity) = (record.name(), visible(&record.entity.to_string()));
+
+    let class = record.name();
+    let entity = visible(&record.entity.to_string());
     println!("{:.8}: {class} by {entity} is a {}", id.to_string(), classification_name(new));
     if let FindingSource::Local(_) = findings {
         let changes = findings.label_effects(id, &args.budget)?;
-        changes.iter().for_each(print_change);
+        for change in &changes {
+            print_change(change);
+        }
         if changes.is_empty() {
             println!("  not scored by any model yet: the label is stored for later models");
         }
     }
+    print_totals(&findings).await
+}
+
+async fn print_totals(findings: &FindingSource) -> Result<()> {
     let all = findings.labelled().await?;
-    let count =
-        |kind| number(all.iter().filter(|r| r.classification() == Some(kind)).count() as u64);
+    let count = |kind| {
+        number(all.iter().filter(|record| record.classification() == Some(kind)).count() as u64)
+    };
     let effect = match findings {
         FindingSource::Local(_) => "later runs with this state directory use these labels",
         FindingSource::Cluster(..) => "all nodes use these labels within seconds",
     };
+
     println!(
         "labelled so far: {} true positives, {} false positives; {effect}",
         count(Classification::TruePositive),
@@ -134,7 +155,7 @@ async fn apply_label(
 
 fn print_change(change: &LabelEffect) {
     println!("  {}", visible(&change.summary));
-    let describe = |j: Option<(f32, bool)>| match j {
+    let describe = |verdict: Option<(f32, bool)>| match verdict {
         Some((score, true)) => format!("anomalous ({score:.2})"),
         Some((score, false)) => format!("benign ({score:.2})"),
         None => "none (rules decide)".to_owned(),
@@ -144,6 +165,7 @@ fn print_change(change: &LabelEffect) {
         describe(change.ensemble[0]),
         describe(change.ensemble[1])
     );
+
     if let [Some(before), Some(after)] = change.bayes {
         println!("    Bayes detector score: {before:.3} without labels, {after:.3} with labels");
     }

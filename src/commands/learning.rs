@@ -78,26 +78,21 @@ pub async fn run(command: &LearningCommand) -> Result<()> {
         LearningCommand::Pause(common) => configure(common, mode(LearningMode::Paused)).await,
         LearningCommand::Pin(common) => configure(common, mode(LearningMode::Pinned)).await,
         LearningCommand::Resume(common) => configure(common, mode(LearningMode::On)).await,
-        &LearningCommand::Set(SetArgs {
-            hours,
-            labels,
-            trials,
-            percent,
-            federated,
-            ref common,
-        }) => {
-            configure(
-                common,
-                RetrainingUpdate { mode: None, hours, labels, trials, percent, federated },
-            )
-            .await
+        LearningCommand::Set(args) => {
+            let SetArgs { hours, labels, trials, percent, federated, .. } = *args;
+            let update = RetrainingUpdate { mode: None, hours, labels, trials, percent, federated };
+            configure(&args.common, update).await
         }
         LearningCommand::Month(args) => month::run(args),
     }
 }
 
-fn indented((line, more): (String, Vec<String>)) -> String {
-    more.iter().fold(format!("  {line}"), |text, line| format!("{text}\n    {line}"))
+fn indented(heading: &str, details: &[String]) -> String {
+    let mut text = format!("  {heading}");
+    for line in details {
+        text += &format!("\n    {line}");
+    }
+    text
 }
 
 fn show(common: &ClusterArgs, status: &LearningStatus) -> Result<()> {
@@ -105,7 +100,9 @@ fn show(common: &ClusterArgs, status: &LearningStatus) -> Result<()> {
         let mut lines = display::status_lines(status);
         let mut cycles = status.state.cycles.iter().map(display::cycle_line);
         lines.extend(cycles.next());
-        lines.extend(status.state.tried.iter().map(display::class_result).map(indented));
+        for (heading, details) in status.state.tried.iter().map(display::class_result) {
+            lines.push(indented(&heading, &details));
+        }
         lines.extend(cycles);
         lines.join("\n")
     })
@@ -116,10 +113,12 @@ async fn inspect(common: &ClusterArgs) -> Result<()> {
     let (insights, new) = tokio::try_join!(cluster.insights(), cluster.new_devices())?;
     let mut value = json!(insights);
     value["newDevices"] = json!(new);
+
     emit(common.output, &value, || {
         let all = insights.classes.iter().map(display::drift).chain(display::new_devices(&new));
-        let lines = [display::quality(&insights)].into_iter().chain(all.map(indented));
-        lines.collect::<Vec<_>>().join("\n")
+        let mut lines = vec![display::quality(&insights)];
+        lines.extend(all.map(|(heading, details)| indented(&heading, &details)));
+        lines.join("\n")
     })
 }
 
@@ -133,24 +132,32 @@ async fn configure(common: &ClusterArgs, settings: RetrainingUpdate) -> Result<(
 
 async fn cycle(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
-    let (number, mut last_activity, mut was_requested) = (cluster.retrain().await?, None, false);
+    let number = cluster.retrain().await?;
+    let mut last_activity = None;
+    let mut was_requested = false;
+
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         let mut status = cluster.retraining_status().await?;
-        if let Some(ended) = status.state.cycles.iter().find(|it| it.number == number) {
+        if let Some(ended) = status.state.cycles.iter().find(|cycle| cycle.number == number) {
             if ended.problem.is_some() {
                 bail!("{}", display::cycle_line(ended));
             }
             status.current_step = None;
             return show(common, &status);
         }
+
         // Treat only a true-to-false transition as a cancellation: the responding node may not have
         // applied the request yet.
-        if std::mem::replace(&mut was_requested, status.state.requested) && !was_requested {
+        if was_requested && !status.state.requested {
             bail!("cycle {number} was cancelled");
         }
-        let waiting =
-            status.state.rolling_out.map(|it| format!("waiting for the rollout of bundle {it}"));
+        was_requested = status.state.requested;
+
+        let waiting = status
+            .state
+            .rolling_out
+            .map(|version| format!("waiting for the rollout of bundle {version}"));
         if let Some(activity) = status.current_step.or(waiting)
             && last_activity.as_ref() != Some(&activity)
         {

@@ -33,7 +33,8 @@ pub struct Arguments {
 }
 
 pub async fn run(arguments: &Arguments) -> Result<()> {
-    let (url, key) = (base_url(&arguments.url)?, api_key()?);
+    let url = base_url(&arguments.url)?;
+    let key = api_key()?;
     let api = RemoteApi { agent: client(arguments.ca.as_deref(), TIMEOUT)?, url, key };
     mcp::serve_stdio(api, arguments.allow_writes).await.map_err(Error::msg)
 }

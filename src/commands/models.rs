@@ -37,10 +37,13 @@ pub fn run(arguments: Arguments) -> Result<()> {
             println!("no bundles in {}; create one with `watchfire train`", path.display());
         }
     }
+
     if arguments.json {
         println!("{}", serde_json::to_string_pretty(&all)?);
     } else {
-        all.iter().for_each(show);
+        for bundle in &all {
+            show(bundle);
+        }
     }
     Ok(())
 }
@@ -50,6 +53,7 @@ pub fn show(bundle: &Value) {
     println!("bundle {} version {} seed {}", text("id"), bundle["version"], bundle["seed"]);
     let labels = if bundle["labelled"] == true { ", with analyst labels" } else { "" };
     println!("  from {}{labels}", text("origin"));
+
     for (class, models) in bundle["classes"].as_object().into_iter().flatten() {
         let kinds: Vec<&str> =
             models["models"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();

@@ -87,6 +87,7 @@ fn configure(arguments: &Arguments) -> Result<(NodeConfig, allocator::ReleaseGua
         config.api.listen = Some(listen.clone());
         config.api.address(&config.listen).map_err(|reason| anyhow!("--api: {reason}"))?;
     }
+
     config.proxy.install();
     store::limit_caches(config.memory_budget());
     let delay = if config.uplink.is_some() { Duration::ZERO } else { MEMORY_RELEASE_DELAY };
@@ -100,6 +101,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     // First, because the cluster's rules may be sealed.
     let vault = open_vault(&config, true)?;
     let rules = Arc::new(reloadable_rules(&config, load_rules)?);
+
     let options = StartOptions {
         vault,
         mode: start_mode(arguments),
@@ -112,30 +114,33 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
         &config.data,
         crate::commands::simulate::simulated_experiments(),
     ));
+
     let load = |config: &_| {
         reloadable_rules(config, load_tenant_rules).map_err(|error| format!("{error:#}"))
     };
-    running.tenants.iter().for_each(|tenants| tenants.load_rules_with(Arc::new(load)));
+    if let Some(tenants) = &running.tenants {
+        tenants.load_rules_with(Arc::new(load));
+    }
     let detecting = prepare_pipeline(&config, &running, rules).await?;
     let status = running.member.status();
     println!("{} ({}) is node {} at {}", status.name, status.region, status.id, status.address);
-    let (was_ready, while_stdin) = (Cell::new(false), arguments.while_stdin);
+
+    let was_ready = Cell::new(false);
+    let while_stdin = arguments.while_stdin;
     let ready = async {
         running.wait_admitted(&config).await?;
         println!("ready: {} is a member", status.name);
         was_ready.set(true);
         if !arguments.end_when_ready {
-            if let Some(address) = running.api.address().await {
-                println!("API: {address}");
-                // With `--while-stdin`, the parent process issues the first invitation. An
-                // existing cluster gets none either, since its nodes may run an older release
-                // that cannot read invitations.
-                print_invitation(&running, &address, arguments.found && !while_stdin).await;
-            }
+            // With `--while-stdin`, the parent process issues the first invitation. An
+            // existing cluster gets none either, since its nodes may run an older release
+            // that cannot read invitations.
+            announce_api(&running, arguments.found && !while_stdin).await;
             std::future::pending::<()>().await;
         }
         anyhow::Ok(())
     };
+
     let ended = tokio::select! {
         ready = ready => ready,
         ended = async {
@@ -150,6 +155,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
             Err(ended.map_or_else(Into::into, |()| anyhow!("detection stopped unexpectedly")))
         }
     };
+
     let RunningNode { member, data, rollout, tenants, .. } = running;
     if let Some(tenants) = tenants {
         tenants.shutdown().await;
@@ -161,6 +167,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     data.shutdown().await;
     drop((data, rollout));
     telemetry::export::shutdown();
+
     ended?;
     println!("{} has stopped", status.name);
     Ok(if was_ready.get() { ExitCode::SUCCESS } else { crate::exit::INTERRUPTED.into() })
@@ -179,8 +186,12 @@ async fn drain(member: &Member) {
     }
 }
 
-/// Prints the first administrator's link if `create` is set, or else how to invite a first user.
-async fn print_invitation(running: &RunningNode, address: &str, create: bool) {
+/// Prints the API's address, followed by the first administrator's link if `create` is set, or
+/// else by how to invite a first user.
+async fn announce_api(running: &RunningNode, create: bool) {
+    let Some(address) = running.api.address().await else { return };
+    println!("API: {address}");
+
     let link = if create { running.api.create_bootstrap_link().await } else { None };
     match link {
         Some(link) => println!("single-use admin link: {address}{link}"),
@@ -194,7 +205,8 @@ fn reloadable_rules(
     config: &NodeConfig,
     load: fn(&DetectionConfig, &Path) -> Result<Arc<RuleSet>>,
 ) -> Result<ReloadableRules> {
-    let (detection, data) = (config.detection.clone(), config.data.clone());
+    let detection = config.detection.clone();
+    let data = config.data.clone();
     let load = move || load(&detection, &data).map_err(|error| format!("{error:#}"));
     let read = match ReloadableRules::new(Box::new(load.clone())) {
         // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
@@ -213,15 +225,22 @@ fn reloadable_rules(
 fn load_tenant_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> {
     static BUILT_IN: OnceLock<Arc<RuleSet>> = OnceLock::new();
     let has_documents =
-        documents::documents_dir(data).read_dir().is_ok_and(|mut it| it.next().is_some());
+        documents::documents_dir(data).read_dir().is_ok_and(|mut entries| entries.next().is_some());
     if has_documents || !detection.rules.is_empty() || !detection.indicators.is_empty() {
         return load_rules(detection, data);
     }
+
     if let Some(rules) = BUILT_IN.get() {
         return Ok(Arc::clone(rules));
     }
-    let (store, parsers, indicators, context) = Default::default();
-    let rules = super::rules::load_rules(&[], true, store, parsers, indicators, context)?;
+    let rules = super::rules::load_rules(
+        &[],
+        true,
+        RuleStore::default(),
+        parsers::Parsers::default(),
+        indicators::IndicatorSet::default(),
+        enrichment::SharedTables::default(),
+    )?;
     Ok(Arc::clone(BUILT_IN.get_or_init(|| rules)))
 }
 
@@ -233,15 +252,10 @@ fn load_rules(detection: &DetectionConfig, data: &Path) -> Result<Arc<RuleSet>> 
     let context = super::context::load_tables(dirs.iter().rev().cloned().collect())?;
     let parsers =
         crate::parser_files::ParserArgs::default().load(Some(documents::documents_dir(data)))?;
+
     let [local, cluster_wide] = dirs.map(|dir| RuleStore::open(Some(dir)));
-    super::rules::load_rules(
-        &detection.rules,
-        true,
-        local?.merge(cluster_wide?),
-        parsers,
-        indicators,
-        context,
-    )
+    let store = local?.merge(cluster_wide?);
+    super::rules::load_rules(&detection.rules, true, store, parsers, indicators, context)
 }
 
 /// Waits for a stop signal or, with `while_stdin`, the end of standard input. Reloads certificates
@@ -262,6 +276,7 @@ async fn until_stopped(
             eof_tx.send(())
         });
     }
+
     tokio::pin!(eof_rx);
     loop {
         tokio::select! {

@@ -135,8 +135,9 @@ pub struct AddArgs {
 /// name for the subcommand, so it gets a trailing space, which `add` removes.
 pub fn escape_channel_name(mut arguments: Vec<OsString>) -> Vec<OsString> {
     let is_kind = |word: &OsString| word.to_str().is_some_and(ChannelKind::has_subcommand);
-    let is_ambiguous =
-        |it: &[OsString]| it[0] == "notify" && it[1] == "add" && is_kind(&it[2]) && is_kind(&it[3]);
+    let is_ambiguous = |words: &[OsString]| {
+        words[0] == "notify" && words[1] == "add" && is_kind(&words[2]) && is_kind(&words[3])
+    };
     if let Some(start) = arguments.windows(4).position(is_ambiguous) {
         arguments[start + 2].push(" ");
     }
@@ -160,7 +161,8 @@ pub async fn run(command: &NotifyCommand) -> Result<()> {
             emit(args.common.output, &json!({ "tested": args.name }), text)
         }
         NotifyCommand::Pause(args) | NotifyCommand::Resume(args) => {
-            let (name, is_paused) = (&args.name, matches!(command, NotifyCommand::Pause(_)));
+            let name = &args.name;
+            let is_paused = matches!(command, NotifyCommand::Pause(_));
             args.common.open()?.pause_channel(name, is_paused).await?;
             let text =
                 || format!("{} channel {name}", if is_paused { "paused" } else { "resumed" });
@@ -192,10 +194,12 @@ async fn add(args: &AddArgs) -> Result<()> {
     let files = [&args.authorities, &args.client_certificate, &args.client_key];
     let tls = TlsOptions::from_files(files.map(Option::as_deref))?;
     let tls = TlsOptions { pin: args.pin.clone(), ..tls };
-    let (name, AddArgs { internal, plain, batch_size, .. }) = (args.name.trim_end(), args);
-    let (internal, plain, batch_size) = (*internal, *plain, *batch_size);
+
+    let name = args.name.trim_end();
+    let AddArgs { internal, plain, batch_size, .. } = *args;
     let config = ChannelSpec { target: channel, filter, internal, plain, tls, batch_size };
     args.common.open()?.put_channel(name, config, "").await?;
+
     let next = match args.kind {
         ChannelKind::Consumer { .. } => "read it with: watchfire tail --consumer",
         _ => "test it with: watchfire notify test",
@@ -230,7 +234,9 @@ fn warn_unreachable(missing: &std::collections::BTreeMap<String, String>) {
 }
 
 fn format_channel(view: &ChannelView) -> String {
-    let (name, kind, destination) = (&view.name, &view.kind, visible(&view.destination));
+    let name = &view.name;
+    let kind = &view.kind;
+    let destination = visible(&view.destination);
     let severity = view.filter.severity.map_or_else(|| "any".into(), severity_name);
     let mut text = format!("{name:16} {kind} at {destination}, minimum severity: {severity}");
     if let Some(query) = &view.filter.query {
@@ -240,6 +246,7 @@ fn format_channel(view: &ChannelView) -> String {
         _ = write!(text, ", {hours}");
     }
     text.push('\n');
+
     if view.paused {
         return text + "  paused; continue with `watchfire notify resume`\n";
     }
@@ -249,6 +256,7 @@ fn format_channel(view: &ChannelView) -> String {
     let Some(status) = &view.status else {
         return text + "  no node is delivering to this channel\n";
     };
+
     let last = status
         .last
         .as_deref()
@@ -269,20 +277,21 @@ async fn log(args: &LogArgs) -> Result<()> {
     all.retain(|entry| args.name.as_ref().is_none_or(|name| *name == entry.channel));
     warn_unreachable(&missing);
     emit(args.common.output, &json!({ "messages": all, "missing": missing }), || {
-        let line = |entry: &DeliveryLogEntry| {
-            let outcome = match entry.outcome {
-                DeliveryOutcome::Sent => "sent",
-                DeliveryOutcome::Refused => "REFUSED",
-                DeliveryOutcome::Failed => "failed",
-            };
-            let reason = entry.reason.as_ref().map(|reason| format!(" ({})", visible(reason)));
-            let (channel, subject) = (&entry.channel, visible(&entry.summary));
-            let reason = reason.unwrap_or_default();
-            format!("{}  {channel:12} {outcome:7} {subject}{reason}\n", entry.at)
-        };
-        match all.is_empty() {
-            true => "no deliveries yet".into(),
-            false => all.iter().map(line).collect::<String>().trim_end().to_owned(),
+        if all.is_empty() {
+            return "no deliveries yet".into();
         }
+        all.iter().map(format_delivery).collect::<String>().trim_end().to_owned()
     })
+}
+
+fn format_delivery(entry: &DeliveryLogEntry) -> String {
+    let outcome = match entry.outcome {
+        DeliveryOutcome::Sent => "sent",
+        DeliveryOutcome::Refused => "REFUSED",
+        DeliveryOutcome::Failed => "failed",
+    };
+    let subject = visible(&entry.summary);
+    let reason =
+        entry.reason.as_ref().map(|reason| format!(" ({})", visible(reason))).unwrap_or_default();
+    format!("{}  {:12} {outcome:7} {subject}{reason}\n", entry.at, entry.channel)
 }

@@ -126,6 +126,7 @@ fn create(CreateArgs { dir, key, out }: &CreateArgs) -> Result<()> {
         SigningKey::parse(&host::files::read(key)?).with_context(|| key.display().to_string())?;
     let pack = Pack::from_dir(dir, &key).with_context(|| dir.display().to_string())?;
     let summary = content::test(&pack, &Default::default()).context("no pack was created")?;
+
     let path = Index::publish(out, &pack)?;
     println!("wrote {}: {summary}", path.display());
     println!("users add it with --signer {}", pack.signer());
@@ -134,24 +135,32 @@ fn create(CreateArgs { dir, key, out }: &CreateArgs) -> Result<()> {
 
 fn search(SearchArgs { words, index, printed }: &SearchArgs) -> Result<()> {
     let mut packs = Index::fetch(index)?.packs;
-    packs.retain(|it| {
-        let text = format!("{} {}", it.name, it.description).to_lowercase();
+    packs.retain(|pack| {
+        let text = format!("{} {}", pack.name, pack.description).to_lowercase();
         words.iter().all(|word| text.contains(&word.to_lowercase()))
     });
+
     emit(printed.output, &json!({ "packs": packs }), || {
-        let lines = packs.iter().map(|it| format!("{it}  {}", visible(&it.description)));
-        lines.reduce(|all, line| all + "\n" + &line).unwrap_or_else(|| "no pack matches".into())
+        let lines: Vec<_> =
+            packs.iter().map(|pack| format!("{pack}  {}", visible(&pack.description))).collect();
+        if lines.is_empty() { "no pack matches".into() } else { lines.join("\n") }
     })
 }
 
 fn list(installed: &Installed, printed: &OutputArgs) -> Result<()> {
     emit(printed.output, &json!({ "packs": Vec::from_iter(installed.packs.values()) }), || {
-        let lines = installed.packs.values().map(|it| {
-            let (Origin::File(from) | Origin::Index(from)) = &it.origin;
-            format!("{}  from {}, signed by {}", it.manifest, visible(from), visible(&it.signer))
+        if installed.packs.is_empty() {
+            return "no packs; see `watchfire packs add`".into();
+        }
+        let lines = installed.packs.values().map(|pack| {
+            let (Origin::File(from) | Origin::Index(from)) = &pack.origin;
+            format!(
+                "{}  from {}, signed by {}",
+                pack.manifest,
+                visible(from),
+                visible(&pack.signer)
+            )
         });
-        lines
-            .reduce(|all, line| all + "\n" + &line)
-            .unwrap_or_else(|| "no packs; see `watchfire packs add`".into())
+        lines.collect::<Vec<_>>().join("\n")
     })
 }

@@ -8,7 +8,7 @@ pub use test::failures;
 use crate::backend::BackendArgs;
 use crate::parser_files::{self, ParserArgs};
 use crate::prompt::{print, print_json};
-use anyhow::{Context, Error, Result, bail};
+use anyhow::{Error, Result, bail};
 use clap::Subcommand;
 use host::paths::state_dir;
 use parsers::{BUILT_IN_PARSERS, Parser, Parsers};
@@ -76,14 +76,7 @@ pub fn run(command: &ParsersCommand) -> Result<ExitCode> {
         ParsersCommand::List { store, json } => {
             list(&store.read(PARSERS, |dir| ParserArgs::default().load(dir))?, *json)?;
         }
-        ParsersCommand::Show { name, store } => {
-            let store = store.read(PARSERS, |dir| Ok(ParserStore::open(&state_dir(dir))?))?;
-            let built_in = BUILT_IN_PARSERS.iter().find(|it| it.0 == name).map(|it| it.1);
-            let yaml = store.parsers.get(name).map(String::as_str).or(built_in);
-            print(yaml.with_context(|| {
-                format!("no parser is named {name}; see `watchfire parsers list`")
-            })?)?;
-        }
+        ParsersCommand::Show { name, store } => show(name, store)?,
         ParsersCommand::Add { paths, store } => {
             print(&store.edit(PARSERS, |dir| add(paths, dir))?)?
         }
@@ -93,6 +86,18 @@ pub fn run(command: &ParsersCommand) -> Result<ExitCode> {
         }
     }
     Ok(ExitCode::SUCCESS)
+}
+
+fn built_in_yaml(name: &str) -> Option<&'static str> {
+    BUILT_IN_PARSERS.iter().find(|(built_in, _)| *built_in == name).map(|(_, yaml)| *yaml)
+}
+
+fn show(name: &str, store: &BackendArgs) -> Result<()> {
+    let store = store.read(PARSERS, |dir| Ok(ParserStore::open(&state_dir(dir))?))?;
+    let Some(yaml) = store.parsers.get(name).map(String::as_str).or(built_in_yaml(name)) else {
+        bail!("no parser is named {name}; see `watchfire parsers list`");
+    };
+    print(yaml)
 }
 
 fn list(parsers: &Parsers, as_json: bool) -> Result<()> {
@@ -105,6 +110,7 @@ fn list(parsers: &Parsers, as_json: bool) -> Result<()> {
             .map(|(product, service)| format!("{product}/{service}"))
             .collect()
     };
+
     if as_json {
         let entry = |&(parser, origin): &(&Parser, &str)| {
             json!({
@@ -114,6 +120,7 @@ fn list(parsers: &Parsers, as_json: bool) -> Result<()> {
         };
         return print_json(&all.iter().map(entry).collect());
     }
+
     let width = all.iter().map(|(parser, _)| parser.name().len()).max().unwrap_or_default();
     let mut text = format!("{:width$}  ORIGIN    LOG SOURCES AND CLASSES\n", "NAME");
     for (parser, origin) in all {
@@ -130,20 +137,27 @@ fn list(parsers: &Parsers, as_json: bool) -> Result<()> {
 
 /// Adds the parsers to a state directory, and returns the text that reports it.
 fn add(paths: &[PathBuf], dir: Option<PathBuf>) -> Result<String> {
-    let (dir, files) = (state_dir(dir), parser_files::read(paths)?);
-    let (mut store, mut report) = (ParserStore::open(&dir)?, String::new());
+    let dir = state_dir(dir);
+    let files = parser_files::read(paths)?;
+    let mut store = ParserStore::open(&dir)?;
+    let mut report = String::new();
     for file in &files {
-        let (name, tests) = (file.parser.name(), file.parser.tests().len() as u64);
+        let name = file.parser.name();
+        let tests = file.parser.tests().len() as u64;
         let is_replaced = store.parsers.insert(name.to_owned(), file.yaml.clone()).is_some()
-            || BUILT_IN_PARSERS.iter().any(|it| it.0 == name);
+            || built_in_yaml(name).is_some();
         let verb = if is_replaced { "replaced" } else { "added" };
         report += &format!("{verb} the parser {name} ({})\n", plural(tests, "test", "tests"));
     }
+
     // A new parser may take the records of one that was added earlier.
     let parsers = store.compile().map_err(Error::msg)?;
-    if let Some(failure) = parsers.added().iter().flat_map(|it| failures(it, &parsers)).next() {
+    if let Some(failure) =
+        parsers.added().iter().flat_map(|parser| failures(parser, &parsers)).next()
+    {
         bail!("{}; nothing was added", visible(&failure));
     }
+
     host::files::create_private_dir(&dir)?;
     store.save(&dir)?;
     Ok(report)

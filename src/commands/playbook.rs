@@ -156,14 +156,22 @@ fn check(args: &CheckArgs) -> Result<ExitCode> {
         if args.import { response::check::import(&text) } else { response::check::check(&text) };
     let can_run = report.playbook.is_some()
         && report.problems.iter().all(|problem| problem.level == ProblemLevel::Warning);
+
     let problems = report.problems.iter().map(|problem| {
-        json!({ "grade": grade_name(problem.level), "line": problem.line, "column": problem.column,
-                "pointer": problem.pointer, "text": problem.text })
+        json!({
+            "grade": grade_name(problem.level),
+            "line": problem.line,
+            "column": problem.column,
+            "pointer": problem.pointer,
+            "text": problem.text,
+        })
     });
     let value = json!({ "canRun": can_run, "problems": problems.collect::<Vec<_>>() });
     emit(args.printed.output, &value, || {
         let lines = report.problems.iter().map(|problem| {
-            let (line, column, text) = (problem.line, problem.column, visible(&problem.text));
+            let line = problem.line;
+            let column = problem.column;
+            let text = visible(&problem.text);
             format!("{file}:{line}:{column}: {}: {text}\n", grade_name(problem.level))
         });
         let end = if can_run { "the playbook can be run" } else { "the playbook cannot be run" };
@@ -180,22 +188,26 @@ const fn grade_name(grade: ProblemLevel) -> &'static str {
     }
 }
 
+fn format_match(matched: &ReplayMatch) -> String {
+    let ReplayMatch { time, finding, class, .. } = matched;
+    let trigger = if matched.automatic { ", automatic" } else { "" };
+    let label = if matched.false_positive { ", FALSE POSITIVE" } else { "" };
+    let entity = visible(&matched.entity);
+    let plan = format_plan(&matched.plan, "  ");
+    format!("{time}  {finding}  {class} by {entity}{trigger}{label}\n{plan}")
+}
+
 async fn replay(args: &ReplayArgs) -> Result<()> {
-    let (playbook, days) = (args.playbook.clone(), args.days);
+    let playbook = args.playbook.clone();
+    let days = args.days;
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
     let document = is_file.then(|| paths::read_text(Path::new(&playbook))).transpose()?;
     let values = args.values.iter().cloned().collect();
     let replay = message::ReplayRequest { playbook, document, days: Some(days), values };
     let all = args.common.open()?.replay_playbook(replay).await?;
+
     emit(args.common.output, &json!(all), || {
-        let describe = |matched: &ReplayMatch| {
-            let ReplayMatch { time, finding, class, .. } = matched;
-            let trigger = if matched.automatic { ", automatic" } else { "" };
-            let label = if matched.false_positive { ", FALSE POSITIVE" } else { "" };
-            let (entity, plan) = (visible(&matched.entity), format_plan(&matched.plan, "  "));
-            format!("{time}  {finding}  {class} by {entity}{trigger}{label}\n{plan}")
-        };
-        let mut text: String = all.latest.iter().map(describe).collect();
+        let mut text: String = all.latest.iter().map(format_match).collect();
         if all.matched > all.latest.len() as u64 {
             text += &format!("showing the latest {}\n", all.latest.len());
         }
@@ -211,8 +223,9 @@ async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<()> {
     let arms = common.open()?.compare_playbooks(names.map(String::clone)).await?;
     emit(common.output, &json!({ "a": arms[0], "b": arms[1] }), || {
         let all = || names.iter().zip(arms);
-        let lines = all()
-            .map(|(name, it)| format!("{name}: {} of {} runs succeeded\n", it.succeeded, it.runs));
+        let lines = all().map(|(name, arm)| {
+            format!("{name}: {} of {} runs succeeded\n", arm.succeeded, arm.runs)
+        });
         let better = all().find(|(_, arm)| arm.better).map_or("neither", |(name, _)| name);
         format!("{}{better} succeeds significantly more often", lines.collect::<String>())
     })
@@ -221,30 +234,36 @@ async fn compare(names: [&String; 2], common: &ClusterArgs) -> Result<()> {
 async fn publish(args: &PublishArgs) -> Result<()> {
     let file = || args.file.display().to_string();
     let text = paths::read_text(&args.file)?;
-    let (cluster, output) = (args.common.open()?, args.common.output);
+    let cluster = args.common.open()?;
+    let output = args.common.output;
     if args.plan {
         let plan = cluster.plan_playbook(text.as_bytes()).await.with_context(file)?;
         return emit_field(output, "plan", &plan);
     }
+
     let result = cluster.publish_playbook(text.as_bytes()).await.with_context(file)?;
-    let (name, version) = (&result.name, result.version);
+    let name = &result.name;
+    let version = result.version;
     let report = response::check::import(&text);
     let has_errors = report.problems.iter().any(|problem| problem.level != ProblemLevel::Warning);
     emit(output, &json!(result), || {
-        let next = match has_errors {
-            true => format!("the playbook cannot be run; see: watchfire playbook check {}", file()),
-            false => format!("next: watchfire playbook activate {name:?} {version}"),
+        let next = if has_errors {
+            format!("the playbook cannot be run; see: watchfire playbook check {}", file())
+        } else {
+            format!("next: watchfire playbook activate {name:?} {version}")
         };
         format!("{}, version {version}, is published\n{next}", visible(name))
     })
 }
 
 async fn activate(args: &ActivateArgs) -> Result<()> {
-    let (cluster, output) = (args.common.open()?, args.common.output);
+    let cluster = args.common.open()?;
+    let output = args.common.output;
     let plan = cluster.plan_activation(&args.name, args.version).await?;
     if args.plan {
         return emit_field(output, "plan", &plan);
     }
+
     match cluster.activate_playbook(&args.name, args.version).await {
         Err(Error::Refused(refusal)) => {
             bail!("refused: {refusal}; `watchfire playbook list` lists the versions")
@@ -262,6 +281,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
     if common.output == Output::Json {
         return print_json(&json!(all));
     }
+
     if all.is_empty() {
         println!("no playbooks; `watchfire playbook publish FILE` publishes one");
     }

@@ -106,50 +106,48 @@ pub struct EraseArgs {
 }
 
 pub async fn run(command: &PrivacyCommand) -> Result<ExitCode> {
-    let (common, change, done) = match command {
-        PrivacyCommand::Export(args) => return export::run(args).await,
-        PrivacyCommand::Erase(args) => return erase(args).await,
-        PrivacyCommand::Apply { file, common } => return apply(file, common).await,
-        PrivacyCommand::List(common) => return list(common).await.map(|()| ExitCode::SUCCESS),
-        PrivacyCommand::Retention(common) => return retention(common).await,
-        PrivacyCommand::Status(common) => {
-            return report(common, &common.open()?.privacy_status().await?);
-        }
+    match command {
+        PrivacyCommand::Export(args) => export::run(args).await,
+        PrivacyCommand::Erase(args) => erase(args).await,
+        PrivacyCommand::Apply { file, common } => apply(file, common).await,
+        PrivacyCommand::List(common) => list(common).await.map(|()| ExitCode::SUCCESS),
+        PrivacyCommand::Retention(common) => retention(common).await,
+        PrivacyCommand::Status(common) => report(common, &common.open()?.privacy_status().await?),
         PrivacyCommand::Hold { subject: NameArgs { name, common }, reason } => {
             let (subject, _) = common.open()?.find_subject(name).await?;
             let done =
                 format!("subject {} is under a legal hold, and retention is suspended", subject.id);
-            (
-                common,
-                PrivacyChange::Hold(Hold { subject, at: admin::now(), reason: reason.into() }),
-                done,
-            )
+            let hold = Hold { subject, at: admin::now(), reason: reason.into() };
+            commit(common, PrivacyChange::Hold(hold), &done).await
         }
         PrivacyCommand::Release(NameArgs { name, common }) => {
             let id = Subject::new(name).map_err(anyhow::Error::msg)?.id;
-            (
-                common,
-                PrivacyChange::Release(id),
-                format!("the legal hold on subject {id} is lifted"),
-            )
+            let done = format!("the legal hold on subject {id} is lifted");
+            commit(common, PrivacyChange::Release(id), &done).await
         }
         PrivacyCommand::Pseudonyms { role, off: true, common } => {
-            (common, PrivacyChange::Unpseudonymize(*role), format!("role {role} sees names"))
+            let change = PrivacyChange::Unpseudonymize(*role);
+            commit(common, change, &format!("role {role} sees names")).await
         }
-        PrivacyCommand::Pseudonyms { role, common, .. } => {
+        PrivacyCommand::Pseudonyms { role, off: false, common } => {
             let change =
                 PrivacyChange::Pseudonymize { role: *role, key: host::entropy::random_bytes() };
-            (common, change, format!("role {role} sees only pseudonyms"))
+            commit(common, change, &format!("role {role} sees only pseudonyms")).await
         }
-    };
-    common.open()?.change_privacy(change).await?;
-    emit_field(common.output, "done", &done).map(|()| ExitCode::SUCCESS)
+    }
 }
 
-async fn erase(
-    EraseArgs { subject: NameArgs { name, common }, yes, force }: &EraseArgs,
-) -> Result<ExitCode> {
-    let (cluster, at) = (common.open()?, admin::now());
+/// Commits a change, and confirms it with the text `done`.
+async fn commit(common: &ClusterArgs, change: PrivacyChange, done: &str) -> Result<ExitCode> {
+    common.open()?.change_privacy(change).await?;
+    emit_field(common.output, "done", done)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn erase(args: &EraseArgs) -> Result<ExitCode> {
+    let EraseArgs { subject: NameArgs { name, common }, yes, force } = args;
+    let cluster = common.open()?;
+    let at = admin::now();
     let (subject, preview) = cluster.find_subject(name).await?;
     let until = preview.latest.map_or(at, |latest| latest.clamp(at, at.plus_secs(MAX_LEAD_SECS)));
     let (covered, sampled) = preview.sampled;
@@ -161,6 +159,7 @@ async fn erase(
         plural(preview.mentions, "other finding", "other findings"),
         time(until),
     );
+
     if preview.latest > Some(until) {
         eprintln!(
             "watchfire: findings dated after {} are not erased; check their logs' clock",
@@ -173,6 +172,7 @@ async fn erase(
              erase each full name, such as NAME@DOMAIN"
         );
     }
+
     if !force && sampled >= MIN_SAMPLE && covered * 10 > sampled {
         emit_field(common.output, "plan", &plan)?;
         bail!(
@@ -183,11 +183,11 @@ async fn erase(
         emit_field(common.output, "plan", &plan)?;
         bail!("nothing was erased: review the data with `privacy export`, then add --yes");
     }
-    cluster
-        .change_privacy(PrivacyChange::Erase(Erasure { subject: subject.clone(), at, until }))
-        .await?;
+
+    let erasure = Erasure { subject, at, until };
+    cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await?;
     eprintln!("watchfire: the nodes {plan}");
-    report(common, &wait(&cluster, &[Erasure { subject, at, until }]).await?)
+    report(common, &wait(&cluster, &[erasure]).await?)
 }
 
 /// The output of `list`. The provider's covers all tenants, as a backup does.
@@ -204,7 +204,8 @@ async fn tenants(cluster: &ClusterClient) -> Result<Vec<Text>> {
     if cluster.transport.tenant().is_some() {
         return Ok(Vec::new());
     }
-    Ok(tenancy::list(cluster).await?.0.into_keys().collect())
+    let (tenants, ..) = tenancy::list(cluster).await?;
+    Ok(tenants.into_keys().collect())
 }
 
 async fn apply(file: &std::path::Path, common: &ClusterArgs) -> Result<ExitCode> {
@@ -270,6 +271,7 @@ async fn apply_list(
             result => applied.push(result.map(|_| erasure)?),
         }
     }
+
     let place =
         cluster.transport.tenant().map(|name| format!(" in tenant {name}")).unwrap_or_default();
     eprintln!("watchfire: applied {}{place}", plural(applied.len() as u64, "erasure", "erasures"));
@@ -282,22 +284,33 @@ async fn wait(cluster: &ClusterClient, erasures: &[Erasure]) -> Result<NodeResul
     // Followers learn of a commit a moment after the leader.
     loop {
         let known = cluster.erasure_list().await?.erasures;
-        let known: BTreeMap<_, _> = known.iter().map(|it| (it.subject.id, it.until)).collect();
-        if erasures.iter().all(|it| known.get(&it.subject.id) >= Some(&it.until.min(it.at))) {
+        let known: BTreeMap<_, _> =
+            known.iter().map(|erasure| (erasure.subject.id, erasure.until)).collect();
+        let is_known = |erasure: &Erasure| {
+            known.get(&erasure.subject.id) >= Some(&erasure.until.min(erasure.at))
+        };
+        if erasures.iter().all(is_known) {
             break;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    let (patience, mut stall) = (tokio::time::Instant::now() + CATCH_UP_TIME, Stall::new());
+
+    let catch_up_deadline = tokio::time::Instant::now() + CATCH_UP_TIME;
+    let mut stall = Stall::new();
     loop {
         let nodes = cluster.privacy_status().await?;
         let reachable = || nodes.values().flatten();
-        let is_settled = |it: &PrivacyStatus| match it.version == newest(&nodes) {
-            true => it.complete || it.error.is_some(),
-            false => tokio::time::Instant::now() > patience,
+        let is_settled = |status: &PrivacyStatus| {
+            if status.version == newest(&nodes) {
+                status.complete || status.error.is_some()
+            } else {
+                tokio::time::Instant::now() > catch_up_deadline
+            }
         };
-        let progress =
-            format!("{} segments left", reachable().map(|it| it.pending_segments).sum::<usize>());
+        let progress = format!(
+            "{} segments left",
+            reachable().map(|status| status.pending_segments).sum::<usize>()
+        );
         if stall.is_stalled(&bar, progress) || reachable().all(is_settled) {
             bar.finish_and_clear();
             return Ok(nodes);
@@ -310,29 +323,56 @@ fn newest(nodes: &NodeResults<PrivacyStatus>) -> u64 {
     nodes.values().flatten().map(|status| status.version).max().unwrap_or(0)
 }
 
-fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<ExitCode> {
-    let describe = |result: &Result<PrivacyStatus, admin::Error>| match result {
-        Err(error) => Err(format!("unreachable; it erases when it returns: {error}")),
-        Ok(PrivacyStatus { error: Some(error), .. }) => Err(format!("FAILED: {error}")),
-        Ok(it) if it.version < newest(nodes) => {
-            Err("behind; it erases when it has caught up".into())
+/// A node's progress with the erasures.
+struct ErasureState {
+    is_complete: bool,
+    description: String,
+}
+
+impl ErasureState {
+    fn new(result: &Result<PrivacyStatus, admin::Error>, newest_version: u64) -> Self {
+        let incomplete = |description| Self { is_complete: false, description };
+        match result {
+            Err(error) => incomplete(format!("unreachable; it erases when it returns: {error}")),
+            Ok(PrivacyStatus { error: Some(error), .. }) => incomplete(format!("FAILED: {error}")),
+            Ok(status) if status.version < newest_version => {
+                incomplete("behind; it erases when it has caught up".into())
+            }
+            Ok(status) if !status.complete => {
+                incomplete(format!("erasing, {} segments left", status.pending_segments))
+            }
+            Ok(status) => {
+                let erasures = plural(status.erasures as u64, "erasure", "erasures");
+                Self { is_complete: true, description: format!("has applied {erasures}") }
+            }
         }
-        Ok(it) if !it.complete => Err(format!("erasing, {} segments left", it.pending_segments)),
-        Ok(it) => Ok(format!("has applied {}", plural(it.erasures as u64, "erasure", "erasures"))),
-    };
-    let states: BTreeMap<&String, _> =
-        nodes.iter().map(|(name, it)| (name, describe(it))).collect();
-    let text = |(Ok(text) | Err(text)): &Result<String, String>| text.clone();
-    let value = |state: &Result<_, _>| json!({ "complete": state.is_ok(), "state": text(state) });
-    let values: BTreeMap<_, _> = states.iter().map(|(name, it)| (name, value(it))).collect();
-    let roles =
-        nodes.values().flatten().next().map(|it| it.pseudonymous_roles.clone()).unwrap_or_default();
+    }
+
+    fn to_json(&self) -> serde_json::Value {
+        json!({ "complete": self.is_complete, "state": self.description })
+    }
+}
+
+fn report(common: &ClusterArgs, nodes: &NodeResults<PrivacyStatus>) -> Result<ExitCode> {
+    let states: BTreeMap<&String, _> = nodes
+        .iter()
+        .map(|(name, result)| (name, ErasureState::new(result, newest(nodes))))
+        .collect();
+    let values: BTreeMap<_, _> =
+        states.iter().map(|(name, state)| (name, state.to_json())).collect();
+    let roles = nodes
+        .values()
+        .flatten()
+        .next()
+        .map(|status| status.pseudonymous_roles.clone())
+        .unwrap_or_default();
+
     emit(common.output, &json!({ "nodes": values, "pseudonymous_roles": roles }), || {
-        let lines = states.iter().map(|(name, state)| format!("{name:12} {}", text(state)));
+        let lines = states.iter().map(|(name, state)| format!("{name:12} {}", state.description));
         let limited = roles.iter().map(|role| format!("role {role} sees only pseudonyms"));
         lines.chain(limited).collect::<Vec<_>>().join("\n")
     })?;
-    Ok(exit::success_if(states.values().all(Result::is_ok)))
+    Ok(exit::success_if(states.values().all(|state| state.is_complete)))
 }
 
 async fn list(common: &ClusterArgs) -> Result<()> {
@@ -346,6 +386,7 @@ async fn list(common: &ClusterArgs) -> Result<()> {
         }
         return print_json(&json!(saved));
     }
+
     for Erasure { subject, at, until } in &list.erasures {
         println!("{}  erased {}, events until {}", subject.id, time(*at), time(*until));
     }
@@ -368,6 +409,7 @@ async fn retention(common: &ClusterArgs) -> Result<ExitCode> {
             Err(error) => eprintln!("watchfire: {name} is unreachable: {error}"),
         }
     }
+
     let is_suspended = nodes.values().flatten().any(|status| status.holds > 0);
     let values: Vec<_> =
         tables.iter().map(|(rules, nodes)| json!({ "nodes": nodes, "rules": rules })).collect();
@@ -375,12 +417,14 @@ async fn retention(common: &ClusterArgs) -> Result<ExitCode> {
         let mut lines = Vec::new();
         for (rules, nodes) in &tables {
             lines.push(format!("{:12} {:9} kept on {}", "data", "erasable", nodes.join(", ")));
-            let erasable = |rule: &RetentionRule| if rule.erasable { "yes" } else { "no" };
-            lines.extend(
-                rules.iter().map(|it| format!("{:12} {:9} {}", it.data, erasable(it), it.kept)),
-            );
+            for rule in *rules {
+                let erasable = if rule.erasable { "yes" } else { "no" };
+                lines.push(format!("{:12} {erasable:9} {}", rule.data, rule.kept));
+            }
         }
-        lines.extend(is_suspended.then(|| "a legal hold suspends all periods".to_owned()));
+        if is_suspended {
+            lines.push("a legal hold suspends all periods".to_owned());
+        }
         lines.join("\n")
     })?;
     Ok(exit::success_if(nodes.values().all(Result::is_ok)))

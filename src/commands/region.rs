@@ -97,6 +97,7 @@ fn text(status: &RegionsStatus) -> String {
         "region     serving  durable  home workloads owned  unserved last seen  directive\n"
             .to_owned();
     text.extend(status.regions.iter().map(|(name, region)| format_region(name, region)));
+
     let leads = if status.leads { "the leader" } else { "which is not the leader" };
     text +=
         &format!("workload balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
@@ -119,10 +120,12 @@ async fn apply_order(args: &RegionArgs, order: Option<RegionDirective>) -> Resul
     if args.plan {
         return show_plan(args.common.output, &cluster.plan_order(&args.region, order).await?);
     }
+
     let moved = cluster.set_region_order(&args.region, order).await?;
     let code = show_moved(args.common.output, &moved)?;
     if args.common.output == Output::Text {
-        let (done, count) = (moved.done.len(), moved.count());
+        let done = moved.done.len();
+        let count = moved.count();
         print(&format!("the change is in effect; {done} of {count} workloads have moved\n"))?;
         if !moved.is_complete() {
             print("the remaining moves continue; `watchfire region status` shows the progress\n")?;

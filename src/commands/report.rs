@@ -47,6 +47,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
         Period::parse(args.from.as_deref(), args.to.as_deref(), now).map_err(Error::msg)?;
     let source = FindingSource::connect(&args.common.cluster, None).await?;
     let evidence = compliance::collect(&source, args.controls, period, now).await?;
+
     let date = |time: &str| time.split('T').next().unwrap_or_default().to_owned();
     let name = format!(
         "watchfire-{}-{}-{}",
@@ -54,15 +55,19 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
         date(&evidence.from),
         date(&evidence.to)
     );
-    let [pdf, csv] = ["pdf", "csv"].map(|extension| args.out.join(format!("{name}.{extension}")));
+    let pdf = args.out.join(format!("{name}.pdf"));
+    let csv = args.out.join(format!("{name}.csv"));
     let brand = super::tenants::brand(&args.common.open()?).await?;
     host::files::write(&pdf, &export::evidence_pdf(&evidence, &brand), true)?;
     host::files::write(&csv, &export::evidence_csv(&evidence), true)?;
-    evidence.incomplete.iter().for_each(|problem| eprintln!("watchfire: incomplete: {problem}"));
+
+    for problem in &evidence.incomplete {
+        eprintln!("watchfire: incomplete: {problem}");
+    }
     emit(args.common.output, &json!({ "pdf": pdf, "csv": csv, "evidence": evidence }), || {
-        let line = |it: &report::controls::EvidenceSection| {
-            let rows = text::plural(it.rows.len() as u64, "row", "rows");
-            format!("{:46} {rows:>11}  {}\n", it.title, it.controls)
+        let line = |section: &report::controls::EvidenceSection| {
+            let rows = text::plural(section.rows.len() as u64, "row", "rows");
+            format!("{:46} {rows:>11}  {}\n", section.title, section.controls)
         };
         let sections: String = evidence.sections.iter().map(line).collect();
         format!(

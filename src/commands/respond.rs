@@ -190,45 +190,53 @@ fn start_request(args: &RunArgs) -> StartRunRequest {
 async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
     let all = common.open()?.proposals(finding).await?;
     emit(common.output, &json!({ "proposals": all }), || {
-        let one = |proposal: &PlaybookProposal| {
-            let minutes = proposal.minutes.map(|m| text::plural(m as u64, "minute", "minutes"));
-            let duration = minutes.map_or_else(String::new, |minutes| format!(", {minutes}"));
-            let mark = if proposal.is_eligible { "" } else { "not applicable: " };
-            let (name, reason) = (visible(&proposal.playbook), visible(&proposal.rationale));
-            format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
-        };
-        let best = all.first().filter(|one| one.is_eligible);
-        let next = best.map(|proposal| {
-            format!("next: watchfire respond run {:?} --finding {finding}", proposal.playbook)
-        });
-        match all.is_empty() {
-            true => "no active playbooks; see `watchfire playbook sample --help`".into(),
-            false => all.iter().map(one).collect::<String>() + &next.unwrap_or_default(),
+        if all.is_empty() {
+            return "no active playbooks; see `watchfire playbook sample --help`".into();
         }
+
+        let mut text: String = all.iter().map(format_proposal).collect();
+        if let Some(best) = all.first().filter(|proposal| proposal.is_eligible) {
+            text += &format!("next: watchfire respond run {:?} --finding {finding}", best.playbook);
+        }
+        text
     })
+}
+
+fn format_proposal(proposal: &PlaybookProposal) -> String {
+    let minutes = proposal.minutes.map(|count| text::plural(count as u64, "minute", "minutes"));
+    let duration = minutes.map_or_else(String::new, |minutes| format!(", {minutes}"));
+    let mark = if proposal.is_eligible { "" } else { "not applicable: " };
+    let name = visible(&proposal.playbook);
+    let reason = visible(&proposal.rationale);
+    format!("{name}: {mark}{reason}{duration}\n{}", format_plan(&proposal.plan, "  "))
+}
+
+fn format_queued(response: &QueuedResponse) -> String {
+    let QueuedResponse { finding, severity, hours, .. } = response;
+    let entity = visible(&response.entity);
+    let playbook = visible(&response.playbook);
+    let success = 100.0 * response.success;
+    format!("\n  {finding} {severity:8} {entity:24} {playbook} ({success:.0}%, {hours} h)")
 }
 
 async fn queue(hours: f64, common: &ClusterArgs) -> Result<()> {
     let queue = common.open()?.response_queue(hours).await?;
     emit(common.output, &json!(queue), || {
-        let line = |it: &QueuedResponse| {
-            let QueuedResponse { finding, severity, hours, .. } = it;
-            let (entity, playbook) = (visible(&it.entity), visible(&it.playbook));
-            let success = 100.0 * it.success;
-            format!("\n  {finding} {severity:8} {entity:24} {playbook} ({success:.0}%, {hours} h)")
-        };
         let mut text =
             format!("scheduled, {:.2} of {hours} analyst hours:", queue.allocated_hours());
-        text.extend(queue.scheduled.iter().map(line));
+        text.extend(queue.scheduled.iter().map(format_queued));
         if !queue.deferred.is_empty() {
             text += "\ndeferred for lack of hours:";
-            text.extend(queue.deferred.iter().map(line));
+            text.extend(queue.deferred.iter().map(format_queued));
         }
+
         for (count, label) in [
             (queue.without_playbook, "open findings without a suitable playbook"),
             (queue.omitted, "less urgent findings that were not considered"),
         ] {
-            text.extend((count > 0).then(|| format!("\n{label}: {count}")));
+            if count > 0 {
+                _ = write!(text, "\n{label}: {count}");
+            }
         }
         text
     })
@@ -251,17 +259,17 @@ async fn start(args: &RunArgs) -> Result<()> {
 
 async fn list(common: &ClusterArgs) -> Result<()> {
     let cluster = common.open()?;
-    let (all, stopped) = (cluster.runs().await?, cluster.are_responses_stopped().await?);
+    let all = cluster.runs().await?;
+    let stopped = cluster.are_responses_stopped().await?;
     emit(common.output, &json!({ "runs": all, "stopped": stopped }), || {
-        let stopped = match stopped {
-            true => "all responses are stopped; resume them with `watchfire respond resume`\n",
-            false => "",
-        };
-        stopped.to_owned()
-            + &match all.is_empty() {
-                true => "no playbook runs yet; see `watchfire respond --help`".into(),
-                false => all.iter().map(format_run).collect::<Vec<_>>().join("\n"),
-            }
+        let mut text = String::new();
+        if stopped {
+            text += "all responses are stopped; resume them with `watchfire respond resume`\n";
+        }
+        if all.is_empty() {
+            text += "no playbook runs yet; see `watchfire respond --help`";
+        }
+        text + &all.iter().map(format_run).collect::<Vec<_>>().join("\n")
     })
 }
 
@@ -270,8 +278,10 @@ fn format_run(run: &RunSummary) -> String {
     let RunSummary { id, started, .. } = run;
     let is_undone = run.undo.as_ref().is_some_and(|undo| undo.status == UndoStatus::Undone);
     let status = if is_undone { "undone" } else { &run.status };
-    let (playbook, entity) = (visible(&run.playbook), visible(&run.entity));
+    let playbook = visible(&run.playbook);
+    let entity = visible(&run.entity);
     let mut text = format!("{id}  {started}  {status:9} {playbook}{about}{entity}");
+
     let outcome = match (&run.undo, &run.last_decision) {
         (Some(undo), _) if run.status != "waiting" => undo.to_string(),
         (_, Some(decision)) if run.detail.is_empty() => decision.to_string(),
@@ -296,13 +306,16 @@ fn format_run_details(run: &RunDetail) -> String {
         let at = undo.at.as_ref().map_or_else(String::new, |at| format!(" at {at}"));
         _ = write!(text, "\n{}{at}", visible(&undo.to_string()));
     }
+
     for step in &run.steps {
-        let (status, indent) = (&step.status, "  ".repeat(step.depth));
+        let status = &step.status;
+        let indent = "  ".repeat(step.depth);
         _ = write!(text, "\n  {status:8} {indent}{}", visible(&step.name));
         if !step.result.is_empty() {
             _ = write!(text, ": {}", visible(&step.result));
         }
     }
+
     for effect in &run.effects {
         let end = match (&effect.undone_at, &effect.until) {
             (Some(at), _) => format!(", undone at {at}"),
@@ -311,23 +324,33 @@ fn format_run_details(run: &RunDetail) -> String {
         };
         _ = write!(text, "\neffect: {}{end}", visible(&effect.description));
     }
+
+    text += &format_questions(run);
+    if let Some(link) = &run.link {
+        _ = write!(text, "\n{}", visible(link));
+    }
+    text
+}
+
+/// Formats a run's pending questions, with the command for each possible answer.
+fn format_questions(run: &RunDetail) -> String {
+    let mut text = String::new();
     for question in &run.questions {
         _ = write!(text, "\n{}", visible(&question.text));
         for line in question.plan.iter().chain(&question.undo) {
             _ = write!(text, "\n  {}", visible(line));
         }
+
         _ = write!(text, "\n  Answer by {}:", question.deadline);
         let question_flag = match run.questions.len() {
             1 => String::new(),
             _ => format!(" --question {}", question.key),
         };
         for answer in &question.answers {
-            let (answer, id) = (answer.name(), &run.summary.id);
+            let answer = answer.name();
+            let id = &run.summary.id;
             _ = write!(text, "\n    watchfire respond {answer} {id}{question_flag}");
         }
-    }
-    if let Some(link) = &run.link {
-        _ = write!(text, "\n{}", visible(link));
     }
     text
 }
@@ -347,6 +370,7 @@ async fn send_reply(args: &ReplyArgs, answer: AnswerKind) -> Result<()> {
         values: args.values.iter().cloned().collect(),
     };
     args.common.open()?.answer_run(&args.run, reply, "").await?;
+
     let run = &args.run;
     emit(args.common.output, &json!({ "answered": run }), || {
         format!("answer recorded; see: watchfire respond show {run}")

@@ -41,7 +41,9 @@ pub async fn run(args: &Arguments) -> Result<()> {
         Some(name) => RiskQuery::Entity { name, is_account: None, has_history: true, at },
         None => RiskQuery::Top { limit: args.limit, at },
     };
-    let all = args.common.open().await?.0.risk(query).await?;
+
+    let (source, _) = args.common.open().await?;
+    let all = source.risk(query).await?;
     match all.first().filter(|_| args.name.is_some()) {
         Some(risk) => emit(args.common.output, &json!(RiskView::from(risk)), || explain(risk)),
         None => {
@@ -57,7 +59,8 @@ fn explain(risk: &EntityRisk) -> String {
     for part in &risk.parts {
         let id =
             part.finding.map_or("model score".into(), |(id, _)| format!("{:.12}", id.to_string()));
-        let (at, title) = (time(part.time), visible(&part.title));
+        let at = time(part.time);
+        let title = visible(&part.title);
         lines.push(format!("{:7.1}  {id:12}  {at}  {title}", part.points));
     }
     lines.join("\n")
@@ -67,18 +70,16 @@ fn rank(all: &[EntityRisk]) -> String {
     if all.is_empty() {
         return "no host or account is at risk; for older logs, pass their time with --at".into();
     }
+
     let line = |score: &str, level: &str, name: &str, part: &str| {
         format!("{score:>5}  {level:6}  {name:28}  {part}")
     };
-    let rows = all.iter().map(|it| {
-        let part = it.parts.first().map(|part| visible(&part.title)).unwrap_or_default();
-        line(
-            &format!("{:.1}", it.score),
-            it.level().name(),
-            &visible(&it.entity.to_string()),
-            &part,
-        )
-    });
-    let head = line("score", "level", "host or account", "largest part");
-    std::iter::once(head).chain(rows).collect::<Vec<_>>().join("\n")
+    let mut lines = vec![line("score", "level", "host or account", "largest part")];
+    for risk in all {
+        let score = format!("{:.1}", risk.score);
+        let name = visible(&risk.entity.to_string());
+        let part = risk.parts.first().map(|part| visible(&part.title)).unwrap_or_default();
+        lines.push(line(&score, risk.level().name(), &name, &part));
+    }
+    lines.join("\n")
 }

@@ -102,6 +102,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
         all_fields: arguments.all_fields,
         ..SearchRequest::default()
     };
+
     let search = Search::new(&request, host::clock::wall())?;
     if let Some(title) = &arguments.as_rule {
         return print(&search.query.to_rule(title, "medium")?);
@@ -113,17 +114,14 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let format = arguments.output.unwrap_or(default);
     let is_json = format == Format::Json;
     ensure!(!(arguments.all && is_json), "--all needs --output ndjson or csv, not json");
+
     let mut printer = Printer::new(format);
     if arguments.logs.is_empty() {
         let config = arguments.cluster.as_deref().unwrap_or(Path::new(LOCAL_CLUSTER));
         let has_cluster = arguments.cluster.is_some() || config.exists();
         ensure!(has_cluster, "there is no ./watchfire-cluster: name log files, or use --cluster");
-        crate::block_on(search_cluster(
-            &ClusterClient::open(config)?,
-            request,
-            wanted,
-            &mut printer,
-        ))?;
+        let cluster = ClusterClient::open(config)?;
+        crate::block_on(search_cluster(&cluster, request, wanted, &mut printer))?;
     } else {
         ensure!(limit <= MAX_EVENTS, "for more than {MAX_EVENTS} events of files, use --all");
         files::search(arguments, &search, &mut printer)?;
@@ -149,7 +147,8 @@ async fn search_cluster(
     loop {
         let page = with_spinner(cluster.search(&request)).await?;
         wanted -= page.events.len();
-        (request.after, request.limit) = (page.next.clone(), Some(wanted.min(MAX_EVENTS)));
+        request.after = page.next.clone();
+        request.limit = Some(wanted.min(MAX_EVENTS));
         printer.page(page)?;
         if request.after.is_none() || wanted == 0 {
             return Ok(());

@@ -133,6 +133,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     if arguments.source.is_some() && inputs.len() > 1 {
         bail!("--source requires a single log, but {} were given", inputs.len());
     }
+
     let runtime = crate::runtime()?;
     let result: Result<ExitCode> = runtime.block_on(async {
         let stopped = crate::commands::detect::shutdown_channel();
@@ -145,6 +146,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     });
     // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
+
     let code = result?;
     // With `--follow`, a missing file may appear later.
     Ok(if problems.is_empty() || arguments.follow { code } else { exit::FAILED.into() })
@@ -158,6 +160,7 @@ async fn send_all(
     let state = host::paths::state_dir(arguments.state.clone());
     let cluster = ClusterClient::open(&arguments.cluster)?;
     let positions = PositionStore::open(&state, &arguments.cluster, cluster.transport.tenant())?;
+
     let bar = progress_bar(arguments, &inputs);
     let output = bar.clone();
     let settings = ShipperConfig {
@@ -172,6 +175,7 @@ async fn send_all(
         timeout: Duration::from_secs(arguments.patience.max(1)),
         warn: Box::new(move |message| output.suspend(|| eprintln!("watchfire: {message}"))),
     };
+
     let shipper = LogShipper::new(cluster, positions, settings);
     let inputs = inputs.into_iter().map(|(input, _)| input).collect();
     let shipping = shipper.run(inputs, stopped, |view| {
@@ -180,12 +184,24 @@ async fn send_all(
     });
     let (logs, names) = shipping.await?;
     bar.finish_and_clear();
+
     let failed = logs.iter().any(|log| log.error.is_some());
+    print_outcomes(arguments, logs, &names)?;
+    Ok(exit::success_if(!failed))
+}
+
+/// Prints the outcome of each log. `names` are those of the nodes, by ID.
+fn print_outcomes(
+    arguments: &Arguments,
+    logs: Vec<ShipOutcome>,
+    names: &BTreeMap<u64, String>,
+) -> Result<()> {
     let rules = logs.iter().any(|log| !log.kinds.is_empty()).then(|| RuleSet::load(true, &[]).0);
     let mut output: BTreeMap<String, Value> = BTreeMap::new();
     let log_count = logs.len();
     let total: u64 = logs.iter().map(|log| log.counts.events).sum();
     let analyzed: u64 = logs.iter().map(ShipOutcome::analyzed).sum();
+
     for log in logs {
         let name = |node: &u64| names.get(node).cloned().unwrap_or_else(|| format!("node {node}"));
         let scored_by =
@@ -198,12 +214,13 @@ async fn send_all(
             report.print();
         }
     }
+
     if arguments.output == Output::Json {
         println!("{}", serde_json::to_string_pretty(&output)?);
     } else if log_count > 1 {
         println!("total: {total} events in {log_count} logs, {analyzed} of them new");
     }
-    Ok(exit::success_if(!failed))
+    Ok(())
 }
 
 /// With more logs, the text lists only those with a problem.
@@ -219,8 +236,8 @@ struct LogReport {
 
 impl LogReport {
     fn json(self) -> Value {
-        let (scored, Self { log, durability, scored_by, unrecognised }) =
-            (self.log.analyzed(), self);
+        let scored = self.log.analyzed();
+        let Self { log, durability, scored_by, unrecognised } = self;
         let counts = log.counts;
         json!({
             "acknowledged": log.error.is_none(), "durability": durability, "offset": log.offset,
@@ -240,20 +257,24 @@ impl LogReport {
     fn print(&self) {
         let Self { log, durability, scored_by, unrecognised } = self;
         let by: Vec<String> =
-            scored_by.iter().map(|(n, events)| format!("{events} on {n}")).collect();
+            scored_by.iter().map(|(node, events)| format!("{events} on {node}")).collect();
         let now = match (log.analyzed(), log.duplicates) {
             (0, _) => "nothing new".to_owned(),
             (_, 0) => by.join(", "),
             (scored, _) => scored.to_string(),
         };
-        let (name, events, durability) = (&log.name, log.counts.events, durability.name());
+        let name = &log.name;
+        let events = log.counts.events;
+        let durability = durability.name();
         println!("{name}: {events} events acknowledged ({durability}); analyzed now: {now}");
+
         if log.duplicates > 0 {
             println!(
                 "  {} events were skipped: the cluster had already analyzed them",
                 log.duplicates
             );
         }
+
         let quarantined = log.counts.quarantined;
         if quarantined > 0 && log.quarantined.is_empty() {
             println!(
@@ -266,6 +287,7 @@ impl LogReport {
                 println!("  line {line}: {reason}: {excerpt}");
             }
         }
+
         if let Some(reason) = &log.error {
             println!("  incomplete: {reason}");
         }
@@ -281,6 +303,7 @@ fn progress_bar(arguments: &Arguments, inputs: &Inputs) -> ProgressBar {
     if arguments.quiet {
         return ProgressBar::hidden();
     }
+
     let name = match &inputs[..] {
         [(input, _)] => input.to_string(),
         _ => format!("{} logs", inputs.len()),

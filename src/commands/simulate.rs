@@ -177,6 +177,7 @@ pub fn run(command: &SimulateCommand) -> ExitCode {
         SimulateCommand::Probe { json } => real::probe(*json),
         SimulateCommand::List { name } => list(name.as_deref()),
     };
+
     match result {
         Ok(RunVerdict::Pass) => ExitCode::SUCCESS,
         Ok(RunVerdict::Fail) => ExitCode::from(exit::FAILED),
@@ -194,8 +195,9 @@ fn list(name: Option<&str>) -> Result<RunVerdict> {
         print!("{text}");
         return Ok(RunVerdict::Pass);
     }
+
     for (name, text) in library::EXPERIMENTS {
-        let about = Experiment::parse(text).map(|e| e.about).unwrap_or_default();
+        let about = Experiment::parse(text).map(|experiment| experiment.about).unwrap_or_default();
         println!("{name:24} {about}");
     }
     Ok(RunVerdict::Pass)
@@ -210,10 +212,11 @@ pub fn simulated_experiments() -> Vec<ExperimentInfo> {
         WorldKind::InProcess => vec![Simulated::InProcess],
         WorldKind::Processes | WorldKind::All => Vec::new(),
     };
-    let all = parsed.map(|e| ExperimentInfo {
-        name: e.name,
-        description: e.about,
-        worlds: worlds(e.world),
+
+    let all = parsed.map(|experiment| ExperimentInfo {
+        name: experiment.name,
+        description: experiment.about,
+        worlds: worlds(experiment.world),
     });
     all.filter(|known| !known.worlds.is_empty()).collect()
 }
@@ -232,9 +235,9 @@ fn load_experiment(name_or_path: &str) -> Result<Experiment> {
 fn parse_seeds(text: &str) -> Result<SeedRange, String> {
     let invalid = || format!("`{text}` is not a range of seeds such as 1..200");
     let (from, to) = text.split_once("..").unwrap_or((text, text));
-    let (from, to): (u64, u64) =
-        (from.parse().map_err(|_| invalid())?, to.parse().map_err(|_| invalid())?);
-    let count = to.checked_sub(from).and_then(|n| n.checked_add(1)).ok_or_else(invalid)?;
+    let from: u64 = from.parse().map_err(|_| invalid())?;
+    let to: u64 = to.parse().map_err(|_| invalid())?;
+    let count = to.checked_sub(from).and_then(|span| span.checked_add(1)).ok_or_else(invalid)?;
     Ok(SeedRange { from, count })
 }
 
@@ -249,6 +252,7 @@ fn parse_world(text: &str) -> Result<WorldKind, String> {
 }
 
 fn parse_time(text: &str) -> Result<u64, String> {
-    let micros = simulations::experiment::signed_micros(text).and_then(|m| u64::try_from(m).ok());
+    let micros =
+        simulations::experiment::signed_micros(text).and_then(|signed| u64::try_from(signed).ok());
     micros.ok_or_else(|| format!("`{text}` is not a time such as 41.203s"))
 }

@@ -98,13 +98,13 @@ pub struct RemoveArgs {
 }
 
 pub async fn run(command: &SiteCommand) -> Result<ExitCode> {
-    let (common, verb, name) = match command {
-        SiteCommand::List(common) => return list(common).await,
-        SiteCommand::Move(MoveArgs { name, to, plan, common }) => {
-            return match plan {
-                true => show_plan(common.output, &common.open()?.plan_site_move(name, to).await?),
-                false => show_moved(common.output, &common.open()?.move_site(name, to).await?),
-            };
+    match command {
+        SiteCommand::List(common) => list(common).await,
+        SiteCommand::Move(MoveArgs { name, to, plan: true, common }) => {
+            show_plan(common.output, &common.open()?.plan_site_move(name, to).await?)
+        }
+        SiteCommand::Move(MoveArgs { name, to, plan: false, common }) => {
+            show_moved(common.output, &common.open()?.move_site(name, to).await?)
         }
         SiteCommand::Add(args) => {
             let site = NewSite {
@@ -115,18 +115,21 @@ pub async fn run(command: &SiteCommand) -> Result<ExitCode> {
                 networks: args.networks.clone(),
             };
             args.common.open()?.add_site(site).await?;
-            (&args.common, "added", &args.name)
+            confirm(&args.common, "added", &args.name)
         }
         SiteCommand::Set(SetArgs { name, failover, networks, common }) => {
             let networks = Some(networks.as_slice()).filter(|all| !all.is_empty());
             common.open()?.update_site(name, failover.clone(), networks).await?;
-            (common, "changed", name)
+            confirm(common, "changed", name)
         }
         SiteCommand::Remove(RemoveArgs { name, common }) => {
             common.open()?.remove_site(name).await?;
-            (common, "removed", name)
+            confirm(common, "removed", name)
         }
-    };
+    }
+}
+
+fn confirm(common: &ClusterArgs, verb: &str, name: &str) -> Result<ExitCode> {
     emit(common.output, &json!({ verb: name }), || format!("{verb} site {}", visible(name)))?;
     Ok(ExitCode::SUCCESS)
 }
@@ -136,9 +139,8 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
     if common.output == Output::Json {
         print_json(&json!(status))?;
     } else if status.enabled {
-        print(
-            &(sites_table(&status)? + &nodes_table(&status)? + &unreachable(&status.unreachable)),
-        )?;
+        let tables = sites_table(&status)? + &nodes_table(&status)?;
+        print(&(tables + &unreachable(&status.unreachable)))?;
     } else {
         print("no sites yet: events are routed by entity until every member is upgraded\n")?;
     }
@@ -151,13 +153,16 @@ fn sites_table(status: &SitesStatus) -> Result<String> {
             .to_owned();
     for (name, site) in &status.sites {
         let SiteStatus { home, failover, .. } = site;
-        let [standby, owner] =
-            [site.standby.as_deref(), site.owner.as_deref()].map(|it| it.unwrap_or("none"));
-        let (name, rate, state) = (visible(name), number(site.events_per_second), site.state());
+        let standby = site.standby.as_deref().unwrap_or("none");
+        let owner = site.owner.as_deref().unwrap_or("none");
+        let name = visible(name);
+        let rate = number(site.events_per_second);
+        let state = site.state();
         writeln!(
             text,
             "{name:16} {home:10} {failover:12} {standby:10} {owner:12} {rate:>8} {state}"
         )?;
+
         if let Some(parent) = &site.parent {
             let networks: Vec<String> = site.networks.iter().map(ToString::to_string).collect();
             writeln!(text, "  takes {} from {}", networks.join(", "), visible(parent))?;
@@ -174,7 +179,8 @@ fn nodes_table(status: &SitesStatus) -> Result<String> {
     for (name, node) in &status.nodes {
         let capacity =
             format!("{}{}", if node.estimated { "~" } else { "" }, number(node.capacity));
-        let (rate, used) = (number(node.events_per_second), node.utilization());
+        let rate = number(node.events_per_second);
+        let used = node.utilization();
         writeln!(text, "{name:12} {rate:>8} {capacity:>9} {used:>4}% {}", node.round_trips())?;
     }
     Ok(text)

@@ -95,6 +95,7 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let tls = Arc::new(tls_options(arguments.ca.as_deref())?.client_config().map_err(Error::msg)?);
     let mut tail =
         Tail { arguments, key: api_key()?, tls, position: None, printed: 0, has_subscribed: false };
+
     for (attempt, url) in urls.iter().cycle().enumerate() {
         match tail.follow(url) {
             Ok(()) => break,
@@ -123,6 +124,7 @@ impl Tail<'_> {
         if !is_secure {
             return Ok(Box::new(socket));
         }
+
         let session = ClientConnection::new(Arc::clone(&self.tls), host.to_owned().try_into()?)?;
         Ok(Box::new(StreamOwned::new(session, socket)))
     }
@@ -132,11 +134,14 @@ impl Tail<'_> {
         let mut request = address.into_client_request().map_err(lost)?;
         let bearer = format!("Bearer {}", self.key).parse().context("invalid API key");
         request.headers_mut().insert("authorization", bearer.map_err(Failure::Fatal)?);
-        let (uri, is_secure) = (request.uri(), url.starts_with("https"));
+
+        let uri = request.uri();
+        let is_secure = url.starts_with("https");
         let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
         let port = uri.port_u16().unwrap_or(if is_secure { 443 } else { 80 });
-        match tungstenite::client(request.clone(), self.open(host, port, is_secure).map_err(lost)?)
-        {
+        let connection = self.open(host, port, is_secure).map_err(lost)?;
+
+        match tungstenite::client(request.clone(), connection) {
             Ok((socket, _)) => Ok(socket),
             Err(HandshakeError::Failure(tungstenite::Error::Http(response)))
                 if matches!(response.status().as_u16(), 401 | 403) =>
@@ -173,6 +178,8 @@ impl Tail<'_> {
             socket.send(Message::text(command.to_string())).map_err(lost)
         };
         send(&mut socket, self.subscription())?;
+
+        // The sequence number of the last acknowledgement, until the server has confirmed it.
         let mut unconfirmed = Value::Null;
         while Some(self.printed) != self.arguments.count || !unconfirmed.is_null() {
             let Message::Text(text) = socket.read().map_err(lost)? else { continue };
@@ -182,8 +189,10 @@ impl Tail<'_> {
                     if self.has_subscribed { Failure::Connection } else { Failure::Fatal };
                 return Err(failure(anyhow!("{}", visible(error))));
             }
+
             match message["event"].as_str().unwrap_or_default() {
-                "subscribed" if !std::mem::replace(&mut self.has_subscribed, true) => {
+                "subscribed" if !self.has_subscribed => {
+                    self.has_subscribed = true;
                     eprintln!("waiting for findings from {url}");
                 }
                 "finding" if Some(self.printed) != self.arguments.count => {
@@ -201,6 +210,7 @@ impl Tail<'_> {
                 }
                 _ => {}
             }
+
             // A new node replays from an earlier time, which its confirmation would skip.
             let is_reconfirmation = message["event"] == "subscribed" && self.position.is_some();
             if let Some(id) = message["id"].as_str().filter(|_| !is_reconfirmation) {
@@ -213,9 +223,10 @@ impl Tail<'_> {
     fn print(&mut self, finding: &Value) -> io::Result<()> {
         let text =
             |pointer| visible(finding.pointer(pointer).and_then(Value::as_str).unwrap_or(""));
-        let line = match self.arguments.json {
-            true => finding.to_string(),
-            false => format!(
+        let line = if self.arguments.json {
+            finding.to_string()
+        } else {
+            format!(
                 "{}  {:13} {:11} {:.12}  {} {}: {}",
                 text("/last_seen"),
                 text("/severity").to_uppercase(),
@@ -224,8 +235,9 @@ impl Tail<'_> {
                 text("/class"),
                 text("/entity/name"),
                 text::plural(finding["verdicts"].as_u64().unwrap_or(0), "event", "events"),
-            ),
+            )
         };
+
         writeln!(io::stdout(), "{}", text::escape_controls(&line))?;
         self.printed += 1;
         Ok(())

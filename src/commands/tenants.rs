@@ -6,8 +6,10 @@ use anyhow::{Context as _, Result, anyhow, bail};
 use clap::{Args, Subcommand};
 use coordination::control_log::limits::MAX_LOGO_BYTES;
 use coordination::control_log::tenants::{Brand, TenantSettings, check_tenant_name, guest_name};
+use domain::Text;
 use node::bootstrap::{Command, Role};
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -131,7 +133,8 @@ pub async fn run(command: &TenantsCommand) -> Result<()> {
 /// Returns the brand of the client's tenant.
 pub async fn brand(cluster: &ClusterClient) -> Result<Brand> {
     let Some(name) = cluster.transport.tenant() else { return Ok(Brand::default()) };
-    let own = tenancy::list(cluster).await?.0.remove(name).map(|it| it.settings.brand);
+    let (mut tenants, _) = tenancy::list(cluster).await?;
+    let own = tenants.remove(name).map(|tenant| tenant.settings.brand);
     let brand = own.unwrap_or_default();
     Ok(Brand { title: brand.title.or(Some(name.into())), ..brand })
 }
@@ -139,7 +142,7 @@ pub async fn brand(cluster: &ClusterClient) -> Result<Brand> {
 fn parse_period(text: &str) -> Result<String, &'static str> {
     let shape: String = text.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect();
     let is_valid = ["0000", "0000-00", "0000-00-00"].contains(&&*shape);
-    is_valid.then(|| text.to_owned()).ok_or("expected YYYY, YYYY-MM or YYYY-MM-DD")
+    if is_valid { Ok(text.to_owned()) } else { Err("expected YYYY, YYYY-MM or YYYY-MM-DD") }
 }
 
 fn parse_colour(text: &str) -> Result<[u8; 3]> {
@@ -173,13 +176,15 @@ impl SettingsArgs {
             }
             Ok(())
         }
+
         let TenantSettings { quotas, brand, site, has_host_access } = settings;
         quotas.records_per_second = self.records_per_second.unwrap_or(quotas.records_per_second);
-        quotas.archive_bytes = self.archive_gb.map_or(quotas.archive_bytes, |it| (it * 1e9) as u64);
+        quotas.archive_bytes = self.archive_gb.map_or(quotas.archive_bytes, |gb| (gb * 1e9) as u64);
         quotas.searches_per_hour = self.searches_per_hour.unwrap_or(quotas.searches_per_hour);
         *has_host_access = self.host_access.unwrap_or(*has_host_access);
-        set(site, self.site.as_ref(), |it| Ok(it.into()))?;
-        set(&mut brand.title, self.title.as_ref(), |it| Ok(it.into()))?;
+
+        set(site, self.site.as_ref(), |text| Ok(text.into()))?;
+        set(&mut brand.title, self.title.as_ref(), |text| Ok(text.into()))?;
         set(&mut brand.colour, self.colour.as_ref(), parse_colour)?;
         let logo = |path: &str| read_logo(&PathBuf::from(path)).with_context(|| path.to_owned());
         set(&mut brand.logo, self.logo.as_ref(), logo)
@@ -187,30 +192,38 @@ impl SettingsArgs {
 }
 
 async fn put(args: &SettingsArgs, is_new: bool) -> Result<()> {
-    let (cluster, name) = (args.common.open()?, args.name.as_str());
+    let cluster = args.common.open()?;
+    let name = args.name.as_str();
     check_tenant_name(name)?;
-    let mut settings = match (tenancy::list(&cluster).await?.0.remove(name), is_new) {
+
+    let (mut tenants, _) = tenancy::list(&cluster).await?;
+    let mut settings = match (tenants.remove(name), is_new) {
         (None, true) => TenantSettings::default(),
         (Some(existing), false) => existing.settings,
         (Some(_), true) => bail!("tenant {name} already exists; change it with `tenants set`"),
         (None, false) => bail!("tenant {name} not found; `tenants list` shows all"),
     };
     args.apply(&mut settings)?;
+
     cluster.propose(Command::PutTenant { name: name.into(), settings: settings.into() }).await?;
     if is_new && !cluster.wait_for_tenant(name, START_TIMEOUT).await {
         eprintln!("watchfire: some nodes have not started {name} yet; they will when they can");
     }
-    emit(args.common.output, &json!({ "tenant": name }), || match is_new {
-        true => format!(
+
+    let text = if is_new {
+        format!(
             "added tenant {name}; create its first key with `watchfire --tenant {name} access key \
              NAME --role shipper`"
-        ),
-        false => format!("changed tenant {name}"),
-    })
+        )
+    } else {
+        format!("changed tenant {name}")
+    };
+    emit(args.common.output, &json!({ "tenant": name }), || text)
 }
 
 async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
-    let (cluster, user) = (args.common.open()?, visible(&args.user));
+    let cluster = args.common.open()?;
+    let user = visible(&args.user);
     if role.is_some() && !cluster.access().await?.users().contains_key(&*args.user) {
         bail!("user {user} not found; users exist once they have signed in (see `access list`)");
     }
@@ -219,6 +232,7 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
             "the roles of SSO users follow their groups; set `tenants` under [[api.openid.groups]]"
         );
     }
+
     let name = guest_name(&args.user);
     let command = match role {
         Some(role) => Command::PutPerson { name, role, locked: false, now: admin::now() },
@@ -227,6 +241,7 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
     for tenant in &args.tenants {
         cluster.propose(command.in_tenant(tenant)).await.with_context(|| visible(tenant))?;
     }
+
     let value = json!({ "user": args.user, "role": role, "tenants": args.tenants });
     emit(args.common.output, &value, || {
         let role = role.map_or("no role".into(), |role| format!("role {role}"));
@@ -234,11 +249,8 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
     })
 }
 
-fn to_json(
-    name: &str,
-    TenantStatus { settings, guests, usage }: &TenantStatus,
-    period: &str,
-) -> Value {
+fn to_json(name: &str, status: &TenantStatus, period: &str) -> Value {
+    let TenantStatus { settings, guests, usage } = status;
     json!({
         "name": name,
         "title": settings.brand.title,
@@ -258,34 +270,35 @@ async fn list(period: Option<&str>, common: &ClusterArgs) -> Result<()> {
     if !missing.is_empty() {
         eprintln!("watchfire: the usage lacks that of {}: unreachable", text::list(&missing));
     }
-    let tenants: Vec<Value> = all.iter().map(|(name, it)| to_json(name, it, period)).collect();
-    emit(
-        common.output,
-        &json!({ "period": period, "tenants": tenants, "unreachable": missing }),
-        || {
-            if all.is_empty() {
-                return "no tenants; add one with `watchfire tenants add NAME`".into();
-            }
-            let mut text = format!(
-                "{:20} {:>14} {:>9} {:>10}  QUOTAS PER NODE\n",
-                "TENANT", "RECORDS", "SEARCHES", "ARCHIVE"
-            );
-            for (name, TenantStatus { settings: TenantSettings { quotas, .. }, usage, .. }) in &all
-            {
-                let total = usage.total(period);
-                _ = writeln!(
-                    text,
-                    "{:20} {:>14} {:>9} {:>10}  {} records/s, {} searches/h, {}",
-                    &**name,
-                    number(total.records),
-                    number(total.searches),
-                    bytes(usage.archive_bytes),
-                    number(quotas.records_per_second),
-                    number(quotas.searches_per_hour),
-                    bytes(quotas.archive_bytes),
-                );
-            }
-            text + &format!("Records and searches are those of {period}.")
-        },
-    )
+
+    let tenants: Vec<Value> =
+        all.iter().map(|(name, status)| to_json(name, status, period)).collect();
+    let value = json!({ "period": period, "tenants": tenants, "unreachable": missing });
+    emit(common.output, &value, || table(&all, period))
+}
+
+fn table(all: &BTreeMap<Text, TenantStatus>, period: &str) -> String {
+    if all.is_empty() {
+        return "no tenants; add one with `watchfire tenants add NAME`".into();
+    }
+
+    let mut text = format!(
+        "{:20} {:>14} {:>9} {:>10}  QUOTAS PER NODE\n",
+        "TENANT", "RECORDS", "SEARCHES", "ARCHIVE"
+    );
+    for (name, TenantStatus { settings: TenantSettings { quotas, .. }, usage, .. }) in all {
+        let total = usage.total(period);
+        _ = writeln!(
+            text,
+            "{:20} {:>14} {:>9} {:>10}  {} records/s, {} searches/h, {}",
+            &**name,
+            number(total.records),
+            number(total.searches),
+            bytes(usage.archive_bytes),
+            number(quotas.records_per_second),
+            number(quotas.searches_per_hour),
+            bytes(quotas.archive_bytes),
+        );
+    }
+    text + &format!("Records and searches are those of {period}.")
 }

@@ -48,9 +48,10 @@ pub async fn run(arguments: Arguments) -> Result<()> {
     if let Some((name, reason)) = problems.first() {
         bail!("{name}: {reason}");
     }
+
     let inputs: Vec<_> = inputs.into_iter().map(|(input, _)| input).collect();
     let options = arguments.dates.options_with(arguments.parsers.load(None)?);
-    let origin = arguments.paths.iter().map(|p| p.display().to_string()).collect::<Vec<_>>();
+    let origin = arguments.paths.iter().map(|path| path.display().to_string()).collect::<Vec<_>>();
     let settings = TrainingConfig {
         seed: arguments.seed,
         version: arguments.version,
@@ -60,7 +61,10 @@ pub async fn run(arguments: Arguments) -> Result<()> {
     let tables = arguments.context.load(None, false)?.current();
     let TrainedBundle { bundle, events, warnings } =
         train_bundle(&inputs, &options, &arguments.networks.internal(), &tables, settings).await?;
-    warnings.iter().for_each(|warning| eprintln!("watchfire: {}", text::visible(warning)));
+    for warning in &warnings {
+        eprintln!("watchfire: {}", text::visible(warning));
+    }
+
     let bytes = bundle.encode()?;
     let path = arguments.output.display();
     std::fs::write(&arguments.output, &bytes).with_context(|| path.to_string())?;

@@ -96,38 +96,45 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let mut nodes = plan_nodes(arguments)?;
     let _lock = lock_dir(&arguments.folder)?;
     let fresh = prepare(arguments, &mut nodes)?;
-    crate::block_on(async {
-        let mut children = Vec::new();
-        for (index, node) in nodes.iter().enumerate() {
-            children.push(start(arguments, node, fresh && index == 0)?);
-        }
-        // Use one future throughout, because a signal that arrives between two would be lost.
-        let mut stop = Box::pin(platform::process::stop_signal());
-        let dir = &arguments.folder;
-        let startup = tokio::select! {
-            ready = readiness::wait(dir, &mut nodes, &mut children) => ready.map(Some),
-            ended = &mut stop => ended.map(|()| None).map_err(Into::into),
-        };
-        let stopped = match startup {
-            Ok(Some(())) => {
-                print_status(dir).await;
-                announce_readiness(arguments, &nodes).await;
-                tokio::select! {
-                    stopped = watch(dir, &nodes, &mut children, stop) => stopped,
-                    never = feed(arguments) => match never {},
-                }
+    crate::block_on(run_nodes(arguments, nodes, fresh))
+}
+
+/// Starts the nodes, and stops them on a signal or if they do not become ready. In a `fresh`
+/// cluster, the first node bootstraps it.
+async fn run_nodes(arguments: &Arguments, mut nodes: Vec<PlannedNode>, fresh: bool) -> Result<()> {
+    let mut children = Vec::new();
+    for (index, node) in nodes.iter().enumerate() {
+        children.push(start(arguments, node, fresh && index == 0)?);
+    }
+
+    // Use one future throughout, because a signal that arrives between two would be lost.
+    let mut stop = Box::pin(platform::process::stop_signal());
+    let dir = &arguments.folder;
+    let is_ready = tokio::select! {
+        ready = readiness::wait(dir, &mut nodes, &mut children) => ready.map(|()| true),
+        ended = &mut stop => ended.map(|()| false).map_err(Into::into),
+    };
+    let stopped = match is_ready {
+        Ok(true) => {
+            print_status(dir).await;
+            announce_readiness(arguments, &nodes).await;
+            tokio::select! {
+                stopped = watch(dir, &nodes, &mut children, stop) => stopped,
+                never = feed(arguments) => match never {},
             }
-            Ok(None) => Ok(()),
-            Err(error) => Err(error),
-        };
-        stop_all(children).await;
-        stopped
-    })
+        }
+        Ok(false) => Ok(()),
+        Err(error) => Err(error),
+    };
+
+    stop_all(children).await;
+    stopped
 }
 
 /// Plans the nodes, starting with the first of each region. Those are the voters and seeds.
 fn plan_nodes(arguments: &Arguments) -> Result<Vec<PlannedNode>> {
-    let (regions, per_region) = (&arguments.regions, arguments.nodes as usize);
+    let regions = &arguments.regions;
+    let per_region = arguments.nodes as usize;
     let count = regions.len() * per_region;
     if count > MAX_NODES {
         bail!("{count} nodes exceed the limit of {MAX_NODES}");
@@ -135,15 +142,19 @@ fn plan_nodes(arguments: &Arguments) -> Result<Vec<PlannedNode>> {
     if usize::from(arguments.port) + count > usize::from(u16::MAX) {
         bail!("not enough ports for {count} nodes starting at {}", arguments.port);
     }
+
     // Use an odd number of voters, in different regions where possible.
-    let voters = [1, 3, 5].into_iter().rfind(|v| *v <= count.min(regions.len().max(3)));
-    let order = (1..=per_region).flat_map(|i| regions.iter().map(move |region| (region, i)));
-    let node = |(index, (region, i)): (usize, (&String, usize))| PlannedNode {
-        name: format!("{region}-{i}"),
+    let max_voters = count.min(regions.len().max(3));
+    let voters = [1, 3, 5].into_iter().rfind(|voters| *voters <= max_voters);
+
+    let order =
+        (1..=per_region).flat_map(|number| regions.iter().map(move |region| (region, number)));
+    let node = |(index, (region, number)): (usize, (&String, usize))| PlannedNode {
+        name: format!("{region}-{number}"),
         region: region.clone(),
         address: format!("127.0.0.1:{}", usize::from(arguments.port) + index),
         votes: index < voters.unwrap_or(1),
-        data: arguments.folder.join(format!("{region}-{i}")),
+        data: arguments.folder.join(format!("{region}-{number}")),
         has_state: false,
         is_running: true,
     };
@@ -169,20 +180,24 @@ fn prepare(arguments: &Arguments, nodes: &mut [PlannedNode]) -> Result<bool> {
         ca::init(dir, CLUSTER_NAME)?;
         ca::issue(dir, "operator", None, CERTIFICATE_VALIDITY)?;
     }
+
     let profile = match arguments.wan {
         0..=10 => "lan",
         11..=80 => "wan80",
         _ => "wan150",
     };
-    let voters: Vec<String> = nodes.iter().filter(|n| n.votes).map(|n| n.address.clone()).collect();
-    let addresses: Vec<String> = nodes.iter().map(|n| n.address.clone()).collect();
+    let voters: Vec<String> =
+        nodes.iter().filter(|node| node.votes).map(|node| node.address.clone()).collect();
+    let addresses: Vec<String> = nodes.iter().map(|node| node.address.clone()).collect();
     let mut settings = ConfigFiles::open(dir);
     settings.update("operator.toml", &OperatorConfig::text(&addresses, "operator"))?;
+
     for node in nodes.iter_mut() {
         if !dir.join(format!("{}.key", node.name)).exists() {
             ca::issue(dir, &node.name, Some(&node.region), CERTIFICATE_VALIDITY)
                 .with_context(|| format!("region {:?}", node.region))?;
         }
+
         let template = NodeConfigTemplate {
             cluster: CLUSTER_NAME.into(),
             region: node.region.clone(),
@@ -191,21 +206,24 @@ fn prepare(arguments: &Arguments, nodes: &mut [PlannedNode]) -> Result<bool> {
             advertise: None,
             data: node.name.clone().into(),
             // The first node needs seeds too, so that it can rejoin after losing its disk.
-            seeds: voters.iter().filter(|v| **v != node.address).cloned().collect(),
+            seeds: voters.iter().filter(|voter| **voter != node.address).cloned().collect(),
             votes: node.votes,
             profile: profile.into(),
             wan_ms: arguments.wan,
         };
         let name = format!("{}.toml", node.name);
         settings.update(&name, &template.text())?;
+
         // The file takes precedence, since the user may have edited it. The node reports any errors
         // in it.
         if let Ok(config) = node_config(&dir.join(name)) {
-            let address = config.advertise.unwrap_or(config.listen);
-            (node.address, node.votes, node.data) = (address, config.votes, config.data);
+            node.address = config.advertise.unwrap_or(config.listen);
+            node.votes = config.votes;
+            node.data = config.data;
         }
         node.has_state = node.data.join("node.json").exists();
     }
+
     // If any node has state, the cluster exists, even if the first node has lost its own.
     Ok(!nodes.iter().any(|node| node.has_state))
 }
@@ -226,6 +244,7 @@ fn start(arguments: &Arguments, node: &PlannedNode, bootstrap: bool) -> Result<C
     let path = log_path(dir, node);
     let log = File::options().create(true).append(true).open(&path);
     let log = log.with_context(|| path.display().to_string())?;
+
     let mut command = Command::new(std::env::current_exe()?);
     command.arg("node").arg("--while-stdin").arg("--config");
     command.arg(dir.join(format!("{}.toml", node.name)));
@@ -259,14 +278,16 @@ async fn feed(arguments: &Arguments) -> Infallible {
 
 async fn send_feed(arguments: &Arguments) -> Result<()> {
     let mut paths = arguments.feed.clone();
-    for path in paths.iter_mut().filter(|p| **p == Path::new("generate")) {
+    for path in paths.iter_mut().filter(|given| **given == Path::new("generate")) {
         let dir = arguments.folder.join("generated");
         *path = dir.clone();
         if !dir.exists() {
             platform::task::spawn_blocking(move || generate_day(&dir)).await??;
         }
     }
-    let (cluster, state) = (arguments.folder.join("operator.toml"), arguments.folder.join("sent"));
+
+    let cluster = arguments.folder.join("operator.toml");
+    let state = arguments.folder.join("sent");
     let sending = send::Arguments::for_local_cluster(paths, arguments.durability, cluster, state);
     send::feed(&sending).await
 }
@@ -279,8 +300,11 @@ fn generate_day(dir: &Path) -> Result<()> {
     }
     let (lines, campaigns) = generate::write(&generate::Arguments::sample_day(staging.clone()))?;
     std::fs::rename(&staging, dir)?;
+
     println!("generated {lines} records in {}, with these attacks:", dir.display());
-    campaigns.iter().for_each(|campaign| println!("  {campaign}"));
+    for campaign in &campaigns {
+        println!("  {campaign}");
+    }
     Ok(())
 }
 
@@ -297,6 +321,7 @@ async fn announce_readiness(arguments: &Arguments, nodes: &[PlannedNode]) {
             }
         }
     }
+
     // One string, because each part of a format would be written on its own.
     let text = format!("\n{}\n", lines.join("\n"));
     print!("{text}");
@@ -355,6 +380,7 @@ async fn watch(
             ended = &mut stop => return Ok(ended?),
             () = tokio::time::sleep(Duration::from_millis(200)) => {}
         }
+
         for ((child, node), exited) in children.iter_mut().zip(nodes).zip(&mut exited) {
             if !*exited && let Some(status) = child.try_wait()? {
                 *exited = true;

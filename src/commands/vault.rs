@@ -83,24 +83,28 @@ pub async fn run(command: &VaultCommand) -> Result<ExitCode> {
         VaultCommand::Rotate(change) => {
             let cluster = change.common.open()?;
             let generation = cluster.rotate_vault().await?;
-            let has_begun = |it: &VaultStatus| it.generation >= generation || it.keys.is_empty();
+            let has_begun =
+                |status: &VaultStatus| status.generation >= generation || status.keys.is_empty();
             return wait(&cluster, change, has_begun).await;
         }
         VaultCommand::Status(common) => {
             return report(common, &common.open()?.vault_status().await?);
         }
         VaultCommand::Keygen { file, add } => keygen(file, *add)?,
-        VaultCommand::Decrypt { file, key_file } => {
-            let _vault = mount(key_file, file)?;
-            let (content, damaged) =
-                host::sealed::read_lossy(file).with_context(|| file.display().to_string())?;
-            platform::process::stdout().write_all(&content)?;
-            if damaged > 0 {
-                bail!("{}: {damaged} damaged parts were left out", file.display());
-            }
-        }
+        VaultCommand::Decrypt { file, key_file } => decrypt(file, key_file)?,
     }
     Ok(ExitCode::SUCCESS)
+}
+
+fn decrypt(file: &Path, key_file: &Path) -> Result<()> {
+    let _vault = mount(key_file, file)?;
+    let (content, damaged) =
+        host::sealed::read_lossy(file).with_context(|| file.display().to_string())?;
+    platform::process::stdout().write_all(&content)?;
+    if damaged > 0 {
+        bail!("{}: {damaged} damaged parts were left out", file.display());
+    }
+    Ok(())
 }
 
 /// Makes a sealed file readable until the result is dropped.
@@ -115,9 +119,13 @@ fn keygen(file: &Path, add: bool) -> Result<()> {
     if !add && file.exists() {
         bail!("{name} exists; use --add to make a new key the current one and keep the others");
     }
-    let text = vault::generate_key()
-        + &add.then(|| host::files::read(file)).transpose()?.unwrap_or_default();
+
+    let mut text = vault::generate_key();
+    if add {
+        text += &host::files::read(file)?;
+    }
     let keys = MasterKeys::parse(&text).with_context(|| name.to_string())?;
+
     let earlier = std::fs::metadata(file).ok();
     host::files::write_with(file, true, |new| {
         // The node must still be able to read the file after root has changed it.
@@ -127,6 +135,7 @@ fn keygen(file: &Path, add: bool) -> Result<()> {
         }
         Ok(text.into_bytes())
     })?;
+
     let ids: Vec<String> = keys.ids().map(|id| id.to_string()).collect();
     println!("{name} has the keys {}; store a copy elsewhere", ids.join(", "));
     Ok(())
@@ -140,18 +149,23 @@ async fn wait(
 ) -> Result<ExitCode> {
     if change.no_wait {
         let text = || "the nodes are migrating; see `watchfire vault status`".to_owned();
-        return emit(change.common.output, &json!({ "started": true }), text)
-            .map(|()| ExitCode::SUCCESS);
+        emit(change.common.output, &json!({ "started": true }), text)?;
+        return Ok(ExitCode::SUCCESS);
     }
-    let (bar, mut stall) = (progress_bar(None, "{spinner} {msg}"), Stall::new());
+
+    let bar = progress_bar(None, "{spinner} {msg}");
+    let mut stall = Stall::new();
     loop {
         let mut nodes = cluster.vault_status().await?;
-        nodes.values_mut().flatten().for_each(|status| status.complete &= has_begun(status));
+        for status in nodes.values_mut().flatten() {
+            status.complete &= has_begun(status);
+        }
+
         let reachable = || nodes.values().flatten();
         let progress =
-            format!("{} files left", reachable().map(|it| it.pending_files).sum::<usize>());
+            format!("{} files left", reachable().map(|status| status.pending_files).sum::<usize>());
         if stall.is_stalled(&bar, progress)
-            || reachable().all(|it| it.complete || it.error.is_some())
+            || reachable().all(|status| status.complete || status.error.is_some())
         {
             bar.finish_and_clear();
             return report(&change.common, &nodes);
@@ -165,7 +179,7 @@ fn report(common: &ClusterArgs, nodes: &NodeResults<VaultStatus>) -> Result<Exit
         Ok(status) => json!(status),
         Err(error) => json!({ "unreachable": error.to_string() }),
     };
-    let values: BTreeMap<_, _> = nodes.iter().map(|(name, it)| (name, value(it))).collect();
+    let values: BTreeMap<_, _> = nodes.iter().map(|(name, result)| (name, value(result))).collect();
     emit(common.output, &json!({ "nodes": values }), || {
         let line = |(name, result): (&String, &Result<_, _>)| match result {
             Ok(status) => format!("{name:12} {}", describe(status)),
@@ -173,6 +187,7 @@ fn report(common: &ClusterArgs, nodes: &NodeResults<VaultStatus>) -> Result<Exit
         };
         nodes.iter().map(line).collect::<Vec<_>>().join("\n")
     })?;
+
     let is_done = |status: &VaultStatus| status.complete && status.error.is_none();
     Ok(exit::success_if(nodes.values().all(|result| result.as_ref().is_ok_and(is_done))))
 }
@@ -189,6 +204,7 @@ fn describe(status: &VaultStatus) -> String {
         None if status.pending_files == 0 => "has not finished yet".into(),
         None => format!("migrating, {} files left", status.pending_files),
     };
+
     if !status.keys.is_empty() {
         text += &format!("; needs key {} from {}", status.keys.join(" and "), status.key_source);
     }

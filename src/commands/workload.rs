@@ -58,21 +58,24 @@ async fn list(common: &ClusterArgs) -> Result<ExitCode> {
         let mut text =
             "workload shards home region  failover region  owner           epoch active\n"
                 .to_owned();
-        for (number, w) in all {
-            let (owner, acts) = (w.owner.as_deref().unwrap_or("none"), yes_no(w.served));
+        for (number, workload) in all {
+            let owner = workload.owner.as_deref().unwrap_or("none");
+            let active = yes_no(workload.served);
             text += &format!(
-                "{number:>8} {:>6} {:12} {:16} {owner:12} {:>8} {acts}\n",
-                w.shards, w.home, w.failover, w.epoch
+                "{number:>8} {:>6} {:12} {:16} {owner:12} {:>8} {active}\n",
+                workload.shards, workload.home, workload.failover, workload.epoch
             );
         }
         print(&(text + &unreachable(&status.unreachable)))?;
     }
+
     let served = all.values().all(|workload| workload.served);
     Ok(crate::exit::success_if(served))
 }
 
 async fn move_workload(args: &MoveArgs) -> Result<ExitCode> {
-    let (cluster, output) = (args.common.open()?, args.common.output);
+    let cluster = args.common.open()?;
+    let output = args.common.output;
     if args.plan {
         return show_plan(output, &cluster.plan_move(args.workload, &args.to).await?);
     }

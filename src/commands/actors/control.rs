@@ -68,15 +68,17 @@ pub async fn run(command: &ActorsCommand) -> Result<()> {
         ActorsCommand::Stop(args) => (args, ActorCommand::Stop),
         ActorsCommand::Start(args) => (args, ActorCommand::Start),
     };
+
     common.open()?.send_actor_command(node, path, command, None).await?;
     let done = json!({ "node": node, "path": path, "command": command });
     emit(common.output, &done, || format!("done: {} {path} on {node}", command.name()))
 }
 
 async fn inspect(ActorArgs { node, path, common }: &ActorArgs) -> Result<()> {
-    let listed = common.open()?.actors(Some(node), true).await?.pop().map(|it| it.actors);
+    let listed = common.open()?.actors(Some(node), true).await?.pop().map(|listing| listing.actors);
     let actors =
         listed.unwrap_or(Ok(Vec::new())).map_err(|why| anyhow!("{node} is unavailable: {why}"))?;
+
     let actor = actors.iter().find(|actor| actor.path == *path);
     let missing =
         || anyhow!("actor {path} not found; `watchfire actors --output json` lists the paths");

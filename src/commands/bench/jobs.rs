@@ -22,16 +22,28 @@ struct Job {
     title: &'static str,
     input: &'static str,
     line: &'static str,
-    /// The job's directory in SigmaHQ's repository, and the peer's fastest options for it.
-    sigma: Option<(&'static str, &'static str)>,
+    sigma: Option<SigmaRules>,
+}
+
+/// The rules of SigmaHQ that fit a job's input.
+#[derive(Clone, Copy)]
+struct SigmaRules {
+    /// Their directory in SigmaHQ's repository.
+    dir: &'static str,
+    /// The peer's fastest options for them.
+    peer_options: &'static str,
 }
 
 const JOBS: [Job; 6] = {
     const FIRST: &str = "detect INPUT --no-state --quiet";
     const TRAINED: &str = "detect INPUT --no-state --quiet --model BUNDLE";
     const SEND: &str = "send ../INPUT --durability region --quiet";
-    let windows = "-p sysmon --cross-rule-ac --logsource-routing --event-logsource product=windows";
-    let (windows, zeek) = (("rules/windows", windows), ("rules/network/zeek", "--cross-rule-ac"));
+    let windows = SigmaRules {
+        dir: "rules/windows",
+        peer_options: "-p sysmon --cross-rule-ac --logsource-routing \
+                       --event-logsource product=windows",
+    };
+    let zeek = SigmaRules { dir: "rules/network/zeek", peer_options: "--cross-rule-ac" };
     const fn job(title: &'static str, input: &'static str, line: &'static str) -> Job {
         Job { title, input, line, sigma: None }
     }
@@ -52,8 +64,12 @@ struct Program<'a> {
     dir: &'a Path,
 }
 
-/// Wall-clock seconds and CPU seconds.
-type Timing = [f64; 2];
+/// Wall-clock and CPU time, in seconds or relative to another run.
+#[derive(Clone, Copy)]
+struct Timing {
+    wall: f64,
+    cpu: f64,
+}
 
 /// Runs all jobs, printing each result as soon as it is available.
 pub fn run(args: &Arguments) -> Result<()> {
@@ -64,52 +80,76 @@ pub fn run(args: &Arguments) -> Result<()> {
     if let Some(path) = &args.beside {
         programs.push(Program { path: resolve(path)?, name: "beside", dir });
     }
+
     if let Some(sigma) = &args.sigma {
-        for (rules, _) in JOBS.iter().filter_map(|job| job.sigma) {
-            resolve(&sigma.join(rules))?;
+        for rules in JOBS.iter().filter_map(|job| job.sigma) {
+            resolve(&sigma.join(rules.dir))?;
         }
         // Command lines are split at spaces, which the path may have.
         std::os::unix::fs::symlink(resolve(sigma)?, dir.join("sigma"))?;
     }
+
     let peer = Program { path: PEER.into(), name: PEER, dir };
     let peer = (args.sigma.is_some() && peer.run(dir, "--version").is_ok()).then_some(peer);
     if peer.is_none() {
         eprintln!("to compare with {PEER}, install it and pass --sigma");
     }
+
     eprintln!("generating logs");
     generate(&programs[0], args.hours, args.seed)?;
     for job in &JOBS {
-        let mut line = job.line.replace("INPUT", job.input);
-        let sigma = job.sigma.filter(|_| args.sigma.is_some());
-        if let Some((rules, _)) = sigma {
-            line += &format!(" --no-shipped-rules --rules sigma/{rules}");
-        }
-        for program in programs.iter().filter(|_| line.contains("BUNDLE")) {
-            program.run(dir, &format!("train {} --output BUNDLE", job.input))?;
-        }
-        let mut lines: Vec<_> = programs.iter().map(|program| (program, line.clone())).collect();
-        lines.extend(peer.as_ref().zip(sigma).map(|(peer, (rules, options))| {
-            (peer, format!("engine eval -r sigma/{rules} {options} -e @{}", job.input))
-        }));
-        let events = count_records(&dir.join(job.input))?;
-        let (title, rules) = (job.title, if sigma.is_some() { ", SigmaHQ's rules" } else { "" });
-        println!("{title}{rules}; {} events, median of {} runs", number(events), args.rounds);
-        measure(&lines, events, args)?;
+        run_job(job, &programs, peer.as_ref(), dir, args)?;
     }
     Ok(())
+}
+
+fn run_job(
+    job: &Job,
+    programs: &[Program<'_>],
+    peer: Option<&Program<'_>>,
+    dir: &Path,
+    args: &Arguments,
+) -> Result<()> {
+    let mut line = job.line.replace("INPUT", job.input);
+    let sigma = job.sigma.filter(|_| args.sigma.is_some());
+    if let Some(SigmaRules { dir: rules, .. }) = sigma {
+        line += &format!(" --no-shipped-rules --rules sigma/{rules}");
+    }
+
+    if line.contains("BUNDLE") {
+        for program in programs {
+            program.run(dir, &format!("train {} --output BUNDLE", job.input))?;
+        }
+    }
+
+    let mut lines: Vec<_> = programs.iter().map(|program| (program, line.clone())).collect();
+    if let Some(peer) = peer
+        && let Some(SigmaRules { dir: rules, peer_options }) = sigma
+    {
+        lines
+            .push((peer, format!("engine eval -r sigma/{rules} {peer_options} -e @{}", job.input)));
+    }
+
+    let events = count_records(&dir.join(job.input))?;
+    let title = job.title;
+    let rules = if sigma.is_some() { ", SigmaHQ's rules" } else { "" };
+    println!("{title}{rules}; {} events, median of {} runs", number(events), args.rounds);
+    measure(&lines, events, args)
 }
 
 /// Runs the programs in turn, and compares the first with each of the others.
 fn measure(lines: &[(&Program<'_>, String)], events: u64, args: &Arguments) -> Result<()> {
     let mut all = vec![Vec::new(); lines.len()];
     for _ in 0..args.rounds.get() {
-        for ((program, line), all) in lines.iter().zip(&mut all) {
-            all.push(program.timed(line)?);
+        for ((program, line), timings) in lines.iter().zip(&mut all) {
+            timings.push(program.timed(line)?);
         }
     }
+
     for ((program, line), timing) in lines.iter().zip(&all) {
-        let [wall, cpu] = medians(timing);
-        let (rate, micros) = (events as f64 / wall, cpu * 1e6 / events as f64);
+        let Timing { wall, cpu } = medians(timing);
+        let rate = events as f64 / wall;
+        let micros = cpu * 1e6 / events as f64;
         print!(
             "  {:6} {wall:6.2} s {:>8} events/s {cpu:6.2} CPU s {micros:6.1} µs/event",
             program.name,
@@ -120,9 +160,14 @@ fn measure(lines: &[(&Program<'_>, String)], events: u64, args: &Arguments) -> R
         }
         println!();
     }
+
     for ((program, _), other) in lines.iter().zip(&all).skip(1) {
-        let ratio = |(a, b): (&Timing, &Timing)| [a[0] / b[0], a[1] / b[1]];
-        let [wall, cpu] = medians(&all[0].iter().zip(other).map(ratio).collect::<Vec<_>>());
+        let ratios: Vec<Timing> = all[0]
+            .iter()
+            .zip(other)
+            .map(|(own, other)| Timing { wall: own.wall / other.wall, cpu: own.cpu / other.cpu })
+            .collect();
+        let Timing { wall, cpu } = medians(&ratios);
         let name = if program.name == PEER { PEER } else { "--beside" };
         println!("  time relative to {name}: {wall:.2}x elapsed, {cpu:.2}x CPU");
     }
@@ -130,7 +175,14 @@ fn measure(lines: &[(&Program<'_>, String)], events: u64, args: &Arguments) -> R
 }
 
 fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
-    let [sample, attack, windows, zeek, busy] = [32., 27., 24., 20., 2.].map(|it| it * hours / 10.);
+    // The hours of each input are given for the default of `--hours 10`.
+    let scaled = |default_hours: f64| default_hours * hours / 10.;
+    let sample = scaled(32.);
+    let attack = scaled(27.);
+    let windows = scaled(24.);
+    let zeek = scaled(20.);
+    let busy = scaled(2.);
+
     let exfiltration = format!("exfiltration:slow,intensity=0.3,start={attack}h");
     for logs in [
         format!("sample --hours {sample} --rate 1 --campaign scan --campaign {exfiltration}"),
@@ -141,6 +193,7 @@ fn generate(program: &Program<'_>, hours: f64, seed: u64) -> Result<()> {
     ] {
         program.run(program.dir, &format!("generate --seed {seed} --out {logs}"))?;
     }
+
     let seed = seed.wrapping_add(2);
     program.run(program.dir, &format!("generate --seed {seed} --out first --hours 0.05"))
 }
@@ -150,16 +203,23 @@ fn count_records(path: &Path) -> Result<u64> {
     if path.is_dir() {
         return crate::paths::entries(path)?.iter().map(|log| count_records(log)).sum();
     }
-    let mut lines = BufReader::new(std::fs::File::open(path)?).lines();
-    Ok(lines.try_fold(0, |sum, line| line.map(|it| sum + u64::from(!it.starts_with('#'))))?)
+
+    let mut records = 0;
+    for line in BufReader::new(std::fs::File::open(path)?).lines() {
+        if !line?.starts_with('#') {
+            records += 1;
+        }
+    }
+    Ok(records)
 }
 
 fn medians(all: &[Timing]) -> Timing {
-    [0, 1].map(|index| {
-        let mut sorted: Vec<f64> = all.iter().map(|timing| timing[index]).collect();
+    let median = |field: fn(&Timing) -> f64| {
+        let mut sorted: Vec<f64> = all.iter().map(field).collect();
         sorted.sort_by(f64::total_cmp);
         (sorted[(sorted.len() - 1) / 2] + sorted[sorted.len() / 2]) / 2.0
-    })
+    };
+    Timing { wall: median(|timing| timing.wall), cpu: median(|timing| timing.cpu) }
 }
 
 impl Program<'_> {
@@ -185,14 +245,20 @@ impl Program<'_> {
         let cluster = line.starts_with("send").then(|| LocalCluster::start(self, scratch.path()));
         let cluster = cluster.transpose()?;
         let cwd = if cluster.is_some() { scratch.path() } else { self.dir };
-        let used = || {
+
+        let cpu_time = || {
             let nodes = cluster.iter().flat_map(|up| &up.nodes);
             usage::children_cpu_time()
                 + nodes.filter_map(|id| usage::process_cpu_time(*id)).sum::<Duration>()
         };
-        let (started, before) = (Instant::now(), used());
+
+        let started = Instant::now();
+        let before = cpu_time();
         self.run(cwd, line)?;
-        Ok([started.elapsed(), used().saturating_sub(before)].map(|time| time.as_secs_f64()))
+        Ok(Timing {
+            wall: started.elapsed().as_secs_f64(),
+            cpu: cpu_time().saturating_sub(before).as_secs_f64(),
+        })
     }
 
     fn instructions(&self, line: &str) -> Result<u64> {
@@ -202,6 +268,7 @@ impl Program<'_> {
         let output = self.prepare(valgrind, self.dir, line).output();
         let output = output.context("cannot run valgrind; install it to count instructions")?;
         ensure!(output.status.success(), "valgrind: {}", String::from_utf8_lossy(&output.stderr));
+
         let counted = std::fs::read_to_string(self.dir.join("counted"))?;
         let sum = counted.lines().find_map(|line| line.strip_prefix("summary: "));
         sum.and_then(|sum| sum.trim().parse().ok())
@@ -224,11 +291,14 @@ impl LocalCluster {
             .step_by(3)
             .find(all_free)
             .context("no free ports between 3100 and 3400")?;
-        let (log, line) = (cwd.join("up.log"), format!("up --port {port}"));
+
+        let log = cwd.join("up.log");
+        let line = format!("up --port {port}");
         let file = std::fs::File::create(&log)?;
         let mut command = program.prepare(Command::new(&program.path), cwd, &line);
         command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file);
         let mut up = Self { child: command.spawn()?, nodes: Vec::new() };
+
         loop {
             let has_ended = up.child.try_wait()?.is_some();
             let output = std::fs::read_to_string(&log)?;

@@ -41,47 +41,112 @@ pub struct CompareArgs {
     common: ClusterArgs,
 }
 
-pub async fn run(it: &CompareArgs) -> Result<()> {
-    let (a, b) = (it.load_bundle(&it.a).await?, it.load_bundle(&it.b).await?);
-    let (events, a) = it.analyze(a, it.budget).await?;
-    let (events_b, b) = it.analyze(b, it.budget_b.unwrap_or(it.budget)).await?;
-    if events != events_b {
-        bail!("the logs changed between runs ({events} events, then {events_b}); use static files");
+/// The result of analyzing the logs with one bundle.
+struct Analysis {
+    events: u64,
+    findings: BTreeMap<FindingId, Finding>,
+}
+
+impl Analysis {
+    /// Counts the events in this run's findings of an incident.
+    fn events_in(&self, incident: &Incident) -> u64 {
+        incident
+            .findings
+            .iter()
+            .filter_map(|id| self.findings.get(id))
+            .map(|finding| finding.count)
+            .sum()
     }
-    // Group the findings of both runs together, so that both sides refer to the same incidents.
-    let all: Vec<Finding> =
-        a.values().filter(|it| !b.contains_key(&it.id)).chain(b.values()).cloned().collect();
-    let sides = |incident: Incident| {
-        let counts = [&a, &b].map(|side| {
-            incident.findings.iter().filter_map(|id| side.get(id)).map(|it| it.count).sum::<u64>()
-        });
-        let found_by = match counts {
-            [_, 0] => "A only",
-            [0, _] => "B only",
-            _ => "both",
-        };
-        (found_by, counts, incident)
-    };
-    let mut all: Vec<_> = group(&all, &domain::Filings::new()).into_iter().map(sides).collect();
-    all.sort_by_key(|(found_by, _, incident)| (*found_by, std::cmp::Reverse(incident.severity)));
-    let incidents = all.iter().map(|(_, [a, b], it)| json!({ "a": a, "b": b, "incident": it }));
-    let value = json!({ "events": events, "incidents": incidents.collect::<Vec<_>>() });
-    emit(it.common.output, &value, || {
-        let mut text = "found by events in A    in B  incident\n".to_owned();
-        for (found_by, [a, b], it) in &all {
-            let (severity, title) = (it.severity.name(), visible(&it.title));
-            text += &format!("{found_by:8} {a:11} {b:7}  {severity}: {title}\n");
+}
+
+/// The bundles that found an incident, in the order of the output.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum FoundBy {
+    OnlyA,
+    OnlyB,
+    Both,
+}
+
+struct ComparedIncident {
+    incident: Incident,
+    events_a: u64,
+    events_b: u64,
+}
+
+impl ComparedIncident {
+    fn found_by(&self) -> FoundBy {
+        match (self.events_a, self.events_b) {
+            (_, 0) => FoundBy::OnlyA,
+            (0, _) => FoundBy::OnlyB,
+            _ => FoundBy::Both,
         }
-        let [both, gone, new] = ["both", "A only", "B only"]
-            .map(|found_by| all.iter().filter(|it| it.0 == found_by).count());
-        let events = number(events);
-        format!(
-            "{text}{events} events analyzed; {both} incidents found by both bundles; {gone} only \
-             by A ({}), {new} only by B ({})",
-            visible(&it.a),
-            visible(&it.b)
-        )
-    })
+    }
+}
+
+pub async fn run(args: &CompareArgs) -> Result<()> {
+    let bundle_a = args.load_bundle(&args.a).await?;
+    let bundle_b = args.load_bundle(&args.b).await?;
+    let a = args.analyze(bundle_a, args.budget).await?;
+    let b = args.analyze(bundle_b, args.budget_b.unwrap_or(args.budget)).await?;
+    if a.events != b.events {
+        bail!(
+            "the logs changed between runs ({} events, then {}); use static files",
+            a.events,
+            b.events
+        );
+    }
+
+    let rows = compare(&a, &b);
+    let incidents: Vec<_> = rows
+        .iter()
+        .map(|row| json!({ "a": row.events_a, "b": row.events_b, "incident": row.incident }))
+        .collect();
+    let value = json!({ "events": a.events, "incidents": incidents });
+    emit(args.common.output, &value, || table(args, &rows, a.events))
+}
+
+fn compare(a: &Analysis, b: &Analysis) -> Vec<ComparedIncident> {
+    // Group the findings of both runs together, so that both sides refer to the same incidents.
+    let only_in_a = a.findings.values().filter(|finding| !b.findings.contains_key(&finding.id));
+    let findings: Vec<Finding> = only_in_a.chain(b.findings.values()).cloned().collect();
+
+    let mut rows: Vec<_> = group(&findings, &domain::Filings::new())
+        .into_iter()
+        .map(|incident| ComparedIncident {
+            events_a: a.events_in(&incident),
+            events_b: b.events_in(&incident),
+            incident,
+        })
+        .collect();
+    rows.sort_by_key(|row| (row.found_by(), std::cmp::Reverse(row.incident.severity)));
+    rows
+}
+
+fn table(args: &CompareArgs, rows: &[ComparedIncident], events: u64) -> String {
+    let mut text = "found by events in A    in B  incident\n".to_owned();
+    for row in rows {
+        let ComparedIncident { incident, events_a, events_b } = row;
+        let found_by = match row.found_by() {
+            FoundBy::OnlyA => "A only",
+            FoundBy::OnlyB => "B only",
+            FoundBy::Both => "both",
+        };
+        let severity = incident.severity.name();
+        let title = visible(&incident.title);
+        text += &format!("{found_by:8} {events_a:11} {events_b:7}  {severity}: {title}\n");
+    }
+
+    let count = |found_by| rows.iter().filter(|row| row.found_by() == found_by).count();
+    let both = count(FoundBy::Both);
+    let only_a = count(FoundBy::OnlyA);
+    let only_b = count(FoundBy::OnlyB);
+    let events = number(events);
+    format!(
+        "{text}{events} events analyzed; {both} incidents found by both bundles; {only_a} only \
+         by A ({}), {only_b} only by B ({})",
+        visible(&args.a),
+        visible(&args.b)
+    )
 }
 
 impl CompareArgs {
@@ -91,11 +156,7 @@ impl CompareArgs {
         Bundle::decode(&bytes).with_context(|| format!("bundle {version}"))
     }
 
-    async fn analyze(
-        &self,
-        bundle: Bundle,
-        budget: Budget,
-    ) -> Result<(u64, BTreeMap<FindingId, Finding>)> {
+    async fn analyze(&self, bundle: Bundle, budget: Budget) -> Result<Analysis> {
         let (inputs, problems) = paths::logs(&self.on);
         let request = RunRequest {
             problems,
@@ -105,6 +166,7 @@ impl CompareArgs {
         };
         let (_stop_tx, stop) = tokio::sync::watch::channel(false);
         let report = detect::run(request, stop, drop).await?;
+
         for source in &report.sources {
             if let Some(problem) = source.problems.first() {
                 bail!("{}: {problem}", source.name);
@@ -114,6 +176,8 @@ impl CompareArgs {
         if report.verdicts.by_voters == 0 {
             bail!("the bundle has no models for any of the {events} events in these logs");
         }
-        Ok((events, report.findings.into_iter().map(|it| (it.id, it)).collect()))
+
+        let findings = report.findings.into_iter().map(|finding| (finding.id, finding)).collect();
+        Ok(Analysis { events, findings })
     }
 }

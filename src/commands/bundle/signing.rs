@@ -38,9 +38,11 @@ fn signature_file(bundle: &Path) -> PathBuf {
 /// Reads the signature beside a bundle, if there is one.
 pub fn read_signature(bundle: &Path) -> Result<Option<Signature>> {
     let path = signature_file(bundle);
-    let text = path.exists().then(|| host::files::read(&path)).transpose()?;
-    text.map(|text| text.parse().map_err(|reason| anyhow!("{}: {reason}", path.display())))
-        .transpose()
+    if !path.exists() {
+        return Ok(None);
+    }
+    let text = host::files::read(&path)?;
+    text.parse().map(Some).map_err(|reason| anyhow!("{}: {reason}", path.display()))
 }
 
 pub fn sign(SignArgs { file, key }: &SignArgs) -> Result<()> {
@@ -48,7 +50,9 @@ pub fn sign(SignArgs { file, key }: &SignArgs) -> Result<()> {
     detection::bundle::Bundle::decode(&bundle).with_context(|| file.display().to_string())?;
     let key =
         SigningKey::parse(&host::files::read(key)?).with_context(|| key.display().to_string())?;
-    let (signature, path) = (key.sign(blake3::hash(&bundle).as_bytes()), signature_file(file));
+
+    let signature = key.sign(blake3::hash(&bundle).as_bytes());
+    let path = signature_file(file);
     host::files::write(&path, format!("{signature}\n").as_bytes(), false)?;
     println!("wrote {}, which `bundle register` sends along", path.display());
     println!("trust its key once with: watchfire bundle trust {} --name NAME", signature.signer);
@@ -60,20 +64,24 @@ pub async fn trust(args: &TrustArgs) -> Result<()> {
     if let Some(key) = args.key {
         cluster.trust_signer(key, (!args.remove).then_some(&args.name)).await?;
     }
+
     let signers = cluster.bundle_signers().await?;
-    let value =
-        |it: &Signer| json!({ "key": it.key.to_string(), "kind": it.kind(), "name": it.name });
-    emit(
-        args.common.output,
-        &json!({ "signers": Vec::from_iter(signers.iter().map(value)) }),
-        || {
-            let line =
-                |it: &Signer| format!("{}  {:9}  {}\n", it.key, it.kind(), text::visible(&it.name));
-            let policy = match signers.iter().all(|signer| signer.is_node) {
-                true => "no publisher is trusted, so nodes sign unsigned uploads themselves",
-                false => "uploads must be signed by one of these keys",
-            };
-            signers.iter().map(line).collect::<String>() + policy
-        },
-    )
+    let listed: Vec<_> = signers.iter().map(signer_json).collect();
+    emit(args.common.output, &json!({ "signers": listed }), || describe_signers(&signers))
+}
+
+fn signer_json(signer: &Signer) -> serde_json::Value {
+    json!({ "key": signer.key.to_string(), "kind": signer.kind(), "name": signer.name })
+}
+
+fn describe_signers(signers: &[Signer]) -> String {
+    let line = |signer: &Signer| {
+        format!("{}  {:9}  {}\n", signer.key, signer.kind(), text::visible(&signer.name))
+    };
+    let policy = if signers.iter().all(|signer| signer.is_node) {
+        "no publisher is trusted, so nodes sign unsigned uploads themselves"
+    } else {
+        "uploads must be signed by one of these keys"
+    };
+    signers.iter().map(line).collect::<String>() + policy
 }

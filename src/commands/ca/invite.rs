@@ -75,24 +75,27 @@ fn parse_duration(text: &str) -> Result<Duration, String> {
         'h' => number.checked_mul(3_600),
         _ => return Err(invalid()),
     };
-    let time =
-        seconds.map(Duration::from_secs).filter(|t| !t.is_zero() && *t <= MAX_TOKEN_VALIDITY);
+    let time = seconds
+        .map(Duration::from_secs)
+        .filter(|validity| !validity.is_zero() && *validity <= MAX_TOKEN_VALIDITY);
     time.ok_or_else(|| "must be greater than 0 and at most one day".to_owned())
 }
 
-pub async fn run(args: &Arguments) -> Result<()> {
+fn invite_config(args: &Arguments) -> Result<InviteConfig> {
     let dir = &args.folder.path;
     let cluster = read(&dir.join("cluster")).context(NO_AUTHORITY)?;
     if args.name == "ca" {
         bail!("the name \"ca\" is reserved for the authority's files");
     }
+
     let seeds = if args.seeds.is_empty() {
         let config = operator_config(&dir.join("operator.toml"));
         config.context("specify node addresses with --seeds")?.nodes
     } else {
         args.seeds.clone()
     };
-    let invite = InviteConfig {
+
+    Ok(InviteConfig {
         authorities: read(&dir.join("ca.pem")).context(NO_AUTHORITY)?,
         authority_key: read(&dir.join("ca.key")).context(NO_AUTHORITY)?,
         identity: Identity::node(cluster.trim(), &args.region, &args.name)?,
@@ -103,10 +106,14 @@ pub async fn run(args: &Arguments) -> Result<()> {
         listen: args.listen.clone(),
         advertise: args.advertise.clone(),
         token_lifetime: args.within,
-    };
-    let open = invite.open().await?;
-    let (seconds, address) = (args.within.as_secs(), open.token.address.to_string());
-    let token = open.token.to_string();
+    })
+}
+
+pub async fn run(args: &Arguments) -> Result<()> {
+    let invite = invite_config(args)?.open().await?;
+    let seconds = args.within.as_secs();
+    let address = invite.token.address.to_string();
+    let token = invite.token.to_string();
     let value = json!({ "token": token, "address": address, "seconds": seconds });
     emit(args.printed.output, &value, || {
         format!(
@@ -116,14 +123,16 @@ pub async fn run(args: &Arguments) -> Result<()> {
             args.name
         )
     })?;
+
     let used = tokio::select! {
-        used = timeout(args.within, open.serve()) => used,
+        used = timeout(args.within, invite.serve()) => used,
         stopped = platform::process::stop_signal() => {
             stopped?;
             bail!("interrupted; the token is no longer valid");
         }
     };
     used.with_context(|| format!("the token expired before {} used it", args.name))??;
+
     let done = format!("{} has its certificate", args.name);
     emit(args.printed.output, &json!({ "done": done }), || {
         format!("{done}. The node joins when it starts.")

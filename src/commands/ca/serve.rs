@@ -52,12 +52,14 @@ pub async fn run(args: &Arguments) -> Result<()> {
             .nodes,
         lifetime: Duration::from_secs(args.days * 24 * 3_600),
     };
+
     let listener = PeerListener::bind(&args.listen).await.with_context(|| args.listen.clone())?;
     let address = listener.address()?.to_string();
     let serving = authority.open(listener).with_context(|| dir.display().to_string())?;
     emit(args.printed.output, &json!({ "address": address }), || {
         format!("{address}: serving certificate renewals; press Ctrl-C to stop")
     })?;
+
     tokio::select! {
         never = serving => match never {},
         stopped = platform::process::stop_signal() => Ok(stopped?),

@@ -47,12 +47,18 @@ pub async fn bar(args: &BarArgs) -> Result<()> {
     if let Some(name) = &args.name {
         return show_outcome(&args.common, cluster.set_denied(name, args.operator, true).await?);
     }
+
     let barred = cluster.deny_list().await?;
     if args.common.output == Output::Json {
         return print_json(&json!(barred));
     }
-    barred.nodes.iter().for_each(|name| println!("{name}"));
-    barred.operators.iter().for_each(|name| println!("{name} (operator)"));
+
+    for name in &barred.nodes {
+        println!("{name}");
+    }
+    for name in &barred.operators {
+        println!("{name} (operator)");
+    }
     Ok(())
 }
 

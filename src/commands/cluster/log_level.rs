@@ -3,7 +3,7 @@
 use crate::prompt::{ClusterArgs, emit};
 use anyhow::Result;
 use clap::Args;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::process::ExitCode;
 
 #[derive(Args)]
@@ -24,19 +24,24 @@ pub async fn run(args: &LogLevelArgs) -> Result<ExitCode> {
         Some(node) => vec![node.clone()],
         None => cluster.member_statuses().await?.into_keys().collect(),
     };
-    let (mut results, mut lines, mut all_done) = (json!({}), Vec::new(), true);
+
+    let mut results = json!({});
+    let mut lines = Vec::new();
+    let mut all_done = true;
     for node in nodes {
-        let (line, result): (String, Value) =
-            match cluster.log_level(&node, args.level.as_deref(), None).await {
-                Ok(filter) => (filter.clone(), json!({ "level": filter })),
-                Err(error) => {
-                    all_done = false;
-                    (error.to_string(), json!({ "error": error.to_string() }))
-                }
-            };
-        lines.push(format!("{node:12} {line}"));
-        results[node] = result;
+        match cluster.log_level(&node, args.level.as_deref(), None).await {
+            Ok(filter) => {
+                lines.push(format!("{node:12} {filter}"));
+                results[node] = json!({ "level": filter });
+            }
+            Err(error) => {
+                all_done = false;
+                lines.push(format!("{node:12} {error}"));
+                results[node] = json!({ "error": error.to_string() });
+            }
+        }
     }
+
     emit(args.common.output, &results, || lines.join("\n"))?;
     Ok(crate::exit::success_if(all_done))
 }

@@ -46,6 +46,7 @@ pub async fn run(args: &MlArgs) -> Result<()> {
         let scope = ModelScope { model: args.model, region: args.region.clone() };
         cluster.switch_models(&scope, switch == Switch::On).await?;
     }
+
     let disabled = cluster.disabled_models().await?;
     emit(args.common.output, &json!({ "off": disabled }), || {
         let lines: Vec<String> = disabled.iter().map(|scope| format!("off: {scope}")).collect();

@@ -35,10 +35,11 @@ pub async fn run(args: &NetworksArgs) -> Result<()> {
         args.networks.clone().unwrap_or_default()
     } else {
         let (_, flags) = cluster.flags(false).await?;
-        let value = flags.get(INTERNAL_NETWORKS_FLAG).map_or("", |it| it.as_str());
+        let value = flags.get(INTERNAL_NETWORKS_FLAG).map_or("", |list| list.as_str());
         let parsed = value.parse().map_err(|error: String| anyhow!(error));
         parsed.context("nodes ignore the stored list; set it again")?
     };
+
     let networks: Vec<String> = current.networks().iter().map(ToString::to_string).collect();
     emit(args.common.output, &json!({ "networks": networks }), || {
         if networks.is_empty() {

@@ -24,6 +24,7 @@ pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode
         .into_iter()
         .filter_map(|checked| checked.err().map(|error| crate::format_error(&error)))
         .collect();
+
     let file = file.display().to_string();
     let value = json!({
         "file": file, "node": config.name, "cluster": config.cluster, "problems": problems,
@@ -40,7 +41,7 @@ pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode
 
 /// Checks that the node has its own certificate and that its peers will accept it.
 fn check_certificate(config: &NodeConfig) -> Result<()> {
-    let (tls, name, region) = (&config.tls, &config.name, &config.region);
+    let NodeConfig { tls, name, region, .. } = config;
     if !tls.authorities.exists() {
         bail!(
             "{} not found: copy it from the cluster's CA directory, or create it for a new \
@@ -49,6 +50,7 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
             config.cluster
         );
     }
+
     let hint = format!(
         "issue a certificate with `watchfire ca issue {name} --region {region} --folder DIR`, \
          where DIR is the CA directory"
@@ -58,10 +60,12 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
             bail!("{} not found: {hint}", path.display());
         }
     }
+
     // A certificate that the node has renewed itself is sufficient.
     if renewed_credentials(config).is_some() {
         return Ok(());
     }
+
     let loaded = credentials(tls).map_err(|error| match error {
         Error::File(files::Error::Io { .. }) => {
             anyhow!("{error}: grant this user read access")
@@ -70,6 +74,7 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
         Error::Expired { .. } => error.into(),
         _ => anyhow!("{error}: {hint}"),
     })?;
+
     let actual = loaded.identity();
     let path = tls.certificate.display();
     let expected = Identity::node(&config.cluster, region, name)?;
@@ -87,14 +92,16 @@ fn check_certificate(config: &NodeConfig) -> Result<()> {
 /// Checks that the current user can write to the data directory, without leaving any files behind.
 fn check_data_dir(dir: &Path) -> Result<()> {
     // A new node creates its directory, so test the nearest existing ancestor.
-    let existing = dir.ancestors().find(|f| f.exists()).unwrap_or(Path::new("."));
+    let existing = dir.ancestors().find(|ancestor| ancestor.exists()).unwrap_or(Path::new("."));
     tempfile::tempfile_in(existing).map_err(|error| {
-        let (dir, reason) = (dir.display(), error.kind());
+        let dir = dir.display();
+        let reason = error.kind();
         anyhow!("cannot write to the data directory {dir} ({reason}): grant this user access")
     })?;
     if existing != dir {
         return Ok(());
     }
+
     // Another user may have run the node before and own its files.
     for entry in dir.read_dir()? {
         let path = entry?.path();

@@ -9,7 +9,7 @@ use clap::Args;
 use host::files::{create_private_dir, read, write};
 use std::fmt::Write as _;
 use std::net::SocketAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use uplink::protocol::Report;
 use uplink::{ApiClient, EdgeToken};
@@ -56,6 +56,7 @@ fn config_text(args: &JoinArgs, token: &EdgeToken) -> Result<String> {
     let urls = token.urls.iter().map(|url| quote(url)).collect::<Vec<_>>().join(", ");
     let authorities =
         token.authorities.as_ref().map(|_| format!("authorities = \"{AUTHORITIES}\"\n"));
+
     let mut text = format!(
         "# The edge node {name}: `watchfire edge run`. It accepts the inputs of any other node.\n\
          cluster = \"{LOCAL}\"\nregion = \"{LOCAL}\"\nname = \"{LOCAL}\"\n\
@@ -70,14 +71,16 @@ fn config_text(args: &JoinArgs, token: &EdgeToken) -> Result<String> {
         port = args.port,
         authorities = authorities.unwrap_or_default(),
     );
+
     for path in &args.logs {
         let absolute = path.canonicalize().with_context(|| format!("--log {}", path.display()))?;
         let path = absolute.to_str().with_context(|| format!("{} is not UTF-8", path.display()))?;
         write!(text, "\n[[logs]]\npath = {}\n", quote(path))?;
     }
-    args.syslog
-        .iter()
-        .try_for_each(|address| write!(text, "\n[[syslog]]\nlisten = \"{address}\"\n"))?;
+    for address in &args.syslog {
+        write!(text, "\n[[syslog]]\nlisten = \"{address}\"\n")?;
+    }
+
     NodeConfig::parse(&text)?;
     Ok(text)
 }
@@ -86,16 +89,30 @@ pub fn join(args: &JoinArgs) -> Result<ExitCode> {
     let token = EdgeToken::decode(&args.token);
     let token = token.context("not a token from `watchfire edge invite`; is it complete?")?;
     super::check_name(&token.name)?;
-    let (dir, config) = (&args.run.folder, config_text(args, &token)?);
+    let dir = &args.run.folder;
+    let config = config_text(args, &token)?;
     if dir.join(CONFIG).exists() {
         bail!("{} has already joined; start it with `watchfire edge run`", dir.display());
     }
+
+    redeem(&token, dir)?;
+    write_credentials(&token, dir, args.port)?;
+    // Last, because it marks the directory as complete.
+    write(&dir.join(CONFIG), config.as_bytes(), false)?;
+
+    println!("joined as {}; its inputs are in {}", token.name, dir.join(CONFIG).display());
+    if args.prepare { Ok(ExitCode::SUCCESS) } else { run(&args.run) }
+}
+
+/// Uses the token to register the edge node's own API key, unless that key already works.
+fn redeem(token: &EdgeToken, dir: &Path) -> Result<()> {
     // The key is stored first, so that joining can be repeated after a lost response.
     create_private_dir(dir)?;
     if !dir.join(KEY).exists() {
         write(&dir.join(KEY), format!("wfk_{}", host::entropy::secret()).as_bytes(), true)?;
     }
     let key = read(&dir.join(KEY))?;
+
     let client = |key| {
         ApiClient::new(token.urls.clone(), token.authorities.clone(), key).map_err(Error::msg)
     };
@@ -104,20 +121,23 @@ pub fn join(args: &JoinArgs) -> Result<ExitCode> {
     {
         bail!("cannot join; a token works once, within a day: {reason}");
     }
+    Ok(())
+}
+
+/// Writes the certificates of the edge node's own cluster, and those of the uplink.
+fn write_credentials(token: &EdgeToken, dir: &Path, port: u16) -> Result<()> {
     if !dir.join("ca.key").exists() {
         ca::init(dir, LOCAL)?;
     }
     ca::issue(dir, LOCAL, Some(LOCAL), AUTHORITY_LIFETIME)?;
     ca::issue(dir, "operator", None, AUTHORITY_LIFETIME)?;
-    let operator = OperatorConfig::text(&[format!("127.0.0.1:{}", args.port)], "operator");
+
+    let operator = OperatorConfig::text(&[format!("127.0.0.1:{port}")], "operator");
     write(&dir.join("operator.toml"), operator.as_bytes(), false)?;
     if let Some(pem) = &token.authorities {
         write(&dir.join(AUTHORITIES), pem.as_bytes(), false)?;
     }
-    // Last, because it marks the directory as complete.
-    write(&dir.join(CONFIG), config.as_bytes(), false)?;
-    println!("joined as {}; its inputs are in {}", token.name, dir.join(CONFIG).display());
-    if args.prepare { Ok(ExitCode::SUCCESS) } else { run(&args.run) }
+    Ok(())
 }
 
 pub fn run(args: &RunArgs) -> Result<ExitCode> {
@@ -125,6 +145,7 @@ pub fn run(args: &RunArgs) -> Result<ExitCode> {
     if !config.exists() {
         bail!("{} not found; run `watchfire edge join TOKEN` first", config.display());
     }
+
     let found = load_identity(&node_config(&config)?)?.is_none();
     let arguments =
         node::Arguments { config, found, while_stdin: args.while_stdin, ..Default::default() };

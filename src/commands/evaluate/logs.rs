@@ -34,9 +34,18 @@ Examples:
   watchfire generate --out week --hours 120 --campaign 'beacon:period=600s,start=50h,duration=8h'
   watchfire evaluate logs week --labels week.labels.csv";
 
-/// Each method's name, and whether it uses the rules and the models.
-const METHODS: [(&str, bool, bool); 3] =
-    [("rules", true, false), ("models", false, true), ("both", true, true)];
+/// A combination of detection methods.
+struct Method {
+    name: &'static str,
+    uses_rules: bool,
+    uses_models: bool,
+}
+
+const METHODS: [Method; 3] = [
+    Method { name: "rules", uses_rules: true, uses_models: false },
+    Method { name: "models", uses_rules: false, uses_models: true },
+    Method { name: "both", uses_rules: true, uses_models: true },
+];
 
 #[derive(clap::Args)]
 #[command(after_help = AFTER_HELP)]
@@ -70,15 +79,20 @@ pub struct Args {
 pub fn run(args: &Args) -> Result<()> {
     let campaigns =
         campaigns::read(&args.labels).with_context(|| args.labels.display().to_string())?;
-    let (mut outcomes, mut hosts, mut days) = (Vec::new(), 0, 0.0);
-    for (method, rules, models) in METHODS {
-        let report = analyze(args, method, rules, models)?;
+
+    let mut outcomes = Vec::new();
+    let mut hosts = 0;
+    let mut days = 0.0;
+    for method in &METHODS {
+        let report = analyze(args, method)?;
         let Some((first, last)) = report.first_event.zip(report.last_event) else {
             bail!("the logs have no events; `watchfire detect` says why");
         };
-        (hosts, days) = (report.windows.hosts, last.since(first) / 86_400.0);
-        outcomes.push(Outcome::new(method, &report, &campaigns));
+        hosts = report.windows.hosts;
+        days = last.since(first) / 86_400.0;
+        outcomes.push(Outcome::new(method.name, &report, &campaigns));
     }
+
     if args.output == Output::Json {
         let names: Vec<&str> = campaigns.iter().map(|campaign| campaign.name.as_str()).collect();
         print_json(
@@ -89,45 +103,55 @@ pub fn run(args: &Args) -> Result<()> {
     }
 }
 
-fn analyze(args: &Args, method: &str, rules: bool, models: bool) -> Result<RunReport> {
+fn analyze(args: &Args, method: &Method) -> Result<RunReport> {
     let (inputs, _) = paths::require_logs(&args.paths, false, false, "read")?;
     let Some(size) = inputs.iter().map(|(_, size)| *size).sum::<Option<u64>>() else {
         bail!("the logs are read three times, so they must be files and not a pipe");
     };
+
+    let (rules, _) = RuleSet::load(method.uses_rules, &[]);
     let request = RunRequest {
         options: args.dates.options_with(args.parsers.load(None)?),
         internal_networks: args.networks.internal(),
         seed: args.seed,
-        learns: models,
+        learns: method.uses_models,
         incident_budget: args.incident_budget,
-        disabled_models: DetectorKind::ALL.into_iter().filter(|_| !models).collect(),
-        ..RunRequest::new(inputs, Arc::new(RuleSet::load(rules, &[]).0), args.budget)
+        disabled_models: DetectorKind::ALL.into_iter().filter(|_| !method.uses_models).collect(),
+        ..RunRequest::new(inputs, Arc::new(rules), args.budget)
     };
+
     let bar = progress_bar(Some(size), "{prefix:6} {bar:30} {percent:>3}% {msg}");
-    let analysis = run_with_progress(request, bar.with_prefix(method.to_owned()));
-    match crate::runtime()?.block_on(analysis)? {
-        (report, false) => Ok(report),
-        (_, true) => bail!("interrupted"),
+    let analysis = run_with_progress(request, bar.with_prefix(method.name));
+    let (report, is_interrupted) = crate::runtime()?.block_on(analysis)?;
+    if is_interrupted {
+        bail!("interrupted");
     }
+    Ok(report)
 }
 
 fn table(campaigns: &[Campaign], outcomes: &[Outcome], hosts: usize, days: f64) -> Result<String> {
     let mut out = format!("{hosts} internal hosts over {days:.1} days\n\n");
     let mut row = |name: &str, cell: &dyn Fn(&Outcome) -> String| {
-        let cells: String = outcomes.iter().map(|it| format!(" {:>14}", cell(it))).collect();
+        let cells: String =
+            outcomes.iter().map(|outcome| format!(" {:>14}", cell(outcome))).collect();
         writeln!(out, "{:<26}{cells}", visible(name))
     };
+
     let host_days = hosts as f64 * days;
-    row("", &|it| it.method.to_owned())?;
-    row("campaigns found", &|it| format!("{} of {}", it.found, campaigns.len()))?;
-    row("false incidents", &|it| it.false_incidents.len().to_string())?;
+    row("", &|outcome| outcome.method.to_owned())?;
+    row("campaigns found", &|outcome| format!("{} of {}", outcome.found, campaigns.len()))?;
+    row("false incidents", &|outcome| outcome.false_incidents.len().to_string())?;
     if host_days > 0.0 {
-        let rate = |it: &Outcome| 100.0 * it.false_incidents.len() as f64 / host_days;
-        row("  per 100 host-days", &|it| format!("{:.2}", rate(it)))?;
+        let rate = |outcome: &Outcome| 100.0 * outcome.false_incidents.len() as f64 / host_days;
+        row("  per 100 host-days", &|outcome| format!("{:.2}", rate(outcome)))?;
     }
-    row("median time to detect", &|it| it.median_seconds_to_detect.map_or("-".into(), duration))?;
+
+    row("median time to detect", &|outcome| {
+        outcome.median_seconds_to_detect.map_or("-".into(), duration)
+    })?;
     for (index, campaign) in campaigns.iter().enumerate() {
-        let delay = |it: &Outcome| it.seconds_to_detect[index].map_or("missed".into(), duration);
+        let delay =
+            |outcome: &Outcome| outcome.seconds_to_detect[index].map_or("missed".into(), duration);
         row(&format!("  {}", campaign.name), &delay)?;
     }
     Ok(out)

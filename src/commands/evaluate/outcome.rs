@@ -23,9 +23,11 @@ impl EvaluationOutcome<'_> {
         for (i, row) in self.rows.iter().enumerate() {
             let label = if self.positive[i] { self.label } else { "benign" };
             let verdict = u8::from(self.scored.verdicts[i]);
-            let (score, tail) = (self.scored.scores[i], self.scored.tails[i]);
+            let score = self.scored.scores[i];
+            let tail = self.scored.tails[i];
             let _ = writeln!(text, "{row},{label},{score},{verdict},{tail}");
         }
+
         if let Some(dir) = path.parent() {
             std::fs::create_dir_all(dir).with_context(|| dir.display().to_string())?;
         }
@@ -35,24 +37,33 @@ impl EvaluationOutcome<'_> {
     /// Prints ranking metrics and the rates at the detector's own threshold, with 95% confidence
     /// intervals. Fails if all rows belong to one class.
     pub fn print(&self, seed: u64) -> Result<()> {
-        let (scores, positive) = (self.scored.scores.as_slice(), self.positive.as_slice());
-        let positives = positive.iter().filter(|p| **p).count();
-        let (rows, label) = (positive.len(), self.label);
+        let scores = self.scored.scores.as_slice();
+        let positive = self.positive.as_slice();
+        let positives = positive.iter().filter(|is_positive| **is_positive).count();
+        let rows = positive.len();
+        let label = self.label;
         println!("{rows} rows, {positives} labelled {label}; 95% confidence intervals in brackets");
+
         let estimate = RankingMetrics::from_scores(scores, positive)?;
         let (low, high) = bootstrap_interval(scores, positive, seed)?;
         let measure = |name: &str, selected: fn(&RankingMetrics) -> f64| {
             let [estimate, low, high] = [&estimate, &low, &high].map(selected);
             println!("{name:<22} {estimate:.4}  [{low:.4}, {high:.4}]");
         };
-        measure("ROC-AUC", |s| s.auc);
-        measure("average precision", |s| s.precision);
-        measure("TPR at FPR <= 1%", |s| s.hits_at_one_percent);
+        measure("ROC-AUC", |metrics| metrics.auc);
+        measure("average precision", |metrics| metrics.precision);
+        measure("TPR at FPR <= 1%", |metrics| metrics.hits_at_one_percent);
+
         println!("at the threshold set from {} held-out benign samples:", self.scored.held_out);
         for (name, class) in [("FPR", false), ("TPR", true)] {
-            let of_class =
-                || positive.iter().zip(&self.scored.verdicts).filter(|(p, _)| **p == class);
-            let (hits, rows) = (of_class().filter(|(_, v)| **v).count(), of_class().count());
+            let verdicts = || {
+                positive
+                    .iter()
+                    .zip(&self.scored.verdicts)
+                    .filter(|(is_positive, _)| **is_positive == class)
+            };
+            let hits = verdicts().filter(|(_, is_flagged)| **is_flagged).count();
+            let rows = verdicts().count();
             let (low, high) = Confusion::wilson(hits, rows);
             let share = hits as f64 / rows.max(1) as f64;
             println!("  {name:<20} {share:.4}  [{low:.4}, {high:.4}]  {hits} of {rows}");

@@ -53,9 +53,11 @@ pub fn run(arguments: &Args) -> Result<()> {
     let mut sessions = read(&arguments.normal)?;
     let normal = sessions.len();
     sessions.extend(read(&arguments.abnormal)?);
+
     let start = Instant::now();
     let scored = evaluate(&training, &sessions, &arguments.budget, arguments.seed)?;
     let elapsed = start.elapsed();
+
     let outcome = EvaluationOutcome {
         rows: (0..sessions.len()).map(|row| row.to_string()).collect(),
         positive: (0..sessions.len()).map(|row| row >= normal).collect(),

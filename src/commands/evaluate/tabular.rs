@@ -101,6 +101,7 @@ pub fn run(arguments: &Args) -> Result<()> {
     let chosen = [arguments.ignore.as_slice(), &arguments.feature].concat();
     let train = files::read(&arguments.train, &arguments.label, &chosen)?;
     let trained = train_models(arguments, &train, &bar)?;
+
     bar.set_message(format!("reading {}", arguments.test.display()));
     let test = files::read(&arguments.test, &arguments.label, train.sheet.names())?;
     let column = test.sheet.column(&arguments.label);
@@ -108,18 +109,22 @@ pub fn run(arguments: &Args) -> Result<()> {
     if test.sheet.is_empty() {
         bail!("{}: no rows to score", arguments.test.display());
     }
+
     let rows = rows(arguments, &trained, &test)?;
     let scored = score_rows(arguments, &trained, &rows, &bar);
     bar.set_message("computing metrics");
     let names = classify(arguments, &trained, &rows, &scored)?;
-    write_scores(arguments, &test.sheet, &scored, names.as_deref())?;
+    write_scores(arguments, &test.sheet, &scored, names.as_deref())
+        .with_context(|| arguments.scores.display().to_string())?;
+
     let benign = BenignLabel::new(&test.sheet, column, arguments);
     let labels: Vec<&str> =
-        (0..scored.len()).map(|r| benign.label(test.sheet.cell(r, column))).collect();
+        (0..scored.len()).map(|row| benign.label(test.sheet.cell(row, column))).collect();
     let mut measured =
         Evaluation::new(&scored, &labels, &arguments.benign, arguments.budget, arguments.seed)?;
     bar.set_message("fitting baselines");
-    add_baselines(arguments, &trained, (&rows, &labels), &mut measured);
+    add_baselines(arguments, &trained, &rows, &labels, &mut measured);
+
     if let Some(path) = &arguments.report {
         let subject = EvaluationInputs {
             train: arguments.train.display().to_string(),
@@ -136,6 +141,7 @@ pub fn run(arguments: &Args) -> Result<()> {
         eprint!("{}", output::reasons(&checked)?);
     }
     bar.finish_and_clear();
+
     let mut text = output::summary(&measured)?;
     if let Some(names) = &names {
         text += &output::classification_summary(names, &labels, &arguments.benign);
@@ -163,16 +169,19 @@ struct TrainedModels {
 fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Result<TrainedModels> {
     let train_path = || arguments.train.display().to_string();
     let labels = labels(&train.sheet, arguments).with_context(train_path)?;
-    if labels.iter().all(|l| *l > 0) {
-        let (benign, column) = (&arguments.benign, &arguments.label);
+    if labels.iter().all(|label| *label > 0) {
+        let benign = &arguments.benign;
+        let column = &arguments.label;
         bail!("{}: no row has {benign:?} in {column:?}; check --benign and --label", train_path());
     }
+
     let chosen = ColumnOverrides { ignored: &arguments.ignore, features: &arguments.feature };
     let layout = (!train.is_flow_log)
         .then(|| TableLayout::infer(&train.sheet, &arguments.label, chosen))
         .transpose()
         .with_context(train_path)?;
     eprint!("{}", output::columns(layout.as_ref()));
+
     let (class, block) = match &layout {
         Some(layout) => {
             let (block, non_numeric) = layout.block(&train.sheet).with_context(train_path)?;
@@ -186,6 +195,7 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
             (EventClass::Flow, block)
         }
     };
+
     bar.set_message(format!("training on {} rows", block.len()));
     let settings = TrainingConfig {
         seed: arguments.seed,
@@ -196,11 +206,12 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
     let rows = LabelledRows { block, labels };
     let bundle = match arguments.regions {
         Some(regions) => {
-            train_federated(class, &rows, (regions.into(), arguments.consecutive), settings)
+            train_federated(class, &rows, regions.into(), arguments.consecutive, settings)
         }
         None => learning::train_labelled(class, &rows, &settings).map_err(Into::into),
     };
     let bundle = Arc::new(bundle.with_context(train_path)?);
+
     let classifier = train_classifier(arguments, &bundle, class, &rows, &train.sheet)?;
     Ok(TrainedModels { bundle, layout, class, classifier, rows })
 }
@@ -208,7 +219,8 @@ fn train_models(arguments: &Args, train: &TableFile, bar: &ProgressBar) -> Resul
 fn train_federated(
     class: EventClass,
     rows: &LabelledRows,
-    (regions, consecutive): (usize, bool),
+    regions: usize,
+    consecutive: bool,
     settings: TrainingConfig,
 ) -> Result<Bundle> {
     let benign = rows.indices(false);
@@ -216,11 +228,14 @@ fn train_federated(
     if benign.len() < needed {
         bail!("{regions} regions need {needed} benign rows, but there are {}", benign.len());
     }
+
     let mut parts = vec![Vec::new(); regions];
-    for (at, &row) in benign.iter().enumerate() {
-        parts[if consecutive { at * regions / benign.len() } else { at % regions }].push(row);
+    for (index, &row) in benign.iter().enumerate() {
+        let region = if consecutive { index * regions / benign.len() } else { index % regions };
+        parts[region].push(row);
     }
     let parts: Vec<Block> = parts.iter().map(|part| rows.block.select(part)).collect();
+
     let Combined { models, discarded } = federation::train(class, &parts, settings.seed)
         .context("the regions have too little in common to train on")?;
     let shares: Vec<_> = discarded.iter().map(|share| format!("{:.0}%", share * 100.0)).collect();
@@ -232,13 +247,15 @@ fn train_federated(
 fn add_baselines(
     arguments: &Args,
     trained: &TrainedModels,
-    (rows, labels): (&TestRows, &[&str]),
+    rows: &TestRows,
+    labels: &[&str],
     measured: &mut Evaluation,
 ) {
     let Some(test) = rows.block() else { return };
     let scorer = Evaluator::new(Arc::clone(&trained.bundle), arguments.budget);
-    let [train, test] =
-        [trained.rows.block.clone(), test].map(|block| scorer.encode(trained.class, block).encoded);
+    let train = scorer.encode(trained.class, trained.rows.block.clone()).encoded;
+    let test = scorer.encode(trained.class, test).encoded;
+
     let is_attack: Vec<bool> = trained.rows.labels.iter().map(|label| *label > 0).collect();
     let rate = 10f64.powf(-f64::from(arguments.budget.threshold_tail(None)));
     let attack: Vec<bool> = labels.iter().map(|label| *label != arguments.benign).collect();
@@ -260,8 +277,9 @@ fn train_classifier(
     if attacks.is_empty() {
         return Ok(None);
     }
+
     let column = sheet.column(&arguments.label)?;
-    let labels: Vec<&str> = attacks.iter().map(|&r| sheet.cell(r, column)).collect();
+    let labels: Vec<&str> = attacks.iter().map(|&row| sheet.cell(row, column)).collect();
     let scorer = Evaluator::new(Arc::clone(bundle), arguments.budget);
     let trained =
         AttackClassifier::train(&scorer.encode(class, rows.block.select(&attacks)), &labels);
@@ -278,11 +296,13 @@ fn classify(
     rows: &TestRows,
     scored: &[ScoredRow],
 ) -> Result<Option<Vec<Option<ClassProbability>>>> {
-    let (Some(namer), Some(block)) = (&trained.classifier, rows.block()) else { return Ok(None) };
+    let (Some(classifier), Some(block)) = (&trained.classifier, rows.block()) else {
+        return Ok(None);
+    };
     let scorer = Evaluator::new(Arc::clone(&trained.bundle), arguments.budget);
     let block = scorer.encode(trained.class, block);
     let name =
-        |row: usize| if scored[row].flagged { namer.classify(&block, row) } else { Ok(None) };
+        |row: usize| if scored[row].flagged { classifier.classify(&block, row) } else { Ok(None) };
     Ok(Some((0..scored.len()).map(name).collect::<Result<_, _>>()?))
 }
 
@@ -383,39 +403,51 @@ fn write_scores(
     names: Option<&[Option<ClassProbability>]>,
 ) -> Result<()> {
     let path = &arguments.scores;
-    let write = || -> Result<()> {
-        let out: Box<dyn std::io::Write> = match path.as_os_str() == "-" {
-            true => Box::new(platform::process::stdout()),
-            false => Box::new(std::fs::File::create(path)?),
-        };
-        let mut out = std::io::BufWriter::new(out);
-        let row_column = sheet.column(table::ROW).ok();
-        let label = sheet.column(&arguments.label)?;
-        let kinds: Vec<DetectorKind> = DetectorKind::PER_EVENT
-            .into_iter()
-            .filter(|k| scored.iter().any(|j| j.tails.iter().any(|t| t.0 == *k)))
-            .collect();
-        write!(out, "row,label,score,verdict")?;
-        kinds.iter().try_for_each(|k| write!(out, ",{}", k.name()))?;
-        writeln!(out, "{}", if names.is_some() { ",named,sure" } else { "" })?;
-        for (row, j) in scored.iter().enumerate() {
-            let id = row_column.map_or_else(|| row.to_string(), |c| sheet.cell(row, c).to_owned());
-            let label = files::quote_cell(sheet.cell(row, label));
-            write!(out, "{},{label},{},{}", files::quote_cell(&id), j.score, u8::from(j.flagged))?;
-            for kind in &kinds {
-                match j.tails.iter().find(|t| t.0 == *kind) {
-                    Some((_, tail)) => write!(out, ",{tail}")?,
-                    None => write!(out, ",")?,
-                }
-            }
-            match names.map(|n| &n[row]) {
-                Some(Some(b)) => write!(out, ",{},{:.4}", files::quote_cell(&b.class), b.mean)?,
-                Some(None) => write!(out, ",,")?,
-                None => {}
-            }
-            writeln!(out)?;
-        }
-        Ok(out.flush()?)
+    let out: Box<dyn std::io::Write> = if path.as_os_str() == "-" {
+        Box::new(platform::process::stdout())
+    } else {
+        Box::new(std::fs::File::create(path)?)
     };
-    write().with_context(|| path.display().to_string())
+    let mut out = std::io::BufWriter::new(out);
+
+    let row_column = sheet.column(table::ROW).ok();
+    let label = sheet.column(&arguments.label)?;
+    let kinds: Vec<DetectorKind> = DetectorKind::PER_EVENT
+        .into_iter()
+        .filter(|kind| scored.iter().flat_map(|row| &row.tails).any(|(voter, _)| voter == kind))
+        .collect();
+
+    write!(out, "row,label,score,verdict")?;
+    for kind in &kinds {
+        write!(out, ",{}", kind.name())?;
+    }
+    writeln!(out, "{}", if names.is_some() { ",named,sure" } else { "" })?;
+
+    for (row, result) in scored.iter().enumerate() {
+        let id =
+            row_column.map_or_else(|| row.to_string(), |column| sheet.cell(row, column).to_owned());
+        let label = files::quote_cell(sheet.cell(row, label));
+        write!(
+            out,
+            "{},{label},{},{}",
+            files::quote_cell(&id),
+            result.score,
+            u8::from(result.flagged)
+        )?;
+        for kind in &kinds {
+            match result.tails.iter().find(|(voter, _)| voter == kind) {
+                Some((_, tail)) => write!(out, ",{tail}")?,
+                None => write!(out, ",")?,
+            }
+        }
+        match names.map(|all| &all[row]) {
+            Some(Some(best)) => {
+                write!(out, ",{},{:.4}", files::quote_cell(&best.class), best.mean)?
+            }
+            Some(None) => write!(out, ",,")?,
+            None => {}
+        }
+        writeln!(out)?;
+    }
+    Ok(out.flush()?)
 }

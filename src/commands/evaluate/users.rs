@@ -68,6 +68,7 @@ fn read_labels(path: &Path, clean: usize) -> Result<Labels> {
             all.insert((user.to_owned(), block), label == "1");
         }
     }
+
     if all.is_empty() {
         bail!("{}: no labels beyond the first {clean} blocks (--clean)", path.display());
     }
@@ -79,16 +80,17 @@ fn read_accounts(dir: &Path, labels: &Labels, clean: usize) -> Result<Vec<Accoun
     let mut all = Vec::new();
     for entry in entries {
         let path = entry?.path();
-        let Some(name) = path.file_stem().map(|n| n.to_string_lossy().into_owned()) else {
+        let Some(name) = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()) else {
             continue;
         };
-        if path.extension().is_none_or(|e| e != "txt") {
+        if path.extension().is_none_or(|extension| extension != "txt") {
             continue;
         }
+
         let text = std::fs::read_to_string(&path).with_context(|| path.display().to_string())?;
         let commands: Vec<String> = text.lines().map(Into::into).collect();
         let blocks: Vec<Vec<String>> = commands.chunks(BLOCK_SIZE).map(<[_]>::to_vec).collect();
-        let scored = (0..blocks.len()).filter(|b| labels.contains_key(&(name.clone(), *b)));
+        let scored = (0..blocks.len()).filter(|block| labels.contains_key(&(name.clone(), *block)));
         all.push(AccountCommands { test_blocks: scored.collect(), name, blocks, clean });
     }
     all.sort_by(|a, b| a.name.cmp(&b.name));
@@ -101,11 +103,15 @@ pub fn run(arguments: &Args) -> Result<()> {
     let start = Instant::now();
     let scored = evaluate(&accounts, &arguments.budget, arguments.seed)?;
     let elapsed = start.elapsed();
-    let keys: Vec<(String, usize)> =
-        accounts.iter().flat_map(|a| a.test_blocks.iter().map(|b| (a.name.clone(), *b))).collect();
+
+    let keys: Vec<(String, usize)> = accounts
+        .iter()
+        .flat_map(|account| account.test_blocks.iter().map(|block| (account.name.clone(), *block)))
+        .collect();
     if keys.len() < labels.len() {
         bail!("{} labelled blocks are in missing or short files", labels.len() - keys.len());
     }
+
     let outcome = EvaluationOutcome {
         rows: keys.iter().map(|(user, block)| format!("{user}:{block}")).collect(),
         positive: keys.iter().map(|key| labels[key]).collect(),
@@ -114,7 +120,8 @@ pub fn run(arguments: &Args) -> Result<()> {
         scored,
     };
     outcome.write(&arguments.scores)?;
-    let (accounts, blocks) = (accounts.len(), keys.len());
+    let accounts = accounts.len();
+    let blocks = keys.len();
     println!("trained on {accounts} accounts, scored {blocks} blocks in {elapsed:.2?}");
     outcome.print(arguments.seed)
 }

@@ -17,64 +17,77 @@ const MAX_ENTITY_CHARS: usize = 28;
 pub const HEADING: &str = "id            severity       status         events  last \
      seen             entity                        class";
 
-pub fn line(r: &ReplicatedFinding) -> String {
-    let label = r.triage().and_then(|h| h.classification.get()).copied().flatten();
-    let label = label.map_or_else(String::new, |l| format!(" ({})", classification_name(Some(l))));
+pub fn line(record: &ReplicatedFinding) -> String {
+    let label = admin::label_of(record)
+        .map_or_else(String::new, |label| format!(" ({})", classification_name(Some(label))));
     format!(
         "{:.12}  {:13}  {:11}  {:>8}  {:20}  {:28}  {}{label}",
-        r.id.to_string(),
-        severity_name(r.effective_severity()),
-        status_name(r.status()),
-        number(r.verdicts()),
-        time(r.last_seen),
-        truncate(&visible(&r.entity.to_string()), MAX_ENTITY_CHARS),
-        class_name(r.class)
+        record.id.to_string(),
+        severity_name(record.effective_severity()),
+        status_name(record.status()),
+        number(record.verdicts()),
+        time(record.last_seen),
+        truncate(&visible(&record.entity.to_string()), MAX_ENTITY_CHARS),
+        class_name(record.class)
     )
 }
 
-pub fn details(r: &ReplicatedFinding, examples: &[Example]) -> String {
+pub fn details(record: &ReplicatedFinding, examples: &[Example]) -> String {
     let mut out = String::new();
     let mut row = |key: &str, text: String| _ = writeln!(out, "{key:15} {text}");
     let list = |texts: &mut dyn Iterator<Item = String>| texts.collect::<Vec<_>>().join(", ");
-    row("finding", r.id.to_string());
-    row(r.entity.kind(), visible(&r.entity.to_string()));
-    let technique = r.technique.as_ref().map(|t| format!(" ({})", visible(&technique::label(t))));
-    row("class", format!("{}{}", class_name(r.class), technique.unwrap_or_default()));
-    let (effective, detected) = (severity_name(r.effective_severity()), severity_name(r.severity));
+
+    row("finding", record.id.to_string());
+    row(record.entity.kind(), visible(&record.entity.to_string()));
+    let technique =
+        record.technique.as_ref().map(|id| format!(" ({})", visible(&technique::label(id))));
+    row("class", format!("{}{}", class_name(record.class), technique.unwrap_or_default()));
+
+    let effective = severity_name(record.effective_severity());
+    let detected = severity_name(record.severity);
     let overridden = format!("{effective}, set by an analyst; detected as {detected}");
     row("severity", if effective == detected { detected } else { overridden });
-    row("score", value(r.score));
-    row("seen", span(r.first_seen, r.last_seen));
-    let logs = text::plural(r.verdicts_by_source().count() as u64, "log", "logs");
-    row("events", format!("{} from {logs}", number(r.verdicts())));
-    row("detectors", list(&mut voters(r).iter().map(|v| (*v).to_owned())));
-    let targets = list(&mut r.targets.iter().map(|t| visible(t)));
-    row("targets", format!("{targets} ({} in total)", number(r.targets.distinct())));
+    row("score", value(record.score));
+    row("seen", span(record.first_seen, record.last_seen));
+
+    let logs = text::plural(record.verdicts_by_source().count() as u64, "log", "logs");
+    row("events", format!("{} from {logs}", number(record.verdicts())));
+    row("detectors", list(&mut voters(record).iter().map(|voter| (*voter).to_owned())));
+    let targets = list(&mut record.targets.iter().map(|target| visible(target)));
+    row("targets", format!("{targets} ({} in total)", number(record.targets.distinct())));
+
     let matched = matched_rules(examples);
-    let titles: BTreeSet<_> = r.rules.iter().chain(matched.iter().map(|m| &m.hit.title)).collect();
-    row("rules", list(&mut titles.into_iter().map(|t| visible(t))));
-    for (n, rule) in matched.iter().enumerate() {
+    let titles: BTreeSet<_> =
+        record.rules.iter().chain(matched.iter().map(|rule| &rule.hit.title)).collect();
+    row("rules", list(&mut titles.into_iter().map(|title| visible(title))));
+    for (index, rule) in matched.iter().enumerate() {
         let name = format!("{}: {}", severity_name(rule.hit.severity), rule_name(rule));
-        row(if n == 0 { "evidence" } else { "" }, name);
+        row(if index == 0 { "evidence" } else { "" }, name);
         let summary = truncate(&visible(&rule.example.summary), MAX_EXAMPLE_CHARS);
         row("", format!("  {} {summary}", time(rule.example.time)));
     }
-    let by = |stamp: Option<Stamp>| {
-        stamp.map_or_else(String::new, |s| {
-            format!(", set at {} on node {}", time(s.wall), s.replica.node)
-        })
-    };
-    let triage = r.triage().cloned().unwrap_or_default();
-    row("status", format!("{}{}", status_name(r.status()), by(triage.status.stamp())));
+
+    let triage = record.triage().cloned().unwrap_or_default();
+    row(
+        "status",
+        format!("{}{}", status_name(record.status()), describe_stamp(triage.status.stamp())),
+    );
     if let Some(assignee) = triage.assignee.get() {
-        let name = assignee.as_ref().map_or_else(|| "unassigned".into(), |n| visible(n));
-        row("assignee", format!("{name}{}", by(triage.assignee.stamp())));
+        let name = assignee.as_ref().map_or_else(|| "unassigned".into(), |user| visible(user));
+        row("assignee", format!("{name}{}", describe_stamp(triage.assignee.stamp())));
     }
     if let Some(label) = triage.classification.get() {
-        let stamp = by(triage.classification.stamp());
+        let stamp = describe_stamp(triage.classification.stamp());
         row("classification", format!("{}{stamp}", classification_name(*label)));
     }
     out
+}
+
+/// Says when and where a triage field was set, as a suffix.
+fn describe_stamp(stamp: Option<Stamp>) -> String {
+    stamp.map_or_else(String::new, |stamp| {
+        format!(", set at {} on node {}", time(stamp.wall), stamp.replica.node)
+    })
 }
 
 /// Spells a class as ATT&CK does. JSON keeps the released value.

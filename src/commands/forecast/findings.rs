@@ -13,7 +13,7 @@ use report::forecasting::{
     OutlookQuery, SeriesForecast, format_compact, header, rows, series_label, table,
 };
 use report::forecasts::{MAX_SERIES, page};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use text::{number, time, visible};
 
 /// Assumed CPU time per event in microseconds, if none was measured. It is several times the 6 to
@@ -70,6 +70,13 @@ pub struct FindingForecastArgs {
     peak: f64,
 }
 
+/// The unit costs that the node has measured.
+#[derive(Clone, Copy)]
+struct MeasuredCosts {
+    minutes_per_finding: Option<f64>,
+    core_micros: Option<f64>,
+}
+
 impl FindingForecastArgs {
     fn query(&self) -> Result<OutlookQuery> {
         let until = self.until.as_deref().map(|text| {
@@ -77,8 +84,12 @@ impl FindingForecastArgs {
                 || format!("--until {text}: expected a time such as 2026-03-01T14:00:00Z");
             table::parse_timestamp(text).map(|time| time.hour()).with_context(invalid)
         });
-        let (region, source) = (self.region.clone(), self.source.clone());
-        Ok(OutlookQuery { region, source, class: self.class.clone(), until: until.transpose()? })
+        Ok(OutlookQuery {
+            region: self.region.clone(),
+            source: self.source.clone(),
+            class: self.class.clone(),
+            until: until.transpose()?,
+        })
     }
 
     /// Fetches the forecasts. Also returns the name of the node or state file that they came from.
@@ -100,11 +111,11 @@ impl FindingForecastArgs {
         }
     }
 
-    fn costs(&self, measured: (Option<f64>, Option<f64>)) -> UnitCosts {
-        let minutes = self.minutes_per_finding.or(measured.0);
+    fn costs(&self, measured: MeasuredCosts) -> UnitCosts {
+        let minutes = self.minutes_per_finding.or(measured.minutes_per_finding);
         UnitCosts {
             minutes_per_finding: minutes.unwrap_or(DEFAULT_MINUTES_PER_FINDING),
-            core_micros: self.core_micros.or(measured.1).unwrap_or(DEFAULT_CORE_MICROS),
+            core_micros: self.core_micros.or(measured.core_micros).unwrap_or(DEFAULT_CORE_MICROS),
             utilisation: self.busy / 100.0,
             peak_to_mean: self.peak,
         }
@@ -116,13 +127,17 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     let query = args.query()?;
     let (ForecastResponse { outlooks, core_micros, minutes_per_finding }, origin) =
         crate::block_on(args.fetch(&query))?;
-    let measured = (minutes_per_finding, core_micros);
+    let measured = MeasuredCosts { minutes_per_finding, core_micros };
     let outlooks = remove_duplicates(outlooks);
     let Some(first) = outlooks.first() else { bail!("{}", no_data_message(&query, &origin)) };
     let end = first.series.end();
-    let (mut results, mut measures, mut skipped) = (Vec::new(), Vec::new(), Vec::new());
+
+    let mut results = Vec::new();
+    let mut measures = Vec::new();
+    let mut skipped = Vec::new();
     for outlook in outlooks {
-        let (name, measure) = (visible(&series_label(&outlook)), outlook.subject.measure);
+        let name = visible(&series_label(&outlook));
+        let measure = outlook.subject.measure;
         let outlook = with_levels(outlook, arguments)?;
         match SeriesForecast::from_outlook(outlook, args.hours.into(), rule) {
             Ok(result) => {
@@ -132,35 +147,32 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
             Err(reason) => skipped.push(format!("{name}: {reason}")),
         }
     }
-    let totals =
-        |measure| measures.iter().position(|m| *m == measure).and_then(|at| results.get(at));
+
+    let totals = |wanted| results.get(measures.iter().position(|measure| *measure == wanted)?);
     let costs = args.costs(measured);
     let inputs = totals(Measure::Events(None)).zip(totals(Measure::Findings(None)));
     let capacity = match inputs {
         Some((events, findings)) => daily_capacity(events, findings, &costs)?,
         None => Vec::new(),
     };
+
     if let Some(path) = &arguments.output {
-        let mut output = super::create(path)?;
-        let levels: Vec<f64> =
-            results.first().iter().flat_map(|m| &m.forecast.bands).map(|b| b.level).collect();
-        output.write_all(header(&levels).as_bytes())?;
-        for result in &results {
-            output.write_all(rows(result, Grid::HOURLY).as_bytes())?;
-        }
-        output.flush()?;
+        write_csv(path, &results)?;
     }
     if let Some(path) = &arguments.report {
         let shown = &results[..results.len().min(MAX_SERIES)];
         let text = page(shown, results.len(), &format!("counts from {origin}"), &capacity);
         std::fs::write(path, text).with_context(|| path.display().to_string())?;
     }
+
     if arguments.output.is_none() {
         println!("Forecast from the counts stored in {} before {}:", visible(&origin), time(end));
         if !results.is_empty() {
             print_forecasts(&results, results.len())?;
         }
-        skipped.iter().for_each(|reason| println!("no forecast for {reason}"));
+        for reason in &skipped {
+            println!("no forecast for {reason}");
+        }
         if !capacity.is_empty() {
             print_capacity(&capacity)?;
             println!("{}", describe_costs(args, &costs, measured));
@@ -169,18 +181,32 @@ pub fn run(arguments: &Arguments, rule: &WindowRule) -> Result<()> {
     Ok(())
 }
 
+fn write_csv(path: &Path, results: &[SeriesForecast]) -> Result<()> {
+    let bands = results.first().into_iter().flat_map(|result| &result.forecast.bands);
+    let levels: Vec<f64> = bands.map(|band| band.level).collect();
+
+    let mut output = super::create(path)?;
+    output.write_all(header(&levels).as_bytes())?;
+    for result in results {
+        output.write_all(rows(result, Grid::HOURLY).as_bytes())?;
+    }
+    Ok(output.flush()?)
+}
+
 /// Removes each class whose series equals the total, since its forecast would be a duplicate.
 fn remove_duplicates(outlooks: Vec<Outlook>) -> Vec<Outlook> {
     let totals: Vec<(Measure, Series)> = outlooks
         .iter()
-        .filter(|o| o.subject.measure.class().is_none())
-        .map(|o| (o.subject.measure, o.series.clone()))
+        .filter(|outlook| outlook.subject.measure.class().is_none())
+        .map(|outlook| (outlook.subject.measure, outlook.series.clone()))
         .collect();
-    let repeats = |o: &Outlook| {
-        let measure = o.subject.measure;
-        measure.class().is_some() && totals.contains(&(measure.all_classes(), o.series.clone()))
+
+    let repeats = |outlook: &Outlook| {
+        let measure = outlook.subject.measure;
+        measure.class().is_some()
+            && totals.contains(&(measure.all_classes(), outlook.series.clone()))
     };
-    outlooks.into_iter().filter(|o| !repeats(o)).collect()
+    outlooks.into_iter().filter(|outlook| !repeats(outlook)).collect()
 }
 
 /// Restricts the forecast's bands to the requested levels, computing any that are missing.
@@ -189,12 +215,16 @@ fn with_levels(mut outlook: Outlook, arguments: &Arguments) -> Result<Outlook> {
     if let Some(level) = levels.iter().find(|level| !(**level > 0.0 && **level < 1.0)) {
         bail!("--levels: {}% is not between 0 and 100", level * 100.0);
     }
+
     if let Ok(forecast) = &mut outlook.forecast {
         let has = |level: &f64| forecast.bands.iter().any(|band| band.level == *level);
         // The levels that the forecaster tracks are calibrated online. Other levels come straight
         // from the model.
-        let extra =
-            levels.iter().filter(|l| !has(l)).map(|l| forecast.band(*l)).collect::<Vec<_>>();
+        let extra = levels
+            .iter()
+            .filter(|level| !has(level))
+            .map(|level| forecast.band(*level))
+            .collect::<Vec<_>>();
         forecast.bands.retain(|band| levels.contains(&band.level));
         forecast.bands.extend(extra);
     }
@@ -208,6 +238,7 @@ fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
     let named: Vec<String> = named.into_iter().flatten().collect();
     let filter =
         if named.is_empty() { String::new() } else { format!(" for {}", named.join(", ")) };
+
     format!(
         "{origin} has no counts{filter} in the last 13 weeks. Each hour becomes available 15 \
          minutes after it ends; use --until TIME to forecast from older counts"
@@ -217,7 +248,7 @@ fn no_data_message(query: &OutlookQuery, origin: &str) -> String {
 fn describe_costs(
     args: &FindingForecastArgs,
     costs: &UnitCosts,
-    measured: (Option<f64>, Option<f64>),
+    measured: MeasuredCosts,
 ) -> String {
     let source = |given: Option<f64>, measured: Option<f64>, method: &'static str| match given {
         Some(_) => "specified",
@@ -226,11 +257,15 @@ fn describe_costs(
     };
     let minutes = source(
         args.minutes_per_finding,
-        measured.0,
+        measured.minutes_per_finding,
         "measured: median time from assignment to closing",
     );
-    let micros =
-        source(args.core_micros, measured.1, "measured: the node's CPU time per analyzed event");
+    let micros = source(
+        args.core_micros,
+        measured.core_micros,
+        "measured: the node's CPU time per analyzed event",
+    );
+
     format!(
         "based on {} min per new finding ({minutes}), {} µs of CPU time per event ({micros}), {}% \
          CPU utilization, and peaks of {} times the hourly mean event rate",

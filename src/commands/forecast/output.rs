@@ -19,6 +19,7 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     let shown = &results[..results.len().min(MAX_SERIES)];
     let names = shown.iter().map(|result| visible(&result.window.name()).chars().count());
     let width = names.max().unwrap_or_default().clamp(8, MAX_NAME_WIDTH);
+
     writeln!(
         out,
         "{:<width$}  expected total  peak (upper bound)  peak time             methods",
@@ -30,10 +31,11 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
         let first = forecast.bands.first();
         let high = first.map_or(&forecast.mean, |band| &band.high);
         let peak = (0..high.len()).max_by(|a, b| high[*a].total_cmp(&high[*b])).unwrap_or_default();
+
         let name = visible(&result.window.name());
         let at = result.window.format_time(result.series.grid(), forecast.time(peak));
-        let [total, peak] =
-            [total, high.get(peak).copied().unwrap_or_default()].map(format_compact);
+        let total = format_compact(total);
+        let peak = format_compact(high.get(peak).copied().unwrap_or_default());
         writeln!(out, "{name:<width$} {total:>15} {peak:>19}  {at:<20}  {}", result.methods())?;
         for note in notes(result) {
             writeln!(out, "  {note}")?;
@@ -42,21 +44,35 @@ pub fn print_forecasts(results: &[SeriesForecast], series_count: usize) -> Resul
     if series_count > shown.len() {
         writeln!(out, "... {} more; use --output for all", series_count - shown.len())?;
     }
-    let windows =
-        results.iter().flat_map(|result| result.critical.iter().map(move |w| (result, w)));
+
+    print_critical_windows(&mut out, results, width)
+}
+
+/// Prints the first critical windows. `width` is that of the column of names.
+fn print_critical_windows(
+    out: &mut impl Write,
+    results: &[SeriesForecast],
+    width: usize,
+) -> Result<()> {
+    let windows = results
+        .iter()
+        .flat_map(|result| result.critical.iter().map(move |window| (result, window)));
     let windows: Vec<_> = windows.collect();
     if windows.is_empty() {
         return Ok(writeln!(out, "\nno critical windows")?);
     }
+
     writeln!(
         out,
         "\ncritical windows:\n{:<width$} {:<20} {:<20} {:>6} {:>9} {:>9}",
         "series", "from", "to", "prob.", "expected", "up to"
     )?;
     for (result, window) in windows.iter().take(MAX_WINDOWS) {
-        let (name, from, to) =
-            (visible(&result.window.name()), time(window.start), time(window.end));
-        let [expected, upper] = [window.expected, window.upper].map(format_compact);
+        let name = visible(&result.window.name());
+        let from = time(window.start);
+        let to = time(window.end);
+        let expected = format_compact(window.expected);
+        let upper = format_compact(window.upper);
         let chance = window.probability * 100.0;
         writeln!(
             out,
@@ -78,8 +94,9 @@ pub fn print_capacity(days: &[DailyCapacity]) -> Result<()> {
         "capacity", "analyst minutes", "cores", "events/s"
     )?;
     for day in days {
-        let estimates = [day.analyst_minutes, day.scoring_cores, day.events_per_sec];
-        let [minutes, cores, rate] = estimates.map(|estimate| estimate.to_string());
+        let minutes = day.analyst_minutes.to_string();
+        let cores = day.scoring_cores.to_string();
+        let rate = day.events_per_sec.to_string();
         writeln!(out, "day {:<4} {minutes:>20} {cores:>20} {rate:>20}", day.day)?;
     }
     Ok(())

@@ -37,15 +37,15 @@ pub struct MonthArgs {
     printed: OutputArgs,
 }
 
-pub fn run(it: &MonthArgs) -> Result<()> {
-    let MonthArgs { seed, days, budget, labels, until, trials, .. } = *it;
+pub fn run(args: &MonthArgs) -> Result<()> {
+    let MonthArgs { seed, days, budget, labels, until, trials, .. } = *args;
     let schedule = Schedule { trials, ..Schedule::default() };
-    let on_day = |day: DayReport| match it.printed.output {
+    let on_day = |day: DayReport| match args.printed.output {
         Output::Json => println!("{}", json!(day)),
         Output::Text => show(&day),
     };
     month::run(MonthConfig { seed, days, budget, schedule, labels, until }, on_day)
-        .map_err(|it| anyhow!(it))
+        .map_err(|error| anyhow!(error))
 }
 
 fn show(day: &DayReport) {
@@ -53,12 +53,14 @@ fn show(day: &DayReport) {
     let false_positives = plural(day.false_findings as u64, "false positive", "false positives");
     let news = day.news.as_ref().map_or_else(String::new, |news| format!("  [{news}]"));
     println!("day {:2} {weekday}  {} events, {false_positives}{news}", day.day, number(day.events));
+
     for attack in &day.attacks {
         println!("  DETECTED {attack}");
     }
     for (cause, classes) in &day.cycles {
-        classes.iter().for_each(|class| {
-            println!("  {}, {}", cause.description(), display::class_result(class).0)
-        });
+        for class in classes {
+            let (summary, _details) = display::class_result(class);
+            println!("  {}, {summary}", cause.description());
+        }
     }
 }

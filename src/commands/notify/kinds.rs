@@ -186,7 +186,8 @@ impl JiraArgs {
         let account = (self.user.clone().unwrap_or_default(), read_secret(&self.token)?);
         let mut jira =
             JiraChannel::new(self.url.clone(), self.project.clone(), account, self.issue.clone());
-        (jira.data_center, jira.transition) = (self.data_center, self.transition.clone());
+        jira.data_center = self.data_center;
+        jira.transition = self.transition.clone();
         jira.fields = self.fields.iter().cloned().collect();
         Ok(jira)
     }
@@ -241,6 +242,7 @@ impl MailArgs {
             let password = read_optional(&self.password)?.unwrap_or_default();
             mail = mail.with_credentials(user.clone(), password);
         }
+
         if let Some(token_url) = self.token_url.clone() {
             mail.oauth = Some(OAuthClient {
                 token_url,
@@ -279,6 +281,7 @@ impl WebhookArgs {
         hook.events.clone_from(&self.events);
         hook.authentication =
             read_optional(&self.bearer)?.map(|token| WebhookAuth::Bearer { token });
+
         if let Some(account) = read_optional(&self.basic)? {
             let (user, password) =
                 account.expose().split_once(':').context("--basic must be USER:PASSWORD")?;

@@ -93,7 +93,8 @@ pub struct Pack {
 impl Pack {
     /// Reads and signs a directory. Hidden files are left out.
     pub fn from_dir(dir: &Path, key: &SigningKey) -> Result<Self> {
-        let (mut files, mut pending) = (Files::new(), paths::entries(dir)?);
+        let mut files = Files::new();
+        let mut pending = paths::entries(dir)?;
         while let Some(path) = pending.pop() {
             let name = path.strip_prefix(dir)?.display().to_string();
             if name.starts_with('.') || name.contains("/.") {
@@ -108,6 +109,7 @@ impl Pack {
                 files.insert(name, paths::read_text(&path)?);
             }
         }
+
         let signature = key.sign(&hash(&files));
         // This applies the limits that the pack's users will meet.
         Self::decode(&encode(&files, &signature)?)
@@ -120,15 +122,19 @@ impl Pack {
             .read_to_end(&mut tar)
             .context("not a pack, or a damaged one")?;
         ensure!(tar.len() as u64 <= MAX_BYTES, "the pack is larger than {} MiB", MAX_BYTES >> 20);
+
         let mut files = read_tar(&tar)?;
         let signature = files
             .remove(SIGNATURE)
             .context("the pack is not signed; see `watchfire packs create`")?;
         let signature =
-            signature.parse().ok().filter(|it: &Signature| it.is_valid_for(&hash(&files)));
+            signature.parse().ok().filter(|parsed: &Signature| parsed.is_valid_for(&hash(&files)));
         let signature =
             signature.context("invalid signature: the pack was changed after it was signed")?;
-        files.keys().try_for_each(|name| check_path(name))?;
+
+        for name in files.keys() {
+            check_path(name)?;
+        }
         let manifest = files.get(MANIFEST).with_context(|| format!("{MANIFEST} is missing"))?;
         let manifest = toml::from_str(manifest)
             .map_err(|error| anyhow!("{MANIFEST}: {}", visible(error.message())))?;
@@ -189,10 +195,12 @@ fn read_tar(tar: &[u8]) -> Result<Files> {
         // The crate's message quotes the bytes that it could not parse.
         let mut entry = entry.ok().context("not a pack, or a damaged one")?;
         let name = String::from_utf8_lossy(&entry.path_bytes()).into_owned();
-        let (kind, mut text) = (entry.header().entry_type(), String::new());
+        let kind = entry.header().entry_type();
+        let mut text = String::new();
         if kind.is_dir() {
             continue;
         }
+
         // Other programs would show a different content than the one that is verified.
         if !kind.is_file() || files.contains_key(&name) || entry.read_to_string(&mut text).is_err()
         {

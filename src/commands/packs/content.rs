@@ -37,28 +37,35 @@ pub fn rules(pack: &Pack) -> RuleSource {
 /// Tests the pack beside the `others`, which are the parsers that it did not add. Returns a
 /// summary of its content.
 pub fn test(pack: &Pack, others: &ParserStore) -> Result<String> {
-    let (own, mut store) = (parsers(pack)?, others.clone());
+    let own = parsers(pack)?;
+    let mut store = others.clone();
     if let Some(name) = own.keys().find(|name| others.parsers.contains_key(*name)) {
         bail!("a parser named {name} has already been added; remove it, or the pack that has it");
     }
     store.parsers.extend(own.clone());
     let parsers = store.compile().map_err(Error::msg)?;
+
     // A new parser may take the records of another one, so all are tested.
-    if let Some(failure) = parsers.added().iter().flat_map(|it| failures(it, &parsers)).next() {
+    if let Some(failure) =
+        parsers.added().iter().flat_map(|parser| failures(parser, &parsers)).next()
+    {
         bail!("a parser's test failed: {}", visible(&failure));
     }
-    let tested = parsers.added().iter().filter(|it| own.contains_key(it.name()));
-    let parser_tests: usize = tested.map(|it| it.tests().len()).sum();
+    let tested = parsers.added().iter().filter(|parser| own.contains_key(parser.name()));
+    let parser_tests: usize = tested.map(|parser| parser.tests().len()).sum();
+
     let files = pack.files(RULES_DIR).map(|(name, text)| (name.clone(), text.clone()));
     let (rules, cases) = test_files(files.collect(), parsers)
         .map_err(|error| anyhow!("a rule's test failed: {}", visible(&format!("{error:#}"))))?;
     for (file, text) in pack.files(PLAYBOOKS_DIR) {
         check_playbook(text).map_err(|reason| anyhow!("{file}: {}", visible(&reason)))?;
     }
-    let counts =
-        [own.len(), rules.rules().count(), pack.files(PLAYBOOKS_DIR).count(), parser_tests + cases];
-    ensure!(counts != [0; 4], "the pack has no parsers, rules or playbooks");
-    let [parsers, rules, playbooks, tests] = counts.map(|count| count as u64);
+
+    let parsers = own.len() as u64;
+    let rules = rules.rules().count() as u64;
+    let playbooks = pack.files(PLAYBOOKS_DIR).count() as u64;
+    let tests = (parser_tests + cases) as u64;
+    ensure!(parsers + rules + playbooks + tests > 0, "the pack has no parsers, rules or playbooks");
     Ok(format!(
         "{}, {} and {}; {} passed",
         plural(parsers, "parser", "parsers"),
@@ -71,17 +78,20 @@ pub fn test(pack: &Pack, others: &ParserStore) -> Result<String> {
 fn check_playbook(text: &str) -> Result<(), String> {
     let report = response::check::check(text);
     let mut problems = report.problems.iter();
-    if let Some(it) = problems.find(|it| it.level != response::check::ProblemLevel::Warning) {
-        return Err(format!("line {}: {}", it.line, it.text));
+    if let Some(problem) =
+        problems.find(|problem| problem.level != response::check::ProblemLevel::Warning)
+    {
+        return Err(format!("line {}: {}", problem.line, problem.text));
     }
+
     for step in report.playbook.ok_or("not a playbook")?.workflow.values() {
         let StepKind::Action { commands, .. } = &step.kind else { continue };
-        if let Some(it) =
-            commands.iter().find(|it| matches!(it, Command::Bash(_) | Command::Ssh(_)))
+        if let Some(command) =
+            commands.iter().find(|command| matches!(command, Command::Bash(_) | Command::Ssh(_)))
         {
             return Err(format!(
                 "a pack holds data only, so it cannot have {} commands",
-                it.kind()
+                command.kind()
             ));
         }
     }

@@ -69,10 +69,12 @@ impl Index {
 
     /// Downloads the latest version of the pack with this name.
     pub fn fetch_latest(index: &str, name: &str) -> Result<Pack> {
-        let listed = Self::fetch(index)?.packs.into_iter().filter(|it| it.name.to_string() == name);
+        let listed =
+            Self::fetch(index)?.packs.into_iter().filter(|entry| entry.name.to_string() == name);
         let Some(listed) = listed.max_by(|a, b| a.version.cmp(&b.version)) else {
             bail!("the index has no pack named {name}; see `watchfire packs search`");
         };
+
         let pack = fetch_pack(&join(index, &listed.file_name()))?;
         let is_listed =
             (&pack.manifest.name, &pack.manifest.version) == (&listed.name, &listed.version);
@@ -82,15 +84,18 @@ impl Index {
 
     /// Writes a pack into a directory and lists it, unless a later version is listed.
     pub fn publish(dir: &Path, pack: &Pack) -> Result<PathBuf> {
-        let (Manifest { name, version, .. }, file) = (&pack.manifest, dir.join(FILE));
-        let mut index = match file.exists() {
-            true => Self::fetch(&file.display().to_string())?,
-            false => Self { format: FORMAT_VERSION, packs: Vec::new() },
+        let Manifest { name, version, .. } = &pack.manifest;
+        let file = dir.join(FILE);
+        let mut index = if file.exists() {
+            Self::fetch(&file.display().to_string())?
+        } else {
+            Self { format: FORMAT_VERSION, packs: Vec::new() }
         };
-        index.packs.retain(|it| it.name != *name || it.version > *version);
-        if let Err(at) = index.packs.binary_search_by_key(&name, |it| &it.name) {
+        index.packs.retain(|entry| entry.name != *name || entry.version > *version);
+        if let Err(at) = index.packs.binary_search_by_key(&name, |entry| &entry.name) {
             index.packs.insert(at, pack.manifest.clone());
         }
+
         let path = dir.join(pack.manifest.file_name());
         host::files::write(&path, &pack.encode()?, false)?;
         host::files::write(&file, &serde_json::to_vec_pretty(&index)?, false)?;

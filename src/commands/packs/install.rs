@@ -10,8 +10,8 @@ use super::index::{Index, fetch_pack};
 use crate::backend::{Backend, BackendArgs};
 use crate::commands::rules::{RuleStore, remove_source};
 use crate::documents::with_documents;
-use admin::ClusterClient;
-use anyhow::{Context, Error, Result, bail, ensure};
+use admin::{ClusterClient, PublishedPlaybook};
+use anyhow::{Context, Result, bail, ensure};
 use host::paths::state_dir;
 use pipeline::adapters::documents::{PACKS, RULES};
 use pipeline::adapters::parsers::{PARSERS, ParserStore};
@@ -108,8 +108,11 @@ pub fn add(
     signer: Option<PublicKey>,
     store: &BackendArgs,
 ) -> Result<()> {
-    let (pack, backend) = (origin.fetch(name)?, select(store)?);
-    install(&backend, &pack, origin, signer).inspect(|()| backend.report_change())
+    let pack = origin.fetch(name)?;
+    let backend = select(store)?;
+    install(&backend, &pack, origin, signer)?;
+    backend.report_change();
+    Ok(())
 }
 
 pub fn update(names: &[String], store: &BackendArgs) -> Result<()> {
@@ -120,27 +123,29 @@ pub fn update(names: &[String], store: &BackendArgs) -> Result<()> {
     if names.is_empty() {
         println!("no packs; see `watchfire packs add`");
     }
-    let update = |name: &str| {
-        let old = installed.get(name)?;
-        let pack = old.origin.fetch(name)?;
-        ensure!(
-            pack.manifest.name == old.manifest.name
-                && pack.manifest.version >= old.manifest.version,
-            "{} is installed, but its origin now has {}; use `packs add` if that is intended",
-            old.manifest,
-            pack.manifest
-        );
-        install(&backend, &pack, old.origin.clone(), None)
-    };
+
     let mut failed = Vec::new();
     for name in names {
-        if let Err(error) = update(name) {
+        if let Err(error) = update_pack(&backend, &installed, name) {
             eprintln!("watchfire: {error:#}");
             failed.push(visible(name));
         }
     }
     ensure!(failed.is_empty(), "not updated: {}", failed.join(", "));
     Ok(())
+}
+
+/// Installs the version that a pack's origin has now, unless it is older or another pack.
+fn update_pack(backend: &Backend, installed: &Installed, name: &str) -> Result<()> {
+    let old = installed.get(name)?;
+    let pack = old.origin.fetch(name)?;
+    ensure!(
+        pack.manifest.name == old.manifest.name && pack.manifest.version >= old.manifest.version,
+        "{} is installed, but its origin now has {}; use `packs add` if that is intended",
+        old.manifest,
+        pack.manifest
+    );
+    install(backend, &pack, old.origin.clone(), None)
 }
 
 fn install(
@@ -160,23 +165,28 @@ fn install(
 
 /// Checks the signer, runs the tests and writes the pack to a state directory. Returns a report.
 fn write(dir: &Path, pack: &Pack, origin: Origin, trusted: Option<PublicKey>) -> Result<String> {
-    let (name, signer) = (pack.manifest.name.to_string(), pack.signer().to_string());
+    let name = pack.manifest.name.to_string();
+    let signer = pack.signer().to_string();
     let mut installed = Installed::open(Some(dir.into()))?;
     let old = installed.packs.remove(&name);
-    match trusted.map(|key| key.to_string()).or_else(|| Some(old.as_ref()?.signer.clone())) {
-        Some(trusted) => {
-            ensure!(trusted == signer, "it is signed by {signer}, not by {}", visible(&trusted))
-        }
-        None => bail!(
+    let trusted = trusted.map(|key| key.to_string()).or_else(|| Some(old.as_ref()?.signer.clone()));
+    let Some(trusted) = trusted else {
+        bail!(
             "it is signed by {signer}; if its publisher confirms this key, pass it with --signer"
-        ),
-    }
-    let (mut parsers, mut rules) = (ParserStore::open(dir)?, RuleStore::open(Some(dir.into()))?);
+        );
+    };
+    ensure!(trusted == signer, "it is signed by {signer}, not by {}", visible(&trusted));
+
+    let mut parsers = ParserStore::open(dir)?;
+    let mut rules = RuleStore::open(Some(dir.into()))?;
     let before = parsers.parsers.clone();
-    old.iter().for_each(|old| old.remove_parsers(&mut parsers));
+    if let Some(old) = &old {
+        old.remove_parsers(&mut parsers);
+    }
     let summary = content::test(pack, &parsers)?;
 
-    let (own, manifest) = (content::parsers(pack)?, pack.manifest.clone());
+    let own = content::parsers(pack)?;
+    let manifest = pack.manifest.clone();
     let mut report = match old.as_ref().map(|old| &old.manifest.version) {
         None => format!("added {manifest}: {summary}"),
         Some(version) if *version == manifest.version => {
@@ -184,22 +194,27 @@ fn write(dir: &Path, pack: &Pack, origin: Origin, trusted: Option<PublicKey>) ->
         }
         Some(version) => format!("replaced {name} {version} with {}: {summary}", manifest.version),
     };
-    for (name, _) in parsers::BUILT_IN_PARSERS.iter().filter(|it| own.contains_key(it.0)) {
+    for (name, _) in parsers::BUILT_IN_PARSERS.iter().filter(|(name, _)| own.contains_key(*name)) {
         report += &format!("\n  its parser {name} replaces the built-in one");
     }
+
     let mut hashes = old.map(|old| old.parsers).unwrap_or_default();
     hashes.extend(own.values().map(|yaml| parser_hash(yaml)));
     installed
         .packs
         .insert(name.clone(), InstalledPack { manifest, signer, origin, parsers: hashes });
     installed.save(dir)?;
+
     parsers.parsers.extend(own);
     if parsers.parsers != before {
         parsers.save(dir)?;
     }
-    match content::rules(pack) {
-        source if source.files.is_empty() => _ = remove_source(&mut rules, &rule_source(&name)),
-        source => _ = rules.sources.insert(rule_source(&name), source),
+
+    let source = content::rules(pack);
+    if source.files.is_empty() {
+        remove_source(&mut rules, &rule_source(&name));
+    } else {
+        rules.sources.insert(rule_source(&name), source);
     }
     rules.save()?;
     Ok(report)
@@ -212,22 +227,21 @@ fn publish_playbooks(backend: &Backend, pack: &Pack) -> Result<()> {
             println!("  skipped {file}, because playbooks need a cluster");
             continue;
         };
-        let (name, version, is_active) = crate::runtime()?
-            .block_on(async {
-                let cluster = ClusterClient::open(config)?;
-                let it = cluster.publish_playbook(text.as_bytes()).await?;
-                let active = cluster.playbooks().await?.get(&it.name).and_then(|it| it.active);
-                Ok::<_, Error>((it.name, it.version, active == Some(it.version)))
-            })
-            .with_context(|| {
-                format!("cannot publish {file}; retry with `watchfire packs update`")
-            })?;
-        if !is_active {
-            println!(
-                "  review {file}, then: watchfire playbook activate {} {version}",
-                quote(&name)
-            );
-        }
+        crate::runtime()?.block_on(publish_playbook(config, file, text)).with_context(|| {
+            format!("cannot publish {file}; retry with `watchfire packs update`")
+        })?;
+    }
+    Ok(())
+}
+
+/// Publishes one playbook, and says how to activate it unless this version is active.
+async fn publish_playbook(config: &Path, file: &str, text: &str) -> Result<()> {
+    let cluster = ClusterClient::open(config)?;
+    let PublishedPlaybook { name, version } = cluster.publish_playbook(text.as_bytes()).await?;
+
+    let active = cluster.playbooks().await?.get(&name).and_then(|playbook| playbook.active);
+    if active != Some(version) {
+        println!("  review {file}, then: watchfire playbook activate {} {version}", quote(&name));
     }
     Ok(())
 }
@@ -241,10 +255,11 @@ pub fn remove(name: &str, store: &BackendArgs) -> Result<()> {
     let backend = select(store)?;
     let installed = with_documents(&backend, &[PACKS], Installed::open)?;
     let pack = installed.get(name)?;
+
     with_documents(&backend, &[PARSERS, RULES], |dir| {
         let dir = state_dir(dir);
-        let (mut parsers, mut rules) =
-            (ParserStore::open(&dir)?, RuleStore::open(Some(dir.clone()))?);
+        let mut parsers = ParserStore::open(&dir)?;
+        let mut rules = RuleStore::open(Some(dir.clone()))?;
         let before = parsers.parsers.len();
         pack.remove_parsers(&mut parsers);
         if parsers.parsers.len() < before {
@@ -253,11 +268,13 @@ pub fn remove(name: &str, store: &BackendArgs) -> Result<()> {
         remove_source(&mut rules, &rule_source(name));
         Ok(rules.save()?)
     })?;
+
     with_documents(&backend, &[PACKS], |dir| {
         let mut installed = Installed::open(dir.clone())?;
         installed.packs.remove(name);
         installed.save(&state_dir(dir))
     })?;
+
     println!("removed the rules and parsers of {}; published playbooks remain", pack.manifest);
     backend.report_change();
     Ok(())

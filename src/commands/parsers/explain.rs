@@ -62,14 +62,13 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let options = arguments.dates.options_with(parsers);
     let (logs, _) =
         paths::require_logs(std::slice::from_ref(&arguments.log), false, false, "read")?;
+
     let mut outcomes = Vec::new();
     for (log, _) in &logs {
-        outcomes.extend(explain(
-            ByteSource::open(log)?,
-            &options,
-            arguments.limit - outcomes.len(),
-        )?);
+        let remaining = arguments.limit - outcomes.len();
+        outcomes.extend(explain(ByteSource::open(log)?, &options, remaining)?);
     }
+
     if arguments.json {
         return print_json(&serde_json::to_value(outcomes)?);
     }
@@ -79,7 +78,9 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 /// Returns the outcomes of the first `limit` records.
 fn explain(mut source: ByteSource, options: &DecoderOptions, limit: usize) -> Result<Vec<Outcome>> {
     let mut decoder = Decoder::new(SourceId::default(), options.clone());
-    let (mut outcomes, mut chunk, mut has_ended) = (Vec::new(), Vec::new(), false);
+    let mut outcomes = Vec::new();
+    let mut chunk = Vec::new();
+    let mut has_ended = false;
     while !has_ended && outcomes.len() + (decoder.counts().quarantined as usize) < limit {
         chunk.clear();
         has_ended = source.read_chunk(&mut chunk)? == 0;
@@ -88,6 +89,7 @@ fn explain(mut source: ByteSource, options: &DecoderOptions, limit: usize) -> Re
         } else {
             decoder.push(&chunk)
         }
+
         while outcomes.len() < limit
             && let Some((event, raw)) = decoder.next_event()
         {
@@ -96,18 +98,20 @@ fn explain(mut source: ByteSource, options: &DecoderOptions, limit: usize) -> Re
                 outcome.mismatches = mismatches(&outcome.record, options);
             }
             outcome.parser =
-                decoder.parser().or(decoder.format().map(|it| it.name())).map(Into::into);
+                decoder.parser().or(decoder.format().map(|format| format.name())).map(Into::into);
             outcomes.push(outcome);
         }
     }
-    outcomes.extend(decoder.quarantine().records.iter().map(|it| Outcome {
-        line: it.position.line,
-        record: it.excerpt.to_string(),
-        rejected: Some(it.reason.to_string()),
+
+    outcomes.extend(decoder.quarantine().records.iter().map(|rejected| Outcome {
+        line: rejected.position.line,
+        record: rejected.excerpt.to_string(),
+        rejected: Some(rejected.reason.to_string()),
         // Only the start of a rejected record is known, so the reasons may be wrong for a long one.
-        mismatches: match it.excerpt.len() < domain::limits::QUARANTINE_EXCERPT_BYTES {
-            true => mismatches(&it.excerpt, options),
-            false => BTreeMap::new(),
+        mismatches: if rejected.excerpt.len() < domain::limits::QUARANTINE_EXCERPT_BYTES {
+            mismatches(&rejected.excerpt, options)
+        } else {
+            BTreeMap::new()
         },
         ..Outcome::default()
     }));
@@ -116,17 +120,20 @@ fn explain(mut source: ByteSource, options: &DecoderOptions, limit: usize) -> Re
     Ok(outcomes)
 }
 
+/// Returns why each added parser fails to recognize a record, or nothing if one recognizes it.
 fn mismatches(record: &str, options: &DecoderOptions) -> BTreeMap<String, String> {
     let added = options.parsers.added().iter();
-    let reasons =
-        added.map(|it| Some((it.name().to_owned(), explain_mismatch(it, record, options)?)));
+    let reasons = added
+        .map(|parser| Some((parser.name().to_owned(), explain_mismatch(parser, record, options)?)));
     reasons.collect::<Option<_>>().unwrap_or_default()
 }
 
 fn flatten(name: String, value: Value, fields: &mut BTreeMap<String, Value>) {
     match value {
         Value::Object(members) => {
-            members.into_iter().for_each(|(key, it)| flatten(format!("{name}.{key}"), it, fields));
+            for (key, member) in members {
+                flatten(format!("{name}.{key}"), member, fields);
+            }
         }
         other => drop(fields.insert(name, other)),
     }
@@ -136,15 +143,21 @@ impl Outcome {
     fn from_event(event: &Event, raw: &[u8]) -> Self {
         let record = String::from_utf8_lossy(raw).into_owned();
         let mut outcome = Self { line: event.position.line, record, ..Self::default() };
-        let (windows, bare) =
-            (WindowValues::default(), Event { extra: Vec::new(), ..event.clone() });
+
+        let windows = WindowValues::default();
+        let bare = Event { extra: Vec::new(), ..event.clone() };
         let view = EventView::new(&bare, &windows, &[]);
-        for (field, name) in TypedField::CANONICAL.iter().filter(|it| !IMPLIED.contains(&it.0)) {
-            let value = view.value(Field::Typed(*field), name);
-            outcome.typed.extend(value.map(|it| ((*name).to_owned(), it.to_json())));
+        for (field, name) in
+            TypedField::CANONICAL.iter().filter(|(field, _)| !IMPLIED.contains(field))
+        {
+            if let Some(value) = view.value(Field::Typed(*field), name) {
+                outcome.typed.insert((*name).to_owned(), value.to_json());
+            }
         }
+
         let time = jiff::Timestamp::from_microsecond(event.time.micros()).unwrap_or_default();
-        let (product, service) = (&*event.origin.product, &*event.origin.service);
+        let product = &*event.origin.product;
+        let service = &*event.origin.service;
         let heading = [
             ("class", event.class().name()),
             ("product", product),
@@ -152,6 +165,7 @@ impl Outcome {
             ("time", &time.to_string()),
         ];
         outcome.typed.extend(heading.map(|(name, value)| (name.to_owned(), value.into())));
+
         for (name, value) in &event.extra {
             flatten(name.to_string(), parsers::value_to_json(value), &mut outcome.untyped);
         }
@@ -168,8 +182,11 @@ impl Outcome {
         for (parser, reason) in &self.mismatches {
             text += &format!("  not recognized by {parser}: {}\n", visible(reason));
         }
+
         for (title, fields) in [("Typed fields", &self.typed), ("Untyped fields", &self.untyped)] {
-            text += &if fields.is_empty() { String::new() } else { format!("  {title}\n") };
+            if !fields.is_empty() {
+                text += &format!("  {title}\n");
+            }
             for (name, value) in fields {
                 text += &format!("    {:24} {}\n", visible(name), visible(&value.to_string()));
             }

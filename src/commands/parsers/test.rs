@@ -6,7 +6,7 @@ use crate::prompt::print;
 use anyhow::{Error, Result};
 use clap::Args;
 use detection::rules::{EventView, Field, WindowValues};
-use domain::SourceId;
+use domain::{Event, SourceId};
 use parsers::{
     BUILT_IN_PARSERS, Decoder, DecoderOptions, Parser, ParserTest, Parsers, explain_mismatch,
 };
@@ -36,8 +36,11 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         parser_files::read(&arguments.paths)?.into_iter().map(|file| file.parser).collect()
     };
     let parsers = Parsers::new(tested);
-    let failed: Vec<_> = parsers.added().iter().flat_map(|it| failures(it, &parsers)).collect();
-    let mut text: String = failed.iter().map(|it| format!("FAILED {}\n", visible(it))).collect();
+    let failed: Vec<_> =
+        parsers.added().iter().flat_map(|parser| failures(parser, &parsers)).collect();
+
+    let mut text: String =
+        failed.iter().map(|failure| format!("FAILED {}\n", visible(failure))).collect();
     for parser in parsers.added().iter().filter(|parser| parser.tests().is_empty()) {
         text += &format!("{} is valid, but has no tests\n", parser.name());
     }
@@ -70,12 +73,15 @@ fn check(parser: &Parser, test: &ParserTest, options: &DecoderOptions) -> Result
     let mut decoder = Decoder::new(SourceId::default(), options.clone());
     decoder.push(record.trim_end_matches('\n').as_bytes());
     decoder.finish();
-    let (mut last, mut reader) = (None, None);
+
+    let mut last = None;
+    let mut reader = None;
     // The closing bracket of an array is a record too, so the parser is noted at each event.
     while let Some(batch) = decoder.next_event() {
         reader = decoder.parser().map(str::to_owned);
         last = Some(batch);
     }
+
     let rejected = decoder.quarantine().records.first();
     let reader = reader.or_else(|| decoder.parser().map(str::to_owned));
     match (reader.as_deref(), test.recognized.unwrap_or(true)) {
@@ -95,21 +101,32 @@ fn check(parser: &Parser, test: &ParserTest, options: &DecoderOptions) -> Result
     if let Some(rejected) = rejected {
         return Err(format!("the record was rejected: {}", rejected.reason));
     }
+
     let (event, raw) = last.ok_or("the record gave no event")?;
     let windows = WindowValues::default();
     let view = EventView::new(&event, &windows, &raw);
-    let mismatch = |(name, expected): (&String, &Value)| {
-        let actual = view.value(Field::parse(name), name).map_or(Value::Null, |it| it.to_json());
-        if name == "time" {
-            let actual = jiff::Timestamp::from_microsecond(event.time.micros()).ok()?;
-            let is_equal = plain(expected).parse().is_ok_and(|it: jiff::Timestamp| it == actual);
-            return (!is_equal)
-                .then(|| format!("`time` is {actual}, expected {}", plain(expected)));
-        }
-        let is_same_number = actual.as_f64().is_some_and(|it| Some(it) == expected.as_f64());
-        (plain(&actual) != plain(expected) && !is_same_number)
-            .then(|| format!("`{name}` is {actual}, expected {expected}"))
-    };
-    let mismatches: Vec<String> = test.expect.iter().filter_map(mismatch).collect();
+    let mismatches: Vec<String> = test
+        .expect
+        .iter()
+        .filter_map(|(name, expected)| match name.as_str() {
+            "time" => time_mismatch(&event, expected),
+            _ => field_mismatch(&view, name, expected),
+        })
+        .collect();
     if mismatches.is_empty() { Ok(()) } else { Err(mismatches.join("; ")) }
+}
+
+fn time_mismatch(event: &Event, expected: &Value) -> Option<String> {
+    let actual = jiff::Timestamp::from_microsecond(event.time.micros()).ok()?;
+    let expected = plain(expected);
+    let is_equal = expected.parse().is_ok_and(|time: jiff::Timestamp| time == actual);
+    (!is_equal).then(|| format!("`time` is {actual}, expected {expected}"))
+}
+
+/// Compares a field with its expected value as text, and as a number.
+fn field_mismatch(view: &EventView<'_>, name: &str, expected: &Value) -> Option<String> {
+    let actual = view.value(Field::parse(name), name).map_or(Value::Null, |value| value.to_json());
+    let is_same_number = actual.as_f64().is_some_and(|number| Some(number) == expected.as_f64());
+    let is_equal = is_same_number || plain(&actual) == plain(expected);
+    (!is_equal).then(|| format!("`{name}` is {actual}, expected {expected}"))
 }

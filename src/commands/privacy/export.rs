@@ -21,9 +21,8 @@ pub struct ExportArgs {
     to: Option<PathBuf>,
 }
 
-pub async fn run(
-    ExportArgs { subject: NameArgs { name, common }, to }: &ExportArgs,
-) -> Result<ExitCode> {
+pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
+    let ExportArgs { subject: NameArgs { name, common }, to } = args;
     let cluster = common.open()?;
     let (subject, _) = cluster.find_subject(name).await?;
     let out: Box<dyn Write> = match to {
@@ -33,7 +32,10 @@ pub async fn run(
         }
         None => Box::new(platform::process::stdout()),
     };
-    let (mut out, mut seen, mut is_complete) = (BufWriter::new(out), HashSet::new(), true);
+
+    let mut out = BufWriter::new(out);
+    let mut seen = HashSet::new();
+    let mut is_complete = true;
     let bar = progress_bar(None, "{spinner} {msg}: {pos} records");
     for (name, node) in cluster.broadcast(|node| async { Ok(node) }).await? {
         bar.set_message(name.clone());
@@ -55,6 +57,7 @@ pub async fn run(
     }
     out.flush()?;
     bar.finish_and_clear();
+
     let count = text::plural(seen.len() as u64, "record", "records");
     eprintln!(
         "watchfire: exported {count} of subject {}; they may also name other people",

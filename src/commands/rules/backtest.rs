@@ -39,8 +39,13 @@ pub fn run(Arguments { rule, range, cluster }: &Arguments) -> Result<()> {
         let store = backend.read(RULES, |dir| Ok(RuleStore::open(dir)?))?;
         RuleCatalog::new(store, None).subject(rule, None)?
     };
-    let (since, until) = (range.since.clone(), range.until.clone());
-    let request = BacktestRequest { subject, since, until, timeout_secs: Some(range.timeout) };
+
+    let request = BacktestRequest {
+        subject,
+        since: range.since.clone(),
+        until: range.until.clone(),
+        timeout_secs: Some(range.timeout),
+    };
     let report =
         crate::block_on(async { Ok(with_spinner(cluster.open()?.backtest(&request)).await?) })?;
     output::print_backtest(cluster.output, &report)
@@ -49,13 +54,17 @@ pub fn run(Arguments { rule, range, cluster }: &Arguments) -> Result<()> {
 /// The rules that only feed a correlation do not count.
 fn from_files(path: &Path) -> Result<BacktestSubject> {
     let mut files = paths::yaml_files(&[path.to_owned()])?;
-    files.retain(|file| !is_case_file(file));
+    files.retain(|(name, text)| !is_case_file(name, text));
     let (rules, problems) = RuleSet::load(false, &files);
     paths::report_problems(&problems);
-    let fed: Vec<&str> =
-        rules.rules().flat_map(|it| rules.correlated_rules(it.id)).map(|it| it.id).collect();
+
+    let fed: Vec<&str> = rules
+        .rules()
+        .flat_map(|rule| rules.correlated_rules(rule.id))
+        .map(|rule| rule.id)
+        .collect();
     let ids: Vec<String> =
-        rules.rules().filter(|it| !fed.contains(&it.id)).map(|it| it.id.into()).collect();
+        rules.rules().filter(|rule| !fed.contains(&rule.id)).map(|rule| rule.id.into()).collect();
     ensure!(!ids.is_empty(), "{} has no usable rules", path.display());
     Ok(BacktestSubject::Rules { files, ids })
 }

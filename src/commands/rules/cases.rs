@@ -53,10 +53,11 @@ pub struct TestCase {
 }
 
 /// Returns whether a YAML file, given as name and text, contains test cases rather than rules.
-pub fn is_case_file((name, text): &(String, String)) -> bool {
-    let info = || Path::new(name).file_name().is_some_and(|n| n == REGRESSION_FILE);
+pub fn is_case_file(name: &str, text: &str) -> bool {
+    let is_regression_file =
+        Path::new(name).file_name().is_some_and(|file| file == REGRESSION_FILE);
     name.to_ascii_lowercase().ends_with(CASES_SUFFIX)
-        || (info() && text.contains("regression_tests_info:"))
+        || (is_regression_file && text.contains("regression_tests_info:"))
 }
 
 pub fn read(file: &str, text: &str) -> Result<Vec<TestCase>> {
@@ -81,6 +82,7 @@ struct CaseEntry {
 fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
     budgets::yaml::check(text)?;
     let entries: Vec<CaseEntry> = yaml_serde::from_str(text)?;
+
     let mut cases = Vec::new();
     for CaseEntry { rule, fires, quiet } in entries {
         let kinds = [(Expectation::Fires, "fires", fires), (Expectation::Quiet, "quiet", quiet)];
@@ -102,9 +104,11 @@ fn parse_cases(file: &str, text: &str) -> Result<Vec<TestCase>> {
     Ok(cases)
 }
 
+/// Turns a case into log lines, repeating the records that have `times`.
 fn expand_item(item: &Value) -> Result<String> {
     let single = std::slice::from_ref(item);
-    let (mut text, mut count) = (String::new(), 0);
+    let mut text = String::new();
+    let mut count = 0;
     for record in item.as_array().map_or(single, Vec::as_slice) {
         let (times, record) = match record.as_object() {
             Some(map) if map.len() == 2 && map.contains_key("times") => {
@@ -117,12 +121,14 @@ fn expand_item(item: &Value) -> Result<String> {
         if times > left {
             bail!("a test case has more than {MAX_RECORDS} records");
         }
+
         match record {
             Value::String(lines) => {
-                (0..times).for_each(|_| text += &format!("{}\n", lines.trim_end()));
+                text += &format!("{}\n", lines.trim_end()).repeat(times as usize);
             }
             Value::Object(map) => {
-                let (mut map, field) = (map.clone(), missing_time_field(map));
+                let field = missing_time_field(map);
+                let mut map = map.clone();
                 for at in count..count + times {
                     if let Some(field) = field {
                         map.insert(field.to_owned(), (START_TIME + at as i64).into());
@@ -139,20 +145,24 @@ fn expand_item(item: &Value) -> Result<String> {
 
 /// Returns the field in which `record` needs a timestamp, or `None` if it does not lack one.
 fn missing_time_field(record: &Map<String, Value>) -> Option<&'static str> {
-    let lacks = |record: &Map<String, Value>| {
-        let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
-        decoder.push(Value::from(record.clone()).to_string().as_bytes());
-        decoder.finish();
-        while decoder.next_batch(true).is_some() {}
-        let missing = Error::NoTime.to_string();
-        decoder.quarantine().records.iter().any(|record| record.reason == missing)
-    };
-    let with = |name: &&str| {
+    if !is_rejected_for_missing_time(record) {
+        return None;
+    }
+    TIME_FIELDS.into_iter().find(|field| {
         let mut timed = record.clone();
-        timed.insert((*name).to_owned(), START_TIME.into());
-        !lacks(&timed)
-    };
-    lacks(record).then(|| TIME_FIELDS.into_iter().find(with)).flatten()
+        timed.insert((*field).to_owned(), START_TIME.into());
+        !is_rejected_for_missing_time(&timed)
+    })
+}
+
+fn is_rejected_for_missing_time(record: &Map<String, Value>) -> bool {
+    let mut decoder = Decoder::new(SourceId(0), DecoderOptions::default());
+    decoder.push(Value::from(record.clone()).to_string().as_bytes());
+    decoder.finish();
+    while decoder.next_batch(true).is_some() {}
+
+    let missing = Error::NoTime.to_string();
+    decoder.quarantine().records.iter().any(|record| record.reason == missing)
 }
 
 #[derive(Deserialize)]
@@ -179,13 +189,16 @@ fn parse_regression_tests(file: &str, text: &str) -> Result<Vec<TestCase>> {
     budgets::yaml::check(text)?;
     let info: RegressionInfo = yaml_serde::from_str(text)?;
     let dir = Path::new(file).parent().unwrap_or(Path::new("."));
+
     let mut cases = Vec::new();
     for test in &info.regression_tests_info {
         // The path is relative to SigmaHQ's repository root, but the log is next to this file. A
         // text-only checkout has just the JSON version.
         let named = dir.join(Path::new(&test.path).file_name().context("`path` must name a file")?);
-        let log = [named.clone(), named.with_extension("json")].into_iter().find(|p| p.is_file());
+        let log =
+            [named.clone(), named.with_extension("json")].into_iter().find(|path| path.is_file());
         let log = log.with_context(|| format!("{} is missing", named.display()))?;
+
         cases.extend(info.rule_metadata.iter().map(|rule| TestCase {
             file: file.to_owned(),
             name: test.name.clone(),

@@ -53,11 +53,14 @@ pub fn run(arguments: &Arguments) -> Result<()> {
     let mut library = arguments.store.read(RULES, load)?.report_all_hits();
     library.rules.context = crate::commands::context::fetch_tables(&arguments.store)?;
     let parsers = arguments.store.read(PARSERS, |state| arguments.parsers.load(state))?;
+
     let rule = library.find(&arguments.rule)?;
-    let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
+    let id = rule.id.to_owned();
+    let title = rule.title.to_owned();
     let counted = library.rules.correlated_rules(&id);
     let counted: Vec<_> = counted.map(|rule| (rule.id.to_owned(), rule.title.to_owned())).collect();
     let diagnosis = RuleDiagnoser::from_yaml(library.text(rule.file), &id);
+
     let (logs, _) = paths::require_logs(&arguments.logs, false, false, "read")?;
     let mut summary = MatchSummary::default();
     for (input, _) in &logs {
@@ -73,19 +76,22 @@ pub fn run(arguments: &Arguments) -> Result<()> {
             eprintln!("watchfire: {input}: {count} malformed records: {}", first.reason);
         }
     }
+
     let mismatch = summary.mismatch(diagnosis.as_ref());
     if arguments.json {
         let counts = |(id, title): &(String, String)| {
             let matches = summary.counted.get(id);
             json!({ "id": id, "title": title, "matches": matches })
         };
-        let closest = mismatch.map(|it| json!({ "record": it.record, "told": it.diagnosis }));
+        let closest =
+            mismatch.map(|closest| json!({ "record": closest.record, "told": closest.diagnosis }));
         return print_json(&json!({
             "id": id, "title": title, "records": summary.records, "of_source": summary.of_source,
             "matches": summary.matches, "first": summary.first,
             "counts": counted.iter().map(counts).collect::<Vec<_>>(), "closest": closest,
         }));
     }
+
     println!("{title}{}", if library.disabled.contains(&id) { " (off)" } else { "" });
     print_matches(&summary, &counted);
     if let Some(mismatch) = &mismatch {
@@ -97,10 +103,13 @@ pub fn run(arguments: &Arguments) -> Result<()> {
 /// Prints the matching records and, for a correlation, the match counts of its rules.
 fn print_matches(summary: &MatchSummary, counted: &[(String, String)]) {
     println!("{} records read, {} match", summary.records, summary.matches);
-    summary.first.iter().for_each(print_record);
+    for record in &summary.first {
+        print_record(record);
+    }
     if summary.matches > summary.first.len() as u64 {
         println!("  and {} more", summary.matches - summary.first.len() as u64);
     }
+
     for (id, title) in counted {
         println!("  records matching {title}: {}", summary.counted.get(id).unwrap_or(&0));
     }
@@ -122,10 +131,12 @@ fn print_mismatch(summary: &MatchSummary, mismatch: &Mismatch) {
     println!("{} are from the rule's log source ({})", summary.of_source, explanation.source);
     println!("\nClosest record: line {} of {}, {}:", record.line, record.log, record.time);
     println!("  {}\n", record.text);
+
     println!("{}  log source: {}", mark(explanation.source_holds), explanation.source);
     if !explanation.source_holds {
         println!("      the record belongs to {}", explanation.record_source);
     }
+
     for selection in &explanation.selections {
         let result = if selection.holds { "matches" } else { "does not match" };
         println!("    {}: {result}", selection.name);
@@ -136,8 +147,11 @@ fn print_mismatch(summary: &MatchSummary, mismatch: &Mismatch) {
             }
         }
     }
+
     println!("{}  condition: {}", mark(explanation.because.is_empty()), explanation.condition);
-    explanation.because.iter().for_each(|reason| println!("      {reason}"));
+    for reason in &explanation.because {
+        println!("      {reason}");
+    }
     if explanation.because.is_empty() && explanation.source_holds {
         println!("      a filter that was loaded with the rules excludes the record");
     }

@@ -9,8 +9,12 @@ fn sanitize(text: &str) -> String {
 }
 
 pub fn render(outcomes: &[CaseOutcome]) -> String {
-    let failures = outcomes.iter().filter(|o| o.failure.is_some()).count();
-    let skipped = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();
+    let failures = outcomes.iter().filter(|outcome| outcome.failure.is_some()).count();
+    let skipped = outcomes
+        .iter()
+        .filter(|outcome| outcome.rule.is_none() && outcome.failure.is_none())
+        .count();
+
     let document = html! {
         (PreEscaped("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n"))
         testsuite name="watchfire rules" tests=(outcomes.len()) failures=(failures)

@@ -16,6 +16,9 @@ use std::sync::Arc;
 /// Maximum titles listed when a name is ambiguous.
 const MAX_TITLES: usize = 5;
 
+/// Maximum unsupported log sources that a warning names.
+const MAX_SOURCES: usize = 10;
+
 const ADDED_PREFIX: &str = "added:";
 
 pub struct RuleLibrary {
@@ -51,17 +54,20 @@ impl RuleLibrary {
         load: impl Fn(bool, &[(String, String)]) -> (RuleSet, Vec<LoadProblem>),
     ) -> Result<Self> {
         let mut supplied = paths::yaml_files(rule_paths)?;
-        supplied.retain(|file| !is_case_file(file));
+        supplied.retain(|(name, text)| !is_case_file(name, text));
         let added = store.files().map(|(name, text)| (format!("{ADDED_PREFIX}{name}"), text));
         let files: Vec<(String, String)> = added.chain(supplied).collect();
+
         let edited_pack = if built_in { store.edited_pack() } else { Vec::new() };
-        let (rules, mut problems) = match edited_pack.is_empty() {
-            true => load(built_in, &files),
-            false => RuleSet::load_edited(&edited_pack, &files),
+        let (rules, mut problems) = if edited_pack.is_empty() {
+            load(built_in, &files)
+        } else {
+            RuleSet::load_edited(&edited_pack, &files)
         };
         // Problems with added rules were reported when the rules were added.
         problems.retain(|problem| !problem.file.starts_with(ADDED_PREFIX));
         paths::report_problems(&problems);
+
         let edited = store.edits.into_keys().collect();
         Ok(Self { rules, disabled: store.off, edited, files, edited_pack })
     }
@@ -87,7 +93,9 @@ impl RuleLibrary {
     /// Returns whether any correlation counts the rule.
     pub fn is_counted(&self, id: &str) -> bool {
         let mut correlations = self.rules.rules().filter(|rule| rule.correlation);
-        correlations.any(|it| self.rules.correlated_rules(it.id).any(|rule| rule.id == id))
+        correlations.any(|correlation| {
+            self.rules.correlated_rules(correlation.id).any(|rule| rule.id == id)
+        })
     }
 
     pub fn text(&self, file: &str) -> &str {
@@ -100,22 +108,27 @@ impl RuleLibrary {
     /// Finds the rule with this exact ID or title, or else the only rule whose title contains
     /// `query`. Titles from earlier releases count too.
     pub fn find(&self, query: &str) -> Result<RuleInfo<'_>> {
-        let exact = |title: &str| self.rules.rules().find(|r| r.id == query || r.title == title);
+        let exact =
+            |title: &str| self.rules.rules().find(|rule| rule.id == query || rule.title == title);
         if let Some(rule) = exact(current_title(query)).or_else(|| exact(query)) {
             return Ok(rule);
         }
+
         let part = query.to_lowercase();
         let has_part = |title: &str| title.to_lowercase().contains(&part);
-        let mut found: Vec<_> = self.rules.rules().filter(|r| has_part(r.title)).collect();
+        let mut found: Vec<_> = self.rules.rules().filter(|rule| has_part(rule.title)).collect();
         if found.is_empty() {
             let renamed: Vec<_> = RENAMED.iter().filter(|(old, _)| has_part(old)).collect();
-            found.extend(self.rules.rules().filter(|r| renamed.iter().any(|it| it.1 == r.title)));
+            let was_renamed = |title: &str| renamed.iter().any(|(_, new)| *new == title);
+            found.extend(self.rules.rules().filter(|rule| was_renamed(rule.title)));
         }
+
         match &found[..] {
             [] => bail!("no rule has the ID or title `{query}`; see `watchfire rules list`"),
             [one] => Ok(one.clone()),
             several => {
-                let titles: Vec<&str> = several.iter().take(MAX_TITLES).map(|r| r.title).collect();
+                let titles: Vec<&str> =
+                    several.iter().take(MAX_TITLES).map(|rule| rule.title).collect();
                 let more = if several.len() > MAX_TITLES { ", ..." } else { "" };
                 bail!("`{query}` matches {} titles: {}{more}", several.len(), titles.join(", "))
             }
@@ -137,11 +150,13 @@ pub fn load_rules(
     let mut library = RuleLibrary::load_enabled(rule_paths, built_in, store)?;
     library.rules.context = context;
     let library = RuleLibrary { rules: library.rules.with_parsers(parsers), ..library };
+
     let unread = library.rules.unsupported_sources();
     if !unread.is_empty() && !library.has_added() {
         let rules: usize = unread.iter().map(|(_, rules)| rules).sum();
-        let first: Vec<&str> = unread.iter().take(10).map(|(source, _)| source.as_str()).collect();
-        let more = if unread.len() > 10 { ", ..." } else { "" };
+        let first: Vec<&str> =
+            unread.iter().take(MAX_SOURCES).map(|(source, _)| source.as_str()).collect();
+        let more = if unread.len() > MAX_SOURCES { ", ..." } else { "" };
         eprintln!(
             "watchfire: {rules} rules can never fire, because their log source is not supported: \
              {}{more}",

@@ -50,33 +50,41 @@ pub struct Arguments {
 
 pub fn run(args: &Arguments) -> Result<()> {
     let library = args.store.read(RULES, |state| RuleLibrary::load(&args.rules, true, state))?;
+
     let text = args.text.as_ref().map(|text| text.to_lowercase());
     let technique = args.technique.as_ref().map(|id| id.to_uppercase());
     let is_selected = |rule: &RuleInfo<'_>| {
         let searched = format!("{}\n{}", rule.title, rule.technique.map(label).unwrap_or_default());
         text.as_ref().is_none_or(|text| searched.to_lowercase().contains(text))
             && args.level.is_none_or(|level| rule.severity >= level)
-            && technique.as_ref().is_none_or(|t| {
-                rule.technique.is_some_and(|id| id == t || id.starts_with(&format!("{t}.")))
+            && technique.as_ref().is_none_or(|wanted| {
+                rule.technique
+                    .is_some_and(|id| id == wanted || id.starts_with(&format!("{wanted}.")))
             })
             && args.source.as_ref().is_none_or(|source| library.source(rule) == source)
             && (!args.off || library.disabled.contains(rule.id))
     };
     let selected: Vec<RuleInfo<'_>> = library.rules.rules().filter(is_selected).collect();
+
     let version = library.rules.version_without(&library.disabled);
     if args.json {
         let rules: Vec<Value> = selected.iter().map(|rule| rule_json(&library, rule)).collect();
         return print_json(&json!({ "version": version.as_str(), "rules": rules }));
     }
+
     for rule in &selected {
         let state = if library.disabled.contains(rule.id) { "off" } else { "on" };
-        let (level, technique) = (severity_key(rule.severity), rule.technique.unwrap_or("-"));
-        let (title, source, id) = (rule.title, library.source(rule), rule.id);
+        let level = severity_key(rule.severity);
+        let technique = rule.technique.unwrap_or("-");
+        let title = rule.title;
+        let source = library.source(rule);
+        let id = rule.id;
         // The name follows the title, because scripts rely on the order of the first columns.
         let name = name(technique).map(|name| format!("  [{name}]")).unwrap_or_default();
         let edited = if library.edited.contains(id) { "  edited" } else { "" };
         println!("{state:3} {level:13} {technique:9} {title}{name}  ({source}, {id}){edited}");
     }
+
     let all = library.rules.rules().count();
     println!("{} of {all} rules; version {version}", selected.len());
     Ok(())

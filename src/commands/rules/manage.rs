@@ -76,6 +76,7 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
     if store.sources.contains_key(&name) {
         bail!("source {name} already exists; reload it with `watchfire rules update {name}`");
     }
+
     // A directory of that name was a valid source before the shortcut existed.
     let is_sigmahq = args.source == SIGMAHQ && !Path::new(SIGMAHQ).exists();
     let from = if is_sigmahq {
@@ -87,9 +88,13 @@ pub fn add(args: &AddArgs, state: Option<PathBuf>) -> Result<()> {
         let path = std::fs::canonicalize(&args.source).with_context(|| args.source.clone())?;
         path.display().to_string()
     };
-    let stated = || match is_sigmahq {
-        true => SIGMAHQ_LICENSE.to_owned(),
-        false => format!("as stated by {}", args.source),
+
+    let stated = || {
+        if is_sigmahq {
+            SIGMAHQ_LICENSE.to_owned()
+        } else {
+            format!("as stated by {}", args.source)
+        }
     };
     let source = read_source(&from, &args.license.clone().unwrap_or_else(stated))?;
     check_source(&name, &source, parsers)?;
@@ -122,6 +127,7 @@ fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<()>
     if rules == 0 {
         bail!("{}: no usable rules", source.from);
     }
+
     let unread: usize = set.unsupported_sources().iter().map(|(_, rules)| rules).sum();
     println!("{name}: {rules} rules from {}", source.from);
     if unread > 0 {
@@ -130,8 +136,13 @@ fn check_source(name: &str, source: &RuleSource, parsers: Parsers) -> Result<()>
     Ok(())
 }
 
+struct RuleText<'t> {
+    title: String,
+    yaml: &'t str,
+}
+
 /// The title and text of each rule, keyed by ID or, failing that, by title.
-type RuleTexts<'t> = BTreeMap<String, (String, &'t str)>;
+type RuleTexts<'t> = BTreeMap<String, RuleText<'t>>;
 
 fn rule_texts(source: &RuleSource) -> RuleTexts<'_> {
     let documents = source.files.values().flat_map(|text| text.split("\n---"));
@@ -142,7 +153,8 @@ fn rule_texts(source: &RuleSource) -> RuleTexts<'_> {
     documents
         .filter_map(|document| {
             let title = value(document, "title:")?;
-            Some((value(document, "id:").unwrap_or_else(|| title.clone()), (title, document)))
+            let key = value(document, "id:").unwrap_or_else(|| title.clone());
+            Some((key, RuleText { title, yaml: document }))
         })
         .collect()
 }
@@ -155,6 +167,7 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
     if store.sources.is_empty() {
         println!("no rule sources; add one with `watchfire rules add`");
     }
+
     let parsers = load_parsers(&args.store)?;
     let all: Vec<String> = store.sources.keys().cloned().collect();
     for name in all.iter().filter(|name| args.names.is_empty() || args.names.contains(name)) {
@@ -165,11 +178,14 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
         let unchanged = || format!("{name} was not updated");
         let new = read_source(&old.from, &old.license).with_context(unchanged)?;
         check_source(name, &new, parsers.clone()).with_context(unchanged)?;
-        let (before, after) = (rule_texts(old), rule_texts(&new));
+
+        let before = rule_texts(old);
+        let after = rule_texts(&new);
         print_changes(&before, &after);
-        for (title, _) in store.edits.keys().filter_map(|id| after.get(id)) {
+        for RuleText { title, .. } in store.edits.keys().filter_map(|id| after.get(id)) {
             println!("  {title} keeps its edit; revert it on the console's Rules page");
         }
+
         store.sources.insert(name.clone(), new);
         // Save after each source, because the next one may fail.
         store.save()?;
@@ -178,16 +194,26 @@ pub fn update(args: &UpdateArgs, state: Option<PathBuf>) -> Result<()> {
 }
 
 fn print_changes(before: &RuleTexts<'_>, after: &RuleTexts<'_>) {
-    let titles = |texts: &RuleTexts<'_>, predicate: &dyn Fn(&str, &str) -> bool| {
-        let chosen = texts.iter().filter(|(id, (_, text))| predicate(id, text));
-        chosen.map(|(_, (title, _))| title.clone()).collect::<Vec<_>>()
-    };
-    let added = titles(after, &|id, _| !before.contains_key(id));
-    let changed = titles(after, &|id, text| before.get(id).is_some_and(|b| b.1 != text));
-    let removed = titles(before, &|id, _| !after.contains_key(id));
+    let mut added = Vec::new();
+    let mut changed = Vec::new();
+    for (id, rule) in after {
+        match before.get(id) {
+            None => added.push(&rule.title),
+            Some(old) if old.yaml != rule.yaml => changed.push(&rule.title),
+            Some(_) => {}
+        }
+    }
+    let removed = before
+        .iter()
+        .filter(|(id, _)| !after.contains_key(*id))
+        .map(|(_, rule)| &rule.title)
+        .collect::<Vec<_>>();
+
     println!("  {} new, {} changed, {} removed", added.len(), changed.len(), removed.len());
     for (change, titles) in [("new", added), ("changed", changed), ("removed", removed)] {
-        titles.iter().take(MAX_TITLES).for_each(|title| println!("  {change:8} {title}"));
+        for title in titles.iter().take(MAX_TITLES) {
+            println!("  {change:8} {title}");
+        }
         if titles.len() > MAX_TITLES {
             println!("  {change:8} and {} more", titles.len() - MAX_TITLES);
         }
@@ -198,11 +224,12 @@ pub fn remove(args: &RemoveArgs, state: Option<PathBuf>) -> Result<()> {
     let mut store = RuleStore::open(state)?;
     if !remove_source(&mut store, &args.name) {
         let known: Vec<&str> = store.sources.keys().map(String::as_str).collect();
-        match known.is_empty() {
-            true => bail!("no rule sources have been added"),
-            false => bail!("unknown source {}; available sources: {}", args.name, known.join(", ")),
+        if known.is_empty() {
+            bail!("no rule sources have been added");
         }
+        bail!("unknown source {}; available sources: {}", args.name, known.join(", "));
     }
+
     store.save()?;
     println!("removed {}", args.name);
     Ok(())
@@ -227,7 +254,9 @@ pub fn switch(args: &SwitchArgs, on: bool, state: Option<PathBuf>) -> Result<()>
     let mut store = RuleStore::open(state)?;
     let changed = if on { store.off.remove(rule.id) } else { store.off.insert(rule.id.to_owned()) };
     store.save()?;
-    let (state, already) = (if on { "on" } else { "off" }, if changed { "" } else { " already" });
+
+    let state = if on { "on" } else { "off" };
+    let already = if changed { "" } else { " already" };
     println!("{} is {state}{already}", rule.title);
     if !on && library.is_counted(rule.id) {
         println!("Correlations that use this rule remain active; disable them separately.");

@@ -78,19 +78,21 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     if suite.cases.is_empty() {
         bail!("no test cases found; add NAME{CASES_SUFFIX} next to each NAME.yml");
     }
+
     let outcomes: Vec<CaseOutcome> =
-        suite.cases.into_iter().map(|c| run_case(&suite.rules, c)).collect();
+        suite.cases.into_iter().map(|case| run_case(&suite.rules, case)).collect();
     if let Some(file) = &arguments.junit {
         std::fs::write(file, junit::render(&outcomes))
             .with_context(|| file.display().to_string())?;
     }
+
     let untested = untested(&suite.rules, &outcomes);
     if arguments.json {
         print_json(&results_json(&outcomes, &untested))?;
     } else {
         print_results(&outcomes, &untested);
     }
-    Ok(exit::success_if(outcomes.iter().all(|o| o.failure.is_none())))
+    Ok(exit::success_if(outcomes.iter().all(|outcome| outcome.failure.is_none())))
 }
 
 /// Runs the cases among `files` against the rules among them. Returns the rules and the number of
@@ -102,7 +104,9 @@ pub fn test_files(files: Vec<(String, String)>, parsers: Parsers) -> Result<(Rul
     if let Some(problem) = problems.first() {
         bail!("{}: {}", problem.file, problem.reason);
     }
-    let (rules, mut count) = (rules.with_all_hits().with_parsers(parsers), 0);
+
+    let rules = rules.with_all_hits().with_parsers(parsers);
+    let mut count = 0;
     for (name, text) in &cases {
         for case in cases::read(name, text)? {
             if let CaseOutcome { case, failure: Some(failure), .. } = run_case(&rules, case) {
@@ -127,18 +131,22 @@ impl Suite {
     fn from_path(path: &Path, more: &[PathBuf]) -> Result<Self> {
         let mut files = paths::yaml_files(&[path.to_owned()])?;
         if path.is_file() {
-            let dir = path.parent().filter(|p| !p.as_os_str().is_empty());
+            let dir = path.parent().filter(|parent| !parent.as_os_str().is_empty());
             let mut siblings = paths::entries(dir.unwrap_or(Path::new(".")))?;
             siblings.retain(|path| path.is_file());
             files = paths::yaml_files(&siblings)?;
         }
-        let (mut cases, mut rules): (Vec<_>, Vec<_>) = files.into_iter().partition(is_case_file);
+
+        let (mut cases, mut rules): (Vec<_>, Vec<_>) =
+            files.into_iter().partition(|(name, text)| is_case_file(name, text));
         if path.is_file() {
             let named = path.display().to_string();
             let adjacent = named.strip_suffix(".yml").unwrap_or(&named).to_owned() + CASES_SUFFIX;
             cases.retain(|(name, _)| is_same_path(name, &named) || is_same_path(name, &adjacent));
         }
-        rules.extend(paths::yaml_files(more)?.into_iter().filter(|file| !is_case_file(file)));
+        let more = paths::yaml_files(more)?;
+        rules.extend(more.into_iter().filter(|(name, text)| !is_case_file(name, text)));
+
         let cases: Result<Vec<_>> =
             cases.iter().map(|(name, text)| cases::read(name, text)).collect();
         let (rules, problems) = RuleSet::load(false, &rules);
@@ -157,8 +165,8 @@ fn find<'r>(rules: &'r RuleSet, case: &TestCase) -> Option<RuleInfo<'r>> {
     let adjacent = case.file.replace(CASES_SUFFIX, ".yml");
     let names = [case.rule.as_str(), current_title(&case.rule)];
     let named: Vec<_> =
-        rules.rules().filter(|r| r.id == case.rule || names.contains(&r.title)).collect();
-    named.iter().find(|r| is_same_path(r.file, &adjacent)).or(named.first()).cloned()
+        rules.rules().filter(|rule| rule.id == case.rule || names.contains(&rule.title)).collect();
+    named.iter().find(|rule| is_same_path(rule.file, &adjacent)).or(named.first()).cloned()
 }
 
 fn run_case(rules: &RuleSet, case: TestCase) -> CaseOutcome {
@@ -166,7 +174,9 @@ fn run_case(rules: &RuleSet, case: TestCase) -> CaseOutcome {
         let missing = (!case.is_external).then(|| "no rule has this title or ID".to_owned());
         return CaseOutcome { case, rule: None, failure: missing };
     };
-    let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
+
+    let id = rule.id.to_owned();
+    let title = rule.title.to_owned();
     let failure = match replay_records(rules, &case.records) {
         Ok((events, hits)) => check_expectation(&id, case.expected, events, &hits),
         Err(error) => Some(format!("{error:#}")),
@@ -180,15 +190,18 @@ fn replay_records(rules: &RuleSet, records: &CaseRecords) -> Result<(usize, Vec<
         rules,
         DecoderOptions { parsers: rules.parsers().clone(), ..DecoderOptions::default() },
     );
-    let (mut events, mut hits) = (0, Vec::new());
+    let mut events = 0;
+    let mut hits = Vec::new();
     let on_event: EventCallback<'_> = &mut |_, matched| {
         events += 1;
         hits.extend(matched);
     };
+
     match records {
         CaseRecords::Text(text) => replay.push(text.as_bytes(), on_event),
         CaseRecords::File(path) => replay.read(&InputLocation::File(path.clone()), on_event)?,
     }
+
     let Quarantine { records, .. } = replay.finish(on_event);
     if let Some(record) = records.first() {
         bail!("malformed record: {}: {}", record.reason, record.excerpt);
@@ -215,32 +228,48 @@ fn check_expectation(
         }
         _ => return None,
     };
+
     let others: BTreeSet<&str> = others.iter().map(|hit| hit.title.as_str()).collect();
-    let instead = match others.is_empty() {
-        true => "none".to_owned(),
-        false => others.into_iter().collect::<Vec<_>>().join(", "),
+    let instead = if others.is_empty() {
+        "none".to_owned()
+    } else {
+        others.into_iter().collect::<Vec<_>>().join(", ")
     };
     Some(format!("{problem} on {events} records; other rules that fired: {instead}"))
 }
 
+/// The kinds of test case that a rule has.
+#[derive(Clone, Copy, Default)]
+struct Coverage {
+    fires: bool,
+    quiet: bool,
+}
+
 /// Returns the rules that have a case file but lack a positive or a negative case.
 fn untested<'r>(rules: &'r RuleSet, outcomes: &[CaseOutcome]) -> Vec<(&'r str, &'static str)> {
-    let mut tested: BTreeMap<&str, [bool; 2]> = BTreeMap::new();
+    let mut tested: BTreeMap<&str, Coverage> = BTreeMap::new();
     let mut adjacent = BTreeSet::new();
-    for CaseOutcome { case, rule, .. } in outcomes.iter().filter(|o| !o.case.is_external) {
+    for CaseOutcome { case, rule, .. } in
+        outcomes.iter().filter(|outcome| !outcome.case.is_external)
+    {
         adjacent.insert(case.file.replace(CASES_SUFFIX, ".yml"));
         if let Some(rule) = rule {
-            tested.entry(rule).or_default()[usize::from(case.expected == Expectation::Quiet)] =
-                true;
+            let coverage = tested.entry(rule).or_default();
+            match case.expected {
+                Expectation::Fires | Expectation::Counted(_) => coverage.fires = true,
+                Expectation::Quiet => coverage.quiet = true,
+            }
         }
     }
-    let of_files = rules.rules().filter(|r| adjacent.iter().any(|file| is_same_path(file, r.file)));
+
+    let of_files =
+        rules.rules().filter(|rule| adjacent.iter().any(|file| is_same_path(file, rule.file)));
     of_files
         .filter_map(|rule| match tested.get(rule.title).copied().unwrap_or_default() {
-            [true, true] => None,
-            [false, true] => Some((rule.title, "no `fires` test case")),
-            [true, false] => Some((rule.title, "no `quiet` test case")),
-            [false, false] => Some((rule.title, "no test cases")),
+            Coverage { fires: true, quiet: true } => None,
+            Coverage { fires: false, quiet: true } => Some((rule.title, "no `fires` test case")),
+            Coverage { fires: true, quiet: false } => Some((rule.title, "no `quiet` test case")),
+            Coverage { fires: false, quiet: false } => Some((rule.title, "no test cases")),
         })
         .collect()
 }
@@ -255,13 +284,17 @@ fn print_results(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) {
     for (rule, lacks) in untested {
         println!("{rule}: {lacks}");
     }
-    let failed = outcomes.iter().filter(|o| o.failure.is_some()).count();
-    let skipped = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();
-    let rules: BTreeSet<_> = outcomes.iter().filter_map(|o| o.rule.as_ref()).collect();
+
+    let failed = outcomes.iter().filter(|outcome| outcome.failure.is_some()).count();
+    let skipped = outcomes
+        .iter()
+        .filter(|outcome| outcome.rule.is_none() && outcome.failure.is_none())
+        .count();
+    let rules: BTreeSet<_> = outcomes.iter().filter_map(|outcome| outcome.rule.as_ref()).collect();
     let passed = outcomes.len() - failed - skipped;
     let missing = match skipped {
         0 => String::new(),
-        n => format!(", {n} skipped because their rules are not loaded"),
+        count => format!(", {count} skipped because their rules are not loaded"),
     };
     println!("{} rules: {passed} cases passed, {failed} failed{missing}", rules.len());
 }
@@ -279,6 +312,7 @@ fn results_json(outcomes: &[CaseOutcome], untested: &[(&str, &str)]) -> Value {
                     "case": case.name, "result": result, "failure": failure })
         })
         .collect();
+
     let untested: Vec<Value> =
         untested.iter().map(|(rule, lacks)| json!({ "rule": rule, "lacks": lacks })).collect();
     json!({ "cases": cases, "untested": untested })

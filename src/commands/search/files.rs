@@ -8,29 +8,106 @@ use crate::paths;
 use crate::prompt::progress_bar;
 use anyhow::Result;
 use detection::rules::{EventView, WindowValues};
-use domain::{Event, SourceId};
-use host::ByteSource;
-use parsers::Decoder;
+use domain::{Event, SourceId, Timestamp};
+use enrichment::ContextTables;
+use host::{ByteSource, InputLocation};
+use indicatif::ProgressBar;
+use parsers::{Decoder, DecoderOptions};
 use search::{Collector, Gap, Row, Search, StoredRow, TimeRange, rejected_event};
 
 struct FileSearch<'a> {
     search: &'a Search,
+    options: DecoderOptions,
+    tables: &'a ContextTables,
+    started: Timestamp,
+    progress: &'a ProgressBar,
     found: Collector,
+    missing: Vec<Gap>,
     /// The matches that are not printed yet, if all are wanted.
     pending: Option<Vec<StoredRow>>,
+    /// Collects the pending matches, if they must be printed oldest first.
+    sorter: Option<Sorter>,
 }
 
 impl FileSearch<'_> {
+    /// Searches one log. An error while reading it becomes a gap in the result.
+    fn read_log(&mut self, input: &InputLocation, printer: &mut Printer) -> Result<()> {
+        let name = input.to_string();
+        let mut source = ByteSource::open(input)?;
+        let mut decoder = Decoder::new(SourceId(0), self.options.clone());
+        decoder.note_records();
+
+        let mut chunk = Vec::new();
+        let mut is_open = true;
+        while is_open {
+            chunk.clear();
+            is_open = match source.read_chunk(&mut chunk) {
+                Ok(bytes) => bytes > 0,
+                Err(error) => {
+                    self.add_gap(&name, error.to_string());
+                    false
+                }
+            };
+            self.progress.inc(chunk.len() as u64);
+
+            decoder.push(&chunk);
+            if !is_open {
+                decoder.finish();
+            }
+            self.add_decoded(&name, &mut decoder);
+            self.flush_pending(printer)?;
+        }
+
+        for reason in source.problems() {
+            self.add_gap(&name, reason);
+        }
+        Ok(())
+    }
+
+    fn add_gap(&mut self, source: &str, reason: String) {
+        self.missing.push(Gap::new(source, TimeRange::ALL, reason));
+    }
+
+    /// Searches the decoder's events, and the records that it has rejected.
+    fn add_decoded(&mut self, source: &str, decoder: &mut Decoder) {
+        while let Some(mut batch) = decoder.next_batch(true) {
+            self.tables.enrich(&mut batch.events);
+            for event in &batch.events {
+                self.add(source, event, batch.raw(event));
+            }
+
+            for record in decoder.take_notes().rejected {
+                let mut event = rejected_event(&record, self.started);
+                self.tables.enrich(std::slice::from_mut(&mut event));
+                self.add(source, &event, &record.raw);
+            }
+        }
+    }
+
+    /// Prints the pending matches, or passes them to the sorter.
+    fn flush_pending(&mut self, printer: &mut Printer) -> Result<()> {
+        let Some(rows) = self.pending.as_mut().map(std::mem::take) else { return Ok(()) };
+        let Some(sorter) = &mut self.sorter else {
+            return self.progress.suspend(|| self.print(rows, printer));
+        };
+        for row in &rows {
+            sorter.add(row)?;
+        }
+        Ok(())
+    }
+
     fn print(&mut self, rows: Vec<StoredRow>, printer: &mut Printer) -> Result<()> {
         let census = &mut self.found.extension.census;
         printer.page(self.search.present(rows.into_iter(), census, &keep_context))
     }
 
     fn add(&mut self, source: &str, event: &Event, raw: &[u8]) {
-        let (goal, windows) = (&self.search.goal, WindowValues::default());
+        let goal = &self.search.goal;
+        let windows = WindowValues::default();
         if !goal.range.contains(event.time) {
             return;
         }
+
         self.found.searched += 1;
         let raw = String::from_utf8_lossy(raw);
         let view = EventView::new(event, &windows, raw.as_bytes());
@@ -46,6 +123,7 @@ impl FileSearch<'_> {
         if !filter.matches(&view) {
             return;
         }
+
         let row = || StoredRow {
             time: event.time,
             source: source.into(),
@@ -70,53 +148,34 @@ const fn keep_context(_: &mut [Event]) {}
 pub(super) fn search(arguments: &Arguments, search: &Search, printer: &mut Printer) -> Result<()> {
     let (logs, problems) = paths::require_logs(&arguments.logs, false, false, "search")?;
     let options = arguments.dates.options_with(arguments.parsers.load(None)?);
-    let tables =
-        crate::commands::context::fetch_tables(&BackendArgs { state: Some(None), cluster: None })?
-            .current();
-    let gap = |(name, reason): (String, String)| Gap::new(&name, TimeRange::ALL, reason);
-    let mut missing: Vec<Gap> = problems.into_iter().map(gap).collect();
-    let pending = (arguments.all && search.goal.limit > 0).then(Vec::new);
-    let mut sorter =
-        (pending.is_some() && search.goal.is_oldest_first).then(Sorter::new).transpose()?;
-    let (mut state, now) =
-        (FileSearch { search, found: Collector::default(), pending }, host::clock::wall());
+    let local_state = BackendArgs { state: Some(None), cluster: None };
+    let tables = crate::commands::context::fetch_tables(&local_state)?.current();
+
+    let prints_all = arguments.all && search.goal.limit > 0;
+    let sorter = (prints_all && search.goal.is_oldest_first).then(Sorter::new).transpose()?;
     let progress = progress_bar(None, "{spinner} {bytes} searched ({elapsed})");
+    let mut state = FileSearch {
+        search,
+        options,
+        tables: &tables,
+        started: host::clock::wall(),
+        progress: &progress,
+        found: Collector::default(),
+        missing: Vec::new(),
+        pending: prints_all.then(Vec::new),
+        sorter,
+    };
+
+    for (name, reason) in problems {
+        state.add_gap(&name, reason);
+    }
     for (input, _) in &logs {
-        let (name, mut source) = (input.to_string(), ByteSource::open(input)?);
-        let (mut decoder, mut chunk) = (Decoder::new(SourceId(0), options.clone()), Vec::new());
-        decoder.note_records();
-        let mut is_open = true;
-        while is_open {
-            chunk.clear();
-            let read = source.read_chunk(&mut chunk).map_err(|error| error.to_string());
-            is_open = read.as_ref().is_ok_and(|bytes| *bytes > 0);
-            missing.extend(read.err().map(|reason| gap((name.clone(), reason))));
-            progress.inc(chunk.len() as u64);
-            decoder.push(&chunk);
-            if !is_open {
-                decoder.finish();
-            }
-            while let Some(mut batch) = decoder.next_batch(true) {
-                tables.enrich(&mut batch.events);
-                batch.events.iter().for_each(|event| state.add(&name, event, batch.raw(event)));
-                for record in decoder.take_notes().rejected {
-                    let mut event = rejected_event(&record, now);
-                    tables.enrich(std::slice::from_mut(&mut event));
-                    state.add(&name, &event, &record.raw);
-                }
-            }
-            if let Some(rows) = state.pending.as_mut().map(std::mem::take) {
-                match &mut sorter {
-                    Some(sorter) => rows.iter().try_for_each(|row| sorter.add(row))?,
-                    None => progress.suspend(|| state.print(rows, printer))?,
-                }
-            }
-        }
-        missing.extend(source.problems().into_iter().map(|reason| gap((name.clone(), reason))));
+        state.read_log(input, printer)?;
     }
     progress.finish_and_clear();
-    if let Some(sorter) = sorter {
+
+    if let Some(sorter) = state.sorter.take() {
         sorter.finish(|rows| state.print(rows, printer))?;
     }
-    printer.page(search.respond(state.found, missing, &keep_context))
+    printer.page(search.respond(state.found, state.missing, &keep_context))
 }

@@ -5,7 +5,7 @@ use serde_json::Value;
 use text::visible;
 
 /// A longer cell is printed in full, but does not widen its column.
-const MAX_WIDTH: usize = 60;
+pub(super) const MAX_WIDTH: usize = 60;
 
 struct Column {
     width: usize,

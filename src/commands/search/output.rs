@@ -1,6 +1,6 @@
 //! Prints the results of searches and backtests. Totals and gaps go to standard error.
 
-use super::layout::Layout;
+use super::layout::{Layout, MAX_WIDTH};
 use crate::prompt::{Output, print, print_json};
 use anyhow::Result;
 use clap::ValueEnum;
@@ -86,6 +86,7 @@ impl Printer {
             Format::Json => print_json(&json!(self.all))?,
             _ => eprintln!("{total}"),
         }
+
         if *approximate {
             eprintln!("watchfire: too many distinct values: some counts are too low or left out");
         }
@@ -98,14 +99,14 @@ impl Printer {
 }
 
 fn print_gaps(missing: &[Gap]) {
-    missing
-        .iter()
-        .for_each(|gap| eprintln!("watchfire: not searched: {}", visible(&gap.to_string())));
+    for gap in missing {
+        eprintln!("watchfire: not searched: {}", visible(&gap.to_string()));
+    }
 }
 
 fn json_lines(page: &SearchResponse) -> String {
     if let Some(table) = &page.table {
-        return table.rows.iter().map(|row| json_row(table, row)).collect();
+        return table.rows.iter().map(|(values, count)| json_row(table, values, *count)).collect();
     }
     if page.columns.is_empty() {
         return page.events.iter().map(|event| format!("{}\n", json!(event))).collect();
@@ -118,57 +119,73 @@ fn json_lines(page: &SearchResponse) -> String {
     page.rows.iter().map(line).collect()
 }
 
-fn json_row(table: &Table, (values, count): &(Vec<String>, u64)) -> String {
-    let named = table.fields.iter().cloned().zip(values.iter().map(|value| json!(value)));
-    format!(
-        "{}\n",
-        Value::Object(named.chain([("count".into(), json!(count))]).collect::<Map<_, _>>())
-    )
+fn json_row(table: &Table, values: &[String], count: u64) -> String {
+    let mut members: Map<_, _> =
+        table.fields.iter().cloned().zip(values.iter().map(|value| json!(value))).collect();
+    members.insert("count".into(), json!(count));
+    format!("{}\n", Value::Object(members))
+}
+
+/// A line of a table of counts.
+struct TableLine {
+    count: String,
+    cells: Vec<String>,
 }
 
 fn format_table(table: &Table) -> String {
     if let ([], [(_, count)]) = (&table.fields[..], &table.rows[..]) {
         return format!("{count}\n");
     }
+
     let cell = |value: &String| if value.is_empty() { "-".to_owned() } else { visible(value) };
-    let row =
-        |(values, count): &(Vec<String>, u64)| (number(*count), values.iter().map(cell).collect());
-    let header = ("count".to_owned(), table.fields.clone());
-    let rows: Vec<(String, Vec<String>)> =
-        [header].into_iter().chain(table.rows.iter().map(row)).collect();
-    let count_width = rows.iter().map(|row| row.0.len()).max().unwrap_or(0);
-    let width =
-        |at: usize| rows.iter().map(|row| row.1[at].chars().count()).max().unwrap_or(0).min(60);
-    let widths: Vec<usize> = (0..table.fields.len()).map(width).collect();
-    let line = |(count, cells): &(String, Vec<String>)| {
-        let cells: String =
-            cells.iter().zip(&widths).map(|(it, width)| format!("  {it:width$}")).collect();
-        format!("{count:>count_width$}{}\n", cells.trim_end())
+    let mut lines = vec![TableLine { count: "count".to_owned(), cells: table.fields.clone() }];
+    for (values, count) in &table.rows {
+        lines.push(TableLine { count: number(*count), cells: values.iter().map(cell).collect() });
+    }
+
+    let count_width = lines.iter().map(|line| line.count.len()).max().unwrap_or(0);
+    let column_width = |column: usize| {
+        let lengths = lines.iter().map(|line| line.cells[column].chars().count());
+        lengths.max().unwrap_or(0).min(MAX_WIDTH)
     };
-    rows.iter().map(line).collect()
+    let widths: Vec<usize> = (0..table.fields.len()).map(column_width).collect();
+
+    let mut text = String::new();
+    for TableLine { count, cells } in &lines {
+        let cells: String =
+            cells.iter().zip(&widths).map(|(cell, width)| format!("  {cell:width$}")).collect();
+        text += &format!("{count:>count_width$}{}\n", cells.trim_end());
+    }
+    text
 }
 
 /// Returns a backtest's hits as text, and prints its gaps.
 pub fn format_backtest(report: &BacktestReport) -> String {
     const SHOWN: usize = 20;
     print_gaps(&report.missing);
+
     let entities = plural(report.entity_count, "entity", "entities");
     let mut text = format!("{} by {entities}\n", plural(report.hits, "hit", "hits"));
-    let mut add = |title: &str, counts: &[HitCount]| {
-        let row =
-            |it: &HitCount| (vec![it.name.clone(), it.first.clone(), it.last.clone()], it.hits);
-        let fields = [title, "first", "last"].map(String::from).into();
-        if !counts.is_empty() {
-            text += &format!(
-                "\n{}",
-                format_table(&Table { fields, rows: counts.iter().map(row).collect() })
-            );
-        }
-    };
-    add("day", &report.days);
-    add("entity", &report.entities[..report.entities.len().min(SHOWN)]);
-    add("matched", &report.titles[..report.titles.len().min(SHOWN)]);
+    text += &hit_table("day", &report.days);
+    text += &hit_table("entity", &report.entities[..report.entities.len().min(SHOWN)]);
+    text += &hit_table("matched", &report.titles[..report.titles.len().min(SHOWN)]);
     text
+}
+
+/// Formats hit counts as a table after an empty line, unless there are none.
+fn hit_table(title: &str, counts: &[HitCount]) -> String {
+    if counts.is_empty() {
+        return String::new();
+    }
+
+    let fields = [title, "first", "last"].map(String::from).into();
+    let rows = counts
+        .iter()
+        .map(|count| {
+            (vec![count.name.clone(), count.first.clone(), count.last.clone()], count.hits)
+        })
+        .collect();
+    format!("\n{}", format_table(&Table { fields, rows }))
 }
 
 pub fn print_backtest(output: Output, report: &BacktestReport) -> Result<()> {

@@ -11,7 +11,7 @@ use simulations::experiment::{Experiment, OnFail, SeedRange, WorldKind};
 use simulations::invariants::{CATALOGUE, CheckResult, SOMETIMES, is_checked, is_observable};
 use simulations::mutants;
 use simulations::report;
-use simulations::run::{Run as One, RunVerdict};
+use simulations::run::{Run as SeedRun, RunVerdict};
 use simulations::shrink;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -30,6 +30,7 @@ pub fn run(arguments: &Run) -> Result<RunVerdict> {
     if experiment.world != WorldKind::All {
         return run_in_world(&experiment, seeds, arguments, &arguments.output);
     }
+
     let mut worst = RunVerdict::Pass;
     for (world, subdir) in [
         (WorldKind::Virtual, "virtual"),
@@ -63,7 +64,9 @@ pub fn explore(arguments: &ExploreArgs) -> Result<RunVerdict> {
     let experiment = exploration(arguments.world)?;
     let duration = Duration::try_from_secs_f64(arguments.minutes * 60.0).context("--minutes")?;
     let seeds = SeedRange { from: arguments.from, count: u64::MAX - arguments.from };
-    let (stop, finished) = (AtomicBool::new(false), AtomicBool::new(false));
+
+    let stop = AtomicBool::new(false);
+    let finished = AtomicBool::new(false);
     std::thread::scope(|scope| {
         scope.spawn(|| {
             let until = Instant::now() + duration;
@@ -96,14 +99,17 @@ fn run_campaign(
     std::fs::create_dir_all(&output.out)
         .with_context(|| format!("cannot create {}", output.out.display()))?;
     let bar = match seeds.count {
+        // `explore` passes all remaining seeds, and is stopped by time.
         count if count > u64::MAX / 2 => progress_bar(None, "{pos} seeds, {per_sec}  {msg}"),
         count => {
             progress_bar(Some(count), "{bar:30} {pos}/{len} seeds, {per_sec}, {eta} left  {msg}")
         }
     };
-    let (failed, traces) = (AtomicU64::new(0), Mutex::new(BTreeMap::new()));
+
+    let failed = AtomicU64::new(0);
+    let traces = Mutex::new(BTreeMap::new());
     let tally = background::VerdictTally::default();
-    let on_run = |run: &One| {
+    let on_run = |run: &SeedRun| {
         if output.beside {
             tally.record(run.verdict());
         }
@@ -116,30 +122,20 @@ fn run_campaign(
         }
         bar.inc(1);
     };
+
     let started = Instant::now();
-    let (finished, given_up) = (AtomicBool::new(false), Mutex::new(None));
-    let mut campaign = std::thread::scope(|scope| {
-        scope.spawn(|| {
-            while !finished.load(Ordering::Relaxed) && !experiment.stop.is_never() {
-                if let Some(limit) = experiment.stop.reached(started, None) {
-                    *lock(&given_up) = Some(*limit);
-                    return stop.store(true, Ordering::Relaxed);
-                }
-                std::thread::sleep(STOP_CHECK_INTERVAL);
-            }
-        });
-        let all = campaign::run(experiment, seeds, output.threads(), stop, (&|_| (), &on_run));
-        finished.store(true, Ordering::Relaxed);
-        all
+    let campaign = run_within_limits(experiment, started, stop, || {
+        campaign::run(experiment, seeds, output.threads(), stop, (&|_| (), &on_run))
     });
-    campaign.aborted_by = given_up.into_inner().unwrap_or_else(PoisonError::into_inner);
     bar.finish_and_clear();
+
     if let Some(path) = &output.traces {
         let traces = traces.into_inner().unwrap_or_else(PoisonError::into_inner);
         let lines = traces.iter().map(|(seed, trace)| format!("{seed} {trace:016x}\n"));
         write_file(path, &lines.collect::<String>())?;
     }
     let written = write(experiment, &campaign, output)?;
+
     let verdict = campaign.verdict(experiment);
     if output.beside {
         println!("{}", as_json(experiment, &campaign, verdict, &written));
@@ -151,8 +147,37 @@ fn run_campaign(
     Ok(verdict)
 }
 
+/// Calls `run`, while another thread sets `stop` if a limit of the experiment is reached.
+fn run_within_limits(
+    experiment: &Experiment,
+    started: Instant,
+    stop: &AtomicBool,
+    run: impl FnOnce() -> Campaign,
+) -> Campaign {
+    let finished = AtomicBool::new(false);
+    let mut reached_limit = None;
+    let mut campaign = std::thread::scope(|scope| {
+        scope.spawn(|| {
+            while !finished.load(Ordering::Relaxed) && !experiment.stop.is_never() {
+                if let Some(limit) = experiment.stop.reached(started, None) {
+                    reached_limit = Some(*limit);
+                    stop.store(true, Ordering::Relaxed);
+                    return;
+                }
+                std::thread::sleep(STOP_CHECK_INTERVAL);
+            }
+        });
+        let campaign = run();
+        finished.store(true, Ordering::Relaxed);
+        campaign
+    });
+
+    campaign.aborted_by = reached_limit;
+    campaign
+}
+
 /// Returns the runs that get a report: the failures, and the first passing and inconclusive runs.
-fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &One> {
+fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &SeedRun> {
     let failures =
         campaign.failures.values().flat_map(|runs| runs.values()).take(MAX_FAILURE_REPORTS);
     failures.chain(campaign.examples.values()).map(|run| &**run)
@@ -161,7 +186,7 @@ fn runs_to_report(campaign: &Campaign) -> impl Iterator<Item = &One> {
 fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Result<Vec<PathBuf>> {
     let mut written = Vec::new();
     for run in runs_to_report(campaign) {
-        let control = One::execute(&run.plan.control(), experiment);
+        let control = SeedRun::execute(&run.plan.control(), experiment);
         written.extend(write_one(experiment, run, Some(&control), output)?);
     }
     Ok(written)
@@ -169,8 +194,8 @@ fn write(experiment: &Experiment, campaign: &Campaign, output: &Output) -> Resul
 
 pub fn write_one(
     experiment: &Experiment,
-    run: &One,
-    control: Option<&One>,
+    run: &SeedRun,
+    control: Option<&SeedRun>,
     output: &Output,
 ) -> Result<Vec<PathBuf>> {
     let file = report::build(run, experiment, control);
@@ -179,20 +204,20 @@ pub fn write_one(
         let path = output.out.join(format!("{}-{}{suffix}", experiment.name, run.plan.seed));
         write_file(&path, &text).map(|()| written.push(path))
     };
+
     if experiment.report.json {
         write(".json", serde_json::to_string(&file)?)?;
     }
     if experiment.report.html {
         write(".html", report::html::page(run, &file))?;
     }
+
     if run.verdict() == RunVerdict::Fail {
         let on_fail = &experiment.report.on_fail;
         if on_fail.contains(&OnFail::Trace) {
             let entries = run.journal.entries.iter();
-            write(
-                ".trace",
-                entries.map(|e| single_run::format_entry(&run.plan, e) + "\n").collect(),
-            )?;
+            let lines = entries.map(|entry| single_run::format_entry(&run.plan, entry) + "\n");
+            write(".trace", lines.collect())?;
         }
         if on_fail.contains(&OnFail::Shrink)
             && run.plan.world != WorldKind::Processes
@@ -244,18 +269,26 @@ pub fn as_json(
 
 /// Returns the invariants that cannot be checked in `world`.
 fn unchecked(world: WorldKind) -> Vec<&'static str> {
-    CATALOGUE.iter().map(|i| i.id).filter(|id| !is_checked(id, world)).collect()
+    CATALOGUE.iter().map(|invariant| invariant.id).filter(|id| !is_checked(id, world)).collect()
 }
 
-fn run_summary(run: &One) -> serde_json::Value {
+fn describe_invariant(id: &str) -> &'static str {
+    CATALOGUE
+        .iter()
+        .find(|invariant| invariant.id == id)
+        .map_or("", |invariant| invariant.description)
+}
+
+fn run_summary(run: &SeedRun) -> serde_json::Value {
     let broken = run.first_violation().map(|(id, finding)| {
-        let description = CATALOGUE.iter().find(|i| i.id == id).map_or("", |i| i.description);
+        let description = describe_invariant(id);
         let (at, detail) = match finding {
             CheckResult::Broken { at, message: detail, .. } => (*at, &**detail),
             CheckResult::Held(_) | CheckResult::NotChecked => (0, ""),
         };
         json!({ "invariant": id, "says": description, "seconds": at as f64 / 1e6, "what": detail })
     });
+
     let verdict = verdict_name(run.verdict());
     json!({
         "seed": run.plan.seed, "verdict": verdict, "broken": broken,
@@ -288,8 +321,18 @@ pub fn print_summary(
         "  operations: {} ok, {} refused, {} failed, {} unknown",
         tally.ok, tally.refused, tally.failed, tally.unknown
     );
+
+    print_problems(campaign);
+    print_coverage(experiment, campaign);
+    for path in written {
+        println!("  {}", path.display());
+    }
+}
+
+/// Prints the violated invariants, and why seeds were inconclusive or left out.
+fn print_problems(campaign: &Campaign) {
     for (id, count) in &campaign.broken {
-        let description = CATALOGUE.iter().find(|i| i.id == *id).map_or("", |i| i.description);
+        let description = describe_invariant(id);
         println!("  {id} violated in {count} of the seeds; expected: {description}");
         for (seed, run) in campaign.failures.get(id).into_iter().flatten() {
             if let Some((_, CheckResult::Broken { at, message: detail, .. })) =
@@ -299,15 +342,20 @@ pub fn print_summary(
             }
         }
     }
+
     for (doubt, count) in campaign.inconclusive_reasons.iter().take(5) {
         println!("  in {count} of the seeds: {doubt}");
     }
     if let Some(limit) = &campaign.aborted_by {
         println!("  stopped early: {limit}");
     }
+}
+
+fn print_coverage(experiment: &Experiment, campaign: &Campaign) {
     if experiment.world != WorldKind::Virtual {
         println!("  not checked in this world: {}", unchecked(experiment.world).join(", "));
     }
+
     let goals: Vec<_> =
         SOMETIMES.iter().filter(|(id, _)| is_observable(id, experiment.world)).collect();
     let reached = goals.iter().filter(|(id, _)| campaign.sometimes.contains_key(id)).count();
@@ -324,9 +372,6 @@ pub fn print_summary(
     for goal in campaign.missed_goals(experiment) {
         println!("  required goal {goal} was not reached by any seed");
     }
-    for path in written {
-        println!("  {}", path.display());
-    }
 }
 
 const MAX_SHRINK_RUNS: u64 = 300;
@@ -335,9 +380,12 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
     if !mutants::COMPILED {
         bail!("this build has no mutants: build it with `--features mutants`");
     }
-    let fits = |m: &&Mutant| m.name().to_lowercase().contains(&arguments.name.to_lowercase());
+
+    let fits =
+        |mutant: &&Mutant| mutant.name().to_lowercase().contains(&arguments.name.to_lowercase());
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let (mut caught, mut all) = (0, 0);
+    let mut caught = 0;
+    let mut all = 0;
     println!("mutant                   caught at    seed limit  invariant  description");
     for mutant in Mutant::ALL.iter().filter(fits) {
         let max_seeds = arguments.seeds.unwrap_or_else(|| mutant.seeds());
@@ -345,6 +393,7 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
         let found = mutants::hunt(experiment, *mutant, max_seeds, threads);
         all += 1;
         caught += u64::from(found.caught_by.is_some());
+
         let (seed, by) = match &found.caught_by {
             Some((seed, run)) => (
                 format!("seed {seed}"),
@@ -352,23 +401,30 @@ pub fn mutants(arguments: &MutantsArgs) -> Result<RunVerdict> {
             ),
             None => ("not caught".into(), "-"),
         };
-        let (name, description) = (mutant.name(), mutant.description());
+        let name = mutant.name();
+        let description = mutant.description();
         println!("{name:24} {seed:10} {max_seeds:>12}  {by:10} {description}");
-        if let Some((_, run)) = found.caught_by.as_ref().filter(|_| arguments.shrink) {
-            let started = Instant::now();
-            if let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) {
-                println!(
-                    "{:24} to {} of {} faults and {} operations; took {} runs, {:.1} s",
-                    "  shrunk",
-                    small.plan.faults.len(),
-                    run.plan.faults.len(),
-                    small.operations,
-                    small.runs,
-                    started.elapsed().as_secs_f64()
-                );
-            }
+        if arguments.shrink
+            && let Some((_, run)) = &found.caught_by
+        {
+            shrink_and_print(run, experiment);
         }
     }
+
     println!("{caught} of {all} found");
     Ok(if caught == all { RunVerdict::Pass } else { RunVerdict::Fail })
+}
+
+fn shrink_and_print(run: &SeedRun, experiment: &Experiment) {
+    let started = Instant::now();
+    let Some(small) = shrink::shrink(&run.plan, experiment, MAX_SHRINK_RUNS) else { return };
+    println!(
+        "{:24} to {} of {} faults and {} operations; took {} runs, {:.1} s",
+        "  shrunk",
+        small.plan.faults.len(),
+        run.plan.faults.len(),
+        small.operations,
+        small.runs,
+        started.elapsed().as_secs_f64()
+    );
 }

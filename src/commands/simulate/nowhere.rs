@@ -4,7 +4,7 @@ use super::Output;
 use anyhow::{Result, bail};
 use simulations::experiment::{Experiment, SeedRange};
 use simulations::plan::Plan;
-use simulations::run::{Run as One, RunVerdict};
+use simulations::run::{Run as SeedRun, RunVerdict};
 use std::path::PathBuf;
 
 const NEEDS: &str = "real nodes require Linux network namespaces";
@@ -13,7 +13,7 @@ pub fn run(_: &Experiment, _: SeedRange, _: &super::Run, _: &Output) -> Result<R
     bail!(NEEDS)
 }
 
-pub fn again(_: &Plan, _: &Experiment, _: Option<PathBuf>) -> Result<One> {
+pub fn again(_: &Plan, _: &Experiment, _: Option<PathBuf>) -> Result<SeedRun> {
     bail!(NEEDS)
 }
 

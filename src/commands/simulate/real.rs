@@ -10,7 +10,7 @@ use simulations::experiment::{Experiment, Limit, SeedRange, StopConditions};
 use simulations::journal::JournalEvent;
 use simulations::plan::{FaultAction, Plan, expand};
 use simulations::processes::{self, Error, ProcessOptions, ProcessRun, Progress, probe};
-use simulations::run::{Run as One, RunVerdict};
+use simulations::run::{Run as SeedRun, RunVerdict};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
@@ -56,8 +56,10 @@ pub fn run(
     let older = arguments.upgrade_from.as_deref().map(resolve_program).transpose()?;
     std::fs::create_dir_all(&output.out)
         .with_context(|| format!("cannot create {}", output.out.display()))?;
+
     let started = Instant::now();
-    let (mut campaign, mut stats) = (Campaign::default(), HarnessStats::default());
+    let mut campaign = Campaign::default();
+    let mut stats = HarnessStats::default();
     let mut written = Vec::new();
     let stop = interrupt_flag();
     let limits = StopLimits { stop: &experiment.stop, started, reached: Mutex::default() };
@@ -69,6 +71,7 @@ pub fn run(
             }
             result => result.with_context(|| format!("seed {seed}"))?,
         };
+
         let dir = result.dir.clone();
         let run = check_run(&plan, experiment, result, &mut stats);
         if let Some(dir) = dir {
@@ -80,6 +83,7 @@ pub fn run(
         written.extend(multi_seed::write_one(experiment, &run, None, output)?);
         campaign.add(run);
     }
+
     campaign.aborted_by = limits.reached_limit();
     let verdict = campaign.verdict(experiment);
     if output.json {
@@ -95,11 +99,17 @@ pub fn run(
         println!("{value:#}");
         return Ok(verdict);
     }
+
     multi_seed::print_summary(experiment, &campaign, verdict, &written, started.elapsed());
-    let hours = started.elapsed().as_secs_f64() / 3_600.0;
+    print_harness_stats(&stats, campaign.seeds, started.elapsed());
+    Ok(verdict)
+}
+
+fn print_harness_stats(stats: &HarnessStats, runs: u64, elapsed: Duration) {
+    let hours = elapsed.as_secs_f64() / 3_600.0;
     println!(
         "  {:.0} runs per hour; mean setup {:.2} s, wait for nodes {:.1} s, teardown {:.2} s",
-        campaign.seeds as f64 / hours,
+        runs as f64 / hours,
         mean(&stats.set_up),
         mean(&stats.ready),
         mean(&stats.tear_down)
@@ -111,10 +121,9 @@ pub fn run(
     for dir in &stats.retained_dirs {
         println!("  retained: {}", dir.display());
     }
-    Ok(verdict)
 }
 
-pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Result<One> {
+pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Result<SeedRun> {
     let older = older.as_deref().map(resolve_program).transpose()?;
     let unlimited = StopLimits {
         stop: &StopConditions::default(),
@@ -159,11 +168,13 @@ fn run_plan(
         if limits.is_reached(*memory) {
             stop.store(true, Ordering::Relaxed);
         }
-        let (now, end) = (*now as f64 / 1e6, *end as f64 / 1e6);
+        let now = *now as f64 / 1e6;
+        let end = *end as f64 / 1e6;
         let faults = if faults.is_empty() { "-".to_owned() } else { faults.join(", ") };
         bar.set_message(format!("seed {seed}: {phase}, {now:.0} of {end:.0} s, active: {faults}"));
         bar.tick();
     };
+
     let executable = std::env::current_exe().unwrap_or_else(|_| "watchfire".into());
     let options = ProcessOptions { executable, older, keep, stop, on_progress: &on_progress };
     let result = processes::run(plan, &options);
@@ -176,10 +187,11 @@ fn check_run(
     experiment: &Experiment,
     result: ProcessRun,
     stats: &mut HarnessStats,
-) -> One {
+) -> SeedRun {
     stats.set_up.push(result.set_up);
     stats.ready.push(result.ready);
     stats.tear_down.push(result.tear_down);
+
     let power_cuts_in = |event: &JournalEvent| match event {
         JournalEvent::FaultBegins { fault, nodes } => {
             let power = matches!(plan.faults[*fault].action, FaultAction::PowerCut(..));
@@ -189,7 +201,8 @@ fn check_run(
     };
     let entries = result.outcome.journal.entries.iter();
     stats.power_cuts += entries.map(|entry| power_cuts_in(&entry.event)).sum::<usize>();
-    One::evaluate(plan, experiment, result.outcome)
+
+    SeedRun::evaluate(plan, experiment, result.outcome)
 }
 
 fn retain_unless_passed(dir: PathBuf, verdict: RunVerdict, stats: &mut HarnessStats) -> Result<()> {
@@ -202,7 +215,7 @@ fn retain_unless_passed(dir: PathBuf, verdict: RunVerdict, stats: &mut HarnessSt
     Ok(())
 }
 
-fn print_run(run: &One, stats: &HarnessStats) {
+fn print_run(run: &SeedRun, stats: &HarnessStats) {
     let last = |all: &[Duration]| all.last().map_or(0.0, Duration::as_secs_f64);
     let broken = run.first_violation().map_or(String::new(), |(id, _)| format!(", {id} violated"));
     println!(
@@ -228,6 +241,7 @@ pub fn probe(json: bool) -> Result<RunVerdict> {
         println!("{}", serde_json::to_string_pretty(&all)?);
         return Ok(RunVerdict::Pass);
     }
+
     println!("{:28} {:4} {:44} needed for", "capability", "ok", "observed");
     for ability in &all {
         let can = crate::prompt::yes_no(ability.can);

@@ -38,26 +38,12 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
     if file.plan.world == WorldKind::Processes {
         return replay_real(&file, arguments);
     }
+
     let run = Run::execute(&file.plan, &file.experiment);
-    let trace = format!("{:016x}", run.trace);
-    if trace == file.trace_hash {
-        println!("seed {}: replayed the same {} events again, trace {trace}", file.seed, run.steps);
-    } else {
-        if file.plan.world == WorldKind::InProcess && !in_process::IS_DETERMINISTIC {
-            println!("this build cannot replay in-process runs deterministically");
-        }
-        println!(
-            "seed {}: the replay differs: trace {trace}, but the report has {}. Other versions of \
-             Watchfire may run a plan differently",
-            file.seed, file.trace_hash
-        );
-        print_first_difference(&file, &run);
-    }
+    compare_traces(&file, &run);
+
     let broken = run.first_violation();
-    let until = arguments.until.or(match broken {
-        Some((_, CheckResult::Broken { at, .. })) => Some(*at),
-        _ => None,
-    });
+    let until = arguments.until.or(violation_time(&run));
     let until = until.unwrap_or(file.plan.end()).min(file.plan.end());
     let states = match file.plan.world {
         WorldKind::InProcess => {
@@ -69,6 +55,7 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
             world.states()
         }
     };
+
     let before = run.journal.entries.partition_point(|entry| entry.at <= until);
     show(&file.plan, &run.journal.entries[..before], until, arguments);
     show_states(&states);
@@ -76,6 +63,33 @@ pub fn replay(arguments: &ReplayArgs) -> Result<RunVerdict> {
         println!("\n{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
     }
     Ok(run.verdict())
+}
+
+/// Says whether the replay has reproduced the report's events.
+fn compare_traces(file: &RunReport, run: &Run) {
+    let trace = format!("{:016x}", run.trace);
+    if trace == file.trace_hash {
+        println!("seed {}: replayed the same {} events again, trace {trace}", file.seed, run.steps);
+        return;
+    }
+
+    if file.plan.world == WorldKind::InProcess && !in_process::IS_DETERMINISTIC {
+        println!("this build cannot replay in-process runs deterministically");
+    }
+    println!(
+        "seed {}: the replay differs: trace {trace}, but the report has {}. Other versions of \
+         Watchfire may run a plan differently",
+        file.seed, file.trace_hash
+    );
+    print_first_difference(file, run);
+}
+
+/// Returns the time of a run's first violation, in microseconds.
+fn violation_time(run: &Run) -> Option<u64> {
+    match run.first_violation() {
+        Some((_, CheckResult::Broken { at, .. })) => Some(*at),
+        _ => None,
+    }
 }
 
 /// Runs the same plan with real nodes again. The replay is not deterministic.
@@ -86,19 +100,18 @@ fn replay_real(file: &RunReport, arguments: &ReplayArgs) -> Result<RunVerdict> {
         file.seed
     );
     let run = real::again(&file.plan, &file.experiment, arguments.upgrade_from.clone())?;
+
     let broken = run.first_violation();
-    let end = match broken {
-        Some((_, CheckResult::Broken { at, .. })) => *at,
-        _ => file.plan.end(),
-    };
-    let end = arguments.until.unwrap_or(end);
+    let end = arguments.until.or(violation_time(&run)).unwrap_or_else(|| file.plan.end());
     println!("the last events before {:.6} s:", end as f64 / 1e6);
     let upto = run.journal.entries.partition_point(|entry| entry.at <= end);
     for entry in &run.journal.entries[upto.saturating_sub(arguments.last)..upto] {
         println!("{}", format_entry(&file.plan, entry));
     }
+
     let verdict = run.verdict();
-    let [before, now] = [file.verdict, verdict].map(multi_seed::verdict_name);
+    let before = multi_seed::verdict_name(file.verdict);
+    let now = multi_seed::verdict_name(verdict);
     println!("\nresult in the report: {before}, in this replay: {now}");
     if let Some((id, CheckResult::Broken { at, message: detail, .. })) = broken {
         println!("{id} violated at {:.6} s: {detail}", *at as f64 / 1e6);
@@ -163,6 +176,7 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     if file.plan.world == WorldKind::Processes {
         return real::no_shrinking();
     }
+
     let started = Instant::now();
     let Some(shrunk) = shrink::shrink(&file.plan, &file.experiment, arguments.runs) else {
         println!("seed {} violates no invariant: nothing to shrink", file.seed);
@@ -182,6 +196,7 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
         let millis = fault.lasts / 1_000;
         println!("  {} {:?} for {millis} ms: {:?}", fault.id, fault.when, fault.action);
     }
+
     let out = arguments.out.clone().unwrap_or_else(|| {
         let stem = arguments.report.file_stem().unwrap_or_default().to_string_lossy();
         arguments.report.with_file_name(format!("{stem}-small.json"))
@@ -190,6 +205,7 @@ pub fn shrink(arguments: &ShrinkArgs) -> Result<RunVerdict> {
     let out = out.with_extension("json");
     multi_seed::write_file(&out, &serde_json::to_string(&small)?)?;
     println!("  {}: the report, for `replay`", out.display());
+
     let out = out.with_extension("toml");
     let regression = shrunk.regression(&file.experiment).map_err(anyhow::Error::msg)?;
     multi_seed::write_file(&out, &regression)?;

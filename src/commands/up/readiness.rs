@@ -59,7 +59,8 @@ pub async fn wait(
     nodes: &mut [PlannedNode],
     children: &mut [Child],
 ) -> Result<()> {
-    let transport = Arc::new(operator(&directory.join("operator.toml"))?.0);
+    let (transport, _seeds) = operator(&directory.join("operator.toml"))?;
+    let transport = Arc::new(transport);
     let is_fresh = !nodes.iter().any(|node| node.has_state);
     let started = Instant::now();
     let mut working_since = None;
@@ -176,6 +177,7 @@ fn has_joined(status: &NodeStatus, nodes: &[PlannedNode]) -> bool {
                 && (!node.votes || status.voters.contains(id))
         })
     };
+
     let mut new = nodes.iter().filter(|node| node.is_running && !node.has_state);
     let is_admitted = status.members.get(&status.id).is_some_and(|member| member.admitted);
     status.durable && is_admitted && new.all(is_in_place)
@@ -195,8 +197,12 @@ fn mark_exited(
             ended += 1;
         }
     }
+
     let is_fatal = is_fresh || ended == nodes.len();
-    for (child, node) in children.iter_mut().zip(nodes.iter()).filter(|_| is_fatal) {
+    if !is_fatal {
+        return Ok(());
+    }
+    for (child, node) in children.iter_mut().zip(nodes.iter()) {
         if let Some(status) = child.try_wait()? {
             bail!("{} exited ({status}): {}", node.name, last_line(&log_path(directory, node)));
         }
@@ -206,7 +212,8 @@ fn mark_exited(
 
 /// Stops a removed node, which would otherwise respond to commands with stale state.
 async fn stop_removed(node: &mut PlannedNode, child: &mut Child) -> Result<()> {
-    let (name, data) = (&node.name, node.data.display());
+    let name = &node.name;
+    let data = node.data.display();
     println!("{name} was removed from the cluster and is stopped. To add it again, delete {data}");
     node.is_running = false;
     Ok(super::stop(child).await?)

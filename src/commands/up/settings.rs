@@ -35,6 +35,7 @@ impl ConfigFiles {
         let path = self.directory.join(name);
         let mut desired: Table = generated.parse()?;
         desired.retain(|key, _| KEYS.contains(&key));
+
         match std::fs::read_to_string(&path) {
             Ok(existing) => {
                 let previous = self.record.get(name).and_then(Value::as_table);
@@ -54,6 +55,7 @@ impl ConfigFiles {
             }
             Err(error) => return Err(error).with_context(|| path.display().to_string()),
         }
+
         self.record.insert(name.to_owned(), desired.into());
         Ok(write(&self.directory.join(RECORD), self.record.to_string().as_bytes(), false)?)
     }
@@ -66,28 +68,37 @@ fn get(table: &Table, key: &str) -> Option<Value> {
 
 /// Returns the updated text and a description of each user edit that it overwrites.
 fn merge(existing: &str, previous: Option<&Table>, desired: &Table) -> (String, Vec<String>) {
-    let (mut text, mut replaced) = (existing.to_owned(), Vec::new());
+    let mut text = existing.to_owned();
+    let mut replaced = Vec::new();
     // The node reports a syntax error with its position.
     let Ok(current) = existing.parse::<Table>() else { return (text, replaced) };
+
     for key in KEYS {
         let Some(new) = get(desired, key) else { continue };
-        let (old, before) = (get(&current, key), previous.and_then(|table| get(table, key)));
+        let old = get(&current, key);
+        let before = previous.and_then(|table| get(table, key));
         if old.as_ref() == Some(&new) || before.as_ref() == Some(&new) {
             continue;
         }
+
         if let Some(edit) = old.filter(|old| Some(old) != before.as_ref()) {
             replaced.push(format!("change `{key}` from {edit} to {new}"));
         }
-        let span = DeTable::parse(&text).ok().and_then(|table| {
-            let found = table.get_ref().iter().find(|(name, _)| name.get_ref() == key);
-            found.map(|(_, value)| value.span())
-        });
-        match span {
-            Some(span) => text.replace_range(span, &new.to_string()),
-            None => text.insert_str(0, &format!("{key} = {new}\n")),
-        }
+        set_key(&mut text, key, &new);
     }
     (text, replaced)
+}
+
+/// Sets a top-level key in TOML text, preserving its comments and layout.
+fn set_key(text: &mut String, key: &str, value: &Value) {
+    let span = DeTable::parse(text).ok().and_then(|table| {
+        let found = table.get_ref().iter().find(|(name, _)| name.get_ref() == key);
+        found.map(|(_, value)| value.span())
+    });
+    match span {
+        Some(span) => text.replace_range(span, &value.to_string()),
+        None => text.insert_str(0, &format!("{key} = {value}\n")),
+    }
 }
 
 #[cfg(test)]

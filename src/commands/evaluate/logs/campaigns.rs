@@ -44,6 +44,7 @@ pub fn read(path: &Path) -> Result<Vec<Campaign>> {
     if !reader.headers()?.iter().any(|name| name == "campaign") {
         bail!("expected a header with the columns campaign, actors, targets, first and last");
     }
+
     let mut campaigns = Vec::new();
     for row in reader.deserialize() {
         let LabelRow { campaign: name, actors, targets, first, last } = row?;
@@ -51,8 +52,10 @@ pub fn read(path: &Path) -> Result<Vec<Campaign>> {
         if first.is_empty() && last.is_empty() {
             continue;
         }
+
         let time = |text: &str| parse_time(text).with_context(|| format!("campaign {name:?}"));
-        let (first, last) = (time(&first)?, time(&last)?);
+        let first = time(&first)?;
+        let last = time(&last)?;
         let names = |list: &str| list.split_whitespace().map(str::to_owned).collect();
         campaigns.push(Campaign {
             name,
@@ -76,6 +79,7 @@ impl Campaign {
         let is_about_victim = finding.entity.is_crowd()
             || matches!(finding.entity, Entity::User(_))
                 && finding.class == domain::FindingClass::BruteForce;
+
         finding.last_seen >= self.first
             && finding.first_seen <= self.last.plus_secs(GRACE)
             && (self.actors.contains(&finding.entity.to_string())
@@ -98,19 +102,27 @@ pub struct Outcome {
 impl Outcome {
     pub fn new(method: &'static str, report: &RunReport, campaigns: &[Campaign]) -> Self {
         let delay = |campaign: &Campaign| {
-            let alerts = report.findings.iter().filter(|it| it.severity >= Severity::Medium);
-            let first = alerts.filter(|it| campaign.explains(it)).map(|it| it.first_seen).min()?;
+            let alerts =
+                report.findings.iter().filter(|finding| finding.severity >= Severity::Medium);
+            let first = alerts
+                .filter(|finding| campaign.explains(finding))
+                .map(|finding| finding.first_seen)
+                .min()?;
             Some(first.since(campaign.first).max(0.0))
         };
         let seconds_to_detect: Vec<_> = campaigns.iter().map(delay).collect();
         let mut delays: Vec<f64> = seconds_to_detect.iter().flatten().copied().collect();
         delays.sort_by(f64::total_cmp);
-        let is_true = |finding: &&Finding| campaigns.iter().any(|it| it.explains(finding));
+
+        let is_true =
+            |finding: &&Finding| campaigns.iter().any(|campaign| campaign.explains(finding));
         let explained: BTreeSet<FindingId> =
             report.findings.iter().filter(is_true).map(|finding| finding.id).collect();
-        let incidents = report.incidents.iter().filter(|it| it.severity >= Severity::Medium);
+        let incidents =
+            report.incidents.iter().filter(|incident| incident.severity >= Severity::Medium);
         let unexplained =
-            incidents.filter(|it| !it.findings.iter().any(|id| explained.contains(id)));
+            incidents.filter(|incident| !incident.findings.iter().any(|id| explained.contains(id)));
+
         Self {
             method,
             found: delays.len(),

@@ -25,12 +25,7 @@ pub struct TableFile {
 /// spelling, however the file spells them.
 pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
     let file_name = || path.display().to_string();
-    let mut bytes = Vec::new();
-    let mut text = ByteSource::open(&InputLocation::File(path.to_owned()))?;
-    text.read_to_end(&mut bytes)?;
-    for problem in text.problems() {
-        eprintln!("watchfire: {}: {problem}", file_name());
-    }
+    let bytes = read_bytes(path)?;
     let (mut table, start) = table::Table::find(&bytes, &[label]).with_context(file_name)?;
     let mut names: Vec<String> = table.names().iter().map(ToString::to_string).collect();
     for name in known.iter().map(String::as_str).chain([label]) {
@@ -38,17 +33,19 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
             name.clone_into(&mut names[index]);
         }
     }
+
     let uses = column_uses(&names);
-    let time = uses.iter().position(|u| *u == ColumnHint::Time);
+    let time = uses.iter().position(|hint| *hint == ColumnHint::Time);
     if let Some(time) = time {
         table.infer_date_order(time, &bytes[start..], true);
     }
-    let label = names.iter().position(|n| n == label);
+    let label = names.iter().position(|name| name == label);
     let columns = names.iter().map(String::as_str).zip(uses);
     let mut sheet = Sheet::new(columns).with_context(file_name)?;
+
     let mut time_error = None;
-    let first = 1 + bytes[..start].iter().filter(|b| **b == b'\n').count() as u64;
-    for (number, line) in (first..).zip(bytes[start..].split_inclusive(|b| *b == b'\n')) {
+    let first_line = 1 + bytes[..start].iter().filter(|b| **b == b'\n').count() as u64;
+    for (number, line) in (first_line..).zip(bytes[start..].split_inclusive(|b| *b == b'\n')) {
         let text = table::line(line);
         let cells = match table.row(&text) {
             Ok(Some(cells)) => cells,
@@ -61,32 +58,46 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<TableFile> {
             }
             Err(error) => bail!("{}: line {number}: {error}", file_name()),
         };
-        let cells = cells.into_iter().enumerate().map(|(index, cell)| {
-            if Some(index) == label {
-                return cell;
-            }
-            if Some(index) == time && !table::is_absent(&cell) {
-                return match table.time(&cell, 0) {
+
+        let mut values: Vec<Cow<'_, str>> = Vec::with_capacity(cells.len());
+        for (index, cell) in cells.into_iter().enumerate() {
+            let value = if Some(index) == label {
+                cell
+            } else if Some(index) == time && !table::is_absent(&cell) {
+                match table.time(&cell, 0) {
                     Ok(time) => time.secs_f64().to_string().into(),
                     Err(error) => {
                         time_error.get_or_insert((number, error));
                         "".into()
                     }
-                };
-            }
-            normalize_cell(&table, cell)
-        });
-        let cells: Vec<Cow<'_, str>> = cells.collect();
-        sheet.push(number, cells.iter().map(AsRef::as_ref)).with_context(file_name)?;
+                }
+            } else {
+                normalize_cell(&table, cell)
+            };
+            values.push(value);
+        }
+        sheet.push(number, values.iter().map(AsRef::as_ref)).with_context(file_name)?;
     }
+
     if let Some((line, error)) = time_error {
         eprintln!(
             "watchfire: {}: line {line}: {error}; rows with an unreadable time stay in file order",
             file_name()
         );
     }
-    let is_flow_log = FLOW_COLUMNS.iter().all(|c| table.column(c).is_some());
+    let is_flow_log = FLOW_COLUMNS.iter().all(|name| table.column(name).is_some());
     Ok(TableFile { bytes, sheet, is_flow_log })
+}
+
+/// Reads a file's decoded content, and prints any problems with it.
+fn read_bytes(path: &Path) -> Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    let mut source = ByteSource::open(&InputLocation::File(path.to_owned()))?;
+    source.read_to_end(&mut bytes)?;
+    for problem in source.problems() {
+        eprintln!("watchfire: {}: {problem}", path.display());
+    }
+    Ok(bytes)
 }
 
 /// Normalizes a cell for training: missing values become empty, and decimal commas become points.
@@ -102,15 +113,17 @@ fn normalize_cell<'a>(table: &table::Table, cell: Cow<'a, str>) -> Cow<'a, str> 
 /// Infers the use of each column from its name. The best candidates become the time and entity
 /// columns; other times, identifiers and labels are excluded.
 fn column_uses(names: &[String]) -> Vec<ColumnHint> {
-    let roles: Vec<_> = names.iter().map(|n| table::role(n)).collect();
+    let roles: Vec<_> = names.iter().map(|name| table::role(name)).collect();
     let best = |target: ColumnRole| {
-        let classify = |(index, role): (usize, &Option<(ColumnRole, usize)>)| match role {
+        let rank_of = |(index, role): (usize, &Option<(ColumnRole, usize)>)| match role {
             Some((role, rank)) if *role == target => Some((*rank, index)),
             _ => None,
         };
-        roles.iter().enumerate().filter_map(classify).min().map(|(_, index)| index)
+        roles.iter().enumerate().filter_map(rank_of).min().map(|(_, index)| index)
     };
-    let (time, entity) = (best(ColumnRole::Time), best(ColumnRole::Entity));
+    let time = best(ColumnRole::Time);
+    let entity = best(ColumnRole::Entity);
+
     let classify = |(index, role): (usize, &Option<(ColumnRole, usize)>)| match role {
         _ if Some(index) == time => ColumnHint::Time,
         _ if Some(index) == entity => ColumnHint::Entity,
@@ -134,11 +147,12 @@ pub fn events(table: &TableFile, path: &Path) -> Result<Vec<Arc<EventBatch>>> {
         batch.sequence = batches.len() as u64;
         batches.push(Arc::new(batch));
     }
+
     if let Some(bad) = decoder.quarantine().records.first() {
         bail!("{}: line {}: {}", path.display(), bad.position.line, bad.reason);
     }
-    let lines = batches.iter().flat_map(|b| &b.events).map(|e| e.position.line);
-    let rows = (0..table.sheet.len()).map(|r| table.sheet.line(r));
+    let lines = batches.iter().flat_map(|batch| &batch.events).map(|event| event.position.line);
+    let rows = (0..table.sheet.len()).map(|row| table.sheet.line(row));
     if let Some((_, row)) = lines.clone().zip(rows).find(|(event, row)| event != row) {
         bail!("{}: line {row} cannot be read as a Zeek conn record", path.display());
     }

@@ -24,78 +24,92 @@ pub fn columns(layout: Option<&TableLayout>) -> String {
         let shown = names.into_iter().take(MAX_COLUMNS).collect::<Vec<_>>().join(", ");
         if more > 0 { format!("{shown} and {more} more") } else { shown }
     };
-    let used = (0..layout.schema.width()).map(|i| visible(layout.schema.column(i)));
-    let out = layout.excluded.iter().map(|(name, reason)| format!("{} ({reason})", visible(name)));
-    let (used, out) = (list(used.collect()), list(out.collect()));
-    format!("watchfire: features: {used}\nwatchfire: excluded: {out}\n")
+
+    let features = (0..layout.schema.width()).map(|index| visible(layout.schema.column(index)));
+    let features = list(features.collect());
+    let excluded =
+        layout.excluded.iter().map(|(name, reason)| format!("{} ({reason})", visible(name)));
+    let excluded = list(excluded.collect());
+    format!("watchfire: features: {features}\nwatchfire: excluded: {excluded}\n")
 }
 
 /// Formats a table of metrics for the ensemble, each detector and the baselines.
-pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
+pub fn summary(evaluation: &Evaluation) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
-    let (benign, attacks) = e.rows;
+    let (benign, attacks) = evaluation.rows;
     writeln!(out, "{} rows: {benign} benign, {attacks} attacks", benign + attacks)?;
     writeln!(
         out,
         "{:<14} {:>6} {:>15} {:>7} {:>10} | budget {}: {:>7} {:>15} {:>7}",
-        "", "AUC", "95% interval", "PR-AUC", "TPR@1%FPR", e.budget, "FPR", "95% interval", "TPR"
+        "",
+        "AUC",
+        "95% interval",
+        "PR-AUC",
+        "TPR@1%FPR",
+        evaluation.budget,
+        "FPR",
+        "95% interval",
+        "TPR"
     )?;
-    let pad = " ".repeat(e.budget.to_string().len() + 8);
-    for s in e.scorers.iter().chain(&e.baselines) {
-        let (low, high) = Confusion::wilson(s.confusion.false_alarms, s.confusion.benign);
-        let ranking = match &s.ranking {
-            Some([at, low, high]) => format!(
+
+    let pad = " ".repeat(evaluation.budget.to_string().len() + 8);
+    for scorer in evaluation.scorers.iter().chain(&evaluation.baselines) {
+        let (low, high) = Confusion::wilson(scorer.confusion.false_alarms, scorer.confusion.benign);
+        let ranking = match &scorer.ranking {
+            Some([estimate, low, high]) => format!(
                 "{:>6.4} {:>15} {:>7.4} {:>10.4}",
-                at.auc,
+                estimate.auc,
                 format!("{:.4}-{:.4}", low.auc, high.auc),
-                at.precision,
-                at.hits_at_one_percent
+                estimate.precision,
+                estimate.hits_at_one_percent
             ),
             None => format!("{:>6} {:>15} {:>7} {:>10}", "-", "-", "-", "-"),
         };
         writeln!(
             out,
             "{:<14} {ranking} | {pad} {:>7.4} {:>15} {:>7.4}",
-            s.name,
-            s.confusion.false_rate(),
+            scorer.name,
+            scorer.confusion.false_rate(),
             format!("{low:.4}-{high:.4}"),
-            s.confusion.hit_rate()
+            scorer.confusion.hit_rate()
         )?;
     }
-    if e.detections.len() > 1 {
+
+    if evaluation.detections.len() > 1 {
         let entry =
             |(label, hits, rows): &(String, _, _)| format!("{} {hits}/{rows}", visible(label));
-        let entries = e.detections.iter().take(MAX_LABELS).map(entry);
-        let more = e.detections.len().saturating_sub(MAX_LABELS);
+        let entries = evaluation.detections.iter().take(MAX_LABELS).map(entry);
+        let more = evaluation.detections.len().saturating_sub(MAX_LABELS);
         let more = if more > 0 { format!(", and {more} more labels") } else { String::new() };
         writeln!(out, "detected: {}{more}", entries.collect::<Vec<_>>().join(", "))?;
     }
-    if e.repeats != (0, 0) {
+
+    if evaluation.repeats != (0, 0) {
+        let (benign, attacks) = evaluation.repeats;
         writeln!(
             out,
-            "repeats: {} benign rows and {} attacks were not scored separately, because each \
-             followed {REPEAT_LIMIT} or more similar rows from the same source",
-            e.repeats.0, e.repeats.1
+            "repeats: {benign} benign rows and {attacks} attacks were not scored separately, \
+             because each followed {REPEAT_LIMIT} or more similar rows from the same source"
         )?;
     }
     Ok(out)
 }
 
-pub fn reasons(r: &Faithfulness) -> Result<String, std::fmt::Error> {
+pub fn reasons(measured: &Faithfulness) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
-    writeln!(out, "explanations of {} flagged rows:", r.rows)?;
+    writeln!(out, "explanations of {} flagged rows:", measured.rows)?;
     writeln!(
         out,
         "  on average, {:.2}% of a score is not attributed to any feature",
-        100.0 * r.unattributed
+        100.0 * measured.unattributed
     )?;
     writeln!(
         out,
         "  the mean score falls by {:.2} when the top three features get typical values, and by \
          {:.2} when three random ones do",
-        r.named, r.random
+        measured.named, measured.random
     )?;
-    let (stated, flipped) = (r.stated, r.flipped);
+    let Faithfulness { stated, flipped, .. } = measured;
     writeln!(out, "  {stated} suggest a change to make the row benign; {flipped} changes work")?;
     Ok(out)
 }
@@ -111,6 +125,7 @@ pub fn classification_summary(
         .filter(|(_, label)| **label != benign)
         .filter_map(|(name, label)| Some((name.as_ref()?.class.as_str(), *label)))
         .collect();
+
     let correct = detected.iter().filter(|(name, label)| name == label).count();
     let unknown = detected.iter().filter(|(name, _)| *name == UNKNOWN).count();
     format!(
