@@ -13,16 +13,18 @@ use domain::{FindingClass, FindingId};
 impl Alert {
     /// Returns the occurrence that was noticed at `since`, in milliseconds, as a finding.
     fn record(&self, since: i64) -> ReplicatedFinding {
-        let (entity, class) = (self.entity(), FindingClass::Anomaly);
         let mut finding = test_message::finding(self.began, &self.title);
+        finding.entity = self.entity();
+        finding.class = FindingClass::Anomaly;
+        finding.severity = self.severity;
         // The negative number distinguishes the ID from that of any hour.
-        finding.id = FindingId::new(&entity, class, -since);
+        finding.id = FindingId::new(&finding.entity, finding.class, -since);
         finding.last_seen = self.ended.unwrap_or(self.since);
-        (finding.entity, finding.class, finding.severity) = (entity, class, self.severity);
+
         let mut record = test_message::replicated(&finding);
         if let Some(wall) = self.ended {
-            let (mut triage, replica) =
-                (TriageState::default(), Replica { node: 0, incarnation: 0 });
+            let mut triage = TriageState::default();
+            let replica = Replica { node: 0, incarnation: 0 };
             let close = TriageUpdate { status: Some(TriageStatus::Closed), ..Default::default() };
             triage.apply(&close, Stamp { wall, counter: 0, replica });
             record.merge_triage(&triage);
@@ -33,10 +35,15 @@ impl Alert {
     /// Returns the message that a channel is due, given its last one about this alert. The alert
     /// may be older than that message, if this node has just rejoined.
     pub(crate) fn pending(&self, last: Option<DeliveryEntry>, now: i64) -> Option<AlertMessage> {
-        let (since, open) = (self.since.millis(), last.filter(|it| !it.state.is_closed()));
+        let since = self.since.millis();
+        let open = last.filter(|entry| !entry.state.is_closed());
+
         // Each node dates a response target by itself, so there the times of the ends decide.
         let is_local = self.kind == AlertKind::ResponseTarget;
-        let is_over = |it: DeliveryEntry| (if is_local { it.at } else { it.notified_at }) < since;
+        let is_over = |entry: DeliveryEntry| {
+            let time = if is_local { entry.at } else { entry.notified_at };
+            time < since
+        };
         let covered_until = self.ended.filter(|_| is_local).map_or(since, |at| at.millis());
         let (reason, since) = match (self.ended, open) {
             (None, None) if last.is_none_or(is_over) => (NoticeReason::New, since),
@@ -45,6 +52,7 @@ impl Alert {
             }
             _ => return None,
         };
+
         let record = self.record(since);
         let notice = IncidentNotice {
             reason,
@@ -52,7 +60,7 @@ impl Alert {
             alert: Some(self.clone()),
             ..test_message::notice_about(&record, self.title.clone(), self.advice.clone())
         };
-        let was_summarized = open.is_some_and(|it| !it.state.is_lead());
+        let was_summarized = open.is_some_and(|entry| !entry.state.is_lead());
         Some(AlertMessage { notice, update: FindingUpdate::since(None, record), was_summarized })
     }
 }

@@ -21,12 +21,21 @@ impl AlertKind {
         }
     }
 
-    /// Returns the title of a summary without its count, and the console's page with the details.
-    pub(crate) const fn summary(self) -> (&'static str, &'static str) {
+    /// Returns the title of a summary, without its count.
+    pub(crate) const fn summary_title(self) -> &'static str {
         match self {
-            Self::SilentSource => ("more log sources are silent", "Sources"),
-            Self::CriticalWindow => ("more critical windows are forecast", "Forecast"),
-            Self::ResponseTarget => ("more response targets are at risk", "Incidents"),
+            Self::SilentSource => "more log sources are silent",
+            Self::CriticalWindow => "more critical windows are forecast",
+            Self::ResponseTarget => "more response targets are at risk",
+        }
+    }
+
+    /// Returns the console's page with the details.
+    pub(crate) const fn page(self) -> &'static str {
+        match self {
+            Self::SilentSource => "Sources",
+            Self::CriticalWindow => "Forecast",
+            Self::ResponseTarget => "Incidents",
         }
     }
 }

@@ -8,13 +8,14 @@ use text::visible;
 
 pub fn line(change: &FindingUpdate) -> String {
     let record = &change.record;
-    let (class, severity) = (record.class, numeric_severity(record.effective_severity()));
+    let severity = numeric_severity(record.effective_severity());
     let mut line = format!(
         "CEF:0|Watchfire|Watchfire|{}|{}|{}|{severity}|",
         host::VERSION,
-        escape_header(class.name()),
+        escape_header(record.class.name()),
         escape_header(record.name()),
     );
+
     let fields: Vec<String> = fields(change)
         .into_iter()
         .filter(|(_, value)| !value.is_empty())
@@ -28,7 +29,7 @@ fn fields(change: &FindingUpdate) -> Vec<(&'static str, String)> {
     let record = &change.record;
     let parties = Parties::from_record(record);
     let last = record.last_seen.millis().to_string();
-    let mut all = vec![
+    let mut fields = vec![
         ("externalId", record.id.to_string()),
         ("rt", last.clone()),
         ("start", record.first_seen.millis().to_string()),
@@ -41,26 +42,32 @@ fn fields(change: &FindingUpdate) -> Vec<(&'static str, String)> {
         ("dhost", parties.target_host.unwrap_or_default()),
         ("dpt", parties.port.map(|port| port.to_string()).unwrap_or_default()),
     ];
+
     // The standard address fields only hold IPv4.
-    let mut address = |ip: Option<IpAddr>, v4, v6, (label, name): (&'static str, &str)| match ip {
-        Some(IpAddr::V4(ip)) => all.push((v4, ip.to_string())),
-        Some(IpAddr::V6(ip)) => all.extend([(v6, ip.to_string()), (label, name.into())]),
-        None => {}
-    };
-    address(parties.source_ip, "src", "c6a2", ("c6a2Label", "Source IPv6 Address"));
-    address(parties.target_ip, "dst", "c6a3", ("c6a3Label", "Destination IPv6 Address"));
-    let named = [
+    let addresses = [
+        (parties.source_ip, "src", "c6a2", "c6a2Label", "Source IPv6 Address"),
+        (parties.target_ip, "dst", "c6a3", "c6a3Label", "Destination IPv6 Address"),
+    ];
+    for (address, v4_key, v6_key, label, name) in addresses {
+        match address {
+            Some(IpAddr::V4(ip)) => fields.push((v4_key, ip.to_string())),
+            Some(IpAddr::V6(ip)) => fields.extend([(v6_key, ip.to_string()), (label, name.into())]),
+            None => {}
+        }
+    }
+
+    let custom = [
         ("cs1", "cs1Label", "ATT&CK", record.technique.as_ref().map(ToString::to_string)),
         ("cs2", "cs2Label", "Rules", Some(join_sample(&record.rules))),
         ("cs3", "cs3Label", "Targets", Some(join_sample(&record.targets))),
         ("cs4", "cs4Label", "Status", Some(status_name(record.status()).into())),
     ];
-    for (key, label, name, value) in named {
+    for (key, label, name, value) in custom {
         if let Some(value) = value.filter(|value| !value.is_empty()) {
-            all.extend([(key, value), (label, name.into())]);
+            fields.extend([(key, value), (label, name.into())]);
         }
     }
-    all
+    fields
 }
 
 /// Escapes a header field, which ends at `|` and cannot span lines.

@@ -28,43 +28,52 @@ pub struct ChannelActorStatus {
 pub struct ChannelActor {
     notifier: Arc<Notifier>,
     config: Arc<ChannelConfig>,
-    /// The delivery state, and the time at which it is merged with that of the peers again.
-    delivery: Option<(DeliveryLoop, Duration)>,
+    delivery: Option<DeliveryLoop>,
+    /// The time at which the delivery state is merged with that of the peers again.
+    refresh_at: Duration,
     /// The epoch of the lease at the last round.
     lease: Option<u64>,
 }
 
 impl ChannelActor {
     pub const fn new(notifier: Arc<Notifier>, config: Arc<ChannelConfig>) -> Self {
-        Self { notifier, config, delivery: None, lease: None }
+        Self { notifier, config, delivery: None, refresh_at: Duration::ZERO, lease: None }
     }
 
     /// Takes over, serves or gives up the channel. Returns the pause before the next round.
     async fn deliver(&mut self) -> Duration {
-        let (notifier, name) = (&self.notifier, &self.config.name);
+        let notifier = &self.notifier;
+        let name = &self.config.name;
         if let ChannelDriver::Consumer(_) = self.config.spec.target.driver() {
             notifier.set_progress(name, ChannelProgress::Fetched);
             return REFRESH_INTERVAL;
         }
-        let (lease, now) = (notifier.deps.cluster.lease_for(name), notifier.deps.clock.now());
+
+        let lease = notifier.deps.cluster.lease_for(name);
+        let now = notifier.deps.clock.now();
         // Another node may have delivered while this actor was suspended.
         let has_moved = std::mem::replace(&mut self.lease, lease) != lease;
-        if let Some((ended, _)) = self.delivery.take_if(|(_, until)| has_moved || now >= *until) {
+        if (has_moved || now >= self.refresh_at)
+            && let Some(ended) = self.delivery.take()
+        {
             ended.finish().await;
         }
+
         if lease.is_none() {
             notifier.clear_status(name);
             return SCAN_INTERVAL;
         }
-        if let Some((delivery, _)) = &mut self.delivery {
+        if let Some(delivery) = &mut self.delivery {
             return delivery.round().await;
         }
+
         let state = notifier.merged_state(name).await;
         let problem = state.as_ref().err().map(ToString::to_string);
         notifier.update_status(name, |status| status.problem = problem);
         let Ok(state) = state else { return SCAN_INTERVAL };
         let delivery = DeliveryLoop::new(Arc::clone(notifier), Arc::clone(&self.config), state);
-        self.delivery = Some((delivery, now + REFRESH_INTERVAL));
+        self.delivery = Some(delivery);
+        self.refresh_at = now + REFRESH_INTERVAL;
         Duration::ZERO
     }
 }
@@ -88,7 +97,9 @@ impl Behavior for ChannelActor {
                 cx.schedule(pause, ChannelMessage::Deliver);
             }
             ChannelMessage::Tested => {
-                self.delivery.iter_mut().for_each(|(delivery, _)| delivery.retry_now());
+                if let Some(delivery) = &mut self.delivery {
+                    delivery.retry_now();
+                }
                 cx.schedule(Duration::ZERO, ChannelMessage::Deliver);
             }
         }

@@ -62,8 +62,14 @@ struct DocumentHeader {
 impl ChannelSpec {
     /// Returns a channel with the default filter and options.
     pub fn new(target: Channel) -> Self {
-        let (filter, tls) = Default::default();
-        Self { target, filter, internal: false, plain: false, tls, batch_size: None }
+        Self {
+            target,
+            filter: ChannelFilter::default(),
+            internal: false,
+            plain: false,
+            tls: TlsOptions::default(),
+            batch_size: None,
+        }
     }
 
     /// Returns whether release 0.1.0 can read these settings.
@@ -76,7 +82,8 @@ impl ChannelSpec {
 
     /// Checks that the channel needs no access to the node or its networks, unless it has that.
     pub fn check_host_access(&self, has_access: bool) -> Result<(), String> {
-        if has_access || !self.internal && !matches!(self.target, Channel::File(_)) {
+        let needs_access = self.internal || matches!(self.target, Channel::File(_));
+        if has_access || !needs_access {
             return Ok(());
         }
         Err("this tenant may not deliver to files or private addresses; the provider can allow it \
@@ -95,6 +102,7 @@ impl ChannelSpec {
     pub fn check(&self) -> Result<(), String> {
         self.filter.check()?;
         self.tls.check()?;
+
         let is_risk = matches!(self.target, Channel::Caep(_));
         if is_risk && (!self.filter.is_by_name() || self.batch_size.is_some()) {
             return Err("risk levels are sent singly, and can only be filtered by name".into());
@@ -108,8 +116,10 @@ impl ChannelSpec {
             }
             _ => {}
         }
-        let oauth = self.target.settings().oauth();
-        oauth.iter().try_for_each(|client| client.check(self.egress_policy()))?;
+
+        if let Some(client) = self.target.settings().oauth() {
+            client.check(self.egress_policy())?;
+        }
         self.target.check(self.egress_policy())
     }
 
@@ -134,9 +144,9 @@ impl ChannelConfig {
             ));
         }
         spec.check()?;
-        let (name, by) = (name.into(), by.into());
+
         let format = if spec.is_legacy() { LEGACY_FORMAT } else { FORMAT };
-        Ok(Self { format, name, added: now.millis(), salt, by, spec })
+        Ok(Self { format, name: name.into(), added: now.millis(), salt, by: by.into(), spec })
     }
 
     /// Returns the channel's creator, preferring the `committed` name from the control log.
@@ -159,6 +169,7 @@ impl ChannelConfig {
         if format > FORMAT {
             return Err(format!("format {format} is from a later release: upgrade this node"));
         }
+
         let config: Self =
             serde_json::from_slice(text).map_err(|error| describe_parse_error(&error))?;
         if config.name != name {
@@ -176,7 +187,9 @@ pub fn describe_parse_error(error: &serde_json::Error) -> String {
     let is_unknown = text.starts_with("unknown field") || text.starts_with("unknown variant");
     // The part after the input lists only the names in the schema.
     let expected = text.rsplit_once("`, expected ").filter(|_| is_unknown).map(|(_, names)| names);
-    let (line, column) = (error.line(), error.column());
+
+    let line = error.line();
+    let column = error.column();
     match (field, expected) {
         (Some(field), _) => format!("`{field}` is missing"),
         (_, Some(names)) => format!("unknown field or value: expected {names}"),

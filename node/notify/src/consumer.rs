@@ -57,13 +57,14 @@ impl Notifier {
         reader: &str,
     ) -> Result<Consumer, Error> {
         let unknown = || Error::Unknown(name.to_owned());
-        let (hash, _) = self.committed_channels().remove(name).ok_or_else(unknown)?;
+        let hash = self.committed_channels().remove(name).ok_or_else(unknown)?.hash;
         let config = self.config(name, &hash).ok_or_else(unknown)?;
         match config.spec.target.driver() {
             ChannelDriver::Consumer(allowed) if allowed == reader => {}
             ChannelDriver::Consumer(_) => return Err(Error::Forbidden(name.to_owned())),
             _ => return Err(unknown()),
         }
+
         Ok(Consumer {
             notifier: Arc::clone(self),
             config,
@@ -82,42 +83,60 @@ impl Consumer {
     /// Returns the next changes with their sequence numbers, which start at 1. There are none
     /// while a whole batch awaits its acknowledgement.
     pub async fn poll(&mut self) -> Result<Vec<(u64, FindingUpdate)>, Error> {
-        let (notifier, ChannelConfig { name, spec, .. }) = (&self.notifier, &self.config);
-        if notifier.committed_channels().get(name).is_none_or(|(hash, _)| *hash != self.hash) {
+        let notifier = &self.notifier;
+        let ChannelConfig { name, spec, .. } = &self.config;
+        if notifier.committed_channels().get(name).is_none_or(|channel| channel.hash != self.hash) {
             return Err(Error::Changed);
         }
         if notifier.apply_replay(name, &mut self.replay, &mut self.state).await {
             self.idle_digest = None;
         }
+
         let room = spec.batch_size.unwrap_or(MAX_CHANGES_PER_SCAN) - self.in_flight.len();
-        let (clock, digest) = (&notifier.deps.clock, notifier.digest(spec));
+        let clock = &notifier.deps.clock;
+        let digest = notifier.digest(spec);
         let started = clock.now();
         let is_held = notifier.is_paused(name) || !spec.filter.is_active(clock.wall());
         if is_held || room == 0 || started < self.next_scan || self.idle_digest == Some(digest) {
             return Ok(Vec::new());
         }
-        let (matches, mut found) = (notifier.matcher(spec), Vec::new());
-        let visit = |record: &ReplicatedFinding| {
-            if found.len() < room && self.state.is_pending(record) && matches(record) {
-                found.push(FindingUpdate::since(self.state.get(record.id), record.clone()));
-            }
-        };
-        notifier.deps.findings.for_each(visit).await;
+
+        let mut found = self.pending_changes(room).await;
         if found.len() < room {
             self.idle_digest = Some(digest);
             self.next_scan = clock.now() + (clock.now() - started) * PAUSE_FACTOR;
         }
+
         found.sort_by_key(|change| (change.record.last_seen, change.record.id));
-        let entry = |FindingUpdate { record, .. }: &FindingUpdate| {
-            let after = self.state.get(record.id).map_or(0, |known| known.at + 1);
-            let at = notifier.now().max(after).max(self.replay.requested_at);
-            (record.id, DeliveryEntry::new(record, at, at))
-        };
-        let sent = DeliveryUpdate { findings: found.iter().map(entry).collect(), gone: None };
-        self.state.merge(&sent);
         let first = self.acknowledged + self.in_flight.len() as u64 + 1;
-        self.in_flight.extend(sent.findings);
+        self.mark_in_flight(&found);
         Ok((first..).zip(found).collect())
+    }
+
+    async fn pending_changes(&self, limit: usize) -> Vec<FindingUpdate> {
+        let matches = self.notifier.matcher(&self.config.spec);
+        let mut found = Vec::new();
+        let visit = |record: &ReplicatedFinding| {
+            if found.len() < limit && self.state.is_pending(record) && matches(record) {
+                found.push(FindingUpdate::since(self.state.get(record.id), record.clone()));
+            }
+        };
+        self.notifier.deps.findings.for_each(visit).await;
+        found
+    }
+
+    /// Keeps `changes` from being sent again on this connection. Nothing is stored yet.
+    fn mark_in_flight(&mut self, changes: &[FindingUpdate]) {
+        let mut sent = DeliveryUpdate::default();
+        for FindingUpdate { record, .. } in changes {
+            // The new entry must win a merge, even if an earlier clock was ahead.
+            let after = self.state.get(record.id).map_or(0, |known| known.at + 1);
+            let at = self.notifier.now().max(after).max(self.replay.requested_at);
+            sent.findings.push((record.id, DeliveryEntry::new(record, at, at)));
+        }
+
+        self.state.merge(&sent);
+        self.in_flight.extend(sent.findings);
     }
 
     /// Stores that all messages up to `sequence` were processed, here and on the reachable peers.
@@ -129,10 +148,14 @@ impl Consumer {
         if count == 0 {
             return Ok(());
         }
+
         let findings = self.in_flight.iter().take(count).copied().collect();
-        let (name, update) = (self.config.name.clone(), DeliveryUpdate { findings, gone: None });
-        let stored = self.notifier.with_store(move |it| it.append(&name, &update).map(|()| update));
+        let update = DeliveryUpdate { findings, gone: None };
+        let name = self.config.name.clone();
+        let stored =
+            self.notifier.with_store(move |store| store.append(&name, &update).map(|()| update));
         self.notifier.replicate(&self.config.name, stored.await?).await;
+
         self.in_flight.drain(..count);
         self.acknowledged = sequence;
         Ok(())

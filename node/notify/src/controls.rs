@@ -50,6 +50,7 @@ impl Notifier {
             self.deps.view.read(|log| log.settings().flags().get(&*name).cloned()).flatten();
         let replay = stored.and_then(|text| serde_json::from_str::<Replay>(&text).ok());
         let Some(replay) = replay.filter(|replay| replay != applied) else { return false };
+
         let visit = |record: &ReplicatedFinding| {
             let Some(entry) = state.get(record.id) else { return };
             let latest = entry.notified_at.max(record.last_seen.millis());

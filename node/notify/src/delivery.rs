@@ -11,7 +11,7 @@ use super::controls::Replay;
 use super::delivery_state::{DeliveryEntry, DeliveryState, DeliveryUpdate};
 use super::limits::{
     GROUPING_INTERVAL, INITIAL_BACKOFF, MAX_BACKOFF, MAX_CHANGES_PER_SCAN, MAX_RETRY_AFTER_SECS,
-    PAUSE_FACTOR, REPLICATION_INTERVAL, RISK_INTERVAL_SECS, SCAN_INTERVAL,
+    PAUSE_FACTOR, RATE_WINDOW, REPLICATION_INTERVAL, RISK_INTERVAL_SECS, SCAN_INTERVAL,
 };
 use super::message::{DeliveryLogEntry, DeliveryOutcome};
 use super::notices;
@@ -44,9 +44,35 @@ struct RoundFailure {
     retry_after: Option<u64>,
 }
 
+impl RoundFailure {
+    fn requested_delay(&self) -> Duration {
+        Duration::from_secs(self.retry_after.unwrap_or(0).min(MAX_RETRY_AFTER_SECS))
+    }
+}
+
 struct RoundResult {
     is_drained: bool,
     pause: Duration,
+}
+
+/// The messages that count towards the rate limit.
+#[derive(Default)]
+struct RateWindow {
+    started_at: Duration,
+    sent: usize,
+}
+
+impl RateWindow {
+    fn restart_if_elapsed(&mut self, now: Duration) {
+        if now >= self.started_at + RATE_WINDOW {
+            *self = Self { started_at: now, sent: 0 };
+        }
+    }
+}
+
+/// Returns the exponential backoff after this many earlier `failures`.
+fn backoff(failures: u32) -> Duration {
+    (INITIAL_BACKOFF * 2u32.pow(failures.min(16))).min(MAX_BACKOFF)
 }
 
 /// The delivery loop's state while this node delivers to a channel.
@@ -67,9 +93,9 @@ pub struct DeliveryLoop {
     rejections: Rejections,
     /// The IDs of failed messages on a human channel.
     failed: BTreeSet<String>,
+    /// The findings per message. A rejection halves it, and a success doubles it.
     batch: usize,
-    /// The start of the rate limit window, and the messages sent in it.
-    window: (Duration, usize),
+    window: RateWindow,
     alerts: alerts::AlertDelivery,
     /// The last replay that was applied to `state`.
     replay: Replay,
@@ -102,7 +128,7 @@ impl DeliveryLoop {
             rejections: Rejections::default(),
             failed: BTreeSet::new(),
             batch: usize::MAX,
-            window: (Duration::ZERO, 0),
+            window: RateWindow::default(),
             alerts: alerts::AlertDelivery::default(),
             replay: Replay::default(),
         }
@@ -111,7 +137,8 @@ impl DeliveryLoop {
     /// Delivers pending notifications and returns the pause before the next round.
     pub async fn round(&mut self) -> Duration {
         self.replicate();
-        let (config, notifier) = (Arc::clone(&self.config), Arc::clone(&self.notifier));
+        let config = Arc::clone(&self.config);
+        let notifier = Arc::clone(&self.notifier);
         let mut inputs = notifier.scan_inputs();
 
         if self.state.gone() == Some(config.added) {
@@ -161,30 +188,40 @@ impl DeliveryLoop {
             ChannelDriver::Machine(channel) => self.deliver_updates(channel).await,
             ChannelDriver::Consumer(_) => return interval,
         };
-        match result {
-            Ok(RoundResult { is_drained, pause }) => {
-                self.failures = 0;
-                self.idle_digest = is_drained.then_some(digest);
-                let problem = self.rejections.reason().map(str::to_owned);
-                notifier.update_status(&config.name, |status| status.problem = problem);
-                if !is_drained {
-                    return pause;
-                }
-                self.report_drained(inputs);
-                pause.max(interval)
-            }
-            Err(RoundFailure { reason, retry_after }) => {
-                self.client = new_client(&notifier, &config);
-                let pause =
-                    retry_after.map(|secs| Duration::from_secs(secs.min(MAX_RETRY_AFTER_SECS)));
-                let backoff = INITIAL_BACKOFF * 2u32.saturating_pow(self.failures.min(16));
-                self.failures += 1;
-                notifier.update_status(&config.name, |status| status.problem = Some(reason));
-                // Add jitter, so that nodes do not all retry a recovering service at once.
-                let jitter = backoff.min(MAX_BACKOFF).mul_f64(0.8 + (random() % 400) as f64 / 1e3);
-                pause.unwrap_or_default().max(jitter)
-            }
+        let RoundResult { is_drained, pause } = match result {
+            Ok(result) => result,
+            Err(failure) => return self.back_off(failure),
+        };
+
+        self.failures = 0;
+        self.idle_digest = is_drained.then_some(digest);
+        let problem = self.rejections.reason().map(str::to_owned);
+        notifier.update_status(&config.name, |status| status.problem = problem);
+        if !is_drained {
+            return pause;
         }
+        self.report_drained(inputs);
+        pause.max(interval)
+    }
+
+    /// Reports a failed round and replaces the client. Returns the pause before the next round.
+    fn back_off(&mut self, failure: RoundFailure) -> Duration {
+        self.client = new_client(&self.notifier, &self.config);
+        let requested = failure.requested_delay();
+        let backoff = backoff(self.failures);
+        self.failures += 1;
+        self.notifier
+            .update_status(&self.config.name, |status| status.problem = Some(failure.reason));
+
+        // Add ±20% of jitter, so that nodes do not all retry a recovering service at once.
+        let jitter = 0.8 + (random() % 400) as f64 / 1e3;
+        requested.max(backoff.mul_f64(jitter))
+    }
+
+    /// Returns whether the channel has moved to another node, or is paused.
+    fn is_interrupted(&self) -> bool {
+        let name = &self.config.name;
+        !self.notifier.is_sender(name) || self.notifier.is_paused(name)
     }
 
     /// Reports that a scan of `inputs` found nothing new, unless failed messages await a retry.
@@ -198,6 +235,7 @@ impl DeliveryLoop {
         self.notifier.deps.clock.wall()
     }
 
+    /// Sends the pending changes to a machine channel, in batches.
     async fn deliver_updates(
         &mut self,
         channel: &dyn MachineChannel,
@@ -208,44 +246,52 @@ impl DeliveryLoop {
         let (found, unwanted): (Vec<_>, Vec<_>) =
             found.into_iter().partition(|change| channel.subscribes_to(change.event()));
         self.mark_changes(&unwanted);
+
         let max_batch = self.config.spec.batch_size.unwrap_or(channel.default_batch());
-        let (mut rest, mut held) = (&found[..], 0);
+        let mut rest = &found[..];
+        let mut held = 0;
         // Held messages come last, so the first one that must wait ends the round.
         while let Some(first) = rest.first().filter(|first| !self.must_wait(first.record.id)) {
-            let name = &self.config.name;
-            if !self.notifier.is_sender(name) || self.notifier.is_paused(name) {
+            if self.is_interrupted() {
                 return Ok(RoundResult { is_drained: false, pause: Duration::ZERO });
             }
             self.set_pending(rest.len() + held);
+
             self.batch = self.batch.clamp(1, max_batch);
-            let (now, later) = rest.split_at(self.batch.min(rest.len()));
-            let (id, summary) = (first.id(), title(&first.record));
-            let findings = now.iter().map(|change| change.record.id).collect();
-            let outcome = match self.deliver(findings, |ctx| channel.step(now, ctx)).await {
+            let (batch, later) = rest.split_at(self.batch.min(rest.len()));
+            let id = first.id();
+            let summary = title(&first.record);
+            let findings = batch.iter().map(|change| change.record.id).collect();
+            let outcome = match self.deliver(findings, |ctx| channel.step(batch, ctx)).await {
                 // With no document accepted, the index may be at fault.
-                SendOutcome::Partial(mut all) if all.len() == now.len() => {
-                    SendOutcome::Refused(all.swap_remove(0).1)
+                SendOutcome::Partial(mut rejected) if rejected.len() == batch.len() => {
+                    let (_, reason) = rejected.swap_remove(0);
+                    SendOutcome::Refused(reason)
                 }
                 other => other,
             };
+
             match outcome {
-                SendOutcome::Accepted => self.record_batch(now, &[]),
-                SendOutcome::Partial(rejected) => self.record_batch(now, &rejected),
-                SendOutcome::Refused(_) if now.len() > 1 => {
+                SendOutcome::Accepted => self.record_batch(batch, &[]),
+                SendOutcome::Partial(rejected) => self.record_batch(batch, &rejected),
+                SendOutcome::Refused(_) if batch.len() > 1 => {
                     // Bisect to find the rejected message.
-                    self.batch = now.len() / 2;
+                    self.batch = batch.len() / 2;
                     continue;
                 }
                 SendOutcome::Refused(reason) => {
-                    match self.reject(first.record.id, &id, &summary, reason) {
-                        true => self.mark_changes(now),
-                        false => held += 1,
+                    let is_dropped = self.reject(first.record.id, &id, &summary, reason);
+                    if is_dropped {
+                        self.mark_changes(batch);
+                    } else {
+                        held += 1;
                     }
                 }
                 other => return Err(self.record_failure(other, &id, &summary)),
             }
             rest = later;
         }
+
         held += rest.len();
         self.rejections.end_round(held, self.notifier.deps.clock.now());
         self.set_pending(held);
@@ -256,9 +302,10 @@ impl DeliveryLoop {
     /// Returns the pending changes, the earliest first and rejected ones last, and whether there
     /// may be more new ones.
     async fn changes(&self) -> (Vec<FindingUpdate>, bool) {
-        let (state, rejections) = (&self.state, &self.rejections);
+        let Self { state, rejections, .. } = self;
         let matches = self.notifier.matcher(&self.config.spec);
-        let (mut found, mut held) = (Vec::new(), Vec::new());
+        let mut found = Vec::new();
+        let mut held = Vec::new();
         let visit = |record: &ReplicatedFinding| {
             // Rejected messages have their own limit, so that they cannot crowd out new ones.
             let list = if rejections.is_held(record.id) { &mut held } else { &mut found };
@@ -268,6 +315,7 @@ impl DeliveryLoop {
         };
         self.notifier.deps.findings.for_each(visit).await;
         let is_truncated = found.len() == MAX_CHANGES_PER_SCAN;
+
         found.sort_by_key(|change| (change.record.last_seen, change.record.id));
         held.sort_by_key(|change| rejections.turn(change.record.id));
         // Rotate, so that a message that makes the channel fail cannot block the others.
@@ -281,8 +329,10 @@ impl DeliveryLoop {
 
     fn mark_changes(&mut self, changes: &[FindingUpdate]) {
         let at = self.notifier.now();
-        let mark = |it: &FindingUpdate| (it.record.id, DeliveryEntry::new(&it.record, at, at));
-        self.mark(changes.iter().map(mark).collect());
+        let entries = changes
+            .iter()
+            .map(|change| (change.record.id, DeliveryEntry::new(&change.record, at, at)));
+        self.mark(entries.collect());
     }
 
     /// Records a delivered batch, of which `refused` were rejected permanently.
@@ -291,14 +341,15 @@ impl DeliveryLoop {
         self.rejections.accept(changes.iter().map(|change| change.record.id));
         self.batch = self.batch.saturating_mul(2);
         self.mark_changes(changes);
-        let to_entry = |(index, change): (usize, &FindingUpdate)| {
+
+        let mut entries = Vec::new();
+        for (index, change) in changes.iter().enumerate() {
             let reason =
                 refused.iter().find(|(at, _)| *at == index).map(|(_, reason)| reason.clone());
             let outcome =
                 if reason.is_some() { DeliveryOutcome::Refused } else { DeliveryOutcome::Sent };
-            self.log_entry(&change.id(), &title(&change.record), outcome, reason)
-        };
-        let entries: Vec<DeliveryLogEntry> = changes.iter().enumerate().map(to_entry).collect();
+            entries.push(self.log_entry(&change.id(), &title(&change.record), outcome, reason));
+        }
         self.notifier.log(&entries);
     }
 
@@ -308,12 +359,14 @@ impl DeliveryLoop {
         findings: Vec<FindingId>,
         step: impl Fn(DeliveryContext<'_>) -> DeliveryStep + Send,
     ) -> SendOutcome {
-        let (channel, spec) = (&*self.config.name, &self.config.spec);
+        let channel = &*self.config.name;
+        let spec = &self.config.spec;
         let target = &spec.target;
         let span = info_span!(
             target: trace::TARGET, "deliver", otel.kind = "client", channel, kind = target.kind()
         );
         let span = self.notifier.deps.traces.adopt(span, findings);
+
         let outcome =
             deliver(&self.notifier, &self.client, spec, step).instrument(span.clone()).await;
         if let SendOutcome::Refused(reason) | SendOutcome::Retry(reason, _) = &outcome {
@@ -351,6 +404,7 @@ impl DeliveryLoop {
             SendOutcome::Retry(reason, retry_after) => (reason, retry_after),
             _ => ("the message was not accepted".into(), None),
         };
+
         self.total_failures += 1;
         self.notifier.count(&self.config.name, DeliveryOutcome::Failed);
         // Log only the first failure of a series.
@@ -364,6 +418,7 @@ impl DeliveryLoop {
         self.notifier.log(&[self.log_entry(id, summary, outcome, reason)]);
     }
 
+    /// Counts an outcome in the status and the metrics, and returns its entry for the log.
     fn log_entry(
         &self,
         id: &str,
@@ -371,7 +426,8 @@ impl DeliveryLoop {
         outcome: DeliveryOutcome,
         reason: Option<String>,
     ) -> DeliveryLogEntry {
-        let (at, channel) = (time(self.wall()), self.config.name.clone());
+        let at = time(self.wall());
+        let channel = self.config.name.clone();
         if outcome == DeliveryOutcome::Sent {
             self.notifier.update_status(&channel, |status| status.last = Some(at.clone()));
         }
@@ -381,6 +437,7 @@ impl DeliveryLoop {
         }
         let is_dropped = outcome == DeliveryOutcome::Refused;
         self.notifier.deps.losses.record(Loss::NotificationRejected, u64::from(is_dropped));
+
         let node = self.notifier.deps.me.name.clone();
         DeliveryLogEntry {
             at,
@@ -397,6 +454,7 @@ impl DeliveryLoop {
         self.notifier.update_status(&self.config.name, |status| status.waiting = waiting);
     }
 
+    /// Records these states of findings as delivered.
     fn mark(&mut self, mut findings: Vec<(FindingId, DeliveryEntry)>) {
         for (id, entry) in &mut findings {
             // The previous sender's clock may be ahead of this one.
@@ -427,6 +485,7 @@ impl DeliveryLoop {
         }
     }
 
+    /// Sends the queued updates in the background, unless the last ones are recent or under way.
     fn replicate(&mut self) {
         let now = self.notifier.deps.clock.now();
         let is_replicating = self.replication.as_ref().is_some_and(|task| !task.is_finished());
@@ -436,9 +495,10 @@ impl DeliveryLoop {
         {
             return;
         }
+
         self.replicated_at = now;
-        let (update, notifier) =
-            (std::mem::take(&mut self.unreplicated), Arc::clone(&self.notifier));
+        let update = std::mem::take(&mut self.unreplicated);
+        let notifier = Arc::clone(&self.notifier);
         let name = self.config.name.clone();
         self.replication =
             Some(tokio::spawn(async move { notifier.replicate(&name, update).await }));
@@ -447,7 +507,8 @@ impl DeliveryLoop {
 
 fn new_client(notifier: &Notifier, config: &ChannelConfig) -> Arc<ChannelClient> {
     let file = notifier.store.findings_path(&config.name);
-    let (spec, view) = (config.spec.clone(), notifier.deps.view.clone());
+    let spec = config.spec.clone();
+    let view = notifier.deps.view.clone();
     let check = move || spec.check_host_access(view.has_host_access());
     Arc::new(ChannelClient::new(&config.spec, file).guarded_by(check))
 }
@@ -456,21 +517,28 @@ fn title(record: &ReplicatedFinding) -> String {
     visible(&format!("{}: {}", record.name(), record.entity))
 }
 
+/// Sends the payloads that `step` produces until it has an outcome, which is returned redacted.
 async fn deliver(
     notifier: &Notifier,
     client: &Arc<ChannelClient>,
     spec: &ChannelSpec,
     step: impl Fn(DeliveryContext<'_>) -> DeliveryStep + Send,
 ) -> SendOutcome {
-    let (mut responses, mut redactor) = (Vec::new(), Redactor::new(&spec.target));
+    let mut responses = Vec::new();
+    let mut redactor = Redactor::new(&spec.target);
     let is_batched = spec.batch_size.is_some_and(|size| size > 1);
     loop {
-        let (now, node) = (notifier.deps.clock.wall(), &notifier.deps.me.name);
-        let mut payload =
-            match step(DeliveryContext { now, node, is_batched, responses: &responses }) {
-                DeliveryStep::Done(outcome) => return redactor.apply(outcome),
-                DeliveryStep::Send(payload) => payload,
-            };
+        let context = DeliveryContext {
+            now: notifier.deps.clock.wall(),
+            node: &notifier.deps.me.name,
+            is_batched,
+            responses: &responses,
+        };
+        let mut payload = match step(context) {
+            DeliveryStep::Done(outcome) => return redactor.apply(outcome),
+            DeliveryStep::Send(payload) => payload,
+        };
+
         redactor.add_request(&payload);
         if let (Payload::Http(request), Some(trace)) = (&mut payload, TraceContext::current()) {
             request.headers.push((trace::HEADER, trace.to_string()));
@@ -484,7 +552,8 @@ async fn deliver(
 }
 
 pub async fn send_test(notifier: &Notifier, config: &ChannelConfig) -> Result<(), String> {
-    let (client, spec) = (new_client(notifier, config), &config.spec);
+    let client = new_client(notifier, config);
+    let spec = &config.spec;
     let now = notifier.deps.clock.wall();
     let outcome = match spec.target.driver() {
         ChannelDriver::Consumer(_) => {
@@ -500,13 +569,16 @@ pub async fn send_test(notifier: &Notifier, config: &ChannelConfig) -> Result<()
         ChannelDriver::Human(channel) => {
             let mut notice = test_message::notice(now);
             let outcome = deliver(notifier, &client, spec, |ctx| channel.step(&notice, ctx)).await;
-            notice.reason = notices::NoticeReason::Closed;
-            match outcome == SendOutcome::Accepted && channel.raises_alerts() {
-                true => deliver(notifier, &client, spec, |ctx| channel.step(&notice, ctx)).await,
-                false => outcome,
+            if outcome == SendOutcome::Accepted && channel.raises_alerts() {
+                // Resolve the alert that the test has raised.
+                notice.reason = notices::NoticeReason::Closed;
+                deliver(notifier, &client, spec, |ctx| channel.step(&notice, ctx)).await
+            } else {
+                outcome
             }
         }
     };
+
     match outcome {
         SendOutcome::Accepted => Ok(()),
         SendOutcome::Partial(rejected) => {

@@ -18,25 +18,35 @@ const FORMAT: u32 = 1;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct FindingState(u8);
 
+const SEVERITY_MASK: u8 = 0b111;
+
+const STATUS_MASK: u8 = 0b11 << 3;
+const IN_PROGRESS: u8 = 1 << 3;
+const CLOSED: u8 = 2 << 3;
+const OVERTAKEN: u8 = 3 << 3;
+
+const TRUE_POSITIVE: u8 = 1 << 5;
+const FALSE_POSITIVE: u8 = 2 << 5;
+
 /// The flag of the finding that identifies an incident's notices.
 const LEAD: u8 = 1 << 7;
 
 impl FindingState {
     pub fn from_record(record: &ReplicatedFinding) -> Self {
         let status = match record.status() {
-            TriageStatus::Closed => 2,
-            _ if record.triage().is_some_and(|triage| triage.overtaken_at().is_some()) => 3,
+            TriageStatus::Closed => CLOSED,
+            _ if record.triage().is_some_and(|triage| triage.overtaken_at().is_some()) => OVERTAKEN,
             TriageStatus::Open => 0,
-            TriageStatus::InProgress => 1,
+            TriageStatus::InProgress => IN_PROGRESS,
         };
         let classification =
-            record.triage().and_then(|h| h.classification.get()).copied().flatten();
+            record.triage().and_then(|triage| triage.classification.get()).copied().flatten();
         let classification = match classification {
             None => 0,
-            Some(Classification::TruePositive) => 1,
-            Some(Classification::FalsePositive) => 2,
+            Some(Classification::TruePositive) => TRUE_POSITIVE,
+            Some(Classification::FalsePositive) => FALSE_POSITIVE,
         };
-        Self(record.effective_severity().id() | status << 3 | classification << 5)
+        Self(record.effective_severity().id() | status | classification)
     }
 
     /// Returns the state of a host or account whose risk level corresponds to `severity`.
@@ -45,17 +55,17 @@ impl FindingState {
     }
 
     pub fn severity(self) -> Severity {
-        let id = self.0 & 7;
-        Severity::ALL.into_iter().find(|s| s.id() == id).unwrap_or_default()
+        let id = self.0 & SEVERITY_MASK;
+        Severity::ALL.into_iter().find(|severity| severity.id() == id).unwrap_or_default()
     }
 
     pub const fn is_closed(self) -> bool {
-        self.0 >> 3 & 3 == 2
+        self.0 & STATUS_MASK == CLOSED
     }
 
     /// Returns whether new evidence has overtaken an analyst's decision on the finding.
     pub const fn is_overtaken(self) -> bool {
-        self.0 >> 3 & 3 == 3
+        self.0 & STATUS_MASK == OVERTAKEN
     }
 
     pub const fn is_lead(self) -> bool {
@@ -130,9 +140,14 @@ impl DeliveryState {
     pub fn forget(&mut self, id: FindingId) {
         match self.findings.get_mut(&id).filter(|entry| entry.state.is_lead()) {
             Some(entry) if entry.state.is_closed() => {}
-            // No finding has this state, since severities start at 1.
-            Some(entry) => (entry.notified_at, entry.state) = (0, FindingState(LEAD)),
-            None => drop(self.findings.remove(&id)),
+            Some(entry) => {
+                entry.notified_at = 0;
+                // No finding has this state, since severities start at 1.
+                entry.state = FindingState(LEAD);
+            }
+            None => {
+                self.findings.remove(&id);
+            }
         }
     }
 
@@ -187,7 +202,8 @@ impl DeliveryState {
             Some(later) => return Err(Error::NewerFormat(later)),
             None => return Err(Error::InvalidHeader),
         }
-        let (mut delivery, mut update) = (Self::default(), DeliveryUpdate::default());
+
+        let mut update = DeliveryUpdate::default();
         let whole = rest.rfind('\n').map_or("", |end| &rest[..end]);
         for line in whole.lines() {
             match line.strip_prefix("gone ") {
@@ -195,6 +211,8 @@ impl DeliveryState {
                 None => update.findings.extend(parse_entry(line)),
             }
         }
+
+        let mut delivery = Self::default();
         delivery.merge(&update);
         Ok(delivery)
     }
@@ -208,7 +226,8 @@ fn parse_entry(line: &str) -> Option<(FindingId, DeliveryEntry)> {
     let mut parts = line.split(' ');
     let id = parts.next()?.parse().ok()?;
     let state = FindingState(u8::from_str_radix(parts.next()?, 16).ok()?);
-    let (at, notified_at) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+    let at = parts.next()?.parse().ok()?;
+    let notified_at = parts.next()?.parse().ok()?;
     Some((id, DeliveryEntry { at, notified_at, state }))
 }
 

@@ -6,6 +6,7 @@ use domain::Timestamp;
 use jiff::Timestamp as Instant;
 use pipeline::findings::view::{severity_name, status_name};
 use serde_json::{Map, Value, json};
+use std::net::IpAddr;
 
 const VERSION: &str = "8.17.0";
 
@@ -13,19 +14,35 @@ fn time(at: Timestamp) -> Value {
     Instant::from_millisecond(at.millis()).map_or(Value::Null, |at| at.to_string().into())
 }
 
+/// Returns the fields of a source or destination, or `None` if nothing is known of it.
+fn party(ip: Option<IpAddr>, host: Option<String>, port: Option<u16>) -> Option<Value> {
+    let ip = ip.map(|ip| ip.to_string());
+    let mut fields = Map::new();
+    if let Some(address) = ip.as_deref().or(host.as_deref()) {
+        fields.insert("address".into(), address.into());
+    }
+    if let Some(ip) = ip {
+        fields.insert("ip".into(), ip.into());
+    }
+    if let Some(host) = host {
+        fields.insert("domain".into(), host.into());
+    }
+    if let Some(port) = port {
+        fields.insert("port".into(), port.into());
+    }
+    (!fields.is_empty()).then_some(Value::Object(fields))
+}
+
 pub fn document(change: &FindingUpdate) -> Value {
     let record = &change.record;
-    let parties = Parties::from_record(record);
-    let (class, rules) =
-        (record.class, record.rules.iter().map(|rule| &**rule).collect::<Vec<_>>());
-    let mut all = json!({
+    let mut document = json!({
         "@timestamp": time(record.last_seen),
         "ecs": { "version": VERSION },
         "message": format!("{}: {}", record.name(), record.entity),
         "event": {
             "kind": "alert", "category": ["intrusion_detection"], "type": ["info"],
             "module": "watchfire", "dataset": "watchfire.finding", "provider": "watchfire",
-            "id": change.id(), "action": class.name(),
+            "id": change.id(), "action": record.class.name(),
             "severity": numeric_severity(record.effective_severity()),
             "start": time(record.first_seen), "end": time(record.last_seen),
         },
@@ -38,33 +55,28 @@ pub fn document(change: &FindingUpdate) -> Value {
             "targets": record.targets.iter().map(|target| &**target).collect::<Vec<_>>(),
         },
     });
+
+    let rules: Vec<&str> = record.rules.iter().map(|rule| &**rule).collect();
     if !rules.is_empty() {
-        all["rule"] = json!({ "name": rules });
+        document["rule"] = json!({ "name": rules });
     }
     if let Some(technique) = &record.technique {
-        all["threat"] = json!({ "framework": "MITRE ATT&CK", "technique": { "id": [technique] } });
+        let techniques = json!({ "id": [technique] });
+        document["threat"] = json!({ "framework": "MITRE ATT&CK", "technique": techniques });
     }
-    let party = |ip: Option<std::net::IpAddr>, host: &Option<String>, port: Option<u16>| {
-        let mut party = Map::new();
-        if let Some(address) = ip.map(|ip| ip.to_string()).or_else(|| host.clone()) {
-            party.insert("address".into(), address.into());
-        }
-        party.extend(ip.map(|ip| ("ip".into(), ip.to_string().into())));
-        party.extend(host.as_ref().map(|host| ("domain".into(), host.clone().into())));
-        party.extend(port.map(|port| ("port".into(), port.into())));
-        (!party.is_empty()).then_some(Value::Object(party))
-    };
+
+    let parties = Parties::from_record(record);
     let parties = [
-        ("source", party(parties.source_ip, &parties.source_host, None)),
-        ("destination", party(parties.target_ip, &parties.target_host, parties.port)),
+        ("source", party(parties.source_ip, parties.source_host, None)),
+        ("destination", party(parties.target_ip, parties.target_host, parties.port)),
         ("user", parties.user.map(|name| json!({ "name": name }))),
     ];
     for (name, party) in parties {
         if let Some(party) = party {
-            all[name] = party;
+            document[name] = party;
         }
     }
-    all
+    document
 }
 
 #[cfg(test)]

@@ -55,15 +55,17 @@ impl ChannelFilter {
     ) -> impl Fn(&ReplicatedFinding) -> bool + use<'a> {
         let mut by_context: BTreeSet<FindingId> = BTreeSet::new();
         for selector in self.selectors() {
-            let matching = filings.iter().filter(|(_, it)| selector.matches_terms(&it.terms));
+            let matching =
+                filings.iter().filter(|(_, filing)| selector.matches_terms(&filing.terms));
             by_context.extend(matching.map(|(id, _)| id));
         }
+
         move |record| {
             record.effective_severity() >= self.severity.unwrap_or(default_severity)
                 && (self.classes.is_empty() || self.classes.contains(&record.class))
                 && (self.about.is_empty()
                     || by_context.contains(&record.id)
-                    || self.about.iter().any(|one| matches_entity(one, &record.entity)))
+                    || self.about.iter().any(|entry| matches_entity(entry, &record.entity)))
         }
     }
 
@@ -82,7 +84,7 @@ impl ChannelFilter {
     }
 
     fn selectors(&self) -> impl Iterator<Item = Selector> {
-        self.about.iter().filter_map(|one| Selector::parse(one))
+        self.about.iter().filter_map(|entry| Selector::parse(entry))
     }
 
     pub fn is_active(&self, now: Timestamp) -> bool {
@@ -94,15 +96,18 @@ impl ChannelFilter {
         if self.about.len() > MAX_HOSTS {
             return Err(format!("`about` allows at most {MAX_HOSTS} hosts and networks"));
         }
+
         let (selectors, names): (Vec<_>, Vec<_>) =
-            self.about.iter().partition(|one| Selector::parse(one).is_some());
-        selectors.into_iter().try_for_each(|one| Selector::check(one))?;
-        let invalid =
-            |one: &&Text| one.trim().is_empty() || (one.contains('/') && net(one).is_none());
-        match names.into_iter().find(invalid) {
-            Some(one) => Err(format!("invalid name, address or network {one:?} in `about`")),
-            None => Ok(()),
+            self.about.iter().partition(|entry| Selector::parse(entry).is_some());
+        for selector in selectors {
+            Selector::check(selector)?;
         }
+        for name in names {
+            if name.trim().is_empty() || (name.contains('/') && net(name).is_none()) {
+                return Err(format!("invalid name, address or network {name:?} in `about`"));
+            }
+        }
+        Ok(())
     }
 }
 
@@ -124,8 +129,9 @@ pub(crate) fn matches_entity(pattern: &str, entity: &Entity) -> bool {
 /// Weekly active hours, at a fixed UTC offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ActiveHours {
-    /// The first and last day, as indices into [`DAYS`].
-    days: (usize, usize),
+    /// Indices into [`DAYS`]. The range may wrap around.
+    first_day: usize,
+    last_day: usize,
     /// Minutes since midnight. An end before the start is on the next day.
     from: i64,
     to: i64,
@@ -134,26 +140,60 @@ pub struct ActiveHours {
 }
 
 impl ActiveHours {
+    /// Parses a text such as `Mon-Fri 08:00-18:00 +01:00`.
+    fn parse(text: &str) -> Option<Self> {
+        let mut parts = text.split_whitespace();
+        let days = parts.next()?;
+        let (first_day, last_day) = days.split_once('-').unwrap_or((days, days));
+        let (from, to) = parts.next()?.split_once('-')?;
+
+        let day = |name: &str| DAYS.iter().position(|day| day.eq_ignore_ascii_case(name));
+        let hours = Self {
+            first_day: day(first_day)?,
+            last_day: day(last_day)?,
+            from: parse_minutes(from)?,
+            to: parse_minutes(to)?,
+            utc_offset: parse_utc_offset(parts.next().unwrap_or("UTC"))?,
+        };
+        (parts.next().is_none() && hours.from != hours.to).then_some(hours)
+    }
+
+    /// Returns whether the hours begin on `day`, which counts from the Unix epoch.
+    fn has_day(self, day: i64) -> bool {
+        let days_after_first = |weekday: usize| (weekday + 7 - self.first_day) % 7;
+        days_after_first(day.rem_euclid(7) as usize) <= days_after_first(self.last_day)
+    }
+
     fn contains(self, now: Timestamp) -> bool {
         let minutes = now.secs().div_euclid(60) + self.utc_offset;
-        let (day, minute) =
-            (minutes.div_euclid(MINUTES_PER_DAY), minutes.rem_euclid(MINUTES_PER_DAY));
-        let is_day = |day: i64| {
-            let ((first, last), day) = (self.days, day.rem_euclid(7) as usize);
-            (day + 7 - first) % 7 <= (last + 7 - first) % 7
-        };
-        match self.from < self.to {
-            true => is_day(day) && (self.from..self.to).contains(&minute),
-            false => (is_day(day) && minute >= self.from) || (is_day(day - 1) && minute < self.to),
+        let day = minutes.div_euclid(MINUTES_PER_DAY);
+        let minute = minutes.rem_euclid(MINUTES_PER_DAY);
+
+        if self.from < self.to {
+            return self.has_day(day) && (self.from..self.to).contains(&minute);
         }
+        (self.has_day(day) && minute >= self.from) || (self.has_day(day - 1) && minute < self.to)
     }
 }
 
+/// Parses an offset such as `+01:00` into minutes.
+fn parse_utc_offset(text: &str) -> Option<i64> {
+    if matches!(text, "UTC" | "Z") {
+        return Some(0);
+    }
+    match text.split_at_checked(1)? {
+        ("+", time) => parse_minutes(time),
+        ("-", time) => Some(-parse_minutes(time)?),
+        _ => None,
+    }
+}
+
+/// Parses `HH:MM`, up to `24:00`, into minutes.
 fn parse_minutes(text: &str) -> Option<i64> {
     let (hour, minute) = text.split_once(':')?;
     let part = |text: &str, max: i64| {
         let digits = text.len() == 2 && text.bytes().all(|b| b.is_ascii_digit());
-        text.parse::<i64>().ok().filter(|n| digits && *n <= max)
+        text.parse::<i64>().ok().filter(|value| digits && *value <= max)
     };
     let minutes = part(hour, 24)? * 60 + part(minute, 59)?;
     (minutes <= MINUTES_PER_DAY).then_some(minutes)
@@ -163,25 +203,7 @@ impl FromStr for ActiveHours {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let read = || {
-            let mut parts = text.split_whitespace();
-            let (days, hours, utc_offset) = (parts.next()?, parts.next()?, parts.next());
-            let day = |name: &str| DAYS.iter().position(|day| day.eq_ignore_ascii_case(name));
-            let (first, last) = days.split_once('-').unwrap_or((days, days));
-            let (from, to) = hours.split_once('-')?;
-            let utc_offset = match utc_offset {
-                None | Some("UTC" | "Z") => 0,
-                Some(utc_offset) => match utc_offset.split_at_checked(1)? {
-                    ("+", time) => parse_minutes(time)?,
-                    ("-", time) => -parse_minutes(time)?,
-                    _ => return None,
-                },
-            };
-            let days = (day(first)?, day(last)?);
-            let (from, to) = (parse_minutes(from)?, parse_minutes(to)?);
-            (parts.next().is_none() && from != to).then_some(Self { days, from, to, utc_offset })
-        };
-        read().ok_or_else(|| {
+        Self::parse(text).ok_or_else(|| {
             format!(
                 "invalid active hours {text:?}: expected days, times and a UTC offset, such as \
                      \"Mon-Fri 08:00-18:00 +01:00\""
@@ -193,11 +215,14 @@ impl FromStr for ActiveHours {
 impl fmt::Display for ActiveHours {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let time = |minutes: i64| format!("{:02}:{:02}", minutes / 60, minutes % 60);
-        let (first, last) = self.days;
-        let days = if first == last { String::new() } else { format!("-{}", DAYS[last]) };
-        let (from, to) = (time(self.from), time(self.to));
+        f.write_str(DAYS[self.first_day])?;
+        if self.last_day != self.first_day {
+            write!(f, "-{}", DAYS[self.last_day])?;
+        }
+        write!(f, " {}-{}", time(self.from), time(self.to))?;
+
         let sign = if self.utc_offset < 0 { '-' } else { '+' };
-        write!(f, "{}{days} {from}-{to} {sign}{}", DAYS[first], time(self.utc_offset.abs()))
+        write!(f, " {sign}{}", time(self.utc_offset.abs()))
     }
 }
 

@@ -33,12 +33,16 @@ pub fn line(change: &FindingUpdate) -> String {
         ("technique", record.technique.as_ref().map(ToString::to_string).unwrap_or_default()),
         ("count", record.verdicts().to_string()),
     ];
+
     let fields = fields.into_iter().filter(|(_, value)| !value.is_empty());
     let fields: Vec<String> =
         fields.map(|(key, value)| format!("{key}={}", visible(&value))).collect();
     let is_free = |delimiter: &char| !fields.iter().any(|field| field.contains(*delimiter));
     let delimiter = DELIMITERS.into_iter().find(is_free).unwrap_or('\t');
-    let (version, id, code) = (host::VERSION, record.class.name(), u32::from(delimiter));
+
+    let version = host::VERSION;
+    let id = record.class.name();
+    let code = u32::from(delimiter);
     let fields = fields.join(&delimiter.to_string());
     format!("LEEF:2.0|Watchfire|Watchfire|{version}|{id}|x{code:02X}|{fields}")
 }

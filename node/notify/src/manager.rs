@@ -4,7 +4,7 @@ use super::channel_actor::{ChannelActor, test};
 use super::limits::SCAN_INTERVAL;
 use super::mailbox::{ChannelMessage, NotifierMessage};
 use super::message::NotifyResponse;
-use super::notifier::Notifier;
+use super::notifier::{CommittedChannels, Notifier};
 use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::Inbox;
 use actors::service::Service;
@@ -22,10 +22,15 @@ struct ManagerStatus {
     channels: Vec<String>,
 }
 
+struct RunningChannel {
+    /// The hash of the configuration that the actor was started with.
+    hash: String,
+    inbox: Inbox<ChannelMessage>,
+}
+
 struct ChannelManager {
     notifier: Arc<Notifier>,
-    /// The actor of each channel, with the hash of the configuration that it was started with.
-    running: BTreeMap<String, (String, Inbox<ChannelMessage>)>,
+    running: BTreeMap<String, RunningChannel>,
     /// The channels for which stored state was last retained.
     retained: Option<Vec<String>>,
 }
@@ -46,32 +51,49 @@ impl ChannelManager {
     async fn reconcile(&mut self, group: &Group) {
         // During shutdown the log lists no channels, which must not delete their state.
         let Some(channels) = self.notifier.try_committed_channels() else { return };
-        self.running.retain(|name, (hash, _)| {
+        self.stop_outdated(group, &channels).await;
+        self.start_missing(group, &channels).await;
+        self.forget_removed(&channels);
+    }
+
+    /// Stops the actors of the channels that were removed or reconfigured.
+    async fn stop_outdated(&mut self, group: &Group, channels: &CommittedChannels) {
+        self.running.retain(|name, running| {
             group.contains(&member_name("channel", name))
-                && channels.get(name).is_some_and(|(committed, _)| committed == hash)
+                && channels.get(name).is_some_and(|committed| committed.hash == running.hash)
         });
+
         let current: Vec<_> =
             self.running.keys().map(|name| member_name("channel", name)).collect();
         for outdated in group.members().iter().filter(|member| !current.contains(member)) {
             // A supervisor that is down has no members.
             let _down = group.remove(outdated).await;
         }
-        for (name, (hash, _)) in &channels {
+    }
+
+    async fn start_missing(&mut self, group: &Group, channels: &CommittedChannels) {
+        for (name, committed) in channels {
+            if self.running.contains_key(name) {
+                continue;
+            }
             // A committed document takes a moment to arrive.
-            if !self.running.contains_key(name)
-                && let Some(config) = self.notifier.config(name, hash)
-            {
-                self.notifier.clear_status(name);
-                let (notifier, config) = (Arc::clone(&self.notifier), Arc::new(config));
-                let make =
-                    move |_: &_| ChannelActor::new(Arc::clone(&notifier), Arc::clone(&config));
-                let inbox = Inbox::new();
-                let actor = Service::actor(member_name("channel", name), &inbox, make);
-                if group.add(actor.child()).await.is_ok() {
-                    self.running.insert(name.clone(), (hash.clone(), inbox));
-                }
+            let Some(config) = self.notifier.config(name, &committed.hash) else { continue };
+            self.notifier.clear_status(name);
+
+            let notifier = Arc::clone(&self.notifier);
+            let config = Arc::new(config);
+            let make = move |_: &_| ChannelActor::new(Arc::clone(&notifier), Arc::clone(&config));
+            let inbox = Inbox::new();
+            let actor = Service::actor(member_name("channel", name), &inbox, make);
+            if group.add(actor.child()).await.is_ok() {
+                let hash = committed.hash.clone();
+                self.running.insert(name.clone(), RunningChannel { hash, inbox });
             }
         }
+    }
+
+    /// Deletes the state of the channels that no longer exist.
+    fn forget_removed(&mut self, channels: &CommittedChannels) {
         let names: Vec<String> = channels.keys().cloned().collect();
         if self.retained.as_ref() != Some(&names) {
             lock(&self.notifier.statuses).retain(|name, _| channels.contains_key(name));
@@ -105,14 +127,16 @@ impl Behavior for ChannelManager {
     ) -> Handled {
         // Also before a test, so that it uses the latest configuration.
         self.reconcile(&cx.sibling_group(GROUP)).await;
+
         if let NotifierMessage::Test(name, reply) = message {
-            let found = self.running.get(&name).and_then(|(hash, channel)| {
-                Some((self.notifier.config(&name, hash)?, channel.clone()))
+            let found = self.running.get(&name).and_then(|running| {
+                Some((self.notifier.config(&name, &running.hash)?, running.inbox.clone()))
             });
             let notifier = Arc::clone(&self.notifier);
             cx.spawn(async move {
                 let Some((config, channel)) = found else {
-                    return drop(reply.send(NotifyResponse::NotSender));
+                    let _gone = reply.send(NotifyResponse::NotSender);
+                    return;
                 };
                 let _gone = reply.send(test(&notifier, &config).await);
                 let _down = channel.send(ChannelMessage::Tested);

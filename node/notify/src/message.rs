@@ -70,10 +70,16 @@ impl ChannelView {
     pub fn new(config: &ChannelConfig, by: &str, status: Option<ChannelStatus>) -> Self {
         let mut filter = config.spec.filter.clone();
         filter.severity = Some(filter.severity.unwrap_or(config.spec.default_severity()));
-        let target = &config.spec.target;
-        let (kind, destination) = (target.kind(), target.destination());
-        let (name, by) = (config.name.clone(), config.added_by(by).into());
-        Self { name, kind, destination, filter, by, paused: false, status }
+
+        Self {
+            name: config.name.clone(),
+            kind: config.spec.target.kind(),
+            destination: config.spec.target.destination(),
+            filter,
+            by: config.added_by(by).into(),
+            paused: false,
+            status,
+        }
     }
 
     /// Ranks a view by whether its configuration was readable, then by whether it has a status.
@@ -83,9 +89,15 @@ impl ChannelView {
 
     /// Creates the view of a channel whose document is missing or invalid.
     pub fn unreadable(name: String, by: String, status: Option<ChannelStatus>) -> Self {
-        let (kind, destination, filter) =
-            (UNKNOWN.into(), UNKNOWN.into(), ChannelFilter::default());
-        Self { name, kind, destination, filter, by, paused: false, status }
+        Self {
+            name,
+            kind: UNKNOWN.into(),
+            destination: UNKNOWN.into(),
+            filter: ChannelFilter::default(),
+            by,
+            paused: false,
+            status,
+        }
     }
 }
 

@@ -33,7 +33,8 @@ impl Notifier {
 impl Reporter for Notifier {
     fn warnings(&self) -> Vec<String> {
         let warning = |(name, status): (String, ChannelStatus)| {
-            let (problem, pending) = (status.problem?, status.waiting);
+            let problem = status.problem?;
+            let pending = status.waiting;
             Some(format!(
                 "notification channel {name} is failing (undelivered messages: {pending}): \
                  {problem}; fix the cause, then run `watchfire notify test {name}`"
@@ -44,7 +45,11 @@ impl Reporter for Notifier {
 
     fn health(&self, out: &mut HealthDetails) {
         for (name, status) in self.channels() {
-            let state = status.problem.map(Err).or(status.last.map(|_| Ok(())));
+            let state = match status.problem {
+                Some(problem) => Some(Err(problem)),
+                None if status.last.is_some() => Some(Ok(())),
+                None => None,
+            };
             out.add_dependency(DependencyKind::Channel, &name, state);
         }
     }
@@ -54,7 +59,8 @@ impl Reporter for Notifier {
     }
 
     fn metrics(&self, out: &mut Metrics) {
-        let (channels, deliveries) = (self.channels(), lock(&self.deliveries).clone());
+        let channels = self.channels();
+        let deliveries = lock(&self.deliveries).clone();
         let attempts = channels.iter().flat_map(|(name, _)| {
             OUTCOMES.map(|(outcome, label)| {
                 let count = deliveries.get(name).and_then(|counts| counts.get(&outcome));
@@ -63,6 +69,7 @@ impl Reporter for Notifier {
         });
         let help = "Delivery attempts by outcome: sent, failed (retried) or refused (dropped).";
         out.add(("notifications_total", "counter", help), attempts);
+
         let gauge = |value: fn(&ChannelStatus) -> f64| {
             channels.iter().map(move |(name, status)| ([("channel", name.as_str())], value(status)))
         };
@@ -83,6 +90,7 @@ impl Notifier {
             if progress == Some(ChannelProgress::Fetched) || progress == Some(up_to_date) {
                 continue;
             }
+
             let problem = lock(&self.statuses).get(&name).and_then(|status| status.problem.clone());
             out.queued.push(match problem {
                 Some(problem) => format!("notification channel {name} is failing: {problem}"),

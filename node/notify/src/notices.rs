@@ -72,11 +72,13 @@ impl IncidentNotice {
 
     /// Returns a one-line title without control characters.
     pub fn title(&self) -> String {
-        let (severity, title) = (self.incident.severity.name(), visible(&self.incident.title));
+        let title = visible(&self.incident.title);
         if let Some(alert) = &self.alert {
             let NoticeReason::Overflow(more) = self.reason else { return title };
-            return format!("{more} {}", alert.kind.summary().0);
+            return format!("{more} {}", alert.kind.summary_title());
         }
+
+        let severity = self.incident.severity.name();
         match self.reason {
             NoticeReason::New => format!("{severity}: {title}"),
             NoticeReason::Escalated(before) => {
@@ -90,21 +92,26 @@ impl IncidentNotice {
     }
 
     pub fn facts(&self) -> Vec<(&'static str, String)> {
+        let is_summary = matches!(self.reason, NoticeReason::Overflow(_));
+        match &self.alert {
+            Some(alert) if is_summary => {
+                vec![("Details", format!("the {} page of the console", alert.kind.page()))]
+            }
+            Some(alert) => alert.facts.clone(),
+            None if is_summary => vec![("Details", "watchfire findings list --open".into())],
+            None => self.incident_facts(),
+        }
+    }
+
+    fn incident_facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
-        if let Some(alert) = &self.alert {
-            let summary =
-                vec![("Details", format!("the {} page of the console", alert.kind.summary().1))];
-            let is_summary = matches!(self.reason, NoticeReason::Overflow(_));
-            return if is_summary { summary } else { alert.facts.clone() };
-        }
-        if let NoticeReason::Overflow(_) = self.reason {
-            return vec![("Details", "watchfire findings list --open".into())];
-        }
         let mut facts = vec![("Type", incident.class.title().to_owned())];
         if !incident.techniques.is_empty() {
             facts.push(("ATT&CK", visible(&incident.technique_labels())));
         }
-        facts.extend(incident.escalations.first().map(|reason| ("Escalation", visible(reason))));
+        if let Some(reason) = incident.escalations.first() {
+            facts.push(("Escalation", visible(reason)));
+        }
         facts.push(("Time", span(incident.first_seen, incident.last_seen)));
         facts.push(("Events", number(incident.count)));
         if self.reason != NoticeReason::Closed {
@@ -130,38 +137,77 @@ pub struct GroupedNotices {
 }
 
 /// A finding with its delivery state.
-pub type TrackedFinding = (ReplicatedFinding, Option<DeliveryEntry>);
+#[derive(Clone)]
+pub struct TrackedFinding {
+    pub record: ReplicatedFinding,
+    pub delivered: Option<DeliveryEntry>,
+}
+
+impl TrackedFinding {
+    fn is_undelivered(&self) -> bool {
+        self.delivered.is_none_or(|entry| {
+            entry.state.with_lead(false) != FindingState::from_record(&self.record)
+        })
+    }
+
+    fn is_newly_overtaken(&self) -> bool {
+        FindingState::from_record(&self.record).is_overtaken()
+            && !self.delivered.is_some_and(|entry| entry.state.is_overtaken())
+    }
+
+    fn is_lead(&self) -> bool {
+        self.delivered.is_some_and(|entry| entry.state.is_lead())
+    }
+
+    /// Returns the entries for the finding and for each of its victims.
+    fn marks(&self, at: i64, notified_at: i64) -> Vec<(FindingId, DeliveryEntry)> {
+        let record = &self.record;
+        let entry = DeliveryEntry::new(record, at, notified_at);
+        let state = entry.state.with_lead(self.is_lead());
+
+        let mut marks = vec![(record.id, DeliveryEntry { state, ..entry })];
+        marks.extend(record.victims().map(|victim| (victim_key(record.id, victim), entry)));
+        marks
+    }
+}
 
 /// Groups findings into notices. `all` must hold the open findings and the closed ones that lead an
 /// incident, with their severities after escalation.
 pub fn group(
     all: &BTreeMap<FindingId, TrackedFinding>,
     state: &DeliveryState,
-    (filings, escalations): (&Filings, &Escalations),
+    filings: &Filings,
+    escalations: &Escalations,
     now: i64,
 ) -> GroupedNotices {
     let findings: Vec<_> =
-        all.values().map(|(record, _)| unescalated(record, escalations)).collect();
-    let (mut grouped, chains) = (GroupedNotices::default(), escalations.chains_only());
+        all.values().map(|tracked| unescalated(&tracked.record, escalations)).collect();
+    let chains = escalations.chains_only();
+    let context = NoticeContext { state, filings, escalations, chains: &chains, now };
+
+    let mut grouped = GroupedNotices::default();
     for incident in group_with(&findings, filings, escalations) {
         let found = incident.findings.iter().filter_map(|id| all.get(id));
         let members: Vec<&TrackedFinding> = found.collect();
-        let since =
-            members.iter().filter_map(|(_, delivered)| Some(delivered.as_ref()?.notified_at)).max();
-        let since = since.unwrap_or_default();
-        if let Some(reason) =
-            notice_reason(&members, state, &incident, filings, (escalations, &chains), now)
-        {
+        let since = members
+            .iter()
+            .filter_map(|member| member.delivered)
+            .map(|entry| entry.notified_at)
+            .max()
+            .unwrap_or_default();
+
+        if let Some(reason) = context.reason(&incident, &members) {
             let lead = lead(&members);
-            let marks = members.iter().flat_map(|tracked| marks(tracked, now, now)).collect();
+            let marks = members.iter().flat_map(|member| member.marks(now, now)).collect();
             let notice = IncidentNotice { reason, incident, lead, since, marks, alert: None };
             grouped.notices.push(notice);
-            continue;
+        } else {
+            // Keep the time of the last notice, from which the reminder is measured.
+            let new = members.iter().filter(|member| member.is_undelivered());
+            grouped.silent.extend(new.flat_map(|member| member.marks(now, since)));
         }
-        // Keep the time of the last notice, from which the reminder is measured.
-        let new = members.iter().filter(|tracked| is_undelivered(tracked));
-        grouped.silent.extend(new.flat_map(|tracked| marks(tracked, now, since)));
     }
+
     grouped.notices.sort_by_key(|notice| std::cmp::Reverse(notice.incident.severity));
     grouped
 }
@@ -169,61 +215,85 @@ pub fn group(
 /// Returns a finding with its own severity, which grouping would otherwise raise twice.
 fn unescalated(record: &ReplicatedFinding, escalations: &Escalations) -> Finding {
     let finding = record.to_finding();
-    Finding {
-        severity: escalations.get(record.id).map_or(finding.severity, |it| it.from),
-        ..finding
-    }
-}
-
-fn is_undelivered((record, delivered): &TrackedFinding) -> bool {
-    delivered.is_none_or(|entry| entry.state.with_lead(false) != FindingState::from_record(record))
+    let severity =
+        escalations.get(record.id).map_or(finding.severity, |escalation| escalation.from);
+    Finding { severity, ..finding }
 }
 
 /// Returns the incident's lead finding: an existing lead, or else the lowest ID.
 fn lead(members: &[&TrackedFinding]) -> FindingId {
-    let lead = members.iter().min_by_key(|(record, delivered)| (!is_lead(delivered), record.id));
-    lead.map_or(FindingId(0), |(record, _)| record.id)
+    let lead = members.iter().min_by_key(|member| (!member.is_lead(), member.record.id));
+    lead.map_or(FindingId(0), |member| member.record.id)
 }
 
-fn notice_reason(
-    members: &[&TrackedFinding],
-    state: &DeliveryState,
-    incident: &Incident,
-    filings: &Filings,
-    (escalations, chains): (&Escalations, &Escalations),
+/// The state from which follows whether an incident needs a notice.
+struct NoticeContext<'a> {
+    state: &'a DeliveryState,
+    filings: &'a Filings,
+    escalations: &'a Escalations,
+    /// The escalations, reduced to the attack chains.
+    chains: &'a Escalations,
     now: i64,
-) -> Option<NoticeReason> {
-    if members.iter().all(|(record, _)| record.status() == TriageStatus::Closed) {
-        let is_open_lead = |entry: DeliveryEntry| entry.state.is_lead() && !entry.state.is_closed();
-        let was_open = members.iter().filter_map(|(_, delivered)| *delivered).any(is_open_lead);
-        return was_open.then_some(NoticeReason::Closed);
-    }
-    // Closed findings belong to an earlier incident.
-    let delivered = members.iter().filter_map(|(record, delivered)| {
-        let delivered = delivered.filter(|delivered| is_covered(delivered, now))?;
-        let severity = delivered.state.severity();
-        let own = unescalated(record, escalations);
-        let is_escalated = escalations.get(record.id).is_some();
-        let own_severity = if is_escalated { severity.min(own.severity) } else { severity };
-        Some((severity, Finding { severity: own_severity, ..own }))
-    });
-    let (severities, delivered): (Vec<Severity>, Vec<Finding>) = delivered.unzip();
-    // Several findings together can be more severe than each alone.
-    let before = group_with(&delivered, filings, chains);
-    match before.iter().map(|incident| incident.severity).chain(severities).max() {
-        None => members.iter().any(|tracked| is_undelivered(tracked)).then_some(NoticeReason::New),
-        Some(before) if incident.severity > before => Some(NoticeReason::Escalated(before)),
-        Some(_) => {
-            let known = Extent::of(&delivered);
-            let has_grown = members
+}
+
+/// An incident as earlier notices have described it.
+struct NotifiedIncident {
+    severity: Severity,
+    findings: Vec<Finding>,
+}
+
+impl NoticeContext<'_> {
+    /// Returns why people must be notified of an incident, or `None` if they know enough.
+    fn reason(&self, incident: &Incident, members: &[&TrackedFinding]) -> Option<NoticeReason> {
+        if members.iter().all(|member| member.record.status() == TriageStatus::Closed) {
+            let was_open = members
                 .iter()
-                .filter(|tracked| is_undelivered(tracked))
-                .filter(|(record, _)| record.status() == TriageStatus::Open)
-                .any(|(record, _)| known.is_exceeded_by(&unescalated(record, escalations)));
-            let is_overtaken = members.iter().any(|tracked| is_newly_overtaken(tracked));
-            (has_grown || is_overtaken || has_new_victim(members, state, now))
-                .then_some(NoticeReason::New)
+                .filter_map(|member| member.delivered)
+                .any(|entry| entry.state.is_lead() && !entry.state.is_closed());
+            return was_open.then_some(NoticeReason::Closed);
         }
+
+        let Some(notified) = self.notified_incident(members) else {
+            let has_news = members.iter().any(|member| member.is_undelivered());
+            return has_news.then_some(NoticeReason::New);
+        };
+        if incident.severity > notified.severity {
+            return Some(NoticeReason::Escalated(notified.severity));
+        }
+
+        let known = Extent::of(&notified.findings);
+        let has_grown = members
+            .iter()
+            .filter(|member| member.is_undelivered())
+            .filter(|member| member.record.status() == TriageStatus::Open)
+            .any(|member| known.is_exceeded_by(&unescalated(&member.record, self.escalations)));
+        let is_overtaken = members.iter().any(|member| member.is_newly_overtaken());
+        let has_news = has_grown || is_overtaken || has_new_victim(members, self.state, self.now);
+        has_news.then_some(NoticeReason::New)
+    }
+
+    /// Returns `None` if no earlier notice still covers any of the `members`.
+    fn notified_incident(&self, members: &[&TrackedFinding]) -> Option<NotifiedIncident> {
+        let mut severities = Vec::new();
+        let mut findings = Vec::new();
+        for TrackedFinding { record, delivered } in members {
+            // Closed findings belong to an earlier incident.
+            let Some(entry) = delivered.filter(|entry| is_covered(entry, self.now)) else {
+                continue;
+            };
+            let severity = entry.state.severity();
+            severities.push(severity);
+
+            let own = unescalated(record, self.escalations);
+            let is_escalated = self.escalations.get(record.id).is_some();
+            let own_severity = if is_escalated { severity.min(own.severity) } else { severity };
+            findings.push(Finding { severity: own_severity, ..own });
+        }
+
+        // Several findings together can be more severe than each alone.
+        let groups = group_with(&findings, self.filings, self.chains);
+        let severity = groups.iter().map(|group| group.severity).chain(severities).max()?;
+        Some(NotifiedIncident { severity, findings })
     }
 }
 
@@ -231,7 +301,7 @@ fn notice_reason(
 fn has_new_victim(members: &[&TrackedFinding], state: &DeliveryState, now: i64) -> bool {
     let mut known = BTreeSet::new();
     let mut current = BTreeSet::new();
-    for (record, delivered) in members {
+    for TrackedFinding { record, delivered } in members {
         if delivered.is_some_and(|entry| is_covered(&entry, now)) {
             let is_known = |victim: &&Text| state.get(victim_key(record.id, victim)).is_some();
             known.extend(record.victims().filter(is_known));
@@ -241,26 +311,6 @@ fn has_new_victim(members: &[&TrackedFinding], state: &DeliveryState, now: i64) 
     current != known
 }
 
-fn is_newly_overtaken((record, delivered): &TrackedFinding) -> bool {
-    FindingState::from_record(record).is_overtaken()
-        && !delivered.is_some_and(|entry| entry.state.is_overtaken())
-}
-
-fn is_lead(delivered: &Option<DeliveryEntry>) -> bool {
-    delivered.is_some_and(|entry| entry.state.is_lead())
-}
-
-/// Returns the entries for a finding and for each of its victims.
-fn marks(tracked: &TrackedFinding, at: i64, notified_at: i64) -> Vec<(FindingId, DeliveryEntry)> {
-    let (record, delivered) = tracked;
-    let entry = DeliveryEntry::new(record, at, notified_at);
-    let state = entry.state.with_lead(is_lead(delivered));
-
-    let mut marks = vec![(record.id, DeliveryEntry { state, ..entry })];
-    marks.extend(record.victims().map(|victim| (victim_key(record.id, victim), entry)));
-    marks
-}
-
 /// Fits notices into `capacity` messages, of which the last summarizes any overflow. Closures come
 /// after new incidents, and leave half of the rate limit for future ones.
 pub fn rate_limit(notices: Vec<IncidentNotice>, capacity: usize) -> Vec<IncidentNotice> {
@@ -268,8 +318,8 @@ pub fn rate_limit(notices: Vec<IncidentNotice>, capacity: usize) -> Vec<Incident
         notices.into_iter().partition(|notice| notice.reason == NoticeReason::Closed);
     if selected.len() > capacity && capacity > 0 {
         let rest = selected.split_off(capacity - 1);
-        let (more, marks) = (rest.len(), rest.iter().flat_map(|notice| notice.marks.clone()));
-        let marks = marks.collect();
+        let more = rest.len();
+        let marks = rest.iter().flat_map(|notice| notice.marks.clone()).collect();
         if let Some(first) = rest.into_iter().next() {
             // Use a distinct lead, so that later notices do not thread under the summary.
             let lead = FindingId(!first.lead.0);
@@ -278,6 +328,7 @@ pub fn rate_limit(notices: Vec<IncidentNotice>, capacity: usize) -> Vec<Incident
         }
     }
     selected.truncate(capacity);
+
     let left = (capacity - selected.len()).saturating_sub(MAX_MESSAGES / 2);
     selected.extend(closures.into_iter().take(left));
     selected
@@ -294,15 +345,15 @@ mod tests {
     /// Returns the reasons of the due notices and marks them as delivered.
     fn deliver(tracked: &mut BTreeMap<FindingId, TrackedFinding>, now: i64) -> Vec<NoticeReason> {
         let mut state = DeliveryState::default();
-        let delivered = tracked.values().filter(|(_, entry)| entry.is_some());
-        let findings = delivered.flat_map(|finding| marks(finding, now, now)).collect();
+        let delivered = tracked.values().filter(|finding| finding.delivered.is_some());
+        let findings = delivered.flat_map(|finding| finding.marks(now, now)).collect();
         state.merge(&crate::delivery_state::DeliveryUpdate { findings, gone: None });
 
-        let grouped = group(tracked, &state, (&Default::default(), &Default::default()), now);
+        let grouped = group(tracked, &state, &Default::default(), &Default::default(), now);
         for (id, mark) in
             grouped.notices.iter().flat_map(IncidentNotice::delivered_entries).chain(grouped.silent)
         {
-            tracked.entry(id).and_modify(|finding| finding.1 = Some(mark));
+            tracked.entry(id).and_modify(|finding| finding.delivered = Some(mark));
         }
         grouped.notices.iter().map(|notice| notice.reason).collect()
     }
@@ -311,8 +362,8 @@ mod tests {
     fn incident_notifies_once_and_again_on_escalation() {
         let mut tracked = BTreeMap::new();
         let add = |tracked: &mut BTreeMap<FindingId, TrackedFinding>, record: ReplicatedFinding| {
-            let delivered = tracked.get(&record.id).and_then(|(_, delivered)| *delivered);
-            tracked.insert(record.id, (record, delivered));
+            let delivered = tracked.get(&record.id).and_then(|finding| finding.delivered);
+            tracked.insert(record.id, TrackedFinding { record, delivered });
         };
         let scan = record_with_class("10.0.0.5", FindingClass::Scan, Severity::Medium);
         add(&mut tracked, scan.clone());
@@ -337,11 +388,12 @@ mod tests {
         add(&mut tracked, record_with_class("10.0.0.6", FindingClass::Impact, Severity::Low));
         assert_eq!(deliver(&mut tracked, 3 * DAY), [NoticeReason::New]);
         let lead =
-            group(&tracked, &Default::default(), (&Default::default(), &Default::default()), 0)
+            group(&tracked, &Default::default(), &Default::default(), &Default::default(), 0)
                 .notices
                 .len();
         assert_eq!(lead, 0);
-        for record in tracked.values().map(|(record, _)| closed(record.clone())).collect::<Vec<_>>()
+        for record in
+            tracked.values().map(|finding| closed(finding.record.clone())).collect::<Vec<_>>()
         {
             add(&mut tracked, record);
         }
@@ -355,40 +407,33 @@ mod tests {
     #[test]
     fn alert_storm_is_summarized() {
         let one = |n: u8| record(&format!("10.0.0.{n}"), Severity::High);
-        let mut tracked: BTreeMap<FindingId, TrackedFinding> =
-            (0..50).map(one).map(|record| (record.id, (record, None))).collect();
+        let mut tracked: BTreeMap<FindingId, TrackedFinding> = (0..50)
+            .map(one)
+            .map(|record| (record.id, TrackedFinding { record, delivered: None }))
+            .collect();
         let grouped =
-            group(&tracked, &Default::default(), (&Default::default(), &Default::default()), DAY);
+            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY);
         assert_eq!(grouped.notices.len(), 50);
         let selected = rate_limit(grouped.notices, 10);
         assert_eq!((selected.len(), selected[9].reason), (10, NoticeReason::Overflow(41)));
         for (id, mark) in selected.iter().flat_map(IncidentNotice::delivered_entries) {
-            tracked.get_mut(&id).unwrap().1 = Some(mark);
+            tracked.get_mut(&id).unwrap().delivered = Some(mark);
         }
-        assert!(tracked.values().all(|(_, selected)| selected.is_some()));
+        assert!(tracked.values().all(|finding| finding.delivered.is_some()));
         assert!(
-            group(
-                &tracked,
-                &Default::default(),
-                (&Default::default(), &Default::default()),
-                DAY + 1
-            )
-            .notices
-            .is_empty()
+            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY + 1)
+                .notices
+                .is_empty()
         );
 
         // Closures are sent only for incidents that were named, a few at a time and after new ones.
-        for (record, _) in tracked.values_mut() {
+        for TrackedFinding { record, .. } in tracked.values_mut() {
             *record = closed(record.clone());
         }
         let late = record("10.0.1.1", Severity::Medium);
-        tracked.insert(late.id, (late, None));
-        let grouped = group(
-            &tracked,
-            &Default::default(),
-            (&Default::default(), &Default::default()),
-            DAY + 2,
-        );
+        tracked.insert(late.id, TrackedFinding { record: late, delivered: None });
+        let grouped =
+            group(&tracked, &Default::default(), &Default::default(), &Default::default(), DAY + 2);
         assert_eq!(grouped.notices.len(), 9 + 1);
         let reason = |capacity| -> Vec<NoticeReason> {
             rate_limit(grouped.notices.clone(), capacity)

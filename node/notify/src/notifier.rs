@@ -49,6 +49,21 @@ pub struct NotifierDeps {
     pub clock: Arc<dyn Clock>,
 }
 
+/// The control log's entry for a channel's document.
+pub(super) struct CommittedChannel {
+    pub hash: String,
+    pub author: String,
+}
+
+/// The committed channels, by name.
+pub(super) type CommittedChannels = BTreeMap<String, CommittedChannel>;
+
+#[derive(Default)]
+struct CachedKeys {
+    keys: Vec<SigningKey>,
+    expires_at: Duration,
+}
+
 /// Delivers findings to notification channels and serves requests about them.
 pub struct Notifier {
     pub(super) deps: NotifierDeps,
@@ -60,8 +75,7 @@ pub struct Notifier {
     /// Snapshots of delivery state that peers are reading page by page.
     snapshots: Mutex<BTreeMap<String, Arc<DeliveryState>>>,
     alerts: Mutex<Arc<[Alert]>>,
-    /// The public keys, and the time until which they are reused.
-    signing_keys: Mutex<(Duration, Vec<SigningKey>)>,
+    signing_keys: Mutex<CachedKeys>,
     pub(super) inbox: Inbox<NotifierMessage>,
 }
 
@@ -88,7 +102,7 @@ impl Notifier {
     /// Replaces the alerts of one kind. Each channel is sent those that it has not received.
     pub fn set_alerts(&self, kind: AlertKind, new: impl IntoIterator<Item = Alert>) {
         let mut alerts = lock(&self.alerts);
-        *alerts = alerts.iter().filter(|it| it.kind != kind).cloned().chain(new).collect();
+        *alerts = alerts.iter().filter(|alert| alert.kind != kind).cloned().chain(new).collect();
     }
 
     pub(super) fn alerts(&self) -> Arc<[Alert]> {
@@ -102,35 +116,41 @@ impl Notifier {
 
     /// Returns the public keys of the channels that sign security events.
     pub fn signing_keys(&self) -> Vec<SigningKey> {
-        let key = |(name, (hash, _)): (String, (String, String))| {
-            let Channel::Caep(channel) = self.config(&name, &hash)?.spec.target else {
-                return None;
-            };
-            channel.public_key()
-        };
         // Anyone may ask, and reading a channel takes a file and an RSA key.
-        let (mut cached, now) = (lock(&self.signing_keys), self.deps.clock.now());
-        if now >= cached.0 {
-            let mut keys: Vec<_> = self.committed_channels().into_iter().filter_map(key).collect();
-            keys.sort();
-            keys.dedup();
-            *cached = (now + SCAN_INTERVAL, keys);
+        let mut cached = lock(&self.signing_keys);
+        let now = self.deps.clock.now();
+        if now >= cached.expires_at {
+            *cached =
+                CachedKeys { keys: self.read_signing_keys(), expires_at: now + SCAN_INTERVAL };
         }
-        cached.1.clone()
+        cached.keys.clone()
     }
 
-    /// Returns the committed channels, each with its document's hash and author.
-    pub(super) fn committed_channels(&self) -> BTreeMap<String, (String, String)> {
+    fn read_signing_keys(&self) -> Vec<SigningKey> {
+        let mut keys = Vec::new();
+        for (name, committed) in self.committed_channels() {
+            if let Some(config) = self.config(&name, &committed.hash)
+                && let Channel::Caep(channel) = config.spec.target
+            {
+                keys.extend(channel.public_key());
+            }
+        }
+        keys.sort();
+        keys.dedup();
+        keys
+    }
+
+    pub(super) fn committed_channels(&self) -> CommittedChannels {
         self.try_committed_channels().unwrap_or_default()
     }
 
     /// Like [`Self::committed_channels`], but returns `None` after shutdown.
-    pub(super) fn try_committed_channels(&self) -> Option<BTreeMap<String, (String, String)>> {
+    pub(super) fn try_committed_channels(&self) -> Option<CommittedChannels> {
         let visit = |log: &ControlLog| {
-            let all = log.documents().all().iter();
-            let channels = all.filter_map(|(name, document)| {
+            let channels = log.documents().all().iter().filter_map(|(name, document)| {
+                let channel = channel_of_document(name)?.to_owned();
                 let hash = blake3::Hash::from(document.hash).to_string();
-                Some((channel_of_document(name)?.to_owned(), (hash, document.by.to_string())))
+                Some((channel, CommittedChannel { hash, author: document.by.to_string() }))
             });
             channels.take(MAX_CHANNELS).collect()
         };
@@ -217,8 +237,8 @@ impl Notifier {
     pub(super) async fn merged_state(self: &Arc<Self>, name: &str) -> Result<DeliveryState, Error> {
         let mut state = self.local_state(name).await?;
         let peers = self.deps.cluster.peers();
-        let all = peers.into_iter().map(|peer| self.fetch_state(name, peer.address));
-        for update in join_all(all).await.into_iter().flatten() {
+        let fetches = peers.into_iter().map(|peer| self.fetch_state(name, peer.address));
+        for update in join_all(fetches).await.into_iter().flatten() {
             state.merge(&update);
         }
         self.replace(name, state).await
@@ -237,14 +257,18 @@ impl Notifier {
     async fn local_state(self: &Arc<Self>, name: &str) -> Result<DeliveryState, Error> {
         let channel = name.to_owned();
         let mut state = self.with_store(move |store| store.load(&channel)).await?;
-        let (mut existing, before) = (BTreeSet::new(), self.now() - PRUNE_AFTER_MS);
+        let before = self.now() - PRUNE_AFTER_MS;
+
+        let mut existing = BTreeSet::new();
         self.deps.findings.for_each(|record| _ = existing.insert(record.id)).await;
         existing.extend(self.alerts().iter().map(Alert::key));
         if let Some(snapshot) = self.assessed().await {
             let index = &snapshot.assessment.risk;
-            let scored = index.scores(self.deps.clock.wall()).map(|it| it.0);
-            existing.extend(scored.chain(index.renamed().map(|it| it.0)).map(risk_key));
+            let now = self.deps.clock.wall();
+            existing.extend(index.scores(now).map(|(entity, _)| risk_key(entity)));
+            existing.extend(index.renamed().map(|(address, _)| risk_key(address)));
         }
+
         if state.prune(before, |id| existing.contains(&id)) {
             return self.replace(name, state).await;
         }
@@ -263,6 +287,7 @@ impl Notifier {
             None => Arc::new(self.local_state(&name).await?),
         };
         let page = state.page(after, PAGE_SIZE);
+
         let mut snapshots = lock(&self.snapshots);
         if page.findings.len() < PAGE_SIZE {
             snapshots.remove(&name);
@@ -272,19 +297,21 @@ impl Notifier {
         Ok(page)
     }
 
+    /// Returns the pages of a peer's delivery state, up to the first one that fails.
     async fn fetch_state(&self, name: &str, address: String) -> Vec<DeliveryUpdate> {
-        let (mut all, mut after) = (Vec::new(), None);
+        let mut pages = Vec::new();
+        let mut after = None;
         loop {
             let request = NotifyRequest::GetState(name.to_owned(), after);
             let call = rpc::call::<Self>(&self.deps.transport, &address, &request, PEER_TIMEOUT);
-            let Ok(NotifyResponse::State(update)) = call.await else { return all };
-            let last: Option<FindingId> = update.findings.last().map(|(id, _)| *id);
+            let Ok(NotifyResponse::State(update)) = call.await else { return pages };
+
+            after = update.findings.last().map(|(id, _)| *id);
             let is_last = update.findings.len() < PAGE_SIZE;
-            all.push(update);
+            pages.push(update);
             if is_last {
-                return all;
+                return pages;
             }
-            after = last;
         }
     }
 }

@@ -36,18 +36,18 @@ pub struct SourceAlert {
 }
 
 impl From<&SourceAlert> for Alert {
-    fn from(it: &SourceAlert) -> Self {
+    fn from(silence: &SourceAlert) -> Self {
         Self {
             kind: AlertKind::SilentSource,
-            name: it.source.clone(),
-            severity: it.severity(),
-            since: it.outage.since,
-            began: it.outage.last_received,
-            ended: it.outage.end.map(|(at, _)| at),
-            title: it.title(),
-            advice: it.advice(),
-            facts: it.facts(),
-            event: it.event(),
+            name: silence.source.clone(),
+            severity: silence.severity(),
+            since: silence.outage.since,
+            began: silence.outage.last_received,
+            ended: silence.outage.end.map(|(at, _)| at),
+            title: silence.title(),
+            advice: silence.advice(),
+            facts: silence.facts(),
+            event: silence.event(),
         }
     }
 }

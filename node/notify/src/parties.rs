@@ -19,23 +19,28 @@ pub struct Parties {
 
 impl Parties {
     pub fn from_record(record: &ReplicatedFinding) -> Self {
-        let mut all = Self::default();
+        let mut parties = Self::default();
         match &record.entity {
-            Entity::Host(Host::Ip(ip)) => all.source_ip = Some(*ip),
-            Entity::Host(Host::Name(name)) => all.source_host = Some(name.to_string()),
-            Entity::User(name) => all.user = Some(name.to_string()),
+            Entity::Host(Host::Ip(ip)) => parties.source_ip = Some(*ip),
+            Entity::Host(Host::Name(name)) => parties.source_host = Some(name.to_string()),
+            Entity::User(name) => parties.user = Some(name.to_string()),
             Entity::Source(_) => {}
         }
-        let callers = || record.targets.iter().filter_map(|target| target_call(target)?.1);
-        all.source_ip = all.source_ip.or_else(|| callers().find_map(|it| it.parse().ok()));
+        if parties.source_ip.is_none() {
+            parties.source_ip = record.targets.iter().find_map(|target| {
+                let (_, caller) = target_call(target)?;
+                caller?.parse().ok()
+            });
+        }
+
         if let Some((host, port)) = record.targets.iter().find_map(|target| target_host(target)) {
             match host {
-                Host::Ip(ip) => all.target_ip = Some(ip),
-                Host::Name(name) => all.target_host = Some(name.to_string()),
+                Host::Ip(ip) => parties.target_ip = Some(ip),
+                Host::Name(name) => parties.target_host = Some(name.to_string()),
             }
-            all.port = port;
+            parties.port = port;
         }
-        all
+        parties
     }
 }
 

@@ -20,13 +20,17 @@ const MIN_SECRET_BYTES: usize = 4;
 const MIN_PART_BYTES: usize = 8;
 
 /// The strings that must not appear in the error text of one channel.
-pub struct Redactor(Vec<String>);
+pub struct Redactor {
+    /// Longest first, so that a secret is replaced before its parts.
+    secrets: Vec<String>,
+}
 
 impl Redactor {
     pub fn new(target: &Channel) -> Self {
         let config = serde_json::to_value(target).unwrap_or_default();
-        let mut redactor = Self(Vec::new());
+        let mut redactor = Self { secrets: Vec::new() };
         redactor.add_fields(&config);
+
         // Of a URL, only the host is public.
         let url = config["url"].as_str().and_then(|url| url.split_once("://"));
         let url = url.map_or("", |(_, rest)| rest);
@@ -61,14 +65,19 @@ impl Redactor {
     fn add(&mut self, secret: &str) {
         let parts = secret.split(|c: char| !c.is_alphanumeric() && c != '-' && c != '_');
         let parts = parts.filter(|part| part.len() >= MIN_PART_BYTES);
-        let whole = (secret.len() >= MIN_SECRET_BYTES).then_some(secret);
-        self.0.extend(parts.chain(whole).map(str::to_owned));
-        self.0.sort_by_key(|secret| Reverse(secret.len()));
+        self.secrets.extend(parts.map(str::to_owned));
+        if secret.len() >= MIN_SECRET_BYTES {
+            self.secrets.push(secret.to_owned());
+        }
+        self.secrets.sort_by_key(|secret| Reverse(secret.len()));
     }
 
-    fn clean(&self, text: String) -> String {
+    fn clean(&self, mut text: String) -> String {
         // Before cutting, which could leave the beginning of a secret.
-        let text = self.0.iter().fold(text, |text, secret| text.replace(secret, "[redacted]"));
+        for secret in &self.secrets {
+            text = text.replace(secret, "[redacted]");
+        }
+
         let words = text.split(|c: char| c.is_whitespace() || c.is_control());
         let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
         truncate(&visible(&line), MAX_CHARS)

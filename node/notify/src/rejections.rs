@@ -77,7 +77,9 @@ impl Rejections {
         for id in ids {
             self.held.remove(&id);
         }
-        (self.is_accepting, self.failed_retries, self.backoff) = (true, 0, Duration::ZERO);
+        self.is_accepting = true;
+        self.failed_retries = 0;
+        self.backoff = Duration::ZERO;
         self.retry_now();
     }
 
@@ -87,13 +89,18 @@ impl Rejections {
         self.failed_retries += usize::from(was_held);
         self.turns += 1;
         self.has_rejection = true;
+
         let held = self.held.entry(id).or_default();
         held.turn = self.turns;
-        held.strikes += u8::from(std::mem::take(&mut self.is_accepting));
+        let follows_accepted = std::mem::take(&mut self.is_accepting);
+        if follows_accepted {
+            held.strikes += 1;
+        }
         if held.strikes >= MAX_STRIKES {
             self.held.remove(&id);
             return RejectionDecision::Drop;
         }
+
         self.reason = Some(reason.to_owned());
         if was_held { RejectionDecision::HoldAgain } else { RejectionDecision::Hold }
     }

@@ -6,7 +6,7 @@ use super::delivery_state::{DeliveryEntry, DeliveryUpdate};
 use super::limits::{MAX_CHANNELS, MAX_LOG_ENTRIES, PAGE_SIZE, TEST_TIMEOUT};
 use super::mailbox::NotifierMessage;
 use super::message::{ChannelView, NotifyRequest, NotifyResponse};
-use super::notifier::Notifier;
+use super::notifier::{CommittedChannel, Notifier};
 use crate::adapters::delivery_store::Error;
 use crate::config::ChannelSpec;
 use actors::losses::Loss;
@@ -28,7 +28,7 @@ impl Notifier {
         is_for_people: bool,
     ) -> Result<(), String> {
         let channels = self.committed_channels();
-        let known = channels.get(name).map(|(hash, _)| self.config(name, hash));
+        let known = channels.get(name).map(|committed| self.config(name, &committed.hash));
         if known.is_none() && channels.len() >= MAX_CHANNELS {
             self.deps.losses.record(Loss::CommandOverLimit, 1);
             return Err(format!(
@@ -41,28 +41,43 @@ impl Notifier {
             // The previous filter is unknown on this node.
             Some(None) => return Ok(()),
         };
+
         // People are told the escalated severity, which must not count as a change later.
         let snapshot = self.deps.incidents.snapshot().await.map_err(|error| error.to_string())?;
         let assessment = is_for_people.then_some(&snapshot.assessment);
 
-        let (now, mut all) = (self.now(), Vec::new());
+        let now = self.now();
+        let mut findings = Vec::new();
         let matched = old.as_ref().map(|old| self.matcher(old));
         let visit = |record: &ReplicatedFinding| {
             let notified = assessment.map(|assessment| as_notified(record, None, assessment));
             let record = notified.as_deref().unwrap_or(record);
             if matched.as_ref().is_none_or(|matched| !matched(record)) {
-                all.push((record.id, DeliveryEntry::new(record, now, 0)));
+                findings.push((record.id, DeliveryEntry::new(record, now, 0)));
             }
         };
         self.deps.findings.for_each(visit).await;
-        let (notifier, name, channel) = (Arc::clone(self), name.to_owned(), name.to_owned());
-        let update = DeliveryUpdate { findings: all, gone: None };
+
+        let update = DeliveryUpdate { findings, gone: None };
+        self.store_and_replicate(name, update).await.map_err(|error| error.to_string())
+    }
+
+    /// Stores an update of any size, and sends it to the peers in the background.
+    async fn store_and_replicate(
+        self: &Arc<Self>,
+        name: &str,
+        update: DeliveryUpdate,
+    ) -> Result<(), Error> {
+        let channel = name.to_owned();
         let stored =
             self.with_store(move |store| store.append(&channel, &update).map(|()| update.findings));
-        let all = stored.await.map_err(|error| error.to_string())?;
+        let findings = stored.await?;
+
+        let notifier = Arc::clone(self);
+        let name = name.to_owned();
         // No need to wait: the delivering node first merges the state of all nodes.
         tokio::spawn(async move {
-            for page in all.chunks(PAGE_SIZE) {
+            for page in findings.chunks(PAGE_SIZE) {
                 let update = DeliveryUpdate { findings: page.to_vec(), gone: None };
                 notifier.replicate(&name, update).await;
             }
@@ -91,7 +106,9 @@ impl Notifier {
         let mut digest = self.deps.findings.digest();
         if spec.filter.uses_context() {
             // A finding's context may arrive after the finding.
-            self.deps.findings.filings().digests().iter().for_each(|bucket| digest ^= bucket);
+            for bucket in self.deps.findings.filings().digests() {
+                digest ^= bucket;
+            }
         }
         digest
     }
@@ -118,34 +135,36 @@ impl Notifier {
     }
 
     fn list(&self) -> Vec<ChannelView> {
-        let view = |(name, (hash, by)): (String, (String, String))| {
-            let config = self.config(&name, &hash);
-            let status = lock(&self.statuses).get(&name).cloned();
-            match config {
-                // The channel may have just moved to another node.
-                Some(config) => ChannelView {
-                    paused: self.is_paused(&name),
-                    ..ChannelView::new(&config, &by, status.filter(|_| self.is_sender(&name)))
-                },
-                None => ChannelView::unreadable(name, by, status),
-            }
+        let channels = self.committed_channels().into_iter();
+        channels.map(|(name, committed)| self.channel_view(name, committed)).collect()
+    }
+
+    fn channel_view(&self, name: String, committed: CommittedChannel) -> ChannelView {
+        let config = self.config(&name, &committed.hash);
+        let status = lock(&self.statuses).get(&name).cloned();
+        let Some(config) = config else {
+            return ChannelView::unreadable(name, committed.author, status);
         };
-        self.committed_channels().into_iter().map(view).collect()
+
+        let paused = self.is_paused(&name);
+        // The channel may have just moved to another node.
+        let status = status.filter(|_| self.is_sender(&name));
+        ChannelView { paused, ..ChannelView::new(&config, &committed.author, status) }
     }
 
     async fn test(self: &Arc<Self>, name: &str) -> NotifyResponse {
         if !self.is_sender(name) {
             return NotifyResponse::NotSender;
         }
+
         let test = |reply| NotifierMessage::Test(name.to_owned(), reply);
-        self.inbox.call(TEST_TIMEOUT, test).await.unwrap_or_else(|error| {
-            NotifyResponse::Failed(match error {
-                CallError::Timeout => {
-                    "no response yet: check `watchfire notify log` for the result".into()
-                }
-                other => other.to_string(),
-            })
-        })
+        match self.inbox.call(TEST_TIMEOUT, test).await {
+            Ok(response) => response,
+            Err(CallError::Timeout) => NotifyResponse::Failed(
+                "no response yet: check `watchfire notify log` for the result".into(),
+            ),
+            Err(error) => NotifyResponse::Failed(error.to_string()),
+        }
     }
 }
 

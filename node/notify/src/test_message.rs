@@ -12,7 +12,8 @@ use std::collections::BTreeMap;
 const TITLE: &str = "Test notification from Watchfire";
 
 pub fn finding(now: Timestamp, title: &str) -> Finding {
-    let (entity, class) = (Entity::Source("watchfire-test".into()), FindingClass::Signature);
+    let entity = Entity::Source("watchfire-test".into());
+    let class = FindingClass::Signature;
     Finding {
         id: FindingId::new(&entity, class, now.hour()),
         entity,

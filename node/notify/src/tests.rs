@@ -1,6 +1,6 @@
 //! Test fixtures for notification channels.
 
-use super::notices::{IncidentNotice, group};
+use super::notices::{IncidentNotice, TrackedFinding, group};
 use super::protocol::{ChannelResponse, DeliveryContext};
 use super::{Notifier, NotifierDeps};
 use actors::detection::provider::FixedValue;
@@ -104,11 +104,12 @@ fn build_record(
 /// Returns a notice whose every string is hostile.
 pub fn hostile_notice() -> IncidentNotice {
     let record = hostile();
-    let known = BTreeMap::from([(record.id, (record, None))]);
+    let known = BTreeMap::from([(record.id, TrackedFinding { record, delivered: None })]);
     let mut notice = group(
         &known,
         &Default::default(),
-        (&Default::default(), &Default::default()),
+        &Default::default(),
+        &Default::default(),
         1_000_000_000_000,
     )
     .notices

@@ -9,6 +9,8 @@ use std::time::Duration;
 /// The lifetime that is assumed if the server states none.
 const DEFAULT_LIFETIME_SECS: u64 = 300;
 
+const MAX_LIFETIME_SECS: u64 = 24 * 3_600;
+
 pub fn token_request(client: &OAuthClient) -> HttpRequest {
     let refresh_token = client.refresh_token.as_ref().map(Secret::expose);
     let grant = refresh_token.map_or("client_credentials", |_| "refresh_token");
@@ -29,6 +31,7 @@ pub fn parse_token(response: &ChannelResponse) -> Result<(Secret, Duration), Str
     let Some(token) = body["access_token"].as_str().filter(|_| response.status == 200) else {
         return Err(format!("cannot obtain an OAuth token: {}", response.error_text()));
     };
-    let lifetime = body["expires_in"].as_u64().unwrap_or(DEFAULT_LIFETIME_SECS).min(24 * 3_600);
+    let lifetime =
+        body["expires_in"].as_u64().unwrap_or(DEFAULT_LIFETIME_SECS).min(MAX_LIFETIME_SECS);
     Ok((Secret::new(token.into()), Duration::from_secs(lifetime / 2)))
 }

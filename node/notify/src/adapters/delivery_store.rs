@@ -106,8 +106,10 @@ impl DeliveryStore {
         let path = self.path(channel);
         let limit = compact_at.get(channel).copied();
         let size = fs::metadata(&path).map(|file| file.len()).ok();
+
         // The first append also checks that the file is readable.
-        if size.is_none_or(|bytes| limit.is_none_or(|limit| bytes > limit)) {
+        let can_append = size.zip(limit).is_some_and(|(size, limit)| size <= limit);
+        if !can_append {
             let mut state = self.load(channel)?;
             state.merge(update);
             return self.rewrite(&mut compact_at, channel, &state);
@@ -137,6 +139,7 @@ impl DeliveryStore {
         let path = self.dir.join(LOG);
         let line = |entry| serde_json::to_string(entry).unwrap_or_default() + "\n";
         let lines: String = entries.iter().map(line).collect();
+
         fs::create_dir_all(&self.dir).map_err(io_error(&self.dir))?;
         if fs::metadata(&path).is_ok_and(|file| file.len() > MAX_LOG_BYTES) {
             sealed::rename(&path, &self.dir.join(ROTATED_LOG)).map_err(io_error(&path))?;
@@ -150,18 +153,20 @@ impl DeliveryStore {
         mut edit: impl FnMut(&mut DeliveryLogEntry) -> bool,
     ) -> Result<(), Error> {
         let _guard = lock(&self.compact_at);
-        for path in
-            [LOG, ROTATED_LOG].map(|name| self.dir.join(name)).iter().filter(|it| it.exists())
-        {
+        for name in [LOG, ROTATED_LOG] {
+            let path = &self.dir.join(name);
+            if !path.exists() {
+                continue;
+            }
+
             let (text, _damaged) = sealed::read_lossy(path).map_err(io_error(path))?;
             let mut edited = Vec::new();
             for line in text.split(|byte| *byte == b'\n') {
                 if let Ok(mut entry) = serde_json::from_slice(line)
                     && edit(&mut entry)
                 {
-                    edited.extend(
-                        serde_json::to_vec(&entry).unwrap_or_default().into_iter().chain(*b"\n"),
-                    );
+                    edited.extend(serde_json::to_vec(&entry).unwrap_or_default());
+                    edited.push(b'\n');
                 }
             }
             if edited != text {

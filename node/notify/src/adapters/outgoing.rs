@@ -38,11 +38,15 @@ pub struct ChannelClient {
     tls: TlsOptions,
     agent: Result<ureq::Agent, String>,
     oauth: Option<OAuthClient>,
-    /// The access token, and the time at which it is replaced.
-    token: Mutex<Option<(Secret, Instant)>>,
+    token: Mutex<Option<CachedToken>>,
     file: PathBuf,
     /// Runs before each delivery, because a permission can be withdrawn.
     check: Box<dyn Fn() -> Result<(), String> + Send + Sync>,
+}
+
+struct CachedToken {
+    token: Secret,
+    replace_at: Instant,
 }
 
 fn http_client(allowed: EgressPolicy, tls: TlsOptions) -> Result<ureq::Agent, String> {
@@ -51,13 +55,12 @@ fn http_client(allowed: EgressPolicy, tls: TlsOptions) -> Result<ureq::Agent, St
 
 impl ChannelClient {
     pub fn new(spec: &ChannelSpec, file: PathBuf) -> Self {
-        let (allowed, tls) = (spec.egress_policy(), spec.tls.clone());
-        let (agent, oauth) = (http_client(allowed, tls.clone()), spec.target.settings().oauth());
+        let allowed = spec.egress_policy();
         Self {
             allowed,
-            tls,
-            agent,
-            oauth,
+            tls: spec.tls.clone(),
+            agent: http_client(allowed, spec.tls.clone()),
+            oauth: spec.target.settings().oauth(),
             token: Mutex::default(),
             file,
             check: Box::new(|| Ok(())),
@@ -97,14 +100,16 @@ impl ChannelClient {
             }
             Payload::Email(email) => self.send_email(email),
             Payload::Lines(lines) => {
-                let opened = OpenOptions::new().create(true).append(true).open(&self.file);
-                let written = opened.and_then(|mut file| {
-                    file.write_all(lines.as_bytes())?;
-                    platform::disk::sync_data(&file)
-                });
-                written.map(|()| ChannelResponse::default()).map_err(|error| error.to_string())
+                self.append_to_file(lines).map_err(|error| error.to_string())?;
+                Ok(ChannelResponse::default())
             }
         }
+    }
+
+    fn append_to_file(&self, lines: &str) -> io::Result<()> {
+        let mut file = OpenOptions::new().create(true).append(true).open(&self.file)?;
+        file.write_all(lines.as_bytes())?;
+        platform::disk::sync_data(&file)
     }
 
     /// Writes the bytes, half-closes the connection and waits for the peer to close it. Syslog has
@@ -113,6 +118,7 @@ impl ChannelClient {
         let StreamPayload { server, tls, bytes } = stream;
         self.allowed.check_server(server, !tls)?;
         let mut socket = self.connect(server)?;
+
         let sent = if *tls {
             let host = host_of(server);
             let name = host.to_owned().try_into().map_err(|_| format!("invalid host {host:?}"))?;
@@ -128,14 +134,20 @@ impl ChannelClient {
     fn resolve(&self, server: &str) -> Result<Vec<SocketAddr>, String> {
         let addresses = server.to_socket_addrs().map_err(|error| error.to_string())?;
         let addresses: Vec<SocketAddr> = addresses.collect();
-        addresses.iter().try_for_each(|address| self.allowed.check(address.ip()))?;
+        for address in &addresses {
+            self.allowed.check(address.ip())?;
+        }
         Ok(addresses)
     }
 
     fn send_email(&self, email: &Email) -> Result<ChannelResponse, String> {
         self.allowed.check_server(&email.server, email.tls == SmtpTls::None)?;
-        let (addresses, host) = (self.resolve(&email.server)?, host_of(&email.server));
-        let server = SmtpServer { addresses, host, tls: &self.tls, token: self.access_token()? };
+        let server = SmtpServer {
+            addresses: self.resolve(&email.server)?,
+            host: host_of(&email.server),
+            tls: &self.tls,
+            token: self.access_token()?,
+        };
         server.submit(email)
     }
 
@@ -143,14 +155,16 @@ impl ChannelClient {
     fn access_token(&self) -> Result<Option<Secret>, String> {
         let Some(client) = &self.oauth else { return Ok(None) };
         let mut cached = lock(&self.token);
-        if cached.as_ref().is_none_or(|(_, until)| platform::clock::instant() >= *until) {
+        if cached.as_ref().is_none_or(|cached| platform::clock::instant() >= cached.replace_at) {
             let agent = http_client(self.allowed, self.tls.authorities_only())?;
             let response = self.exchange(&agent, &token_request(client));
-            let response = response.map_err(|it| format!("cannot obtain an OAuth token: {it}"))?;
+            let response =
+                response.map_err(|reason| format!("cannot obtain an OAuth token: {reason}"))?;
             let (token, lifetime) = parse_token(&response)?;
-            *cached = Some((token, platform::clock::instant() + lifetime));
+            let replace_at = platform::clock::instant() + lifetime;
+            *cached = Some(CachedToken { token, replace_at });
         }
-        Ok(cached.as_ref().map(|(token, _)| token.clone()))
+        Ok(cached.as_ref().map(|cached| cached.token.clone()))
     }
 
     fn connect(&self, server: &str) -> Result<TcpStream, String> {
@@ -159,8 +173,8 @@ impl ChannelClient {
         for address in addresses {
             match TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) {
                 Ok(socket) => {
-                    let limited = socket.set_write_timeout(Some(RESPONSE_TIMEOUT));
-                    limited
+                    socket
+                        .set_write_timeout(Some(RESPONSE_TIMEOUT))
                         .and_then(|()| socket.set_read_timeout(Some(RESPONSE_TIMEOUT)))
                         .map_err(|error| error.to_string())?;
                     return Ok(socket);
@@ -192,6 +206,7 @@ impl ChannelClient {
         for (name, value) in &request.headers {
             built = built.header(*name, value);
         }
+
         let invalid = "the URL or a secret contains characters that are invalid in HTTP";
         let response = match request.method {
             "GET" => built.body(()).map(|built| agent.run(built)),
@@ -199,6 +214,7 @@ impl ChannelClient {
         };
         let mut response =
             response.map_err(|_| invalid.to_owned())?.map_err(|error| describe(&error))?;
+
         let retry_after = response.headers().get("retry-after");
         let retry_after = retry_after.and_then(|after| after.to_str().ok()?.trim().parse().ok());
         let status = response.status().as_u16();
@@ -214,10 +230,12 @@ fn write_tls(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8])
     stream.write_all(bytes)?;
     stream.flush()?;
     session.process_new_packets().map_err(io::Error::other)?;
+
     session.send_close_notify();
     while session.wants_write() {
         session.write_tls(&mut socket)?;
     }
+
     finish(socket, |mut read| {
         while !read.is_empty() && session.read_tls(&mut read)? > 0 {
             session.process_new_packets().map_err(io::Error::other)?;
@@ -235,7 +253,9 @@ fn finish(
     mut inspect: impl FnMut(&[u8]) -> io::Result<()>,
 ) -> io::Result<()> {
     socket.shutdown(Shutdown::Write)?;
-    let (deadline, mut buffer) = (Instant::now() + CLOSE_TIMEOUT, [0; 4_096]);
+
+    let deadline = Instant::now() + CLOSE_TIMEOUT;
+    let mut buffer = [0; 4_096];
     loop {
         let left = deadline.saturating_duration_since(Instant::now());
         if left.is_zero() {

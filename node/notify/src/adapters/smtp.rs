@@ -12,6 +12,9 @@ use lettre::transport::smtp::extension::ClientId;
 use std::error::Error as _;
 use std::net::SocketAddr;
 
+/// The reply code for an accepted message.
+const ACCEPTED: u16 = 250;
+
 #[derive(Debug, thiserror::Error)]
 enum Error {
     #[error(transparent)]
@@ -33,14 +36,16 @@ impl SmtpServer<'_> {
     /// Sends an email to all recipients at once. If the server rejects it, retries each recipient
     /// separately, so that one dead mailbox does not block the others.
     pub fn submit(&self, email: &Email) -> Result<ChannelResponse, String> {
-        let (all, to) = (self.send(email, &email.envelope)?, email.envelope.to());
+        let joint_response = self.send(email, &email.envelope)?;
+        let recipients = email.envelope.to();
         // Only these codes concern mailboxes or the message. Other failures, such as a wrong
         // password, are not retried per recipient.
-        if to.len() < 2 || !matches!(all.status, 450..460 | 550..560) {
-            return Ok(all);
+        if recipients.len() < 2 || !matches!(joint_response.status, 450..460 | 550..560) {
+            return Ok(joint_response);
         }
+
         let mut rejected = Vec::new();
-        for recipient in to {
+        for recipient in recipients {
             let envelope = Envelope::new(email.envelope.from().cloned(), vec![recipient.clone()]);
             match self.send(email, &envelope.map_err(|error| error.to_string())?) {
                 Ok(response) if response.status < 300 => {}
@@ -51,10 +56,12 @@ impl SmtpServer<'_> {
                 Err(reason) => rejected.push(format!("not delivered to {recipient}: {reason}")),
             }
         }
-        if rejected.len() == to.len() {
-            return Ok(all);
+
+        if rejected.len() == recipients.len() {
+            return Ok(joint_response);
         }
-        Ok(ChannelResponse { status: 250, retry_after: None, body: rejected.join("; ").into() })
+        let body = rejected.join("; ").into();
+        Ok(ChannelResponse { status: ACCEPTED, retry_after: None, body })
     }
 
     fn send(&self, email: &Email, envelope: &Envelope) -> Result<ChannelResponse, String> {
@@ -64,8 +71,9 @@ impl SmtpServer<'_> {
             connection.abort();
             Ok(())
         });
+
         let (status, body) = match sent {
-            Ok(()) => (250, String::new()),
+            Ok(()) => (ACCEPTED, String::new()),
             Err(Error::Other(reason)) => return Err(reason),
             Err(Error::Smtp(error)) => (
                 error.status().map(u16::from).ok_or_else(|| error.to_string())?,
@@ -75,34 +83,50 @@ impl SmtpServer<'_> {
         Ok(ChannelResponse { status, retry_after: None, body: body.into() })
     }
 
-    /// Returns an authenticated connection to the first address that responds.
+    /// Connects to the first address that responds, or returns the error of the last.
+    fn connect(
+        &self,
+        greeting: &ClientId,
+        implicit_tls: Option<&TlsParameters>,
+    ) -> Result<SmtpConnection, Error> {
+        let timeout = Some(CONNECT_TIMEOUT);
+        let mut last_error = Error::Other("host not found".into());
+        for address in &self.addresses {
+            match SmtpConnection::connect(address, timeout, greeting, implicit_tls, None) {
+                Ok(connection) => return Ok(connection),
+                Err(error) => last_error = error.into(),
+            }
+        }
+        Err(last_error)
+    }
+
+    fn check_pin(&self, connection: &SmtpConnection) -> Result<(), Error> {
+        let seen = fingerprint(&connection.peer_certificate()?);
+        if self.tls.trusted_fingerprints().map_err(Error::Other)?.contains(&seen) {
+            return Ok(());
+        }
+        Err(Error::Other(format!(
+            "the server's certificate is not the pinned one; its SHA-256 fingerprint is {seen}"
+        )))
+    }
+
+    /// Returns a connection that is secured and authenticated as `email` requires.
     fn open(&self, email: &Email) -> Result<SmtpConnection, Error> {
         let greeting = ClientId::Domain(email.greeting.clone());
         let tls = (email.tls != SmtpTls::None).then(|| self.tls_parameters()).transpose()?;
         let implicit = tls.as_ref().filter(|_| email.tls == SmtpTls::Implicit);
-        let mut connected = Err(Error::Other("host not found".into()));
-        for address in &self.addresses {
-            connected = connected.or_else(|_| {
-                let timeout = Some(CONNECT_TIMEOUT);
-                Ok(SmtpConnection::connect(address, timeout, &greeting, implicit, None)?)
-            });
-        }
-        let mut connection = connected?;
+        let mut connection = self.connect(&greeting, implicit)?;
         connection
             .set_timeout(Some(RESPONSE_TIMEOUT))
-            .map_err(|it| Error::Other(it.to_string()))?;
+            .map_err(|error| Error::Other(error.to_string()))?;
+
         if let Some(tls) = tls.as_ref().filter(|_| email.tls == SmtpTls::StartTls) {
             connection.starttls(tls, &greeting)?;
         }
         if tls.is_some() && self.tls.pin.is_some() {
-            let seen = fingerprint(&connection.peer_certificate()?);
-            if !self.tls.trusted_fingerprints().map_err(Error::Other)?.contains(&seen) {
-                return Err(Error::Other(format!(
-                    "the server's certificate is not the pinned one; its SHA-256 fingerprint is \
-                     {seen}"
-                )));
-            }
+            self.check_pin(&connection)?;
         }
+
         if let Some((user, password)) = &email.account {
             let (mechanisms, secret) = match &self.token {
                 Some(token) => (&[Mechanism::Xoauth2][..], token),

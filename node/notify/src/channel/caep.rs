@@ -61,6 +61,28 @@ fn subject(entity: &Entity) -> (Value, &'static str) {
     }
 }
 
+/// Returns the payload of a risk level change event.
+fn risk_event(change: &RiskChange, principal: &str) -> Value {
+    let RiskChange { risk, previous, .. } = change;
+    let reason = match risk.parts.first() {
+        Some(part) if *previous < Some(risk.level()) => part.title.as_str(),
+        _ => "Findings were closed or have aged",
+    };
+
+    let mut event = json!({
+        "event_timestamp": risk.at.secs(),
+        "initiating_entity": "system",
+        "principal": principal,
+        "current_level": risk.level().name().to_uppercase(),
+        "risk_reason": reason,
+        "reason_admin": { "en": reason },
+    });
+    if let Some(previous) = previous {
+        event["previous_level"] = previous.name().to_uppercase().into();
+    }
+    event
+}
+
 /// An RSA public key as a JWK (RFC 7517).
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, ToSchema)]
 pub struct SigningKey {
@@ -81,7 +103,8 @@ pub struct SigningKey {
 
 fn jwk(key: &KeyPair) -> SigningKey {
     let PublicKeyComponents::<Vec<u8>> { n, e } = key.public().into();
-    let (n, e) = (BASE64.encode(n), BASE64.encode(e));
+    let n = BASE64.encode(n);
+    let e = BASE64.encode(e);
     let canonical = format!(r#"{{"e":"{e}","kty":"RSA","n":"{n}"}}"#);
     let kid = BASE64.encode(digest(&SHA256, canonical.as_bytes()));
     SigningKey { kid, kty: "RSA", alg: "RS256", usage: "sig", n, e }
@@ -106,24 +129,10 @@ impl CaepChannel {
                 let stream = json!({ "format": "opaque", "id": self.audience });
                 (format!("test-{:x}", ctx.now.micros()), stream, json!({ VERIFICATION: {} }))
             }
-            Some(RiskChange { id, risk, previous }) => {
-                let (subject, principal) = subject(&risk.entity);
-                let reason = match risk.parts.first() {
-                    Some(part) if *previous < Some(risk.level()) => part.title.as_str(),
-                    _ => "Findings were closed or have aged",
-                };
-                let mut event = json!({
-                    "event_timestamp": risk.at.secs(),
-                    "initiating_entity": "system",
-                    "principal": principal,
-                    "current_level": risk.level().name().to_uppercase(),
-                    "risk_reason": reason,
-                    "reason_admin": { "en": reason },
-                });
-                if let Some(previous) = previous {
-                    event["previous_level"] = previous.name().to_uppercase().into();
-                }
-                (id.clone(), subject, json!({ RISK_LEVEL_CHANGE: event }))
+            Some(change) => {
+                let (subject, principal) = subject(&change.risk.entity);
+                let event = risk_event(change, principal);
+                (change.id.clone(), subject, json!({ RISK_LEVEL_CHANGE: event }))
             }
         };
         json!({
@@ -136,6 +145,7 @@ impl CaepChannel {
         let key = self.key_pair()?;
         let header = json!({ "alg": "RS256", "typ": "secevent+jwt", "kid": jwk(&key).kid });
         let signed = [&header, claims].map(|part| BASE64.encode(part.to_string())).join(".");
+
         let mut signature = vec![0; key.public().modulus_len()];
         key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), signed.as_bytes(), &mut signature)
             .ok()?;
@@ -158,7 +168,10 @@ impl NotificationChannel for CaepChannel {
         if self.token.iter().any(|token| token.expose().contains(char::is_control)) {
             return Err("the token contains a line break or control character".into());
         }
-        self.key_pair().map(drop).ok_or_else(|| INVALID_KEY.into())
+        if self.key_pair().is_none() {
+            return Err(INVALID_KEY.into());
+        }
+        Ok(())
     }
 
     fn destination(&self) -> String {
@@ -179,8 +192,9 @@ impl RiskChannel for CaepChannel {
             let mut request = HttpRequest::post(self.url.expose().into(), token)
                 .with_header("content-type", "application/secevent+jwt".into())
                 .with_header("accept", "application/json".into());
-            let bearer = |token: &Secret| ("authorization", format!("Bearer {}", token.expose()));
-            request.headers.extend(self.token.iter().map(bearer));
+            if let Some(bearer) = &self.token {
+                request.headers.push(("authorization", format!("Bearer {}", bearer.expose())));
+            }
             request
         })
     }

@@ -60,6 +60,7 @@ fn bulk_outcome(response: &ChannelResponse, sent: usize) -> SendOutcome {
     let Some(items) = json["items"].as_array().filter(|items| items.len() == sent) else {
         return SendOutcome::Retry("invalid Elasticsearch bulk response".into(), None);
     };
+
     let mut refused = Vec::new();
     for (index, item) in items.iter().enumerate() {
         let result = &item["create"];
@@ -67,8 +68,9 @@ fn bulk_outcome(response: &ChannelResponse, sent: usize) -> SendOutcome {
         if matches!(status, 200..300 | 409) {
             continue;
         }
-        let [kind, reason] =
-            ["type", "reason"].map(|key| result["error"][key].as_str().unwrap_or_default());
+
+        let kind = result["error"]["type"].as_str().unwrap_or_default();
+        let reason = result["error"]["reason"].as_str().unwrap_or_default();
         let message = format!("indexing failed with status {status}: {kind}: {reason}");
         if status != 400 || !DOCUMENT_ERRORS.contains(&kind) {
             return SendOutcome::Retry(message, None);
@@ -108,11 +110,13 @@ impl MachineChannel for ElasticChannel {
                 other => other,
             });
         }
+
         let mut body = String::new();
         for change in changes {
             let action = json!({ "create": { "_id": change.id() } });
             body += &format!("{action}\n{}\n", ecs::document(change));
         }
+
         let url = format!("{}/{}/_bulk", self.url.trim_end_matches('/'), self.index);
         let request = HttpRequest::post(url, body)
             .with_header("authorization", self.authorization())

@@ -65,7 +65,8 @@ impl JiraChannel {
         issue: Option<String>,
     ) -> Self {
         let (user, token) = account;
-        let (issue, fields) = (issue.unwrap_or_else(default_issue_type), BTreeMap::new());
+        let issue = issue.unwrap_or_else(default_issue_type);
+        let fields = BTreeMap::new();
         Self { url, project, user, token, issue, data_center: false, fields, transition: None }
     }
 
@@ -77,6 +78,7 @@ impl JiraChannel {
             ("", token) => format!("Bearer {token}"),
             (user, token) => format!("Basic {}", STANDARD.encode(format!("{user}:{token}"))),
         };
+
         let request = match body {
             Value::Null => {
                 HttpRequest { method: "GET", url, headers: Vec::new(), body: Vec::new() }
@@ -93,23 +95,18 @@ impl JiraChannel {
         myself: Option<&ChannelResponse>,
         outcome: SendOutcome,
     ) -> DeliveryStep {
-        match myself {
-            None => self.request("myself", &Value::Null),
-            // A valid token that lacks the scope for this route gets 401, too.
-            Some(response)
-                if response.status == 401 && !response.error_text().contains("scope") =>
-            {
-                let reason =
-                    format!("the API token is invalid or expired: {}", response.error_text());
-                DeliveryStep::Done(SendOutcome::Retry(reason, None))
-            }
-            Some(response)
-                if outcome == SendOutcome::Accepted && matches!(response.status, 429 | 500..) =>
-            {
-                DeliveryStep::Done(classify_response(response))
-            }
-            Some(_) => DeliveryStep::Done(outcome),
+        let Some(response) = myself else { return self.request("myself", &Value::Null) };
+
+        // A valid token that lacks the scope for this route gets 401, too.
+        if response.status == 401 && !response.error_text().contains("scope") {
+            let reason = format!("the API token is invalid or expired: {}", response.error_text());
+            return DeliveryStep::Done(SendOutcome::Retry(reason, None));
         }
+        // While the token cannot be checked, an apparent success proves nothing.
+        if outcome == SendOutcome::Accepted && matches!(response.status, 429 | 500..) {
+            return DeliveryStep::Done(classify_response(response));
+        }
+        DeliveryStep::Done(outcome)
     }
 
     /// Handles a failed request. Watchfire bounds every field that it sends, so a rejection means
@@ -156,16 +153,19 @@ impl JiraChannel {
             let reason = format!("{key} was not moved with the transition {name:?}: {reason}");
             DeliveryStep::Done(SendOutcome::Partial(vec![(0, reason)]))
         };
+
         match responses {
             [] => self.request(&path, &Value::Null),
             [.., last] if !(200..300).contains(&last.status) => skipped(&last.error_text()),
             [listed] => {
                 let listed: Value = serde_json::from_slice(&listed.body).unwrap_or_default();
-                let is_named = |it: &&Value| {
-                    it["name"].as_str().is_some_and(|it| it.eq_ignore_ascii_case(name))
+                let is_named = |transition: &&Value| {
+                    transition["name"].as_str().is_some_and(|own| own.eq_ignore_ascii_case(name))
                 };
                 match listed["transitions"].as_array().into_iter().flatten().find(is_named) {
-                    Some(it) => self.request(&path, &json!({ "transition": { "id": it["id"] } })),
+                    Some(found) => {
+                        self.request(&path, &json!({ "transition": { "id": found["id"] } }))
+                    }
                     None => skipped("its status has no such transition"),
                 }
             }
@@ -243,11 +243,13 @@ impl HumanChannel for JiraChannel {
         if found.status != 200 {
             return self.failure(found, rest.first());
         }
+
         let found: Value = serde_json::from_slice(&found.body).unwrap_or_default();
         let key = found["issues"][0]["key"].as_str();
         // The key is untrusted and becomes part of a path.
         let key =
             key.filter(|key| key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)));
+
         match (key, rest) {
             (None, _) if notice.reason == NoticeReason::Closed => {
                 self.unless_anonymous(rest.first(), SendOutcome::Accepted)
@@ -259,16 +261,13 @@ impl HumanChannel for JiraChannel {
             (Some(key), []) => {
                 self.request(&format!("issue/{key}/comment"), &json!({ "body": self.text(notice) }))
             }
-            (Some(key), [written, rest @ ..])
-                if (200..300).contains(&written.status)
-                    && notice.reason == NoticeReason::Closed =>
-            {
+            (_, [written, myself @ ..]) if !(200..300).contains(&written.status) => {
+                self.failure(written, myself.first())
+            }
+            (Some(key), [_written, rest @ ..]) if notice.reason == NoticeReason::Closed => {
                 self.close(key, rest)
             }
-            (_, [written, ..]) if (200..300).contains(&written.status) => {
-                DeliveryStep::Done(SendOutcome::Accepted)
-            }
-            (_, [written, myself @ ..]) => self.failure(written, myself.first()),
+            _ => DeliveryStep::Done(SendOutcome::Accepted),
         }
     }
 }

@@ -73,10 +73,21 @@ impl MailChannel {
         Self { user: Some(user), password, ..self }
     }
 
+    fn tls_mode(&self) -> SmtpTls {
+        if self.tcp {
+            SmtpTls::None
+        } else if self.server.ends_with(IMPLICIT_TLS_PORT) {
+            SmtpTls::Implicit
+        } else {
+            SmtpTls::StartTls
+        }
+    }
+
     fn build_email(&self, notice: &IncidentNotice, ctx: DeliveryContext<'_>) -> Option<Email> {
         let address = |text: &String| text.parse::<Address>().ok();
-        let (from, to) = (address(&self.from)?, self.to.iter().filter_map(address));
-        let to: Vec<Address> = to.collect();
+        let from = address(&self.from)?;
+        let to: Vec<Address> = self.to.iter().filter_map(address).collect();
+
         let at = UNIX_EPOCH + Duration::from_secs(ctx.now.secs().try_into().unwrap_or_default());
         let mut builder = Message::builder()
             .from(Mailbox::new(Some("Watchfire".into()), from.clone()))
@@ -89,18 +100,15 @@ impl MailChannel {
         for recipient in &to {
             builder = builder.to(Mailbox::new(None, recipient.clone()));
         }
+
         let mut text = notice.title() + "\n\n";
         for (name, value) in notice.facts() {
             text += &format!("{name}: {value}\n");
         }
-        let tls = match self.tcp {
-            true => SmtpTls::None,
-            false if self.server.ends_with(IMPLICIT_TLS_PORT) => SmtpTls::Implicit,
-            false => SmtpTls::StartTls,
-        };
+
         Some(Email {
             server: self.server.clone(),
-            tls,
+            tls: self.tls_mode(),
             greeting: self.greeting.clone().unwrap_or_else(|| from.domain().to_owned()),
             account: self.user.clone().map(|user| (user, self.password.clone())),
             envelope: Envelope::new(Some(from), to).ok()?,
@@ -122,6 +130,7 @@ impl NotificationChannel for MailChannel {
         if let Some(invalid) = self.to.iter().chain([&self.from]).find(invalid) {
             return Err(format!("invalid email address {invalid:?}"));
         }
+
         let is_host_name = |name: &String| {
             !name.is_empty()
                 && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-.".contains(&b))
@@ -156,6 +165,7 @@ impl HumanChannel for MailChannel {
                 None => DeliveryStep::Done(SendOutcome::Refused("cannot build the email".into())),
             };
         };
+
         let reason = format!("SMTP {status}: {}", String::from_utf8_lossy(body));
         DeliveryStep::Done(match status {
             200..300 if body.is_empty() => SendOutcome::Accepted,

@@ -49,16 +49,19 @@ impl PagerDutyChannel {
                 "routing_key": self.key.expose(), "event_action": "resolve", "dedup_key": key,
             });
         }
+
         let severity = match notice.incident.severity {
             Severity::Critical => "critical",
             Severity::High => "error",
             Severity::Medium => "warning",
             Severity::Low | Severity::Informational => "info",
         };
-        let facts = notice.facts().into_iter();
-        let facts: Map<String, Value> = facts
+        let facts: Map<String, Value> = notice
+            .facts()
+            .into_iter()
             .map(|(name, value)| (detail_key(name, notice).to_owned(), value.into()))
             .collect();
+
         json!({
             "routing_key": self.key.expose(), "event_action": "trigger", "dedup_key": key,
             "client": "Watchfire",

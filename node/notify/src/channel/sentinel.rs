@@ -59,7 +59,8 @@ impl SentinelChannel {
     /// Returns the scope of the cloud that the endpoint belongs to.
     fn scope(&self) -> String {
         let host = url_host(&self.url);
-        let suffix = ["us", "cn"].into_iter().find(|it| host.ends_with(&format!(".azure.{it}")));
+        let suffix =
+            ["us", "cn"].into_iter().find(|country| host.ends_with(&format!(".azure.{country}")));
         format!("https://monitor.azure.{}/.default", suffix.unwrap_or("com"))
     }
 
@@ -133,11 +134,14 @@ impl MachineChannel for SentinelChannel {
 
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
         single_request(ctx, || {
-            let (base, rule, stream) = (self.url.trim_end_matches('/'), &self.rule, self.stream());
+            let base = self.url.trim_end_matches('/');
+            let rule = &self.rule;
+            let stream = self.stream();
             let url = format!(
                 "{base}/dataCollectionRules/{rule}/streams/{stream}?api-version={API_VERSION}"
             );
-            HttpRequest::json(&url, &changes.iter().map(|it| self.row(it, ctx)).collect())
+            let rows = changes.iter().map(|change| self.row(change, ctx)).collect();
+            HttpRequest::json(&url, &rows)
         })
     }
 }

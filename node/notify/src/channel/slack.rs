@@ -33,14 +33,13 @@ fn escape(text: &str) -> String {
 
 /// Builds the message as rich text, which is never parsed as markup.
 fn body(notice: &IncidentNotice) -> Value {
-    let text = |text: String, bold: bool| match bold {
-        true => json!({ "type": "text", "text": text, "style": { "bold": true } }),
-        false => json!({ "type": "text", "text": text }),
-    };
-    let mut elements = vec![text(notice.title(), true)];
+    let bold = |text: String| json!({ "type": "text", "text": text, "style": { "bold": true } });
+    let plain = |text: String| json!({ "type": "text", "text": text });
+    let mut elements = vec![bold(notice.title())];
     for (name, value) in notice.facts() {
-        elements.extend([text(format!("\n{name}: "), true), text(value, false)]);
+        elements.extend([bold(format!("\n{name}: ")), plain(value)]);
     }
+
     json!({
         "text": escape(&notice.title()),
         "unfurl_links": false,

@@ -90,16 +90,16 @@ impl MachineChannel for SplunkChannel {
     fn step(&self, changes: &[FindingUpdate], ctx: DeliveryContext<'_>) -> DeliveryStep {
         if let Some(response) = ctx.responses.first() {
             let json: Value = serde_json::from_slice(&response.body).unwrap_or_default();
-            let code = json["code"].as_i64();
+            let is_misconfigured =
+                json["code"].as_i64().is_some_and(|code| CONFIG_ERROR_CODES.contains(&code));
             return DeliveryStep::Done(match classify_response(response) {
-                SendOutcome::Refused(reason)
-                    if code.is_some_and(|code| CONFIG_ERROR_CODES.contains(&code)) =>
-                {
+                SendOutcome::Refused(reason) if is_misconfigured => {
                     SendOutcome::Retry(format!("check the token and the index: {reason}"), None)
                 }
                 other => other,
             });
         }
+
         let body: Vec<String> = changes.iter().map(|change| self.event(change, ctx.node)).collect();
         let request = HttpRequest::post(self.endpoint(), body.join("\n"))
             .with_header("authorization", format!("Splunk {}", self.token.expose()))

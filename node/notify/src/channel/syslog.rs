@@ -70,7 +70,8 @@ fn message(text: &str, severity: Severity, ctx: DeliveryContext<'_>) -> String {
         Severity::Low => 5,
         Severity::Informational => 6,
     };
-    let (priority, at) = (FACILITY * 8 + severity, time(ctx.now));
+    let priority = FACILITY * 8 + severity;
+    let at = time(ctx.now);
     format!("<{priority}>1 {at} {} watchfire - finding - {text}", ctx.node)
 }
 

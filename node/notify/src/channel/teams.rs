@@ -33,10 +33,12 @@ fn body(notice: &IncidentNotice) -> Value {
         json!({ "type": "TextRun", "text": text, "weight": weight })
     };
     let block = |inlines: Vec<Value>| json!({ "type": "RichTextBlock", "inlines": inlines });
+
     let mut blocks = vec![block(vec![run(notice.title(), true)])];
     for (name, value) in notice.facts() {
         blocks.push(block(vec![run(format!("{name}: "), true), run(value, false)]));
     }
+
     json!({
         "type": "message",
         "attachments": [{

@@ -116,9 +116,13 @@ impl WebhookChannel {
         ctx: DeliveryContext<'_>,
     ) -> HttpRequest {
         let body = json!({ "type": kind, "timestamp": time(ctx.now), "data": data });
-        let (mut request, at) = (HttpRequest::json(self.url.expose(), &body), ctx.now.secs());
+        let mut request = HttpRequest::json(self.url.expose(), &body);
+        if let Some(authentication) = &self.authentication {
+            request.headers.push(("authorization", authentication.header()));
+        }
+
+        let at = ctx.now.secs();
         let signature = sign(&self.key().unwrap_or_default(), &id, at, &request.body);
-        request.headers.extend(self.authentication.iter().map(|it| ("authorization", it.header())));
         request
             .with_header("webhook-id", id)
             .with_header("webhook-timestamp", at.to_string())
@@ -133,15 +137,19 @@ impl NotificationChannel for WebhookChannel {
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
         policy.check_url(self.url.expose())?;
-        let is_unknown = |pattern: &&String| !EVENTS.iter().any(|it| matches_event(pattern, it));
+        let is_unknown =
+            |pattern: &&String| !EVENTS.iter().any(|event| matches_event(pattern, event));
         if let Some(event) = self.events.iter().find(is_unknown) {
             return Err(format!("unknown event {event:?}: use {}", EVENTS.join(", ")));
         }
-        if self.authentication.iter().any(|it| it.header().contains(char::is_control)) {
+        if self.authentication.iter().any(|auth| auth.header().contains(char::is_control)) {
             return Err("the token contains a line break or control character".into());
         }
         let invalid = "invalid secret: expected `whsec_` and then 24 to 64 random bytes in Base64";
-        self.key().map(drop).ok_or_else(|| invalid.to_owned())
+        if self.key().is_none() {
+            return Err(invalid.to_owned());
+        }
+        Ok(())
     }
 
     fn destination(&self) -> String {
@@ -167,7 +175,10 @@ impl MachineChannel for WebhookChannel {
             _ => {
                 let ids: String = changes.iter().map(FindingUpdate::id).collect();
                 let id = format!("batch-{}", &blake3::hash(ids.as_bytes()).to_hex()[..32]);
-                let item = |it| json!({ "data": data(it), "id": it.id(), "type": it.event() });
+                let item = |change: &FindingUpdate| {
+                    let id = change.id();
+                    json!({ "data": data(change), "id": id, "type": change.event() })
+                };
                 self.request(id, "batch", &changes.iter().map(item).collect(), ctx)
             }
         })

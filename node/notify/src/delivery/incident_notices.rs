@@ -3,9 +3,7 @@
 use super::{DeliveryLoop, RoundFailure, RoundResult};
 use crate::channel::Channel;
 use crate::delivery_state::DeliveryEntry;
-use crate::limits::{
-    GROUPING_INTERVAL, MAX_GROUPED_FINDINGS, MAX_MESSAGES, PAUSE_FACTOR, RATE_WINDOW,
-};
+use crate::limits::{GROUPING_INTERVAL, MAX_GROUPED_FINDINGS, MAX_MESSAGES, PAUSE_FACTOR};
 use crate::message::DeliveryOutcome;
 use crate::notices::{self, IncidentNotice, TrackedFinding, group, rate_limit};
 use crate::protocol::{HumanChannel, SendOutcome};
@@ -24,14 +22,17 @@ pub fn as_notified<'a>(
     delivered: Option<DeliveryEntry>,
     assessment: &Assessment,
 ) -> Cow<'a, ReplicatedFinding> {
-    let escalated = assessment.escalations.get(record.id).map(|it| it.severity);
+    let escalated = assessment.escalations.get(record.id).map(|escalation| escalation.severity);
     let at_closing = delivered.filter(|_| record.status() == TriageStatus::Closed);
-    let severity = escalated.max(at_closing.map(|it| it.state.severity()));
+    let severity = escalated.max(at_closing.map(|entry| entry.state.severity()));
+
     let mut record = Cow::Borrowed(record);
     if is_demoted(&record, assessment) {
         record.to_mut().severity = Severity::Low;
     }
-    if let Some(severity) = severity.filter(|it| *it > record.severity) {
+    if let Some(severity) = severity
+        && severity > record.severity
+    {
         record.to_mut().severity = severity;
     }
     record
@@ -56,32 +57,32 @@ impl DeliveryLoop {
         let started = clock.now();
         let candidates = self.candidates(&snapshot.assessment).await;
         let filings = self.notifier.deps.findings.filings().select(candidates.keys().copied());
-        let grouped = group(
-            &candidates,
-            &self.state,
-            (&filings, &snapshot.assessment.escalations),
-            self.notifier.now(),
-        );
+        let escalations = &snapshot.assessment.escalations;
+        let grouped = group(&candidates, &self.state, &filings, escalations, self.notifier.now());
         let pause = (clock.now() - started) * PAUSE_FACTOR;
         self.mark(grouped.silent);
-        if clock.now() >= self.window.0 + RATE_WINDOW {
-            self.window = (clock.now(), 0);
-        }
-        let all = grouped.notices.len();
-        let mut notices = rate_limit(grouped.notices, MAX_MESSAGES.saturating_sub(self.window.1));
+
+        self.window.restart_if_elapsed(clock.now());
+        let total = grouped.notices.len();
+        let capacity = MAX_MESSAGES.saturating_sub(self.window.sent);
+        let mut notices = rate_limit(grouped.notices, capacity);
         // Send failed messages last, so that they cannot block the others.
         notices.sort_by_key(|notice| {
             (self.failed.contains(&notice.id()), self.rejections.turn(notice.lead))
         });
         let covered: usize = notices.iter().map(IncidentNotice::incident_count).sum();
-        let (mut held, mut pending) = (0, all);
+
+        let mut held = 0;
+        let mut pending = total;
         for notice in notices {
             self.set_pending(pending);
             if self.must_wait(notice.lead) {
                 held += 1;
                 continue;
             }
-            let (id, summary) = (notice.id(), notice.title());
+
+            let id = notice.id();
+            let summary = notice.title();
             let findings = notice
                 .marks
                 .iter()
@@ -94,7 +95,8 @@ impl DeliveryLoop {
                     self.record_notice(&notice, rejected.pop().map(|(_, reason)| reason))
                 }
                 SendOutcome::Refused(reason) => {
-                    if !self.reject(notice.lead, &id, &summary, reason) {
+                    let is_dropped = self.reject(notice.lead, &id, &summary, reason);
+                    if !is_dropped {
                         held += 1;
                         continue;
                     }
@@ -104,15 +106,17 @@ impl DeliveryLoop {
                     return Err(self.record_failure(other, &id, &summary));
                 }
             }
+
             self.failed.remove(&id);
             pending -= notice.incident_count();
-            self.window.1 += 1;
+            self.window.sent += 1;
             self.mark(notice.delivered_entries());
         }
+
         self.rejections.end_round(held, clock.now());
         // Notices over the rate limit stay pending.
         self.set_pending(pending);
-        Ok(RoundResult { is_drained: covered == all, pause: pause.max(GROUPING_INTERVAL) })
+        Ok(RoundResult { is_drained: covered == total, pause: pause.max(GROUPING_INTERVAL) })
     }
 
     /// Records an accepted notice. `undelivered` names a part that failed, such as a recipient.
@@ -130,25 +134,30 @@ impl DeliveryLoop {
 
     /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
     async fn candidates(&self, assessment: &Assessment) -> BTreeMap<FindingId, TrackedFinding> {
-        let (state, now) = (&self.state, self.notifier.now());
+        let state = &self.state;
+        let now = self.notifier.now();
         let matches = self.notifier.matcher(&self.config.spec);
+
+        // Undelivered findings sort first, so they are the last to be displaced.
         let mut best: BTreeMap<(bool, FindingRank), TrackedFinding> = BTreeMap::new();
         let visit = |record: &ReplicatedFinding| {
             let entry = state.get(record.id);
             if entry.is_none() && matches(record) && assessment.may_be_noise(record) {
                 return;
             }
+
             let record = &*as_notified(record, entry, assessment);
             let is_new = state.is_pending(record);
             let matters = is_new || entry.is_some_and(|entry| notices::is_covered(&entry, now));
             if matters && matches(record) {
-                best.insert((!is_new, FindingRank::from_record(record)), (record.clone(), entry));
+                let tracked = TrackedFinding { record: record.clone(), delivered: entry };
+                best.insert((!is_new, FindingRank::from_record(record)), tracked);
                 if best.len() > MAX_GROUPED_FINDINGS {
                     best.pop_last();
                 }
             }
         };
         self.notifier.deps.findings.for_each(visit).await;
-        best.into_values().map(|known| (known.0.id, known)).collect()
+        best.into_values().map(|tracked| (tracked.record.id, tracked)).collect()
     }
 }
