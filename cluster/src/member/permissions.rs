@@ -4,11 +4,10 @@ use crate::control::ControlRequest;
 use crate::transport::{Permission, Resource};
 use coordination::control_log::Command;
 use coordination::control_log::limits::MAX_EVIDENCE_BYTES;
-use coordination::flags::flag_resource;
 
 pub(super) fn required(request: &ControlRequest) -> Permission {
     Permission::Write(match request {
-        ControlRequest::Propose(request) => resource(&request.command),
+        ControlRequest::Propose(request) => request.command.resource(),
         ControlRequest::Promote(_)
         | ControlRequest::Demote(_)
         | ControlRequest::Remove(_)
@@ -17,64 +16,6 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
         // The registry checks the permissions of calls to services.
         _ => return Permission::Read,
     })
-}
-
-fn resource(command: &Command) -> Resource {
-    match command {
-        Command::AddRegion { .. }
-        | Command::RemoveRegion { .. }
-        | Command::DefineWorkload { .. }
-        | Command::PlaceWorkload { .. }
-        | Command::AssignWorkload { .. }
-        | Command::RemoveWorkload { .. }
-        | Command::RehomeWorkload { .. } => Resource::Regions,
-        // These decide where raw events may go, which the right to drain a region does not cover.
-        Command::AddSite { .. } | Command::UpdateSite { .. } | Command::RemoveSite { .. } => {
-            Resource::Members
-        }
-        Command::JoinNode { .. }
-        | Command::AdmitNode { .. }
-        | Command::LeaveNode { .. }
-        | Command::Bar { .. }
-        | Command::Unbar { .. }
-        | Command::Revoke { .. } => Resource::Members,
-        Command::RegisterBundle { .. }
-        | Command::ShadowBundle { .. }
-        | Command::ReadyBundle { .. }
-        | Command::CanaryBundle { .. }
-        | Command::ActivateBundle { .. }
-        | Command::RollbackBundle { .. }
-        | Command::RetireBundle { .. } => Resource::Bundles,
-        Command::PublishPlaybook { .. }
-        | Command::ActivatePlaybook { .. }
-        | Command::WithdrawPlaybook { .. }
-        | Command::PutDocument { .. } => Resource::Playbooks,
-        Command::SetFlag { name, .. } => flag_resource(name),
-        Command::AddException(_) | Command::RemoveException(_) => Resource::Threats,
-        Command::PutPerson { .. }
-        | Command::PutPersonIn { .. }
-        | Command::AddPassIn { .. }
-        | Command::RemovePerson(_)
-        | Command::SetPassword { .. }
-        | Command::AddPass { .. }
-        | Command::EndPass(_)
-        | Command::BindKey { .. }
-        | Command::UseLink { .. }
-        | Command::Privacy(_)
-        | Command::PutTenant { .. }
-        | Command::RemoveTenant { .. }
-        | Command::InTenant { .. }
-        | Command::Note(_) => Resource::People,
-        Command::RequestApproval { .. }
-        | Command::Decide { .. }
-        | Command::ExpireApproval { .. } => Resource::Approvals,
-        // A run's state determines its external effects, so only nodes should write it.
-        Command::WrapKey { .. }
-        | Command::DropKey { .. }
-        | Command::RaiseFloor { .. }
-        | Command::RaiseLevel(_)
-        | Command::PutRun { .. } => Resource::Keys,
-    }
 }
 
 /// Overrides any name that a command claims with that of the authenticated operator.
@@ -95,7 +36,7 @@ pub(super) fn attribute(command: &mut Command, name: &str) {
             *evidence = attributed[..attributed.floor_char_boundary(MAX_EVIDENCE_BYTES)].into();
         }
         Command::InTenant { tenant, command: nested } => {
-            if let Some(mut inner) = nested.decode().filter(|inner| !inner.is_cluster_wide()) {
+            if let Some(mut inner) = nested.decode_permitted() {
                 attribute(&mut inner, name);
                 *command = inner.in_tenant(tenant);
             }

@@ -12,6 +12,7 @@ mod barred;
 mod bundles;
 mod clients;
 mod command;
+pub(crate) mod description;
 mod documents;
 mod exceptions;
 pub mod features;
@@ -42,10 +43,11 @@ pub use privacy::{Privacy, PrivacyChange};
 pub use reply::{CommandReply, ObjectKind, Rejection};
 pub use runs::{RESPONSES_STOPPED_FLAG, RunRecord, Runs};
 pub use scopes::RegionScopes;
+pub(crate) use settings::AUTO_FLAG_PREFIX;
 pub use settings::{
     BACKGROUND_SEVERITY_FLAG, CHANNEL_FLAG_PREFIX, ClusterSettings, GcFloor,
-    INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT, PARSERS_DOCUMENT, REGION_FLAG_PREFIX, is_key_flag,
-    signature_flag,
+    INTERNAL_NETWORKS_FLAG, LEARNING_FLAG_PREFIX, PACKS_DOCUMENT, PARSERS_DOCUMENT,
+    REGION_FLAG_PREFIX, is_key_flag, signature_flag,
 };
 pub use sites::Sites;
 pub use snapshot::Error;

@@ -8,11 +8,12 @@
 mod evidence;
 pub mod limits;
 
+pub use crate::control_log::LEARNING_FLAG_PREFIX;
 pub use evidence::{
     LiveCounts, PairedCounts, RegionTotals, RolloutConfig, TrialReport, find_regression,
 };
 
-use crate::control_log::{BundleRecord, BundleStage, Command, ControlLog};
+use crate::control_log::{AUTO_FLAG_PREFIX, BundleRecord, BundleStage, Command, ControlLog};
 use crate::model_switch::ModelScope;
 use domain::Text;
 use limits::{CANARY_ROWS, CANARY_TIME, SHADOW_ROWS, SHADOW_TIME, WATCH_TIME};
@@ -22,22 +23,12 @@ use std::time::Duration;
 /// The latest reports of each node.
 pub type TrialReports = BTreeMap<u64, Vec<TrialReport>>;
 
-/// The name prefix of automatic promotion flags.
-const AUTO_FLAG_PREFIX: &str = "bundle.auto.";
-
 /// The prefix of the evidence of an automatic step.
 const AUTO_EVIDENCE_PREFIX: &str = "{\"auto\":true";
 
 pub fn auto_flag(version: u64) -> Text {
     Text::from(format!("{AUTO_FLAG_PREFIX}{version}"))
 }
-
-pub fn is_auto_flag(name: &str) -> bool {
-    name.starts_with(AUTO_FLAG_PREFIX)
-}
-
-/// The name prefix of the flags that control online learning and record its status.
-pub const LEARNING_FLAG_PREFIX: &str = "learning.";
 
 /// The rollout state machine. A new leader's is empty, which restarts the observation periods.
 #[derive(Clone, Debug)]

@@ -59,7 +59,9 @@ fn describe_command(command: &Command) -> String {
         Command::Bar { name, operator } => format!("bar {} {name}", kind(operator)),
         Command::Unbar { name, operator } => format!("unbar {} {name}", kind(operator)),
         Command::AddException(exception) => {
-            let (id, scope, until) = (exception.id(), exception.scope(), time(exception.until));
+            let id = exception.id();
+            let scope = exception.scope();
+            let until = time(exception.until);
             format!("add exception {id} for {scope} until {until} ({})", exception.reason)
         }
         Command::RemoveException(id) => format!("remove exception {id}"),
@@ -74,7 +76,8 @@ fn describe_command(command: &Command) -> String {
         }
         Command::BindKey { key, site } => format!("bind API key {key} to site {site}"),
         Command::AddSite { name, home, parent, settings } => {
-            let parent = parent.as_ref().map(|it| format!(", dividing {it}")).unwrap_or_default();
+            let parent =
+                parent.as_ref().map(|site| format!(", dividing {site}")).unwrap_or_default();
             format!("add site {name} in region {home}{parent}: {}", describe_site(settings))
         }
         Command::UpdateSite { name, settings } => {
@@ -84,23 +87,31 @@ fn describe_command(command: &Command) -> String {
         Command::PutTenant { name, settings } => describe_tenant(name, settings),
         Command::RemoveTenant { name } => format!("remove tenant {name} and its data"),
         Command::InTenant { tenant, command } => {
-            let inner = command.decode().filter(|it| !it.is_cluster_wide());
-            let phrase = inner.map_or("send an invalid command".into(), |it| describe_command(&it));
+            let phrase = match command.decode_permitted() {
+                Some(nested) => describe_command(&nested),
+                None => "send an invalid command".into(),
+            };
             format!("in tenant {tenant}, {phrase}")
         }
         Command::RemovePerson(name) => format!("remove user {name}"),
         Command::EndPass(id) => format!("revoke API key or invitation {id}"),
         Command::PutDocument { name, hash: Some(_), .. } => format!("update {name}"),
         Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
-        Command::Privacy(change) => match &**change {
-            PrivacyChange::Erase(it) => format!("erase the data of subject {}", it.subject.id),
-            PrivacyChange::Hold(it) => format!("place a legal hold on subject {}", it.subject.id),
-            PrivacyChange::Release(id) => format!("release the legal hold on subject {id}"),
-            PrivacyChange::Pseudonymize { role, .. } => format!("limit role {role} to pseudonyms"),
-            PrivacyChange::Unpseudonymize(role) => format!("allow role {role} to see names"),
-        },
+        Command::Privacy(change) => describe_privacy(change),
         // The CLI does not send the others, so they are recorded in full.
         other => format!("send {other:?}"),
+    }
+}
+
+fn describe_privacy(change: &PrivacyChange) -> String {
+    match change {
+        PrivacyChange::Erase(erasure) => {
+            format!("erase the data of subject {}", erasure.subject.id)
+        }
+        PrivacyChange::Hold(hold) => format!("place a legal hold on subject {}", hold.subject.id),
+        PrivacyChange::Release(id) => format!("release the legal hold on subject {id}"),
+        PrivacyChange::Pseudonymize { role, .. } => format!("limit role {role} to pseudonyms"),
+        PrivacyChange::Unpseudonymize(role) => format!("allow role {role} to see names"),
     }
 }
 

@@ -1,5 +1,5 @@
 //! Control log commands. Variants of [`Command`] are encoded by position, so new ones go at the
-//! end. [`Command::feature`] declares which releases understand each one.
+//! end. `description.rs` declares their properties, such as which releases understand each one.
 
 use super::GcFloor;
 use super::access::{AccessToken, TokenId};
@@ -187,38 +187,4 @@ pub enum Command {
     /// Like `Bar` or `Unbar`, but the certificates from before the bar stay revoked. Nodes propose
     /// it in place of those two.
     Revoke { name: Text, operator: bool, is_barred: bool, now: Timestamp },
-}
-
-impl Command {
-    /// Returns whether the command should wake watchers, as changes to members, owners, active
-    /// models and playbooks do. Flags, keys, approvals, runs, exceptions, users and the audit log
-    /// are read on demand instead: they can change thousands of times per second, and each wake-up
-    /// makes every node recheck everything it watches.
-    pub fn is_watched(&self) -> bool {
-        if let Self::InTenant { command, .. } = self {
-            let is_watched = |inner: Self| !inner.is_cluster_wide() && inner.is_watched();
-            return command.decode().is_some_and(is_watched);
-        }
-        !matches!(
-            self,
-            Self::SetFlag { .. }
-                | Self::WrapKey { .. }
-                | Self::DropKey { .. }
-                | Self::RequestApproval { .. }
-                | Self::Decide { .. }
-                | Self::ExpireApproval { .. }
-                | Self::AddException(_)
-                | Self::RemoveException(_)
-                | Self::PutPerson { .. }
-                | Self::RemovePerson(_)
-                | Self::SetPassword { .. }
-                | Self::AddPass { .. }
-                | Self::EndPass(_)
-                | Self::UseLink { .. }
-                | Self::Note(_)
-                | Self::PutPersonIn { .. }
-                | Self::AddPassIn { .. }
-                | Self::PutRun { .. }
-        )
-    }
 }

@@ -4,18 +4,19 @@
 //! the lowest level of its members. The leader records it in the control log when it rises, so it
 //! stays known while members are down, and it never falls.
 //!
-//! The matches here have no wildcard arms on purpose: a new command, role or kind of credential
-//! does not compile until it declares the feature that a node needs to decode it.
+//! A new command, role or kind of credential does not compile until it declares the feature that
+//! a node needs to decode it: commands in `description.rs`, and the others here.
 
 use crate::control_log::access::{AccessToken, TokenKind};
 use crate::control_log::is_key_flag;
 use crate::control_log::settings::FEDERATED_FLAG;
 use crate::control_log::{
-    CHANNEL_FLAG_PREFIX, Command, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT, PARSERS_DOCUMENT,
+    CHANNEL_FLAG_PREFIX, Hash, INTERNAL_NETWORKS_FLAG, PACKS_DOCUMENT, PARSERS_DOCUMENT,
 };
 use crate::model_switch::ModelScope;
 use crate::roles::Role;
 use domain::context::DOCUMENT_PREFIX;
+use domain::exception::Exception;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use utoipa::ToSchema;
@@ -114,7 +115,7 @@ impl Feature {
         })
     }
 
-    const fn or_newer(self, other: Self) -> Self {
+    pub(super) const fn or_newer(self, other: Self) -> Self {
         if other.level().0 > self.level().0 { other } else { self }
     }
 }
@@ -159,79 +160,11 @@ impl fmt::Display for Feature {
     }
 }
 
-impl Command {
-    /// Returns the newest feature that a node needs to decode and apply this command.
-    pub fn feature(&self) -> Feature {
-        match self {
-            Self::SetFlag { name, .. } if is_key_flag(name) => Feature::Vault,
-            Self::SetFlag { name, value: Some(_) } => flag_feature(name),
-            Self::PutDocument { name, .. } if name == PARSERS_DOCUMENT => Feature::Parsers,
-            Self::PutDocument { name, .. } if name == PACKS_DOCUMENT => Feature::Packs,
-            Self::PutDocument { name, hash: Some(_), .. } if name.starts_with(DOCUMENT_PREFIX) => {
-                Feature::Context
-            }
-            Self::AddException(exception) if exception.filter.is_some() => {
-                Feature::ExceptionFilters
-            }
-            Self::AddException(exception) if exception.uses_context() => Feature::Context,
-            Self::AddRegion { .. }
-            | Self::RemoveRegion { .. }
-            | Self::JoinNode { .. }
-            | Self::AdmitNode { .. }
-            | Self::LeaveNode { .. }
-            | Self::DefineWorkload { .. }
-            | Self::PlaceWorkload { .. }
-            | Self::AssignWorkload { .. }
-            | Self::RemoveWorkload { .. }
-            | Self::RehomeWorkload { .. }
-            | Self::RegisterBundle { .. }
-            | Self::ShadowBundle { .. }
-            | Self::ReadyBundle { .. }
-            | Self::CanaryBundle { .. }
-            | Self::ActivateBundle { .. }
-            | Self::RollbackBundle { .. }
-            | Self::RetireBundle { .. }
-            | Self::PublishPlaybook { .. }
-            | Self::ActivatePlaybook { .. }
-            | Self::WithdrawPlaybook { .. }
-            | Self::SetFlag { .. }
-            | Self::WrapKey { .. }
-            | Self::DropKey { .. }
-            | Self::RequestApproval { .. }
-            | Self::Decide { .. }
-            | Self::ExpireApproval { .. }
-            | Self::Bar { .. }
-            | Self::Unbar { .. }
-            | Self::RaiseFloor { .. } => Feature::Base,
-            Self::AddException(_) | Self::RemoveException(_) => Feature::Exceptions,
-            Self::PutPerson { role, .. } | Self::PutPersonIn { role, .. } => role_feature(*role),
-            Self::AddPass { pass, .. } | Self::AddPassIn { pass, .. } => token_feature(pass),
-            Self::RemovePerson(_)
-            | Self::SetPassword { .. }
-            | Self::EndPass(_)
-            | Self::UseLink { .. }
-            | Self::Note(_) => Feature::Access,
-            Self::PutDocument { .. } => Feature::Documents,
-            Self::Revoke { .. } => Feature::Revocation,
-            Self::PutRun { .. } => Feature::Runs,
-            Self::Privacy(_) => Feature::Privacy,
-            Self::PutTenant { .. } | Self::RemoveTenant { .. } => Feature::Tenants,
-            Self::InTenant { command, .. } => {
-                let inner = command.decode().filter(|it| !it.is_cluster_wide());
-                Feature::Tenants.or_newer(inner.map_or(Feature::Base, |it| it.feature()))
-            }
-            Self::RaiseLevel(_) => Feature::Negotiation,
-            Self::AddSite { .. }
-            | Self::UpdateSite { .. }
-            | Self::RemoveSite { .. }
-            | Self::BindKey { .. } => Feature::Sites,
-        }
-    }
-}
-
 /// Returns the feature that gives a flag its effect. An older node would store it and ignore it.
-fn flag_feature(name: &str) -> Feature {
+pub(super) fn flag_feature(name: &str, value: Option<&str>) -> Feature {
     match name {
+        _ if is_key_flag(name) => Feature::Vault,
+        _ if value.is_none() => Feature::Base,
         INTERNAL_NETWORKS_FLAG => Feature::InternalNetworks,
         FEDERATED_FLAG => Feature::FederatedTraining,
         _ if ModelScope::from_flag(name).is_some() => Feature::ModelSwitch,
@@ -240,7 +173,26 @@ fn flag_feature(name: &str) -> Feature {
     }
 }
 
-const fn role_feature(role: Role) -> Feature {
+pub(super) fn document_feature(name: &str, hash: Option<&Hash>) -> Feature {
+    match name {
+        PARSERS_DOCUMENT => Feature::Parsers,
+        PACKS_DOCUMENT => Feature::Packs,
+        _ if hash.is_some() && name.starts_with(DOCUMENT_PREFIX) => Feature::Context,
+        _ => Feature::Documents,
+    }
+}
+
+pub(super) fn exception_feature(exception: &Exception) -> Feature {
+    if exception.filter.is_some() {
+        Feature::ExceptionFilters
+    } else if exception.uses_context() {
+        Feature::Context
+    } else {
+        Feature::Exceptions
+    }
+}
+
+pub(super) const fn role_feature(role: Role) -> Feature {
     match role {
         Role::Viewer
         | Role::Auditor
@@ -256,7 +208,7 @@ const fn role_feature(role: Role) -> Feature {
     }
 }
 
-const fn token_feature(token: &AccessToken) -> Feature {
+pub(super) const fn token_feature(token: &AccessToken) -> Feature {
     let kind = match token.kind {
         TokenKind::Link | TokenKind::Session | TokenKind::Key => Feature::Access,
     };
@@ -266,7 +218,7 @@ const fn token_feature(token: &AccessToken) -> Feature {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::control_log::{CommandReply, ControlLog};
+    use crate::control_log::{Command, CommandReply, ControlLog};
     use crate::test_bench::Bench;
     use domain::Timestamp;
 

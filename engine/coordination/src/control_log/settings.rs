@@ -22,6 +22,12 @@ pub const REGION_FLAG_PREFIX: &str = "region:";
 /// The prefix of the flags that pause and replay notification channels.
 pub const CHANNEL_FLAG_PREFIX: &str = "notify.";
 
+/// The name prefix of automatic promotion flags.
+pub(crate) const AUTO_FLAG_PREFIX: &str = "bundle.auto.";
+
+/// The name prefix of the flags that control online learning and record its status.
+pub const LEARNING_FLAG_PREFIX: &str = "learning.";
+
 /// The prefix of the flags that control encryption at rest.
 pub(super) const VAULT_FLAG_PREFIX: &str = "vault.";
 

@@ -140,69 +140,8 @@ impl TenantSettings {
 }
 
 /// Returns whether a flag applies to the whole cluster. Tenants get a copy of it.
-fn is_cluster_flag(name: &str) -> bool {
+pub(super) fn is_cluster_flag(name: &str) -> bool {
     name.starts_with(REGION_FLAG_PREFIX) || name.starts_with(VAULT_FLAG_PREFIX)
-}
-
-impl Command {
-    /// Returns whether the command changes the cluster itself, which only the default tenant may.
-    /// There is no wildcard arm, so that a new command has to be classified.
-    pub fn is_cluster_wide(&self) -> bool {
-        match self {
-            Self::SetFlag { name, .. } => is_cluster_flag(name),
-            Self::AddRegion { .. }
-            | Self::RemoveRegion { .. }
-            | Self::JoinNode { .. }
-            | Self::AdmitNode { .. }
-            | Self::LeaveNode { .. }
-            | Self::DefineWorkload { .. }
-            | Self::PlaceWorkload { .. }
-            | Self::AssignWorkload { .. }
-            | Self::RemoveWorkload { .. }
-            | Self::RehomeWorkload { .. }
-            | Self::WrapKey { .. }
-            | Self::DropKey { .. }
-            | Self::Bar { .. }
-            | Self::Unbar { .. }
-            | Self::Revoke { .. }
-            | Self::RaiseLevel(_)
-            | Self::AddSite { .. }
-            | Self::UpdateSite { .. }
-            | Self::RemoveSite { .. }
-            | Self::PutTenant { .. }
-            | Self::RemoveTenant { .. }
-            | Self::InTenant { .. } => true,
-            Self::RegisterBundle { .. }
-            | Self::ShadowBundle { .. }
-            | Self::ReadyBundle { .. }
-            | Self::CanaryBundle { .. }
-            | Self::ActivateBundle { .. }
-            | Self::RollbackBundle { .. }
-            | Self::RetireBundle { .. }
-            | Self::PublishPlaybook { .. }
-            | Self::ActivatePlaybook { .. }
-            | Self::WithdrawPlaybook { .. }
-            | Self::RequestApproval { .. }
-            | Self::Decide { .. }
-            | Self::ExpireApproval { .. }
-            | Self::RaiseFloor { .. }
-            | Self::AddException(_)
-            | Self::RemoveException(_)
-            | Self::PutPerson { .. }
-            | Self::RemovePerson(_)
-            | Self::SetPassword { .. }
-            | Self::AddPass { .. }
-            | Self::EndPass(_)
-            | Self::UseLink { .. }
-            | Self::Note(_)
-            | Self::PutDocument { .. }
-            | Self::PutPersonIn { .. }
-            | Self::AddPassIn { .. }
-            | Self::PutRun { .. }
-            | Self::BindKey { .. }
-            | Self::Privacy(_) => false,
-        }
-    }
 }
 
 /// A command for a tenant, in encoded form: a recursive type could exhaust a decoder's stack.
@@ -215,6 +154,11 @@ impl NestedCommand {
     /// Returns `None` if the bytes are not a command.
     pub fn decode(&self) -> Option<Command> {
         domain::codec::decode(Self::FORMAT, &self.0).ok()
+    }
+
+    /// Returns the command if a tenant may apply it, which rules out further nesting.
+    pub fn decode_permitted(&self) -> Option<Command> {
+        self.decode().filter(|command| !command.is_cluster_wide())
     }
 }
 

@@ -1,0 +1,167 @@
+//! The properties of each command: its name, feature, permission, scope and effect on watchers.
+
+use super::features::Feature::{self, Access, Base, Exceptions, Sites, Tenants};
+use super::features::{
+    document_feature, exception_feature, flag_feature, role_feature, token_feature,
+};
+use super::settings::{
+    AUTO_FLAG_PREFIX, CHANNEL_FLAG_PREFIX, LEARNING_FLAG_PREFIX, REGION_FLAG_PREFIX, is_key_flag,
+};
+use super::tenants::is_cluster_flag;
+use super::{Command, RESPONSES_STOPPED_FLAG};
+use crate::model_switch::ModelScope;
+use crate::roles::Resource::{
+    self, Approvals, Bundles, Flags, Keys, Members, People, Playbooks, Regions, Threats,
+};
+
+/// The properties of a command. The methods of [`Command`] with the same names explain them.
+struct Description {
+    name: &'static str,
+    feature: Feature,
+    resource: Resource,
+    is_cluster_wide: bool,
+    is_watched: bool,
+}
+
+impl Description {
+    const fn watched(self) -> Self {
+        Self { is_watched: true, ..self }
+    }
+}
+
+/// Describes a command that changes the cluster itself.
+const fn cluster(name: &'static str, feature: Feature, resource: Resource) -> Description {
+    Description { name, feature, resource, is_cluster_wide: true, is_watched: false }
+}
+
+/// Describes a command that any tenant may apply to its own log.
+const fn tenant(name: &'static str, feature: Feature, resource: Resource) -> Description {
+    Description { name, feature, resource, is_cluster_wide: false, is_watched: false }
+}
+
+impl Command {
+    /// Returns the released name. Scripts filter audit entries and spans on it, so it stays the
+    /// same when a variant is renamed.
+    pub fn name(&self) -> &'static str {
+        self.describe().name
+    }
+
+    /// Returns the newest feature that a node needs to decode and apply this command.
+    pub fn feature(&self) -> Feature {
+        let own = self.describe().feature;
+        self.nested().map_or(own, |nested| own.or_newer(nested.feature()))
+    }
+
+    /// Returns the resource to which an operator needs write access to propose this command.
+    pub fn resource(&self) -> Resource {
+        self.describe().resource
+    }
+
+    /// Returns whether the command changes the cluster itself, which only the default tenant may.
+    pub fn is_cluster_wide(&self) -> bool {
+        self.describe().is_cluster_wide
+    }
+
+    /// Returns whether the command should wake watchers, as changes to members, owners, active
+    /// models and playbooks do. Flags, keys, approvals, runs, exceptions, users and the audit log
+    /// are read on demand instead: they can change thousands of times per second, and each wake-up
+    /// makes every node recheck everything it watches.
+    pub fn is_watched(&self) -> bool {
+        self.describe().is_watched || self.nested().is_some_and(|nested| nested.is_watched())
+    }
+
+    fn nested(&self) -> Option<Self> {
+        let Self::InTenant { command, .. } = self else { return None };
+        command.decode_permitted()
+    }
+
+    /// Classifies the command. There is no wildcard arm, so that a new command has to be added.
+    fn describe(&self) -> Description {
+        match self {
+            Self::AddRegion { .. } => cluster("AddRegion", Base, Regions).watched(),
+            Self::RemoveRegion { .. } => cluster("RemoveRegion", Base, Regions).watched(),
+            Self::JoinNode { .. } => cluster("JoinNode", Base, Members).watched(),
+            Self::AdmitNode { .. } => cluster("AdmitNode", Base, Members).watched(),
+            Self::LeaveNode { .. } => cluster("LeaveNode", Base, Members).watched(),
+            Self::DefineWorkload { .. } => cluster("DefineWorkload", Base, Regions).watched(),
+            Self::PlaceWorkload { .. } => cluster("PlaceWorkload", Base, Regions).watched(),
+            Self::AssignWorkload { .. } => cluster("AssignWorkload", Base, Regions).watched(),
+            Self::RemoveWorkload { .. } => cluster("RemoveWorkload", Base, Regions).watched(),
+            Self::RegisterBundle { .. } => tenant("RegisterBundle", Base, Bundles).watched(),
+            Self::ShadowBundle { .. } => tenant("ShadowBundle", Base, Bundles).watched(),
+            Self::ReadyBundle { .. } => tenant("ReadyBundle", Base, Bundles).watched(),
+            Self::CanaryBundle { .. } => tenant("CanaryBundle", Base, Bundles).watched(),
+            Self::ActivateBundle { .. } => tenant("ActivateBundle", Base, Bundles).watched(),
+            Self::RollbackBundle { .. } => tenant("RollbackBundle", Base, Bundles).watched(),
+            Self::RetireBundle { .. } => tenant("RetireBundle", Base, Bundles).watched(),
+            Self::PublishPlaybook { .. } => tenant("PublishPlaybook", Base, Playbooks).watched(),
+            Self::ActivatePlaybook { .. } => tenant("ActivatePlaybook", Base, Playbooks).watched(),
+            Self::WithdrawPlaybook { .. } => tenant("WithdrawPlaybook", Base, Playbooks).watched(),
+            Self::SetFlag { name, value } => describe_flag(name, value.as_deref()),
+            Self::WrapKey { .. } => cluster("WrapKey", Base, Keys),
+            Self::DropKey { .. } => cluster("DropKey", Base, Keys),
+            Self::RequestApproval { .. } => tenant("RequestApproval", Base, Approvals),
+            Self::Decide { .. } => tenant("Decide", Base, Approvals),
+            Self::ExpireApproval { .. } => tenant("ExpireApproval", Base, Approvals),
+            Self::RehomeWorkload { .. } => cluster("RehomeWorkload", Base, Regions).watched(),
+            Self::Bar { .. } => cluster("Bar", Base, Members).watched(),
+            Self::Unbar { .. } => cluster("Unbar", Base, Members).watched(),
+            Self::RaiseFloor { .. } => tenant("RaiseFloor", Base, Keys).watched(),
+            Self::AddException(exception) => {
+                tenant("AddException", exception_feature(exception), Threats)
+            }
+            Self::RemoveException(_) => tenant("RemoveException", Exceptions, Threats),
+            Self::PutPerson { role, .. } => tenant("PutPerson", role_feature(*role), People),
+            Self::RemovePerson(_) => tenant("RemovePerson", Access, People),
+            Self::SetPassword { .. } => tenant("SetPassword", Access, People),
+            Self::AddPass { pass, .. } => tenant("AddPass", token_feature(pass), People),
+            Self::EndPass(_) => tenant("EndPass", Access, People),
+            Self::UseLink { .. } => tenant("UseLink", Access, People),
+            Self::Note(_) => tenant("Note", Access, People),
+            Self::PutDocument { name, hash, .. } => {
+                tenant("PutDocument", document_feature(name, hash.as_ref()), Playbooks).watched()
+            }
+            Self::PutPersonIn { role, .. } => tenant("PutPersonIn", role_feature(*role), People),
+            Self::AddPassIn { pass, .. } => tenant("AddPassIn", token_feature(pass), People),
+            // A run's state determines its external effects, so only nodes should write it.
+            Self::PutRun { .. } => tenant("PutRun", Feature::Runs, Keys),
+            Self::RaiseLevel(_) => cluster("RaiseLevel", Feature::Negotiation, Keys).watched(),
+            // Sites decide where raw events may go, which the right to drain a region does not
+            // cover.
+            Self::AddSite { .. } => cluster("AddSite", Sites, Members).watched(),
+            Self::UpdateSite { .. } => cluster("UpdateSite", Sites, Members).watched(),
+            Self::RemoveSite { .. } => cluster("RemoveSite", Sites, Members).watched(),
+            Self::BindKey { .. } => tenant("BindKey", Sites, People).watched(),
+            Self::Privacy(_) => tenant("Privacy", Feature::Privacy, People).watched(),
+            Self::PutTenant { .. } => cluster("PutTenant", Tenants, People).watched(),
+            Self::RemoveTenant { .. } => cluster("RemoveTenant", Tenants, People).watched(),
+            // The nested command is not decoded here, because deep nesting would exhaust the stack.
+            Self::InTenant { .. } => cluster("InTenant", Tenants, People),
+            Self::Revoke { .. } => cluster("Revoke", Feature::Revocation, Members).watched(),
+        }
+    }
+}
+
+fn describe_flag(name: &str, value: Option<&str>) -> Description {
+    Description {
+        name: "SetFlag",
+        feature: flag_feature(name, value),
+        resource: flag_resource(name),
+        is_cluster_wide: is_cluster_flag(name),
+        is_watched: false,
+    }
+}
+
+/// Returns the resource that a flag controls. Some flags steer regions, models or responses.
+pub fn flag_resource(name: &str) -> Resource {
+    match name {
+        _ if name.starts_with(REGION_FLAG_PREFIX) => Regions,
+        _ if name.starts_with(AUTO_FLAG_PREFIX) => Bundles,
+        _ if name.starts_with(LEARNING_FLAG_PREFIX) => Bundles,
+        _ if ModelScope::from_flag(name).is_some() => Bundles,
+        _ if name.starts_with(CHANNEL_FLAG_PREFIX) => Playbooks,
+        _ if is_key_flag(name) => Keys,
+        RESPONSES_STOPPED_FLAG => Approvals,
+        _ => Flags,
+    }
+}
