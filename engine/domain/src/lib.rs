@@ -7,6 +7,7 @@
 //! [`Finding`].
 
 pub mod batch;
+pub mod boolean;
 pub mod codec;
 pub mod context;
 pub mod entity;

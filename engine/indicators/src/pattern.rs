@@ -6,6 +6,7 @@
 //! skipped with a reason, and the rest remain usable.
 
 use crate::value::IndicatorValue;
+use domain::boolean::{Connective, Expression, Grammar, Parsed, Scope};
 
 /// Maximum number of alternatives per pattern. Real patterns have up to a few hundred comparisons.
 const MAX_ALTERNATIVES: usize = 4_096;
@@ -126,6 +127,45 @@ struct Parser<'t, 'p> {
     at: usize,
 }
 
+impl Grammar for Parser<'_, '_> {
+    type Term = Alternative;
+    type Error = String;
+
+    // A parenthesis may still open at the limit.
+    const MAX_DEPTH: usize = MAX_DEPTH + 1;
+
+    fn too_deep() -> String {
+        format!("more than {MAX_DEPTH} levels of parentheses")
+    }
+
+    fn accept_connective(&mut self, connective: Connective) -> bool {
+        match connective {
+            Connective::Or => self.eat(&Token::Word("OR")),
+            Connective::And => self.eat(&Token::Word("AND")),
+            // In STIX, `NOT` is a part of a comparison's operator.
+            Connective::Not => false,
+        }
+    }
+
+    fn primary(&mut self, scope: Scope<'_>) -> Parsed<Self> {
+        if self.eat(&Token::Punct('(')) {
+            let inner = self.disjunction(scope.nested())?;
+            self.expect(')')?;
+            return Ok(inner);
+        }
+
+        let Some(Token::Word(path)) = self.tokens.get(self.at) else {
+            return Err(self.unexpected("a name"));
+        };
+        self.at += 1;
+        let operator = self.operator();
+
+        let alternative = |value: &String| Ok(vec![term(path, &operator, value)?]);
+        let values = self.values()?;
+        Ok(Expression::any(values.iter().map(alternative).map(Expression::Term).collect()))
+    }
+}
+
 impl Parser<'_, '_> {
     fn describe_token(&self) -> String {
         match self.tokens.get(self.at) {
@@ -157,7 +197,7 @@ impl Parser<'_, '_> {
         loop {
             let is_nested = self.eat(&Token::Punct('('));
             if depth > MAX_DEPTH {
-                return Err(format!("more than {MAX_DEPTH} levels of parentheses"));
+                return Err(Self::too_deep());
             }
 
             if is_nested {
@@ -165,7 +205,8 @@ impl Parser<'_, '_> {
                 self.expect(')')?;
             } else {
                 self.expect('[')?;
-                alternatives.extend(self.disjunction(depth)?);
+                let comparisons = self.disjunction(Scope { depth, field: None })?;
+                alternatives.extend(expand(comparisons)?);
                 self.expect(']')?;
             }
 
@@ -173,54 +214,6 @@ impl Parser<'_, '_> {
                 return Ok(alternatives);
             }
         }
-    }
-
-    fn disjunction(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
-        let mut alternatives = self.conjunction(depth)?;
-        while self.eat(&Token::Word("OR")) {
-            alternatives.extend(self.conjunction(depth)?);
-        }
-        if alternatives.len() > MAX_ALTERNATIVES {
-            return Err(format!("more than {MAX_ALTERNATIVES} OR alternatives"));
-        }
-        Ok(alternatives)
-    }
-
-    fn conjunction(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
-        let mut alternatives = self.comparison(depth)?;
-        while self.eat(&Token::Word("AND")) {
-            let more = self.comparison(depth)?;
-            if alternatives.len() * more.len() > MAX_ALTERNATIVES {
-                return Err(format!("more than {MAX_ALTERNATIVES} OR alternatives"));
-            }
-
-            // AND distributes over OR.
-            alternatives = alternatives
-                .iter()
-                .flat_map(|left| more.iter().map(move |right| require_both(left, right)))
-                .collect();
-        }
-        Ok(alternatives)
-    }
-
-    fn comparison(&mut self, depth: usize) -> Result<Vec<Alternative>, String> {
-        if self.eat(&Token::Punct('(')) {
-            if depth > MAX_DEPTH {
-                return Err(format!("more than {MAX_DEPTH} levels of parentheses"));
-            }
-            let alternatives = self.disjunction(depth + 1)?;
-            self.expect(')')?;
-            return Ok(alternatives);
-        }
-
-        let Some(Token::Word(path)) = self.tokens.get(self.at) else {
-            return Err(self.unexpected("a name"));
-        };
-        self.at += 1;
-        let operator = self.operator();
-
-        let alternative = |value: &String| Ok(vec![term(path, &operator, value)?]);
-        Ok(self.values()?.iter().map(alternative).collect())
     }
 
     /// Consumes an operator, which consists of marks or a word.
@@ -261,6 +254,43 @@ impl Parser<'_, '_> {
         }
         Ok(values)
     }
+}
+
+/// Converts an expression to disjunctive normal form.
+fn expand(expression: Expression<Alternative>) -> Result<Vec<Alternative>, String> {
+    match expression {
+        Expression::Term(alternative) => Ok(vec![alternative]),
+        Expression::Not(_) => Err("NOT is not supported".into()),
+        Expression::Any(parts) => {
+            let mut alternatives = Vec::new();
+            for part in parts {
+                alternatives.extend(expand(part)?);
+                check_alternative_count(alternatives.len())?;
+            }
+            Ok(alternatives)
+        }
+        Expression::All(parts) => {
+            let mut alternatives = vec![Ok(Vec::new())];
+            for part in parts {
+                let more = expand(part)?;
+                check_alternative_count(alternatives.len() * more.len())?;
+
+                // AND distributes over OR.
+                alternatives = alternatives
+                    .iter()
+                    .flat_map(|left| more.iter().map(move |right| require_both(left, right)))
+                    .collect();
+            }
+            Ok(alternatives)
+        }
+    }
+}
+
+fn check_alternative_count(count: usize) -> Result<(), String> {
+    if count > MAX_ALTERNATIVES {
+        return Err(format!("more than {MAX_ALTERNATIVES} OR alternatives"));
+    }
+    Ok(())
 }
 
 fn require_both(left: &Alternative, right: &Alternative) -> Alternative {

@@ -68,11 +68,10 @@ pub(crate) struct Operand {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition(Expression);
 
+type Expression = domain::boolean::Expression<Test>;
+
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Expression {
-    Any(Vec<Expression>),
-    All(Vec<Expression>),
-    Not(Box<Expression>),
+pub(crate) enum Test {
     Exists(Operand),
     /// A bare operand, which holds if its value is `true`.
     Truthy(Operand),
@@ -85,44 +84,25 @@ impl Condition {
     }
 
     pub fn evaluate(&self, scope: &VariableScope<'_>) -> Result<bool, Error> {
-        self.0.evaluate(scope)
+        self.0.try_holds(&|test| test.evaluate(scope))
     }
 
     pub fn variables(&self) -> Vec<&str> {
-        let mut found = Vec::new();
-        self.0.operands(&mut |operand| found.extend(names(&operand.text)));
-        found
+        let operands = self.0.terms().into_iter().flat_map(Test::operands);
+        operands.flat_map(|operand| names(&operand.text)).collect()
     }
 }
 
-impl Expression {
-    fn operands<'a>(&'a self, visit: &mut impl FnMut(&'a Operand)) {
+impl Test {
+    fn operands(&self) -> Vec<&Operand> {
         match self {
-            Self::Any(parts) | Self::All(parts) => {
-                for part in parts {
-                    part.operands(visit);
-                }
-            }
-            Self::Not(part) => part.operands(visit),
-            Self::Exists(operand) | Self::Truthy(operand) => visit(operand),
-            Self::Compare(left, _, right) => {
-                visit(left);
-                for operand in right {
-                    visit(operand);
-                }
-            }
+            Self::Exists(operand) | Self::Truthy(operand) => vec![operand],
+            Self::Compare(left, _, right) => std::iter::once(left).chain(right).collect(),
         }
     }
 
     fn evaluate(&self, scope: &VariableScope<'_>) -> Result<bool, Error> {
         match self {
-            Self::Any(parts) => {
-                parts.iter().try_fold(false, |result, part| Ok(result || part.evaluate(scope)?))
-            }
-            Self::All(parts) => {
-                parts.iter().try_fold(true, |result, part| Ok(result && part.evaluate(scope)?))
-            }
-            Self::Not(part) => part.evaluate(scope).map(|result| !result),
             Self::Exists(operand) => Ok(operand.resolve(scope)?.is_some()),
             Self::Truthy(operand) => {
                 let resolved = operand.resolve(scope)?;

@@ -60,15 +60,8 @@ pub(crate) struct Term {
     pub(crate) values: Vec<Value>,
 }
 
-#[derive(Clone, Debug)]
-pub(crate) enum Condition {
-    /// The index of a term.
-    Term(usize),
-    Not(Box<Self>),
-    /// Holds if it is empty.
-    All(Vec<Self>),
-    Any(Vec<Self>),
-}
+/// A combination of terms, which are given by their indices.
+pub(crate) type Condition = domain::boolean::Expression<usize>;
 
 /// The aggregation after the bar.
 #[derive(Clone, Debug)]
@@ -147,7 +140,7 @@ impl Query {
         for (index, term) in self.terms.iter().enumerate() {
             rule += &term.to_sigma(index);
         }
-        let _ = writeln!(rule, "  condition: {}", self.condition.to_sigma(true));
+        let _ = writeln!(rule, "  condition: {}", sigma_condition(&self.condition, true));
         Ok(rule)
     }
 }
@@ -170,49 +163,16 @@ impl Term {
     }
 }
 
-impl Condition {
-    /// Joins `parts` with AND. A single part stands for itself.
-    fn all(mut parts: Vec<Self>) -> Self {
-        if parts.len() == 1 { parts.remove(0) } else { Self::All(parts) }
-    }
-
-    /// Joins `parts` with OR. A single part stands for itself.
-    fn any(mut parts: Vec<Self>) -> Self {
-        if parts.len() == 1 { parts.remove(0) } else { Self::Any(parts) }
-    }
-
-    fn to_sigma(&self, is_outermost: bool) -> String {
-        let (parts, operator) = match self {
-            Self::Term(index) => return format!("term{}", index + 1),
-            Self::Not(inner) => return format!("not ({})", inner.to_sigma(true)),
-            Self::All(parts) => (parts, " and "),
-            Self::Any(parts) => (parts, " or "),
-        };
-        let joined =
-            parts.iter().map(|part| part.to_sigma(false)).collect::<Vec<_>>().join(operator);
-        if is_outermost { joined } else { format!("({joined})") }
-    }
-
-    /// Evaluates the condition in three-valued logic, in which `None` is unknown.
-    pub(crate) fn evaluate(&self, term: &mut impl FnMut(usize) -> Option<bool>) -> Option<bool> {
-        let (parts, decisive) = match self {
-            Self::Term(index) => return term(*index),
-            Self::Not(inner) => return inner.evaluate(term).map(|holds| !holds),
-            Self::All(parts) => (parts, false),
-            Self::Any(parts) => (parts, true),
-        };
-
-        // One decisive part settles the result, even if others are unknown.
-        let mut result = Some(!decisive);
-        for part in parts {
-            match part.evaluate(term) {
-                Some(holds) if holds == decisive => return Some(decisive),
-                Some(_) => {}
-                None => result = None,
-            }
-        }
-        result
-    }
+fn sigma_condition(condition: &Condition, is_outermost: bool) -> String {
+    let (parts, operator) = match condition {
+        Condition::Term(index) => return format!("term{}", index + 1),
+        Condition::Not(inner) => return format!("not ({})", sigma_condition(inner, true)),
+        Condition::All(parts) => (parts, " and "),
+        Condition::Any(parts) => (parts, " or "),
+    };
+    let joined =
+        parts.iter().map(|part| sigma_condition(part, false)).collect::<Vec<_>>().join(operator);
+    if is_outermost { joined } else { format!("({joined})") }
 }
 
 /// Returns a query's notation for exactly this value.

@@ -42,25 +42,8 @@ enum Test {
     Tag(Text, BTreeSet<FindingId>),
 }
 
-#[derive(Clone, Debug)]
-enum Condition {
-    /// The index of a test.
-    Test(usize),
-    Not(Box<Self>),
-    All(Vec<Self>),
-    Any(Vec<Self>),
-}
-
-impl Condition {
-    fn holds(&self, passes: &impl Fn(usize) -> bool) -> bool {
-        match self {
-            Self::Test(index) => passes(*index),
-            Self::Not(inner) => !inner.holds(passes),
-            Self::All(parts) => parts.iter().all(|part| part.holds(passes)),
-            Self::Any(parts) => parts.iter().any(|part| part.holds(passes)),
-        }
-    }
-}
+/// A combination of tests, which are given by their indices.
+type Condition = domain::boolean::Expression<usize>;
 
 /// A parsed search. The default one matches every finding.
 #[derive(Clone, Debug, Default)]
@@ -193,7 +176,7 @@ impl Query {
 
     fn holds(&self, passes: impl Fn(&Test) -> bool) -> bool {
         let passes_at = |index: usize| passes(&self.tests[index]);
-        self.condition.as_ref().is_none_or(|condition| condition.holds(&passes_at))
+        self.condition.as_ref().is_none_or(|condition| condition.holds(|&index| passes_at(index)))
     }
 
     /// Names the alerts of another product that make up a finding, such as

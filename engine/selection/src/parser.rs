@@ -4,6 +4,7 @@
 use super::values::address_of;
 use super::{Condition, Field, Query, Test, contains};
 use coordination::findings::TriageStatus;
+use domain::boolean::{Connective, Grammar, Scope};
 use domain::context::{self, Attribute};
 use domain::event::file_name;
 use domain::terms::TermKind;
@@ -127,7 +128,8 @@ impl Query {
             return Ok(Self::default());
         }
 
-        let condition = parser.any("", 0).map_err(|problem| QueryError { problem })?;
+        let condition =
+            parser.disjunction(Scope::default()).map_err(|problem| QueryError { problem })?;
         if !parser.rest.is_empty() {
             return Err(QueryError { problem: "A `)` has no `(`".into() });
         }
@@ -145,13 +147,62 @@ impl Query {
     }
 }
 
-/// A recursive descent parser. `field` is that of an enclosing `field:(…)`, or else empty.
+/// The unread text of a search, and the tests of the words before it.
 struct Parser<'a> {
     /// Never starts with a space.
     rest: &'a str,
     now: Timestamp,
     tests: Vec<Test>,
     words: usize,
+}
+
+impl Grammar for Parser<'_> {
+    type Term = usize;
+    type Error = String;
+
+    const MAX_DEPTH: usize = MAX_DEPTH;
+
+    fn too_deep() -> String {
+        format!("A search can have at most {MAX_DEPTH} levels")
+    }
+
+    fn accept_connective(&mut self, connective: Connective) -> bool {
+        match connective {
+            Connective::Or => self.accept_word("or"),
+            // `AND` is optional between two operands.
+            Connective::And => self.accept_word("and") || !(self.is_at_end() || self.is_at("or")),
+            Connective::Not => self.accept_word("not"),
+        }
+    }
+
+    fn primary(&mut self, scope: Scope<'_>) -> Result<Condition, String> {
+        if self.is_at_end() || self.is_at("or") || self.is_at("and") {
+            return Err(
+                "`AND` and `OR` need a word on each side, and `NOT` and `(` one after".into()
+            );
+        }
+
+        if let Some((name, operator)) = self.take_comparison()? {
+            return self.compare(&name, operator, scope);
+        }
+
+        let field = scope.field.unwrap_or_default();
+        let start = self.rest;
+        let word = next_word(&mut self.rest)?;
+        let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
+        let condition = if start[word.plain.len()..].starts_with('(') {
+            match plain.strip_suffix(':') {
+                Some(own_field) => self.group(own_field, scope)?,
+                None if plain.is_empty() => self.group(field, scope)?,
+                None => return Err(format!("Put text with a `(` in quotes: {}", shown(start))),
+            }
+        } else {
+            self.add_word(word_tests(&word, field, self.now)?)?
+        };
+
+        let is_negated = word.plain.starts_with('-');
+        Ok(if is_negated { Condition::Not(Box::new(condition)) } else { condition })
+    }
 }
 
 impl Parser<'_> {
@@ -168,66 +219,19 @@ impl Parser<'_> {
         self.rest = self.rest[text.len()..].trim_start();
     }
 
-    fn any(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
-        let mut parts = vec![self.all(field, depth)?];
-        while self.is_at("or") {
-            self.skip("or");
-            parts.push(self.all(field, depth)?);
+    fn accept_word(&mut self, operator: &str) -> bool {
+        let is_next = self.is_at(operator);
+        if is_next {
+            self.skip(operator);
         }
-        Ok(Condition::Any(parts))
-    }
-
-    fn all(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
-        let mut parts = vec![self.operand(field, depth)?];
-        while !self.is_at_end() && !self.is_at("or") {
-            if self.is_at("and") {
-                self.skip("and");
-            }
-            parts.push(self.operand(field, depth)?);
-        }
-        Ok(Condition::All(parts))
-    }
-
-    fn operand(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
-        if depth > MAX_DEPTH {
-            return Err(format!("A search can have at most {MAX_DEPTH} levels"));
-        }
-        if self.is_at_end() || self.is_at("or") || self.is_at("and") {
-            return Err(
-                "`AND` and `OR` need a word on each side, and `NOT` and `(` one after".into()
-            );
-        }
-
-        if self.is_at("not") {
-            self.skip("not");
-            return Ok(Condition::Not(Box::new(self.operand(field, depth + 1)?)));
-        }
-        if let Some((name, operator)) = self.take_comparison()? {
-            return self.compare(&name, operator, depth);
-        }
-
-        let start = self.rest;
-        let word = next_word(&mut self.rest)?;
-        let plain = word.plain.strip_prefix('-').unwrap_or(word.plain);
-        let condition = if start[word.plain.len()..].starts_with('(') {
-            match plain.strip_suffix(':') {
-                Some(own_field) => self.group(own_field, depth)?,
-                None if plain.is_empty() => self.group(field, depth)?,
-                None => return Err(format!("Put text with a `(` in quotes: {}", shown(start))),
-            }
-        } else {
-            self.add_word(word_tests(&word, field, self.now)?)?
-        };
-
-        let is_negated = word.plain.starts_with('-');
-        Ok(if is_negated { Condition::Not(Box::new(condition)) } else { condition })
+        is_next
     }
 
     /// Parses a condition in parentheses.
-    fn group(&mut self, field: &str, depth: usize) -> Result<Condition, String> {
+    fn group(&mut self, field: &str, scope: Scope<'_>) -> Result<Condition, String> {
         check_field(&field.to_lowercase())?;
         self.skip("(");
-        let inner = self.any(field, depth + 1)?;
+        let inner = self.disjunction(scope.nested_in(field))?;
         self.rest = self.rest.strip_prefix(')').ok_or("A `(` is not closed")?.trim_start();
         Ok(inner)
     }
@@ -250,10 +254,15 @@ impl Parser<'_> {
     }
 
     /// Parses the value after an operator.
-    fn compare(&mut self, name: &str, operator: &str, depth: usize) -> Result<Condition, String> {
+    fn compare(
+        &mut self,
+        name: &str,
+        operator: &str,
+        scope: Scope<'_>,
+    ) -> Result<Condition, String> {
         match operator {
-            "=" | "==" => return self.operand(name, depth + 1),
-            "!=" => return Ok(Condition::Not(Box::new(self.operand(name, depth + 1)?))),
+            "=" | "==" => return self.unary(scope.nested_in(name)),
+            "!=" => return Ok(Condition::Not(Box::new(self.unary(scope.nested_in(name))?))),
             _ => {}
         }
 
@@ -282,7 +291,7 @@ impl Parser<'_> {
 
         let first = self.tests.len();
         self.tests.extend(tests);
-        Ok(Condition::Any((first..self.tests.len()).map(Condition::Test).collect()))
+        Ok(Condition::Any((first..self.tests.len()).map(Condition::Term).collect()))
     }
 }
 

@@ -1,6 +1,7 @@
 //! The condition parser. `OR` has the lowest precedence, then `AND`, then `NOT`.
 
-use super::{Error, Expression, MAX_CONDITION_BYTES, MAX_DEPTH, Operand, Operator};
+use super::{Error, Expression, MAX_CONDITION_BYTES, MAX_DEPTH, Operand, Operator, Test};
+use domain::boolean::{Connective, Grammar, Scope};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Token {
@@ -17,7 +18,7 @@ pub fn condition(text: &str) -> Result<Expression, Error> {
         return Err(Error::TooLong);
     }
     let mut parser = Parser { tokens: tokenize(text)?, at: 0, end: text.chars().count() + 1 };
-    let expression = parser.disjunction(0)?;
+    let expression = parser.disjunction(Scope::default())?;
     match parser.tokens.get(parser.at) {
         None => Ok(expression),
         Some(_) => Err(parser.expected("expected AND, OR or the end of input")),
@@ -78,6 +79,42 @@ struct Parser {
     end: usize,
 }
 
+impl Grammar for Parser {
+    type Term = Test;
+    type Error = Error;
+
+    const MAX_DEPTH: usize = MAX_DEPTH;
+
+    fn too_deep() -> Error {
+        Error::TooDeep
+    }
+
+    fn accept_connective(&mut self, connective: Connective) -> bool {
+        match connective {
+            Connective::Or => self.eat("OR"),
+            Connective::And => self.eat("AND"),
+            Connective::Not => self.eat("NOT") || self.eat("!"),
+        }
+    }
+
+    fn primary(&mut self, scope: Scope<'_>) -> Result<Expression, Error> {
+        for (open, close, missing) in [
+            ("(", ")", "a closing parenthesis is missing"),
+            ("[", "]", "a closing bracket is missing"),
+        ] {
+            if self.eat(open) {
+                let inner = self.disjunction(scope.nested())?;
+                return if self.eat(close) { Ok(inner) } else { Err(self.expected(missing)) };
+            }
+        }
+
+        if self.eat("EXISTS") {
+            return Ok(Expression::Term(Test::Exists(self.operand()?)));
+        }
+        self.comparison()
+    }
+}
+
 impl Parser {
     fn expected(&self, expected: &'static str) -> Error {
         let at = self.tokens.get(self.at).map_or(self.end, |(at, _)| *at);
@@ -95,45 +132,6 @@ impl Parser {
         found
     }
 
-    fn disjunction(&mut self, depth: usize) -> Result<Expression, Error> {
-        let mut parts = vec![self.conjunction(depth)?];
-        while self.eat("OR") {
-            parts.push(self.conjunction(depth)?);
-        }
-        Ok(if parts.len() == 1 { parts.remove(0) } else { Expression::Any(parts) })
-    }
-
-    fn conjunction(&mut self, depth: usize) -> Result<Expression, Error> {
-        let mut parts = vec![self.unary(depth)?];
-        while self.eat("AND") {
-            parts.push(self.unary(depth)?);
-        }
-        Ok(if parts.len() == 1 { parts.remove(0) } else { Expression::All(parts) })
-    }
-
-    fn unary(&mut self, depth: usize) -> Result<Expression, Error> {
-        if depth > MAX_DEPTH {
-            return Err(Error::TooDeep);
-        }
-
-        if self.eat("NOT") || self.eat("!") {
-            return Ok(Expression::Not(Box::new(self.unary(depth + 1)?)));
-        }
-        for (open, close, missing) in [
-            ("(", ")", "a closing parenthesis is missing"),
-            ("[", "]", "a closing bracket is missing"),
-        ] {
-            if self.eat(open) {
-                let inner = self.disjunction(depth + 1)?;
-                return if self.eat(close) { Ok(inner) } else { Err(self.expected(missing)) };
-            }
-        }
-        if self.eat("EXISTS") {
-            return Ok(Expression::Exists(self.operand()?));
-        }
-        self.comparison()
-    }
-
     /// Parses `OPERAND [NOT] OPERATOR OPERAND`, or a bare operand.
     fn comparison(&mut self) -> Result<Expression, Error> {
         let left = self.operand()?;
@@ -143,12 +141,12 @@ impl Parser {
             return if negated {
                 Err(self.expected(missing))
             } else {
-                Ok(Expression::Truthy(left))
+                Ok(Expression::Term(Test::Truthy(left)))
             };
         };
 
         let right = if operator == Operator::In { self.set()? } else { vec![self.operand()?] };
-        let expression = Expression::Compare(left, operator, right);
+        let expression = Expression::Term(Test::Compare(left, operator, right));
         Ok(if negated { Expression::Not(Box::new(expression)) } else { expression })
     }
 

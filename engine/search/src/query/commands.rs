@@ -9,6 +9,7 @@ use crate::response::MAX_EVENTS;
 use crate::stats::{Aggregate, Function, Stats};
 use crate::time::parse_duration;
 use crate::value::{Direction, TIME};
+use domain::boolean::{Grammar, Scope};
 
 const MAX_COMMANDS: usize = 16;
 const MAX_COLUMNS: usize = 32;
@@ -74,7 +75,7 @@ impl<'a> Parser<'a> {
             columns: pipeline.columns.clone(),
             ..Parser::default()
         };
-        let condition = parser.any(None)?;
+        let condition = parser.disjunction(Scope::default())?;
         self.rest = parser.rest;
         self.regex_count = parser.regex_count;
 

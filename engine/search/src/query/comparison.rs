@@ -4,6 +4,7 @@ use super::Condition;
 use super::commands::unknown_column;
 use super::fields::{is_built_in, is_field_name};
 use super::parser::{Parser, Result, invalid, number};
+use domain::boolean::{Grammar, Scope};
 
 /// An operator comes before those that are a prefix of it.
 const OPERATORS: [&str; 8] = ["=~", "==", "!=", ">=", "<=", "=", ">", "<"];
@@ -17,7 +18,7 @@ const CELL: &str = "column";
 
 impl Parser<'_> {
     /// Parses a comparison, or consumes nothing if the next word is plain text.
-    pub fn comparison(&mut self) -> Result<Option<Condition>> {
+    pub fn comparison(&mut self, scope: Scope<'_>) -> Result<Option<Condition>> {
         let start = self.rest.trim_start();
         let name = self.peek_word().split(OPERATOR_STARTS).next().unwrap_or_default();
         let after_name = &start[name.len()..];
@@ -30,9 +31,8 @@ impl Parser<'_> {
         }
 
         let term_count = self.terms.len();
-        let depth = self.depth;
         self.rest = value;
-        let comparison = self.compare(name, operator);
+        let comparison = self.compare(name, operator, scope);
 
         let is_url = start[..start.len() - self.rest.len()].contains("://");
         if operator == "=~" || (is_built_in(name) && !is_url && !is_spaced) {
@@ -42,7 +42,6 @@ impl Parser<'_> {
         let Ok(comparison) = comparison else {
             self.rest = start;
             self.terms.truncate(term_count);
-            self.depth = depth;
             return Ok(None);
         };
 
@@ -55,7 +54,7 @@ impl Parser<'_> {
     }
 
     /// Parses a term of `where`. A column's name may have parentheses, as in `dc(user)`.
-    pub fn column_test(&mut self) -> Result<Condition> {
+    pub fn column_test(&mut self, scope: Scope<'_>) -> Result<Condition> {
         let start = self.rest.trim_start();
         let is_end = |c: char| c.is_whitespace() || c == ':' || OPERATOR_STARTS.contains(&c);
         let (name, after_name) = start.split_at(start.find(is_end).unwrap_or(start.len()));
@@ -70,24 +69,24 @@ impl Parser<'_> {
         self.rest = value;
 
         let known_terms = self.terms.len();
-        let condition = self.compare(CELL, operator)?;
+        let condition = self.compare(CELL, operator, scope)?;
         self.tested_columns.extend(std::iter::repeat_n(column, self.terms.len() - known_terms));
         Ok(condition)
     }
 
     /// Parses the value after an operator.
-    fn compare(&mut self, field: &str, operator: &str) -> Result<Condition> {
+    fn compare(&mut self, field: &str, operator: &str, scope: Scope<'_>) -> Result<Condition> {
         let modifier = match operator {
             "=~" => return self.regex(field),
             "!=" => {
-                let differs = Condition::Not(Box::new(self.operand(Some(field))?));
+                let differs = Condition::Not(Box::new(self.unary(scope.nested_in(field))?));
                 return Ok(Condition::All(vec![self.exists(field)?, differs]));
             }
             ">=" => "|gte",
             "<=" => "|lte",
             ">" => "|gt",
             "<" => "|lt",
-            _ => return self.operand(Some(field)),
+            _ => return self.unary(scope.nested_in(field)),
         };
         let bound = number(&self.pattern()?)?;
         self.fields(field, &[(modifier, bound)])

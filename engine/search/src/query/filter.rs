@@ -114,6 +114,27 @@ impl Filter {
 
     /// Combines the results of the predicates. Returns `None` if that depends on an unknown one.
     pub fn evaluate(&self, mut predicate: impl FnMut(usize) -> Option<bool>) -> Option<bool> {
-        self.condition.evaluate(&mut predicate)
+        evaluate(&self.condition, &mut predicate)
     }
+}
+
+/// Evaluates the condition in three-valued logic, in which `None` is unknown.
+fn evaluate(condition: &Condition, term: &mut impl FnMut(usize) -> Option<bool>) -> Option<bool> {
+    let (parts, decisive) = match condition {
+        Condition::Term(index) => return term(*index),
+        Condition::Not(inner) => return evaluate(inner, term).map(|holds| !holds),
+        Condition::All(parts) => (parts, false),
+        Condition::Any(parts) => (parts, true),
+    };
+
+    // One decisive part settles the result, even if others are unknown.
+    let mut result = Some(!decisive);
+    for part in parts {
+        match evaluate(part, term) {
+            Some(holds) if holds == decisive => return Some(decisive),
+            Some(_) => {}
+            None => result = None,
+        }
+    }
+    result
 }

@@ -3,6 +3,7 @@
 use super::fields::{check_field, expand_shorthand, is_built_in, is_field_name};
 use super::{Column, Condition, Query, QueryError, Term};
 use detection::rules::RAW_RECORD;
+use domain::boolean::{Connective, Grammar, Scope};
 use serde_json::Value;
 use std::net::IpAddr;
 
@@ -28,7 +29,7 @@ pub(super) fn parse(text: &str) -> Result<Query> {
             parser.accept("*");
             Condition::All(Vec::new())
         }
-        _ => parser.any(None)?,
+        _ => parser.disjunction(Scope::default())?,
     };
     let filter = text[..text.len() - parser.rest.len()].trim().to_owned();
 
@@ -49,13 +50,52 @@ pub(super) fn is_operator(word: &str) -> bool {
 pub(super) struct Parser<'a> {
     pub rest: &'a str,
     pub terms: Vec<Term>,
-    pub depth: usize,
     pub optional_fields: Vec<String>,
     pub has_comparisons: bool,
     pub regex_count: usize,
     /// Inside `where`: the columns that take the place of fields, and the one that each term tests.
     pub columns: Vec<Column>,
     pub tested_columns: Vec<usize>,
+}
+
+impl Grammar for Parser<'_> {
+    type Term = usize;
+    type Error = QueryError;
+
+    // The top level counts as one.
+    const MAX_DEPTH: usize = MAX_DEPTH - 1;
+
+    fn too_deep() -> QueryError {
+        QueryError(format!("the query is nested more than {MAX_DEPTH} deep"))
+    }
+
+    fn accept_connective(&mut self, connective: Connective) -> bool {
+        match connective {
+            Connective::Or => self.accept_word("or"),
+            Connective::And => self.accept_and(),
+            Connective::Not => self.accept_word("not"),
+        }
+    }
+
+    fn primary(&mut self, scope: Scope<'_>) -> Result<Condition> {
+        if self.accept("(") {
+            let inner = self.disjunction(scope.nested())?;
+            if !self.accept(")") {
+                return invalid("a parenthesis is not closed");
+            }
+            Ok(inner)
+        } else if let Some(field) = scope.field {
+            self.value(field)
+        } else if !self.columns.is_empty() {
+            self.column_test(scope)
+        } else if let Some(field) = self.field_name() {
+            self.unary(scope.nested_in(field))
+        } else if let Some(comparison) = self.comparison(scope)? {
+            Ok(comparison)
+        } else {
+            self.word()
+        }
+    }
 }
 
 impl<'a> Parser<'a> {
@@ -75,55 +115,14 @@ impl<'a> Parser<'a> {
         word.eq_ignore_ascii_case(expected) && self.accept(word)
     }
 
-    /// `field` is set inside `field:( )`.
-    pub fn any(&mut self, field: Option<&str>) -> Result<Condition> {
-        let mut parts = vec![self.all(field)?];
-        while self.accept_word("or") {
-            parts.push(self.all(field)?);
+    /// Returns whether another operand follows, before which `AND` is optional.
+    fn accept_and(&mut self) -> bool {
+        let is_end = matches!(self.rest.trim_start().chars().next(), None | Some(')' | '|'));
+        if is_end || self.peek_word().eq_ignore_ascii_case("or") {
+            return false;
         }
-        Ok(Condition::any(parts))
-    }
-
-    fn all(&mut self, field: Option<&str>) -> Result<Condition> {
-        let mut parts = vec![self.operand(field)?];
-        loop {
-            let is_end = matches!(self.rest.trim_start().chars().next(), None | Some(')' | '|'));
-            if is_end || self.peek_word().eq_ignore_ascii_case("or") {
-                return Ok(Condition::all(parts));
-            }
-            self.accept_word("and");
-            parts.push(self.operand(field)?);
-        }
-    }
-
-    pub fn operand(&mut self, field: Option<&str>) -> Result<Condition> {
-        self.depth += 1;
-        if self.depth > MAX_DEPTH {
-            return invalid(format!("the query is nested more than {MAX_DEPTH} deep"));
-        }
-
-        let condition = if self.accept_word("not") {
-            Condition::Not(Box::new(self.operand(field)?))
-        } else if self.accept("(") {
-            let inner = self.any(field)?;
-            if !self.accept(")") {
-                return invalid("a parenthesis is not closed");
-            }
-            inner
-        } else if let Some(field) = field {
-            self.value(field)?
-        } else if !self.columns.is_empty() {
-            self.column_test()?
-        } else if let Some(field) = self.field_name() {
-            self.operand(Some(field))?
-        } else if let Some(comparison) = self.comparison()? {
-            comparison
-        } else {
-            self.word()?
-        };
-
-        self.depth -= 1;
-        Ok(condition)
+        self.accept_word("and");
+        true
     }
 
     /// Consumes `name:`, unless the word is an IPv6 address, a URL or a Windows path.
