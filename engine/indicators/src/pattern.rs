@@ -216,15 +216,14 @@ impl Parser<'_, '_> {
         }
     }
 
-    /// Consumes an operator, which consists of marks or a word.
+    /// Consumes an operator, which consists of marks or a word, with any `NOT` before it.
     fn operator(&mut self) -> String {
         let mut operator = String::new();
         loop {
             match self.tokens.get(self.at) {
                 Some(Token::Punct(mark @ ('=' | '!' | '<' | '>'))) => operator.push(*mark),
-                Some(Token::Word(word)) if operator.is_empty() || operator == "NOT" => {
-                    operator = word.to_string();
-                }
+                Some(Token::Word(word)) if operator.is_empty() => operator.push_str(word),
+                Some(Token::Word(word)) if operator == "NOT" => operator = format!("NOT {word}"),
                 _ => break,
             }
             self.at += 1;
@@ -383,6 +382,16 @@ mod tests {
             ("[domain-name:value LIKE '%.example']", vec!["-"]),
         ] {
             assert_eq!(alternatives(pattern), expected, "{pattern}");
+        }
+    }
+
+    #[test]
+    fn negated_comparison_is_unsupported() {
+        for comparison in
+            ["NOT IN ('203.0.113.1')", "NOT ISSUBSET '203.0.113.0/24'", "NOT = '203.0.113.1'"]
+        {
+            let pattern = format!("[ipv4-addr:value {comparison}]");
+            assert_eq!(alternatives(&pattern), ["-"], "{pattern}");
         }
     }
 
