@@ -1,18 +1,15 @@
 //! A streaming tar reader. Each file has a header block and is padded to whole blocks.
+//!
+//! Only the headers are left to the `tar` crate. Its entries borrow their archive and are not
+//! `Send`, so they cannot become a [`ByteStream`].
 
 use crate::archive::{Archive, Member};
 use crate::codec::{ByteStream, CorruptInput, read_array};
 use crate::packing::Packing;
 use std::io::{self, Read};
-use std::ops::Range;
+use tar::{EntryType, Header};
 
 const BLOCK_BYTES: usize = 512;
-
-// The positions of the fields in a header.
-const NAME: Range<usize> = 0..100;
-const SIZE: Range<usize> = 124..136;
-const CHECKSUM: Range<usize> = 148..156;
-const TYPE_FLAG: usize = 156;
 
 /// A tar archive, read sequentially.
 pub(crate) struct Tar {
@@ -34,6 +31,8 @@ impl Tar {
 }
 
 /// Parses a numeric field: octal digits, or base-256 for large values.
+///
+/// Unlike [`Header::entry_size`], this accepts a blank field and refuses a value beyond 64 bits.
 fn parse_number(field: &[u8]) -> Option<u64> {
     if let Some((0x80, number)) = field.split_first() {
         let (high, low) = number.split_last_chunk()?;
@@ -44,12 +43,10 @@ fn parse_number(field: &[u8]) -> Option<u64> {
     if digits.is_empty() { Some(0) } else { u64::from_str_radix(digits, 8).ok() }
 }
 
-/// Verifies the header checksum, for which the checksum field counts as spaces.
-fn has_valid_checksum(header: &[u8; BLOCK_BYTES]) -> bool {
-    let sum = |bytes: &[u8]| bytes.iter().copied().map(u64::from).sum::<u64>();
-    let field = &header[CHECKSUM];
-    let computed = sum(header) - sum(field) + sum(&[b' '; 8]);
-    parse_number(field) == Some(computed)
+fn has_valid_checksum(header: &Header) -> bool {
+    let mut recomputed = header.clone();
+    recomputed.set_cksum();
+    parse_number(&header.as_old().cksum) == parse_number(&recomputed.as_old().cksum)
 }
 
 impl Archive for Tar {
@@ -59,20 +56,22 @@ impl Archive for Tar {
             self.remaining = 0;
             self.padding = 0;
 
-            let header: [u8; BLOCK_BYTES] = read_array(&mut self.packed, Packing::Tar)?;
-            if header.iter().all(|b| *b == 0) {
+            let block: [u8; BLOCK_BYTES] = read_array(&mut self.packed, Packing::Tar)?;
+            if block.iter().all(|b| *b == 0) {
                 io::copy(&mut self.packed, &mut io::sink())?;
                 return Ok(None);
             }
 
-            let size = parse_number(&header[SIZE]).filter(|_| has_valid_checksum(&header));
+            let header = Header::from_byte_slice(&block);
+            let fields = header.as_old();
+            let size = parse_number(&fields.size).filter(|_| has_valid_checksum(header));
             let Some(size) = size else { return Err(CorruptInput::damaged(Packing::Tar)) };
             self.remaining = size;
             self.padding = size.wrapping_neg() % BLOCK_BYTES as u64;
 
             // Skip directories, links and extension headers such as long names.
-            if matches!(header[TYPE_FLAG], b'0' | b'7' | 0) {
-                let name = header[NAME].split(|b| *b == 0).next().unwrap_or_default();
+            if matches!(header.entry_type(), EntryType::Regular | EntryType::Continuous) {
+                let name = fields.name.split(|b| *b == 0).next().unwrap_or_default();
                 let name = String::from_utf8_lossy(name).into_owned();
                 return Ok(Some(Member { name, packing: Ok(Packing::Plain) }));
             }
