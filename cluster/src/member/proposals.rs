@@ -135,6 +135,5 @@ impl Inner {
 
 /// Returns the span of a proposal. It has only the command's name, because fields may be secret.
 pub(super) fn proposal_span(command: &Command) -> Span {
-    let name = || format!("{command:?}").split([' ', '(']).next().unwrap_or_default().to_owned();
-    info_span!(target: trace::TARGET, "raft proposal", command = name())
+    info_span!(target: trace::TARGET, "raft proposal", command = command.name())
 }

@@ -12,27 +12,22 @@ use std::collections::BTreeSet;
 use text::{severity_key, time};
 
 /// Returns the request's name and an imperative phrase, such as `Promote make node eu-2 a voter`.
+/// The name is the entry's `what`, on which scripts filter, so it must not change.
 pub fn describe(request: &ControlRequest) -> String {
-    let phrase = match request {
+    let (name, phrase) = match request {
         ControlRequest::Propose(request) => {
-            return with_name(&request.command, &describe_command(&request.command));
+            (request.command.name(), describe_command(&request.command))
         }
-        ControlRequest::Promote(node) => format!("make node {node} a voter"),
-        ControlRequest::Demote(node) => format!("make node {node} a learner"),
-        ControlRequest::Remove(node) => format!("remove node {node}"),
-        ControlRequest::Snapshot => "take a snapshot of the control log".into(),
+        ControlRequest::Promote(node) => ("Promote", format!("make node {node} a voter")),
+        ControlRequest::Demote(node) => ("Demote", format!("make node {node} a learner")),
+        ControlRequest::Remove(node) => ("Remove", format!("remove node {node}")),
+        ControlRequest::Snapshot => ("Snapshot", "take a snapshot of the control log".into()),
         ControlRequest::Handle { id, update } => {
-            format!("triage finding {id}: {}", describe_triage(update))
+            ("Handle", format!("triage finding {id}: {}", describe_triage(update)))
         }
-        other => format!("send {other:?}"),
+        // The others need no write permission, so they are not audited here.
+        other => ("Request", format!("send {other:?}")),
     };
-    with_name(request, &phrase)
-}
-
-/// The variant's name is the entry's `what`, on which scripts filter.
-fn with_name(variant: &dyn std::fmt::Debug, phrase: &str) -> String {
-    let debug = format!("{variant:?}");
-    let (name, _) = super::split(&debug);
     format!("{name} {phrase}")
 }
 
@@ -99,8 +94,15 @@ fn describe_command(command: &Command) -> String {
         Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
         Command::Privacy(change) => describe_privacy(change),
         // The CLI does not send the others, so they are recorded in full.
-        other => format!("send {other:?}"),
+        other => describe_in_full(other),
     }
+}
+
+/// Returns the command's `Debug` text under its released name. It includes the names of the fields.
+fn describe_in_full(command: &Command) -> String {
+    let debug = format!("{command:?}");
+    let fields = debug.trim_start_matches(char::is_alphanumeric);
+    format!("send {}{fields}", command.name())
 }
 
 fn describe_privacy(change: &PrivacyChange) -> String {
@@ -194,6 +196,29 @@ mod tests {
             ..TriageUpdate::default()
         };
         assert_eq!(describe_triage(&update), "close, assign to nobody");
+    }
+
+    #[test]
+    fn audited_requests_keep_their_released_names() {
+        let id = domain::FindingId(1);
+        let requests = [
+            (ControlRequest::Promote("eu-2".into()), "Promote"),
+            (ControlRequest::Demote("eu-2".into()), "Demote"),
+            (ControlRequest::Remove("eu-2".into()), "Remove"),
+            (ControlRequest::Snapshot, "Snapshot"),
+            (ControlRequest::Handle { id, update: Box::default() }, "Handle"),
+        ];
+        for (request, name) in requests {
+            assert_eq!(describe(&request).split(' ').next(), Some(name));
+        }
+    }
+
+    #[test]
+    fn command_without_a_phrase_is_recorded_under_its_released_name() {
+        assert_eq!(describe_command(&Command::LeaveNode { node: 2 }), "send LeaveNode { node: 2 }");
+
+        let raise = Command::RaiseLevel(coordination::features::FeatureLevel(3));
+        assert_eq!(describe_command(&raise), "send RaiseLevel(FeatureLevel(3))");
     }
 
     #[test]

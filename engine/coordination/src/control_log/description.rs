@@ -165,3 +165,37 @@ pub fn flag_resource(name: &str) -> Resource {
         _ => Flags,
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The names of the commands, in the order of their encoding.
+    const RELEASED_NAMES: &str = "\
+        AddRegion RemoveRegion JoinNode AdmitNode LeaveNode DefineWorkload PlaceWorkload \
+        AssignWorkload RemoveWorkload RegisterBundle ShadowBundle ReadyBundle CanaryBundle \
+        ActivateBundle RollbackBundle RetireBundle PublishPlaybook ActivatePlaybook \
+        WithdrawPlaybook SetFlag WrapKey DropKey RequestApproval Decide ExpireApproval \
+        RehomeWorkload Bar Unbar RaiseFloor AddException RemoveException PutPerson RemovePerson \
+        SetPassword AddPass EndPass UseLink Note PutDocument PutPersonIn AddPassIn PutRun \
+        RaiseLevel AddSite UpdateSite RemoveSite BindKey Privacy PutTenant RemoveTenant InTenant \
+        Revoke";
+
+    /// Decodes the variant at `position`, with fields that are all zero or empty.
+    fn command_at(position: u32) -> Option<Command> {
+        let mut bytes = domain::codec::encode(1, &position).unwrap();
+        for _ in 0..512 {
+            if let Ok(command) = domain::codec::decode(1, &bytes) {
+                return Some(command);
+            }
+            bytes.push(0);
+        }
+        None
+    }
+
+    #[test]
+    fn commands_keep_their_released_names_and_positions() {
+        let names: Vec<_> = (0..).map_while(command_at).map(|command| command.name()).collect();
+        assert_eq!(names.join(" "), RELEASED_NAMES);
+    }
+}
