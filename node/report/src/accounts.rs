@@ -3,22 +3,25 @@
 use detection::tally::AccountRisk;
 use text::{list, plural};
 
-pub fn factors(a: &AccountRisk) -> String {
-    let factor = |n: u32, one: &str, many: &str| (n > 0).then(|| plural(u64::from(n), one, many));
+pub fn factors(account: &AccountRisk) -> String {
+    let factor = |count: u32, one: &str, many: &str| {
+        (count > 0).then(|| plural(u64::from(count), one, many))
+    };
     let phrases: Vec<String> = [
-        factor(a.new_hosts, "logon to a new host", "logons to new hosts"),
-        factor(a.new_sources, "logon from a new source", "logons from new sources"),
-        factor(a.odd_hours, "logon at an unusual hour", "logons at unusual hours"),
-        factor(a.journeys, "impossible travel event", "impossible travel events"),
+        factor(account.new_hosts, "logon to a new host", "logons to new hosts"),
+        factor(account.new_sources, "logon from a new source", "logons from new sources"),
+        factor(account.odd_hours, "logon at an unusual hour", "logons at unusual hours"),
+        factor(account.journeys, "impossible travel event", "impossible travel events"),
     ]
     .into_iter()
     .flatten()
     .collect();
+
     match phrases.as_slice() {
         // With fewer than twenty logons, nothing counts as a first for the account, but the logons
         // are still rare in this environment.
         [] => {
-            plural(u64::from(a.logons), "logon", "logons")
+            plural(u64::from(account.logons), "logon", "logons")
                 + " to new hosts or from new sources, by an account with little history"
         }
         _ => list(&phrases),
@@ -26,11 +29,11 @@ pub fn factors(a: &AccountRisk) -> String {
 }
 
 /// Returns the recommended action for the account's most severe risk factor.
-pub const fn advice(a: &AccountRisk) -> &'static str {
-    if a.journeys > 0 {
+pub const fn advice(account: &AccountRisk) -> &'static str {
+    if account.journeys > 0 {
         return "Revoke the account's sessions, then confirm both locations with its owner.";
     }
-    if a.new_hosts > 1 {
+    if account.new_hosts > 1 {
         return "Confirm the hosts with the account owner, and review the activity on them.";
     }
     "Confirm the logons with the account owner."

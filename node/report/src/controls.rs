@@ -22,11 +22,19 @@ impl Framework {
     pub const ALL: [Self; 3] = [Self::Soc2, Self::Pci, Self::Gdpr];
 
     pub const fn key(self) -> &'static str {
-        ["soc2", "pci", "gdpr"][self as usize]
+        match self {
+            Self::Soc2 => "soc2",
+            Self::Pci => "pci",
+            Self::Gdpr => "gdpr",
+        }
     }
 
     pub const fn title(self) -> &'static str {
-        ["SOC 2", "PCI DSS 4.0.1", "GDPR"][self as usize]
+        match self {
+            Self::Soc2 => "SOC 2",
+            Self::Pci => "PCI DSS 4.0.1",
+            Self::Gdpr => "GDPR",
+        }
     }
 }
 
@@ -34,7 +42,10 @@ impl FromStr for Framework {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        Self::ALL.into_iter().find(|it| it.key() == text).ok_or("expected soc2, pci or gdpr")
+        Self::ALL
+            .into_iter()
+            .find(|framework| framework.key() == text)
+            .ok_or("expected soc2, pci or gdpr")
     }
 }
 

@@ -5,11 +5,9 @@ use text::{plural, visible};
 
 /// Returns the sentence that introduces a new device's most unusual events.
 pub fn sentence(new: &NewDevice) -> String {
-    let (device, events) = (visible(&new.device), plural(new.events, "event", "events"));
-    let suffix = match new.unusual.is_empty() {
-        true => "",
-        false => " Most unusual events (not confirmed):",
-    };
+    let device = visible(&new.device);
+    let events = plural(new.events, "event", "events");
+    let suffix = if new.unusual.is_empty() { "" } else { " Most unusual events (not confirmed):" };
     format!("{device} ({events}): this device is new: still learning its baseline.{suffix}")
 }
 

@@ -35,11 +35,12 @@ pub struct EvaluationInputs {
 }
 
 /// Renders the page. The output is deterministic.
-pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
-    let hash = blake3::hash(format!("{e:?}{inputs:?}").as_bytes()).to_hex();
+pub fn evaluation(evaluation: &Evaluation, inputs: &EvaluationInputs) -> String {
+    let hash = blake3::hash(format!("{evaluation:?}{inputs:?}").as_bytes()).to_hex();
     let nonce = &hash[..32];
     let title = format!("evaluation on {}", visible(&inputs.test));
     let policy = style_only_policy(nonce);
+
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -47,20 +48,12 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
             body {
                 header { div.hero {
                     h1 { "Evaluation on labelled data" }
-                    p.lede { "Trained on " (visible(&inputs.train)) ", tested on "
-                        (visible(&inputs.test)) ": " (number(e.rows.0 as u64)) " benign rows, "
-                        (number(e.rows.1 as u64)) " attacks. False positive budget: "
-                        (e.budget.to_string()) "."
-                        @if e.repeats != (0, 0) {
-                            " In the test data, " (number(e.repeats.0 as u64)) " benign rows and "
-                            (number(e.repeats.1 as u64)) " attacks are not scored separately, \
-                                 because each follows many similar rows from the same source."
-                        } }
+                    (lede(evaluation, inputs))
                 } }
                 main {
-                    (metrics_section(e))
-                    (plots(e))
-                    (detections_by_label(e))
+                    (metrics_section(evaluation))
+                    (plots(evaluation))
+                    (detections_by_label(evaluation))
                 }
             }
         }
@@ -68,144 +61,215 @@ pub fn evaluation(e: &Evaluation, inputs: &EvaluationInputs) -> String {
     .into_string()
 }
 
-fn metrics_section(e: &Evaluation) -> Markup {
+fn lede(evaluation: &Evaluation, inputs: &EvaluationInputs) -> Markup {
+    let (benign_rows, attacks) = evaluation.rows;
+    let (repeated_benign_rows, repeated_attacks) = evaluation.repeats;
+
+    html! {
+        p.lede {
+            "Trained on " (visible(&inputs.train)) ", tested on " (visible(&inputs.test)) ": "
+            (number(benign_rows as u64)) " benign rows, " (number(attacks as u64))
+            " attacks. False positive budget: " (evaluation.budget.to_string()) "."
+            @if evaluation.repeats != (0, 0) {
+                " In the test data, " (number(repeated_benign_rows as u64)) " benign rows and "
+                (number(repeated_attacks as u64))
+                " attacks are not scored separately, because each follows many similar rows from \
+                 the same source."
+            }
+        }
+    }
+}
+
+fn metrics_section(evaluation: &Evaluation) -> Markup {
     html! {
         section aria-labelledby="measures-h" {
             h2 #measures-h { "Metrics" }
-            p.sub { "FPR and TPR (false and true positive rates) use the calibrated threshold; "
-                "AUC and TPR at 1% FPR do not depend on it. Intervals are at 95% confidence." }
+            p.sub {
+                "FPR and TPR (false and true positive rates) use the calibrated threshold; "
+                "AUC and TPR at 1% FPR do not depend on it. Intervals are at 95% confidence."
+            }
             div.scroll { table {
                 thead { tr {
                     th { "" } th.r { "ROC-AUC" } th.r { "interval" } th.r { "PR-AUC" }
                     th.r { "TPR at 1% FPR" } th.r { "interval" } th.r { "FPR" }
                     th.r { "interval" } th.r { "TPR" }
                 } }
-                tbody { @for s in &e.scorers { (row(s)) } }
+                tbody { @for scorer in &evaluation.scorers { (row(scorer)) } }
             } }
         }
     }
 }
 
-fn row(s: &ScorerMetrics) -> Markup {
-    let (low, high) = Confusion::wilson(s.confusion.false_alarms, s.confusion.benign);
+fn row(scorer: &ScorerMetrics) -> Markup {
+    let (low, high) = Confusion::wilson(scorer.confusion.false_alarms, scorer.confusion.benign);
     let interval = |low: f64, high: f64| format!("{low:.4} to {high:.4}");
+
     html! {
         tr {
-            th { (s.name) }
-            @if let Some([at, low, high]) = &s.ranking {
-                td.r { (format!("{:.4}", at.auc)) }
+            th { (scorer.name) }
+            @if let Some([estimate, low, high]) = &scorer.ranking {
+                td.r { (format!("{:.4}", estimate.auc)) }
                 td.r.soft { (interval(low.auc, high.auc)) }
-                td.r { (format!("{:.4}", at.precision)) }
-                td.r { (format!("{:.4}", at.hits_at_one_percent)) }
+                td.r { (format!("{:.4}", estimate.precision)) }
+                td.r { (format!("{:.4}", estimate.hits_at_one_percent)) }
                 td.r.soft { (interval(low.hits_at_one_percent, high.hits_at_one_percent)) }
             } @else {
                 td.r.soft colspan="5" { "needs both benign and attack rows in the test data" }
             }
-            td.r { (format!("{:.4}", s.confusion.false_rate())) }
+            td.r { (format!("{:.4}", scorer.confusion.false_rate())) }
             td.r.soft { (interval(low, high)) }
-            td.r { (format!("{:.4}", s.confusion.hit_rate())) }
+            td.r { (format!("{:.4}", scorer.confusion.hit_rate())) }
         }
     }
 }
 
-fn plots(e: &Evaluation) -> Markup {
-    let logarithmic = |p: f64| 1.0 - (p.max(MIN_LOG_RATE)).log10() / MIN_LOG_RATE.log10();
-    let shares = [(0.0, "0"), (0.25, "25%"), (0.5, "50%"), (0.75, "75%"), (1.0, "100%")];
-    let decades = [(0.0, "0.01%"), (0.25, "0.1%"), (0.5, "1%"), (0.75, "10%"), (1.0, "100%")];
-    let roc = |s: &ScorerMetrics| {
-        let steps = s.curve.iter().map(|c| (logarithmic(c.false_rate), c.hit_rate));
-        steps.collect::<Vec<_>>()
+/// Maps a rate to its position, from 0 to 1, on a logarithmic axis.
+fn log_position(rate: f64) -> f64 {
+    1.0 - rate.max(MIN_LOG_RATE).log10() / MIN_LOG_RATE.log10()
+}
+
+fn roc_points(scorer: &ScorerMetrics) -> Vec<(f64, f64)> {
+    scorer.curve.iter().map(|point| (log_position(point.false_rate), point.hit_rate)).collect()
+}
+
+fn precision_points(scorer: &ScorerMetrics) -> Vec<(f64, f64)> {
+    scorer.curve.iter().map(|point| (point.hit_rate, point.precision)).collect()
+}
+
+fn calibration_points(scorer: &ScorerMetrics) -> Vec<(f64, f64)> {
+    scorer
+        .calibration
+        .iter()
+        .filter(|(_, observed)| *observed > 0.0)
+        .map(|&(predicted, observed)| (log_position(predicted), log_position(observed)))
+        .collect()
+}
+
+fn plots(evaluation: &Evaluation) -> Markup {
+    let roc = Plot {
+        title: "ROC",
+        x_label: "false positive rate (log scale)",
+        y_label: "recall",
+        x_ticks: LOG_TICKS,
+        y_ticks: LINEAR_TICKS,
+        has_diagonal: false,
+        points: roc_points,
     };
-    let precision =
-        |s: &ScorerMetrics| s.curve.iter().map(|c| (c.hit_rate, c.precision)).collect::<Vec<_>>();
-    let calibration = |s: &ScorerMetrics| {
-        let points = s.calibration.iter().filter(|p| p.1 > 0.0);
-        points
-            .map(|&(predicted, observed)| (logarithmic(predicted), logarithmic(observed)))
-            .collect::<Vec<_>>()
+    let precision = Plot {
+        title: "Precision and recall",
+        x_label: "recall",
+        y_label: "precision",
+        x_ticks: LINEAR_TICKS,
+        y_ticks: LINEAR_TICKS,
+        has_diagonal: false,
+        points: precision_points,
     };
+    let calibration = Plot {
+        title: "Calibration",
+        x_label: "predicted share of benign rows",
+        y_label: "observed share",
+        x_ticks: LOG_TICKS,
+        y_ticks: LOG_TICKS,
+        has_diagonal: true,
+        points: calibration_points,
+    };
+
     html! {
         section aria-labelledby="plots-h" {
             h2 #plots-h { "Curves" }
-            ul.legend { @for (i, s) in e.scorers.iter().enumerate() {
-                li { span class=(format!("swatch s{i}")) {} (s.name) }
-            } }
+            ul.legend {
+                @for (index, scorer) in evaluation.scorers.iter().enumerate() {
+                    li { span class=(format!("swatch s{index}")) {} (scorer.name) }
+                }
+            }
             div.plots {
-                (plot("ROC", "false positive rate (log scale)", "recall", e, (decades, shares),
-                    false, roc))
-                (plot("Precision and recall", "recall", "precision", e, (shares, shares),
-                    false, precision))
-                (plot("Calibration", "predicted share of benign rows", "observed share", e,
-                    (decades, decades), true, calibration))
+                @for plot in [roc, precision, calibration] { (draw_plot(plot, evaluation)) }
             }
         }
     }
 }
 
+/// The positions, from 0 to 1, and the labels of an axis.
 type Ticks = [(f64, &'static str); 5];
 
+const LINEAR_TICKS: Ticks = [(0.0, "0"), (0.25, "25%"), (0.5, "50%"), (0.75, "75%"), (1.0, "100%")];
+const LOG_TICKS: Ticks =
+    [(0.0, "0.01%"), (0.25, "0.1%"), (0.5, "1%"), (0.75, "10%"), (1.0, "100%")];
+
+struct Plot {
+    title: &'static str,
+    x_label: &'static str,
+    y_label: &'static str,
+    x_ticks: Ticks,
+    y_ticks: Ticks,
+    /// Whether the diagonal is drawn as the ideal curve.
+    has_diagonal: bool,
+    points: fn(&ScorerMetrics) -> Vec<(f64, f64)>,
+}
+
 /// Draws one line per scorer through points in the unit square.
-fn plot(
-    title: &str,
-    x_label: &str,
-    y_label: &str,
-    e: &Evaluation,
-    (ticks, side_ticks): (Ticks, Ticks),
-    ideal: bool,
-    points: impl Fn(&ScorerMetrics) -> Vec<(f64, f64)>,
-) -> Markup {
-    let (width, height) = (SIDE - LEFT - RIGHT, SIDE - BOTTOM - TOP - 40.0);
-    let x = |v: f64| LEFT + v.clamp(0.0, 1.0) * width;
-    let y = |v: f64| TOP + (1.0 - v.clamp(0.0, 1.0)) * height;
-    let line = |s: &ScorerMetrics| {
+fn draw_plot(plot: Plot, evaluation: &Evaluation) -> Markup {
+    let Plot { title, x_label, y_label, x_ticks, y_ticks, has_diagonal, points } = plot;
+
+    let width = SIDE - LEFT - RIGHT;
+    let height = SIDE - BOTTOM - TOP - 40.0;
+    let x = |share: f64| LEFT + share.clamp(0.0, 1.0) * width;
+    let y = |share: f64| TOP + (1.0 - share.clamp(0.0, 1.0)) * height;
+    let line = |scorer: &ScorerMetrics| {
         let at = |(px, py): (f64, f64)| format!("{:.1},{:.1}", x(px), y(py));
-        points(s).into_iter().map(at).collect::<Vec<_>>().join(" ")
+        points(scorer).into_iter().map(at).collect::<Vec<_>>().join(" ")
     };
     let base = y(0.0);
+
     html! {
         figure.plot {
             figcaption { strong { (title) } span.n { (y_label) } }
             svg viewBox=(format!("0 0 {SIDE} {}", base + BOTTOM)) role="img"
-                aria-label=(format!("{title}: {y_label} over {x_label}")) {
-                @for (at, text) in side_ticks {
+                aria-label=(format!("{title}: {y_label} over {x_label}"))
+            {
+                @for (at, text) in y_ticks {
                     line.grid x1=(LEFT) x2=(x(1.0)) y1=(format!("{:.1}", y(at)))
                         y2=(format!("{:.1}", y(at))) {}
                     text.tick.end x=(LEFT - 5.0) y=(format!("{:.1}", y(at) + 4.0)) { (text) }
                 }
-                @for (at, text) in ticks {
+                @for (at, text) in x_ticks {
                     text.tick.mid x=(format!("{:.1}", x(at))) y=(base + 15.0) { (text) }
                 }
                 text.tick.mid x=(x(0.5)) y=(base + 30.0) { (x_label) }
-                @if ideal { line.ideal x1=(x(0.0)) y1=(y(0.0)) x2=(x(1.0)) y2=(y(1.0)) {} }
-                @for (i, s) in e.scorers.iter().enumerate().rev() {
-                    polyline class=(format!("s{i}")) points=(line(s)) {}
+                @if has_diagonal { line.ideal x1=(x(0.0)) y1=(y(0.0)) x2=(x(1.0)) y2=(y(1.0)) {} }
+                @for (index, scorer) in evaluation.scorers.iter().enumerate().rev() {
+                    polyline class=(format!("s{index}")) points=(line(scorer)) {}
                 }
             }
         }
     }
 }
 
-fn detections_by_label(e: &Evaluation) -> Markup {
+fn detections_by_label(evaluation: &Evaluation) -> Markup {
     html! {
-        @if !e.detections.is_empty() {
+        @if !evaluation.detections.is_empty() {
             section aria-labelledby="found-h" {
                 h2 #found-h { "Detections by label" }
                 p.sub { "At the ensemble's calibrated threshold." }
+
                 div.scroll { table {
                     thead { tr {
                         th { "label" } th.r { "detected" } th.r { "rows" } th.r { "share" }
                     } }
-                    tbody { @for (label, hits, rows) in e.detections.iter().take(MAX_LABELS) {
-                        tr {
-                            th { (visible(label)) }
-                            td.r { (number(*hits as u64)) }
-                            td.r { (number(*rows as u64)) }
-                            td.r { (percent(*hits as u64, *rows as u64)) }
+                    tbody {
+                        @for (label, hits, rows) in evaluation.detections.iter().take(MAX_LABELS) {
+                            tr {
+                                th { (visible(label)) }
+                                td.r { (number(*hits as u64)) }
+                                td.r { (number(*rows as u64)) }
+                                td.r { (percent(*hits as u64, *rows as u64)) }
+                            }
                         }
-                    } }
+                    }
                 } }
-                @if e.detections.len() > MAX_LABELS {
-                    p.soft { "and " (e.detections.len() - MAX_LABELS) " rarer labels" }
+
+                @if evaluation.detections.len() > MAX_LABELS {
+                    p.soft { "and " (evaluation.detections.len() - MAX_LABELS) " rarer labels" }
                 }
             }
         }

@@ -22,10 +22,13 @@ const MAX_STEPS: usize = 12;
 pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String, fmt::Error> {
     let mut out = String::new();
     write_heading(&mut out, finding, explained)?;
-    for (n, item) in explained.iter().enumerate() {
-        let (total, summary) = (number(finding.count), visible(&item.example.summary));
-        writeln!(out, "\nExample {} of {total}: {summary}", n + 1)?;
+
+    for (index, item) in explained.iter().enumerate() {
+        let total = number(finding.count);
+        let summary = visible(&item.example.summary);
+        writeln!(out, "\nExample {} of {total}: {summary}", index + 1)?;
         write_example(&mut out, &item.example)?;
+
         match &item.models {
             ModelExplanation::Learning => writeln!(out, "  no score: models were still learning")?,
             ModelExplanation::Gone => {
@@ -39,7 +42,9 @@ pub fn text(finding: &Finding, explained: &[ExplainedVerdict]) -> Result<String,
                 if item.example.verdict.is_supported_by_models() {
                     write_dossier(&mut out, dossier)?;
                 }
-                verified.iter().try_for_each(|verified| write_verification(&mut out, verified))?;
+                if let Some(verification) = verified {
+                    write_verification(&mut out, verification)?;
+                }
             }
         }
     }
@@ -52,11 +57,15 @@ fn write_heading(
     explained: &[ExplainedVerdict],
 ) -> fmt::Result {
     let technique = finding.technique.as_deref().map_or("no technique".into(), technique::label);
-    let (class, entity) = (finding.name(), visible(&finding.entity.to_string()));
+    let class = finding.name();
+    let entity = visible(&finding.entity.to_string());
     writeln!(out, "{class} by {entity} ({technique})")?;
-    let (severity, count) = (finding.severity.name(), number(finding.count));
-    let (first, last) = (time(finding.first_seen), time(finding.last_seen));
+    let severity = finding.severity.name();
+    let count = number(finding.count);
+    let first = time(finding.first_seen);
+    let last = time(finding.last_seen);
     writeln!(out, "  {severity} severity, {count} matching events, {first} to {last}")?;
+
     let matched = matched_rules(explained.iter().map(|item| &item.example));
     let named = matched.iter().map(|rule| (&rule.hit.title, rule_name(rule)));
     // Findings stored by older releases lack examples for some rules.
@@ -77,9 +86,10 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
     for (name, value) in &example.context {
         writeln!(out, "  context: {} = {}", visible(name), visible(value))?;
     }
+
     let verdict = &example.verdict;
-    let is_positive = |v: &&Vote| matches!(v.ballot, Ballot::Voted { flagged: true, .. });
-    let by = match verdict.source {
+    let is_positive = |vote: &&Vote| matches!(vote.ballot, Ballot::Voted { flagged: true, .. });
+    let decider = match verdict.source {
         VerdictSource::Rules => "rules alone",
         VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "rules",
         VerdictSource::Ml => "the detectors",
@@ -87,45 +97,57 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
     if verdict.is_supported_by_models() {
         writeln!(
             out,
-            "  decided by {by}, score {:.2}, bundle {:016x}",
+            "  decided by {decider}, score {:.2}, bundle {:016x}",
             verdict.score, verdict.bundle
         )?;
     } else {
-        writeln!(out, "  decided by {by}")?;
+        writeln!(out, "  decided by {decider}")?;
     }
+
     for vote in verdict.relevant_votes() {
-        let outcome = match vote.ballot {
-            Ballot::Voted { score, tail, flagged } => {
-                let odds = number(10f64.powf(f64::from(tail).clamp(0.0, 15.0)).round() as u64);
-                let side = if flagged { "anomalous" } else { "benign" };
-                let rarity = match example.class {
-                    EventClass::Window => format!("expected once in {odds} days of one entity"),
-                    _ => format!("1 in {odds} benign events scores as high"),
-                };
-                format!("{side}: score {score:.3}; {rarity}")
-            }
-            Ballot::Abstained(reason) => format!("abstained: {}", abstention(reason)),
-            Ballot::Missing(reason) => format!("missing: {}", absence(reason)),
-        };
-        writeln!(out, "    {:10} {outcome}", vote.detector.name())?;
+        writeln!(out, "    {:10} {}", vote.detector.name(), describe_vote(vote, example.class))?;
     }
     for hit in &verdict.rules {
-        let fields: Vec<String> =
-            hit.fields.iter().map(|(k, v)| format!("{}={}", field_label(k), visible(v))).collect();
+        let fields: Vec<String> = hit
+            .fields
+            .iter()
+            .map(|(name, value)| format!("{}={}", field_label(name), visible(value)))
+            .collect();
         writeln!(out, "    rule       {} [{}]", hit.title, fields.join(", "))?;
     }
-    example.relevant_contributions().iter().try_for_each(|c| write_contribution(out, c))
+    for contribution in example.relevant_contributions() {
+        write_contribution(out, contribution)?;
+    }
+    Ok(())
 }
 
-fn write_contribution(out: &mut String, c: &Contribution) -> fmt::Result {
-    let observed = c.value.map_or_else(|| visible(&c.observed), value);
-    let usual = match c.baseline {
+fn describe_vote(vote: &Vote, class: EventClass) -> String {
+    match vote.ballot {
+        Ballot::Voted { score, tail, flagged } => {
+            // The tail is the negative decimal logarithm of a probability.
+            let odds = number(10f64.powf(f64::from(tail).clamp(0.0, 15.0)).round() as u64);
+            let side = if flagged { "anomalous" } else { "benign" };
+            let rarity = match class {
+                EventClass::Window => format!("expected once in {odds} days of one entity"),
+                _ => format!("1 in {odds} benign events scores as high"),
+            };
+            format!("{side}: score {score:.3}; {rarity}")
+        }
+        Ballot::Abstained(reason) => format!("abstained: {}", abstention(reason)),
+        Ballot::Missing(reason) => format!("missing: {}", absence(reason)),
+    }
+}
+
+fn write_contribution(out: &mut String, contribution: &Contribution) -> fmt::Result {
+    let observed = contribution.value.map_or_else(|| visible(&contribution.observed), value);
+    let usual = match contribution.baseline {
         Some([low, middle, high]) => {
             format!("baseline {} to {}, median {}", value(low), value(high), value(middle))
         }
-        None => visible(&c.describe_frequency().unwrap_or_default()),
+        None => visible(&contribution.describe_frequency().unwrap_or_default()),
     };
-    let (share, feature) = (c.share * 100.0, feature_label(&c.feature));
+    let share = contribution.share * 100.0;
+    let feature = feature_label(&contribution.feature);
     writeln!(out, "    {share:>4.0}% {feature} = {observed}: {usual}")
 }
 
@@ -138,7 +160,10 @@ fn feature_label(name: &str) -> &str {
 fn write_wrapped(out: &mut String, text: &str) -> fmt::Result {
     let mut lines = wrap(text, WIDTH).into_iter();
     writeln!(out, "    {}", lines.next().unwrap_or_default())?;
-    lines.try_for_each(|line| writeln!(out, "      {line}"))
+    for line in lines {
+        writeln!(out, "      {line}")?;
+    }
+    Ok(())
 }
 
 fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
@@ -148,6 +173,7 @@ fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
             write_wrapped(out, &visible(step))?;
         }
     }
+
     for neighbor in &dossier.nearest {
         let difference = |(name, observed, benign): &(String, f32, f32)| {
             format!("{} {} (observed {})", feature_label(name), value(*benign), value(*observed))
@@ -157,6 +183,7 @@ fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
         writeln!(out, "  similar benign event at distance {distance:.2} (0 means identical):")?;
         write_wrapped(out, &all.join(", "))?;
     }
+
     match &dossier.counterfactual {
         None => writeln!(out, "  no small change would make the event score as benign"),
         Some(changes) if changes.is_empty() => {
@@ -164,8 +191,10 @@ fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
         }
         Some(changes) => {
             writeln!(out, "  the event would score as benign with these values:")?;
-            let mut lines = changes.iter().map(|c| describe_change(c, &dossier.columns));
-            lines.try_for_each(|line| writeln!(out, "    {line}"))
+            for change in changes {
+                writeln!(out, "    {}", describe_change(change, &dossier.columns))?;
+            }
+            Ok(())
         }
     }
 }
@@ -183,10 +212,11 @@ pub fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
 
 fn write_verification(out: &mut String, verified: &Verification) -> fmt::Result {
     for (detector, stored, now, same) in &verified.scores {
-        let now = now.map_or("no score".to_owned(), |s| s.to_string());
+        let now = now.map_or("no score".to_owned(), |score| score.to_string());
         let word = if *same { "identical" } else { "DIFFERENT" };
         writeln!(out, "  verify {:10} stored {stored}, now {now}: {word}", detector.name())?;
     }
+
     let word = if verified.inputs { "identical" } else { "DIFFERENT" };
     writeln!(out, "  verify inputs: {word}")
 }

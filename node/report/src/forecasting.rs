@@ -87,6 +87,7 @@ impl SeriesForecast {
             outlook;
         let forecast = forecast?.truncated(hours);
         let critical = windows::critical(&forecast, &series, rule);
+
         let mut window = SeriesWindow::new(subject.to_string());
         window.label = Some(label);
         let treated = RowStats::default();
@@ -96,7 +97,8 @@ impl SeriesForecast {
     /// Describes the methods of the forecast, with their weights.
     pub fn methods(&self) -> String {
         let methods = self.forecast.methods.iter();
-        let methods = methods.map(|m| format!("{} {:.0}%", m.kind.name(), m.weight * 100.0));
+        let methods =
+            methods.map(|method| format!("{} {:.0}%", method.kind.name(), method.weight * 100.0));
         methods.collect::<Vec<_>>().join(", ")
     }
 }
@@ -114,16 +116,20 @@ pub fn forecast_window(
     let (forecast, strength) =
         fit(&series).map_err(|error| Error::Model { name: window.name(), error })?;
     let critical = windows::critical(&forecast, &series, &request.rule);
+
     let mut past = Vec::new();
     if request.past {
-        let cutoffs = (1..=PAST_ORIGINS).rev();
-        let cutoffs =
-            cutoffs.filter_map(|k| series.len().checked_sub(k * request.settings.horizon));
-        // Skip origins with too little history to forecast from.
-        past.extend(cutoffs.filter_map(|cutoff| Some(fit(&series.until(cutoff)).ok()?.0)));
+        for horizons_ago in (1..=PAST_ORIGINS).rev() {
+            // Skip origins with too little history to forecast from.
+            if let Some(cutoff) = series.len().checked_sub(horizons_ago * request.settings.horizon)
+                && let Ok((earlier, _)) = fit(&series.until(cutoff))
+            {
+                past.push(earlier);
+            }
+        }
     }
-    let (strength, shifts) = (Some(strength), shift::all(&series));
-    let accuracy = Vec::new();
+
+    let shifts = shift::all(&series);
     Ok(SeriesForecast {
         window,
         series,
@@ -131,9 +137,9 @@ pub fn forecast_window(
         forecast,
         critical,
         past,
-        strength,
+        strength: Some(strength),
         shifts,
-        accuracy,
+        accuracy: Vec::new(),
     })
 }
 
@@ -153,6 +159,7 @@ pub fn format_compact(value: f64) -> String {
     if size >= 1e15 || (size > 0.0 && size < 1e-3) {
         return format!("{value:.2e}");
     }
+
     let digits = if size >= 100.0 || value == value.trunc() { 0 } else { 2 };
     let text = format!("{value:.digits$}");
     match text.parse::<i64>() {
@@ -169,7 +176,8 @@ pub fn percent(level: f64) -> f64 {
 
 /// Returns one CSV row per forecast step.
 pub fn rows(result: &SeriesForecast, grid: Grid) -> String {
-    let (series, origin) = (quote_field(&result.window.series), quote_field(&result.window.origin));
+    let series = quote_field(&result.window.series);
+    let origin = quote_field(&result.window.origin);
     let mut text = String::new();
     for (step, mean) in result.forecast.mean.iter().enumerate() {
         let time = result.window.format_time(grid, result.forecast.time(step));
@@ -212,8 +220,7 @@ impl BacktestSummary {
         horizons: &[usize],
     ) -> Result<(), Error> {
         let (series, _) = window.series(request.grid, request.treatment)?;
-        let (settings, rule) = (&request.settings, &request.rule);
-        match backtest::with_rule(&series, settings, origins, horizons, rule) {
+        match backtest::with_rule(&series, &request.settings, origins, horizons, &request.rule) {
             Ok(report) => {
                 self.series += 1;
                 self.windows += report.windows;
@@ -229,7 +236,9 @@ impl BacktestSummary {
     /// long season.
     pub fn critical(&self) -> WindowScores {
         let mut all = WindowScores::default();
-        self.reports.iter().for_each(|report| all.add(&report.critical));
+        for report in &self.reports {
+            all.add(&report.critical);
+        }
         all
     }
 
@@ -238,22 +247,30 @@ impl BacktestSummary {
         let Some(first) = self.reports.first() else { return Vec::new() };
         let mut lines = first.lines.clone();
         for line in &mut lines {
-            let same =
-                self.reports.iter().filter_map(|r| r.lines.iter().find(|l| l.name == line.name));
-            let same: Vec<&MethodMetrics> = same.collect();
-            for (at, measures) in line.measures.iter_mut().enumerate() {
-                let all = || same.iter().filter_map(move |line| line.measures.get(at));
-                measures.mae = mean(all().map(|m| m.mae)).unwrap_or_default();
-                measures.mase = mean(all().filter_map(|m| m.mase));
-                measures.smape = mean(all().map(|m| m.smape)).unwrap_or_default();
-                for (level, interval) in measures.intervals.iter_mut().enumerate() {
-                    let intervals = || all().filter_map(move |m| m.intervals.get(level));
-                    interval.coverage = mean(intervals().map(|i| i.coverage)).unwrap_or_default();
-                    interval.msis = mean(intervals().filter_map(|i| i.msis));
-                }
-            }
+            let per_series: Vec<&MethodMetrics> = self
+                .reports
+                .iter()
+                .filter_map(|report| report.lines.iter().find(|other| other.name == line.name))
+                .collect();
+            average_into(line, &per_series);
         }
         lines
+    }
+}
+
+/// Sets each metric of `line` to its mean over the same method's results for all series.
+fn average_into(line: &mut MethodMetrics, per_series: &[&MethodMetrics]) {
+    for (horizon, measures) in line.measures.iter_mut().enumerate() {
+        let samples = || per_series.iter().filter_map(move |line| line.measures.get(horizon));
+        measures.mae = mean(samples().map(|sample| sample.mae)).unwrap_or_default();
+        measures.mase = mean(samples().filter_map(|sample| sample.mase));
+        measures.smape = mean(samples().map(|sample| sample.smape)).unwrap_or_default();
+
+        for (level, interval) in measures.intervals.iter_mut().enumerate() {
+            let intervals = || samples().filter_map(move |sample| sample.intervals.get(level));
+            interval.coverage = mean(intervals().map(|sample| sample.coverage)).unwrap_or_default();
+            interval.msis = mean(intervals().filter_map(|sample| sample.msis));
+        }
     }
 }
 

@@ -34,22 +34,25 @@ pub fn page(
     subject: &str,
     capacity: &[DailyCapacity],
 ) -> String {
+    let bands = results.first().into_iter().flat_map(|result| &result.forecast.bands);
     let body = html! {
         header { div.hero {
             h1 { "Forecast" }
-            p.lede { (visible(subject)) ": " (number(total as u64)) " series"
+            p.lede {
+                (visible(subject)) ": " (number(total as u64)) " series"
                 @if results.len() < total {
                     ", of which " (number(results.len() as u64)) " are shown"
                 }
-                "." }
+                "."
+            }
         } }
+
         main {
             p.key {
                 span { i {} "history" }
                 span { i.m {} "forecast" }
-                @for (n, band)
-                    in results.first().iter().flat_map(|m| &m.forecast.bands).enumerate() {
-                    span { i.b.wide[n > 0] {} (percent(band.level)) "% band" }
+                @for (index, band) in bands.enumerate() {
+                    span { i.b.wide[index > 0] {} (percent(band.level)) "% band" }
                 }
                 span { i.p {} "past forecasts" }
             }
@@ -57,11 +60,13 @@ pub fn page(
             @for result in results { (series(result)) }
         }
     };
+
     let body = body.into_string();
     let hash = blake3::hash(body.as_bytes()).to_hex();
     let nonce = &hash[..32];
     let title = format!("forecast of {}", visible(subject));
     let policy = style_only_policy(nonce);
+
     html! {
         (DOCTYPE)
         html lang="en" {
@@ -79,17 +84,19 @@ pub(super) fn section(outlooks: &[Outlook]) -> Markup {
         SeriesForecast::from_outlook(outlook.clone(), hours, &WindowRule::default()).ok()
     };
     let results: Vec<SeriesForecast> = outlooks.iter().filter_map(to_result).collect();
+
     html! {
         @if !results.is_empty() {
             section #next aria-labelledby="next-h" {
                 h2 #next-h { "Forecast" }
                 p.sub {
                     "Three-day forecast from the last full hour: "
-                    @for (n, result) in results.iter().enumerate() {
-                        @if n > 0 { "; " }
+                    @for (index, result) in results.iter().enumerate() {
+                        @if index > 0 { "; " }
                         (first_day_summary(result))
                     }
-                    "." }
+                    "."
+                }
                 @for result in &results { (series(result)) }
             }
         }
@@ -106,7 +113,8 @@ fn first_day_summary(result: &SeriesForecast) -> String {
     let level = result.forecast.bands.first().map_or(0.8, |band| band.level);
     let sum = result.forecast.sum(0..day, level);
     let name = visible(&result.window.name());
-    let [expected, high] = [sum.expected, sum.high].map(format_compact);
+    let expected = format_compact(sum.expected);
+    let high = format_compact(sum.high);
     format!("{expected} {name} expected in the first day (upper estimate {high})")
 }
 
@@ -115,12 +123,18 @@ fn capacity_table(days: &[DailyCapacity]) -> Markup {
         section.series {
             h2 { "Required capacity" }
             table {
-                thead { tr { th { "day" } th { "analyst minutes" } th { "peak cores" }
-                    th { "peak events/s" } } }
-                tbody { @for day in days { tr {
-                    td { (day.day) } td { (day.analyst_minutes) }
-                    td { (day.scoring_cores) } td { (day.events_per_sec) }
-                } } }
+                thead { tr {
+                    th { "day" } th { "analyst minutes" } th { "peak cores" }
+                    th { "peak events/s" }
+                } }
+                tbody {
+                    @for day in days {
+                        tr {
+                            td { (day.day) } td { (day.analyst_minutes) }
+                            td { (day.scoring_cores) } td { (day.events_per_sec) }
+                        }
+                    }
+                }
             }
         }
     }
@@ -129,23 +143,33 @@ fn capacity_table(days: &[DailyCapacity]) -> Markup {
 fn series(result: &SeriesForecast) -> Markup {
     let forecast = &result.forecast;
     let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
+
     html! {
         section.series {
             h2 { (visible(&result.window.name())) }
-            p { "Next " (forecast.mean.len()) " steps: " (format_compact(total)) " in total. "
-                "Methods: " (result.methods()) "." }
+            p {
+                "Next " (forecast.mean.len()) " steps: " (format_compact(total)) " in total. "
+                "Methods: " (result.methods()) "."
+            }
             @for note in notes(result) { p.note { (note) } }
             (plot(result))
+
             @if !result.critical.is_empty() {
                 table {
-                    thead { tr { th { "critical from" } th { "to" } th { "probability" }
-                        th { "expected" } th { "upper bound" } } }
-                    tbody { @for window in &result.critical { tr {
-                        td { (time(window.start)) } td { (time(window.end)) }
-                        td { (format!("{:.0}%", window.probability * 100.0)) }
-                        td { (format_compact(window.expected)) }
-                        td { (format_compact(window.upper)) }
-                    } } }
+                    thead { tr {
+                        th { "critical from" } th { "to" } th { "probability" }
+                        th { "expected" } th { "upper bound" }
+                    } }
+                    tbody {
+                        @for window in &result.critical {
+                            tr {
+                                td { (time(window.start)) } td { (time(window.end)) }
+                                td { (format!("{:.0}%", window.probability * 100.0)) }
+                                td { (format_compact(window.expected)) }
+                                td { (format_compact(window.upper)) }
+                            }
+                        }
+                    }
                 }
             }
         }
@@ -167,12 +191,19 @@ impl Frame {
         let history = (HISTORY_SEASONS * result.series.grid().seasons().long).max(3 * horizon);
         let first = result.series.len().saturating_sub(history);
         let steps = result.series.len() - first + horizon;
+
         let values = result.series.values()[first..].iter().copied();
-        let bands = result.forecast.bands.iter().flat_map(|b| b.low.iter().chain(&b.high)).copied();
-        let past = result.past.iter().flat_map(|p| p.mean.iter()).copied();
+        let bands = result
+            .forecast
+            .bands
+            .iter()
+            .flat_map(|band| band.low.iter().chain(&band.high))
+            .copied();
+        let past = result.past.iter().flat_map(|forecast| forecast.mean.iter()).copied();
         let all = || values.clone().chain(past.clone()).chain(result.forecast.mean.iter().copied());
         let max = all().fold(f64::MIN, f64::max);
         let min = all().fold(f64::MAX, f64::min);
+
         // Clip very wide bands, so that they do not flatten the rest of the plot.
         let headroom = (max - min).max(max.abs() * 0.1).max(1e-9);
         let high = bands.clone().fold(max, f64::max).min(max + headroom);
@@ -200,21 +231,33 @@ impl Frame {
         }
         text
     }
+
+    /// Returns the outline of a band: along its upper bound, and back along its lower bound.
+    fn band_points(&self, from: usize, low: &[f64], high: &[f64]) -> String {
+        let mut text = self.points(from, high.iter().copied());
+        for (offset, value) in low.iter().enumerate().rev() {
+            let _ = write!(text, "{:.1},{:.1} ", self.x(from + offset), self.y(*value));
+        }
+        text
+    }
 }
 
 fn plot(result: &SeriesForecast) -> Markup {
-    let (frame, now) = (Frame::new(result), result.series.len());
+    let frame = Frame::new(result);
+    let now = result.series.len();
     let day = result.series.grid().seasons().short.max(1);
     // Use as many labels as fit.
-    let every = day * frame.steps.div_ceil(day).div_ceil(10).max(1);
+    let tick_steps = day * frame.steps.div_ceil(day).div_ceil(10).max(1);
     let ticks: Vec<usize> = (frame.first..frame.first + frame.steps)
-        .filter(|at| step(result, *at).rem_euclid(every as i64) == 0)
+        .filter(|at| step(result, *at).rem_euclid(tick_steps as i64) == 0)
         .collect();
     let levels = [frame.low, (frame.low + frame.high) / 2.0, frame.high];
     let bottom = HEIGHT - BOTTOM;
+
     html! {
         svg viewBox=(format!("0 0 {WIDTH} {HEIGHT}")) role="img"
-            aria-label=(format!("history and forecast of {}", visible(&result.window.name()))) {
+            aria-label=(format!("history and forecast of {}", visible(&result.window.name())))
+        {
             @for level in levels {
                 line.grid x1=(LEFT) x2=(WIDTH - RIGHT) y1=(frame.y(level)) y2=(frame.y(level)) {}
                 text x=(LEFT - 6.0) y=(frame.y(level) + 4.0) text-anchor="end" {
@@ -227,17 +270,13 @@ fn plot(result: &SeriesForecast) -> Markup {
                 }
             }
             @for window in &result.critical {
-                @let (from, to) = (frame.x(now + window.first), frame.x(now + window.last + 1));
+                @let from = frame.x(now + window.first);
+                @let to = frame.x(now + window.last + 1);
                 rect.critical x=(format!("{from:.1}")) y=(TOP) height=(bottom - TOP)
                     width=(format!("{:.1}", (to - from).max(2.0))) {}
             }
             @for band in result.forecast.bands.iter().rev() {
-                @let point = |(i, v): (usize, &f64)| {
-                    format!("{:.1},{:.1} ", frame.x(now + i), frame.y(*v))
-                };
-                @let back = band.low.iter().enumerate().rev().map(point);
-                polygon.band points=(frame.points(now, band.high.iter().copied())
-                    + &back.collect::<String>()) {}
+                polygon.band points=(frame.band_points(now, &band.low, &band.high)) {}
             }
             polyline.history points=(frame.points(0, result.series.values().iter().copied())) {}
             @for past in &result.past {

@@ -35,10 +35,13 @@ pub fn page(report: &RunReport) -> String {
         "default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; \
          base-uri 'none'; form-action 'none'"
     );
+
     html! {
         (DOCTYPE)
+
         html lang="en" {
             (head(&report.headline(), &policy, &nonce, forecasts::style(&report.forecasts)))
+
             body {
                 a.skip href="#incidents" { "Skip to incidents" }
                 (header(report))
@@ -76,9 +79,9 @@ fn nonce(report: &RunReport) -> String {
     hasher.finalize().to_hex()[..32].to_owned()
 }
 
-/// Makes control characters in untrusted text visible. HTML escaping is left to maud.
-fn t(text: &str) -> String {
-    visible(text)
+/// Formats an SVG coordinate or length, with one decimal.
+fn coordinate(value: impl std::fmt::Display) -> String {
+    format!("{value:.1}")
 }
 
 /// The title of a table column, by alignment.
@@ -89,10 +92,14 @@ enum Column {
 
 fn table_head(columns: &[Column]) -> Markup {
     html! {
-        thead { tr { @for column in columns { @match column {
-            Column::Left(title) => th scope="col" { (title) },
-            Column::Right(title) => th.r scope="col" { (title) },
-        } } } }
+        thead { tr {
+            @for column in columns {
+                @match column {
+                    Column::Left(title) => th scope="col" { (title) },
+                    Column::Right(title) => th.r scope="col" { (title) },
+                }
+            }
+        } }
     }
 }
 
@@ -109,7 +116,7 @@ fn logo() -> Markup {
     }
 }
 
-fn header(r: &RunReport) -> Markup {
+fn header(report: &RunReport) -> Markup {
     html! {
         header {
             div.bar {
@@ -125,10 +132,10 @@ fn header(r: &RunReport) -> Markup {
                 }
             }
             div.hero {
-                h1 { (r.headline()) }
-                p.lede { (lede(r)) }
-                (tiles(r))
-                (banner(r))
+                h1 { (report.headline()) }
+                p.lede { (lede(report)) }
+                (tiles(report))
+                (banner(report))
             }
         }
     }
@@ -136,16 +143,16 @@ fn header(r: &RunReport) -> Markup {
 
 /// Returns the subheading: the time range of the events, the number of sources and the time of the
 /// run.
-fn lede(r: &RunReport) -> String {
+fn lede(report: &RunReport) -> String {
     let mut out = String::new();
-    if let (Some(a), Some(b)) = (r.first_event, r.last_event) {
-        out = format!("Events from {}. ", span(a, b));
+    if let (Some(first), Some(last)) = (report.first_event, report.last_event) {
+        out = format!("Events from {}. ", span(first, last));
     }
     out.push_str(&format!(
         "Read {} in {}, on {}.",
-        text::plural(r.sources.len() as u64, "source", "sources"),
-        duration(r.elapsed_secs),
-        time(r.started)
+        text::plural(report.sources.len() as u64, "source", "sources"),
+        duration(report.elapsed_secs),
+        time(report.started)
     ));
     out
 }
@@ -159,26 +166,29 @@ fn tile(label: &str, value: &str, note: &str) -> Markup {
     }
 }
 
-fn tiles(r: &RunReport) -> Markup {
-    let v = &r.verdicts;
-    let counts = r.total_counts();
-    let speed = format!("{} per second", number(r.events_per_second.max(0.0).round() as u64));
+fn tiles(report: &RunReport) -> Markup {
+    let verdicts = &report.verdicts;
+    let counts = report.total_counts();
+    let speed = format!("{} per second", number(report.events_per_second.max(0.0).round() as u64));
+    let flagged_share = format!("{} of events", percent(verdicts.flagged, verdicts.total));
+    let findings = number(report.findings.len() as u64);
+    let by_detectors = format!("{} more by detectors", number(verdicts.by_voters));
+
     html! {
         dl.tiles {
-            (tile("Events", &number(v.total), &speed))
-            (tile("Flagged", &number(v.flagged), &format!("{} of events", percent(v.flagged,
-                v.total))))
-            (tile("Findings", &number(r.findings.len() as u64), "one per entity, attack and hour"))
-            (tile("Events decided by rules", &number(v.by_rules), &format!("{} more by detectors",
-                number(v.by_voters))))
+            (tile("Events", &number(verdicts.total), &speed))
+            (tile("Flagged", &number(verdicts.flagged), &flagged_share))
+            (tile("Findings", &findings, "one per entity, attack and hour"))
+            (tile("Events decided by rules", &number(verdicts.by_rules), &by_detectors))
             (tile("Quarantined", &number(counts.quarantined), "malformed or repeated records"))
         }
     }
 }
 
-fn banner(r: &RunReport) -> Markup {
-    let RunState::Learning { rows, needed } = r.state else { return html! {} };
+fn banner(report: &RunReport) -> Markup {
+    let RunState::Learning { rows, needed } = report.state else { return html! {} };
     let share = if needed == 0 { 1.0 } else { (rows as f64 / needed as f64).min(1.0) };
+
     html! {
         div.banner role="status" {
             strong { "Still learning. " }
@@ -193,26 +203,40 @@ fn banner(r: &RunReport) -> Markup {
     }
 }
 
-fn footer(r: &RunReport) -> Markup {
-    let id = r.ranked().first().map_or("FINDING".to_owned(), |t| t.id.to_string()[..12].to_owned());
+fn footer(report: &RunReport) -> Markup {
+    let id = report
+        .ranked()
+        .first()
+        .map_or("FINDING".to_owned(), |finding| finding.id.to_string()[..12].to_owned());
+
     html! {
         footer {
             h2 { "Next steps" }
+
             ul {
-                li { code { "watchfire explain " (id) }
+                li {
+                    code { "watchfire explain " (id) }
                     " shows why a finding was reported; with --verify it also reproduces the "
-                    "score." }
-                @if let Some(path) = &r.outputs.findings {
-                    li { code { (t(path)) }
-                        " contains all findings as OCSF, one JSON object per line." }
+                    "score."
+                }
+                @if let Some(path) = &report.outputs.findings {
+                    li {
+                        code { (visible(path)) }
+                        " contains all findings as OCSF, one JSON object per line."
+                    }
                 } @else {
-                    li { code { "--output FILE.jsonl" }
-                        " writes all findings as OCSF, one JSON object per line." }
+                    li {
+                        code { "--output FILE.jsonl" }
+                        " writes all findings as OCSF, one JSON object per line."
+                    }
                 }
             }
-            p.soft { "Watchfire " (r.version)
+
+            p.soft {
+                "Watchfire " (report.version)
                 ". A score of 3 means that one benign event in 1,000 "
-                "scores as high." }
+                "scores as high."
+            }
         }
     }
 }

@@ -299,8 +299,11 @@ pub struct RunReport {
 /// Sorts findings by descending severity, score and count, with ties broken by ID.
 pub(crate) fn rank(findings: &mut [&Finding]) {
     findings.sort_by(|a, b| {
-        let by = b.severity.cmp(&a.severity).then(b.score.total_cmp(&a.score));
-        by.then(b.count.cmp(&a.count)).then(a.id.cmp(&b.id))
+        b.severity
+            .cmp(&a.severity)
+            .then(b.score.total_cmp(&a.score))
+            .then(b.count.cmp(&a.count))
+            .then(a.id.cmp(&b.id))
     });
 }
 
@@ -308,7 +311,9 @@ impl RunReport {
     /// Returns the record counts summed over all sources.
     pub fn total_counts(&self) -> IntakeCounts {
         let mut all = IntakeCounts::default();
-        self.sources.iter().for_each(|s| all.add(&s.counts));
+        for source in &self.sources {
+            all.add(&source.counts);
+        }
         all
     }
 
@@ -329,10 +334,12 @@ impl RunReport {
     pub fn hide_routine_diagnostics(&mut self, is_pretrained: bool) {
         // Every run that trains on its input starts without models.
         self.verdicts.missing.retain(|missing| missing.reason != Absence::Learning);
+
         // Retraining helps only if the user's models, rather than rules, caused a finding.
-        if !(is_pretrained && self.findings.iter().any(|it| it.rules.counts.is_empty())) {
+        if !(is_pretrained && self.findings.iter().any(|finding| finding.rules.counts.is_empty())) {
             self.drift.clear();
         }
+
         // A link-local address is usually a second address of a known host.
         let is_link_local = |device: &str| match device.parse() {
             Ok(IpAddr::V4(address)) => address.is_link_local(),
@@ -349,6 +356,7 @@ impl RunReport {
         if self.verdicts.total == 0 {
             return "No events to analyze".to_owned();
         }
+
         if self.incidents.is_empty() {
             let partial = self.sources.iter().filter(|source| source.has_unanalyzed());
             return match (partial.map(SourceReport::unanalyzed_count).sum(), self.state) {
@@ -356,21 +364,28 @@ impl RunReport {
                 (0, RunState::Learning { .. }) => {
                     format!("No rule matched in {events}; the models are still learning")
                 }
-                (n, _) => {
-                    format!("No incident found; {} of {events} could not be analyzed", number(n))
+                (count, _) => {
+                    format!(
+                        "No incident found; {} of {events} could not be analyzed",
+                        number(count)
+                    )
                 }
             };
         }
+
         if let [one] = self.incidents.as_slice() {
             let severity = one.severity.name().to_lowercase();
             return format!("1 incident in {events}, of {severity} severity");
         }
+
         let by_severity: Vec<String> = Severity::ALL
             .into_iter()
             .rev()
-            .filter_map(|s| {
-                let n = self.incidents.iter().filter(|i| i.severity == s).count() as u64;
-                (n > 0).then(|| format!("{} {}", number(n), s.name().to_lowercase()))
+            .filter_map(|severity| {
+                let count =
+                    self.incidents.iter().filter(|incident| incident.severity == severity).count()
+                        as u64;
+                (count > 0).then(|| format!("{} {}", number(count), severity.name().to_lowercase()))
             })
             .collect();
         let incidents = plural(self.incidents.len() as u64, "incident", "incidents");

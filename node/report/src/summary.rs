@@ -145,7 +145,8 @@ pub struct SourceCoverage {
 fn count_periods(
     inputs: &SummaryInputs<'_>,
     noise: &BTreeSet<FindingId>,
-    (count, days): (u16, u16),
+    count: u16,
+    days: u16,
     to: Timestamp,
 ) -> Vec<PeriodCounts> {
     let length = f64::from(days) * DAY_SECS;
@@ -153,25 +154,31 @@ fn count_periods(
         let from = text::time(to.plus_secs(-length * f64::from(ago)));
         PeriodCounts { from, ..PeriodCounts::default() }
     };
-    let mut all: Vec<PeriodCounts> = (1..=count).map(period).collect();
+    let mut periods: Vec<PeriodCounts> = (1..=count).map(period).collect();
     // A time ahead of this node's clock counts as now.
-    let mut add = |at: Timestamp, change: &dyn Fn(&mut PeriodCounts)| {
-        all.get_mut((to.since(at) / length) as usize).into_iter().for_each(change);
-    };
+    let periods_ago = |at: Timestamp| (to.since(at) / length) as usize;
+
     for incident in &inputs.incidents.incidents {
-        add(incident.opened_at, &|it| it.opened += 1);
-        incident.closed_at.into_iter().for_each(|at| add(at, &|it| it.closed += 1));
+        if let Some(period) = periods.get_mut(periods_ago(incident.opened_at)) {
+            period.opened += 1;
+        }
+        if let Some(closed_at) = incident.closed_at
+            && let Some(period) = periods.get_mut(periods_ago(closed_at))
+        {
+            period.closed += 1;
+        }
     }
+
     for finding in &inputs.findings {
-        add(finding.last_seen, &|it| {
-            it.findings += 1;
-            it.false_positives +=
-                u64::from(finding.classification() == Some(Classification::FalsePositive));
-            it.noise += u64::from(noise.contains(&finding.id));
-        });
+        let Some(period) = periods.get_mut(periods_ago(finding.last_seen)) else { continue };
+        period.findings += 1;
+        period.false_positives +=
+            u64::from(finding.classification() == Some(Classification::FalsePositive));
+        period.noise += u64::from(noise.contains(&finding.id));
     }
-    all.reverse();
-    all
+
+    periods.reverse();
+    periods
 }
 
 fn response_times(
@@ -181,8 +188,12 @@ fn response_times(
 ) -> Vec<ResponseTimeRow> {
     let mut rows = Vec::new();
     for severity in ResponseTargets::SEVERITIES {
-        let own = || all.iter().copied().filter(|it| it.summary.severity == severity);
-        for milestone in Milestone::ALL.into_iter().filter(|_| own().next().is_some()) {
+        let own = || all.iter().copied().filter(|incident| incident.summary.severity == severity);
+        if own().next().is_none() {
+            continue;
+        }
+
+        for milestone in Milestone::ALL {
             let times = targets.measure(own(), milestone, now);
             rows.push(ResponseTimeRow {
                 severity: severity_key(severity),
@@ -210,29 +221,31 @@ fn noisy_rules(findings: &[&ReplicatedFinding], noise: &BTreeSet<FindingId>) -> 
             counts.noise += u64::from(noise.contains(&finding.id));
         }
     }
-    let all = rules.into_iter().map(|(rule, counts)| NoisyRule { rule: rule.into(), ..counts });
-    let mut all: Vec<_> = all.filter(|it| it.false_positives + it.noise > 0).collect();
-    all.sort_by_key(|it| Reverse(it.false_positives + it.noise));
-    all.truncate(MAX_RULES);
-    all
+
+    let noisy = rules.into_iter().map(|(rule, counts)| NoisyRule { rule: rule.into(), ..counts });
+    let mut noisy: Vec<_> = noisy.filter(|rule| rule.false_positives + rule.noise > 0).collect();
+    noisy.sort_by_key(|rule| Reverse(rule.false_positives + rule.noise));
+    noisy.truncate(MAX_RULES);
+    noisy
 }
 
 fn countries(findings: &[&ReplicatedFinding], filings: &Filings) -> Vec<CountryCounts> {
     let mut countries = BTreeMap::<&str, CountryCounts>::new();
     for finding in findings {
-        for country in
-            filings.get(&finding.id).into_iter().flat_map(|it| it.terms.of(TermKind::Country))
-        {
+        let Some(filing) = filings.get(&finding.id) else { continue };
+        for country in filing.terms.of(TermKind::Country) {
             let counts = countries.entry(country).or_default();
             counts.findings += 1;
             counts.severe += u64::from(finding.effective_severity() >= Severity::High);
         }
     }
-    let all =
-        countries.into_iter().map(|(it, counts)| CountryCounts { country: it.into(), ..counts });
-    let mut all: Vec<_> = all.collect();
-    all.sort_by_key(|it| Reverse(it.findings));
-    all
+
+    let ranked = countries
+        .into_iter()
+        .map(|(code, counts)| CountryCounts { country: code.into(), ..counts });
+    let mut ranked: Vec<_> = ranked.collect();
+    ranked.sort_by_key(|country| Reverse(country.findings));
+    ranked
 }
 
 impl Summary {
@@ -240,12 +253,19 @@ impl Summary {
     pub fn new(mut inputs: SummaryInputs<'_>, days: u16, now: Timestamp) -> Self {
         let from = now.plus_secs(-f64::from(days) * DAY_SECS);
         let overview = Overview::new(&inputs, days, now);
-        let noise = inputs.incidents.open().flat_map(|it| &it.noise).copied().collect();
-        let mut periods = count_periods(&inputs, &noise, (2, days), now);
-        let days = count_periods(&inputs, &noise, (days, 1), now);
-        let opened: Vec<_> =
-            inputs.incidents.incidents.iter().filter(|it| it.opened_at > from).collect();
-        inputs.findings.retain(|it| it.last_seen > from);
+
+        let noise = inputs.incidents.open().flat_map(|incident| &incident.noise).copied().collect();
+        let mut periods = count_periods(&inputs, &noise, 2, days, now);
+        let days = count_periods(&inputs, &noise, days, 1, now);
+
+        let opened: Vec<_> = inputs
+            .incidents
+            .incidents
+            .iter()
+            .filter(|incident| incident.opened_at > from)
+            .collect();
+        inputs.findings.retain(|finding| finding.last_seen > from);
+
         Self {
             overview,
             from: from.into(),

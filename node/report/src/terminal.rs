@@ -12,7 +12,7 @@ use crate::accounts::{advice, factors};
 use crate::model::{MissingVoter, RunState, SourceReport};
 use crate::words::{self, absence};
 use crate::{RunReport, digest};
-use detection::tally::{NewDevice, RiskLevel};
+use detection::tally::{AccountRisk, NewDevice, RiskLevel};
 use domain::verdict::Absence;
 use domain::{EventClass, Timestamp};
 use incidents::show_run;
@@ -51,6 +51,7 @@ pub fn text(report: &RunReport, style: &TerminalStyle) -> String {
     page.heading(&report.headline());
     page.plain(&overview(report));
     show_run(&mut page, report);
+
     page.blank();
     state(&mut page, report);
     sources(&mut page, report);
@@ -66,34 +67,37 @@ pub fn text(report: &RunReport, style: &TerminalStyle) -> String {
 }
 
 /// Returns a line with the time range, source count and throughput.
-fn overview(r: &RunReport) -> String {
+fn overview(report: &RunReport) -> String {
     let mut parts = Vec::new();
-    if let (Some(a), Some(b)) = (r.first_event, r.last_event) {
-        parts.push(span(a, b));
+    if let (Some(first), Some(last)) = (report.first_event, report.last_event) {
+        parts.push(span(first, last));
     }
-    parts.push(plural(r.sources.len() as u64, "source", "sources"));
+    parts.push(plural(report.sources.len() as u64, "source", "sources"));
     parts.push(format!(
         "read in {} ({} events/s)",
-        text::duration(r.elapsed_secs),
-        number(r.events_per_second.max(0.0).round() as u64)
+        text::duration(report.elapsed_secs),
+        number(report.events_per_second.max(0.0).round() as u64)
     ));
     parts.join(" · ")
 }
 
-fn state(page: &mut TextPage, r: &RunReport) {
-    match r.state {
+fn state(page: &mut TextPage, report: &RunReport) {
+    match report.state {
         RunState::Learning { rows, needed } => {
-            let (rows, needed) = (number(rows), number(needed));
+            let rows = number(rows);
+            let needed = number(needed);
             let text =
                 format!("learning: {rows} of {needed} events seen; only rules apply until then");
             page.note("State", &text);
         }
         RunState::Ready => {
-            let Some(b) = &r.bundle else { return };
-            let (version, id, budget) = (visible(&b.version), &b.id, visible(&r.budget));
-            let rows = plural(b.rows, "benign row", "benign rows");
+            let Some(bundle) = &report.bundle else { return };
+            let version = visible(&bundle.version);
+            let id = &bundle.id;
+            let budget = visible(&report.budget);
+            let rows = plural(bundle.rows, "benign row", "benign rows");
             let models = format!("ready: bundle {version} ({id:.12}), trained on {rows}");
-            let windows = match (r.windows.entities, r.windows.trained_sites) {
+            let windows = match (report.windows.entities, report.windows.trained_sites) {
                 (1.., 0) => "; hosts and accounts are scored only after a working day of logs",
                 _ => "",
             };
@@ -106,115 +110,144 @@ fn state(page: &mut TextPage, r: &RunReport) {
 const MAX_UNANALYZED_SOURCES: usize = 3;
 
 /// Reports the records that were not analyzed, by source and program.
-fn unanalyzed(page: &mut TextPage, r: &RunReport) {
-    let sources: Vec<&SourceReport> = r.sources.iter().filter(|s| s.has_unanalyzed()).collect();
+fn unanalyzed(page: &mut TextPage, report: &RunReport) {
+    let sources: Vec<&SourceReport> =
+        report.sources.iter().filter(|source| source.has_unanalyzed()).collect();
     if sources.len() <= MAX_UNANALYZED_SOURCES {
-        for s in sources {
-            let description = words::unanalyzed(&s.unrecognised, s.counts.events);
-            page.note("Source", &format!("{}: {description}", visible(&s.name)));
+        for source in sources {
+            let description = words::unanalyzed(&source.unrecognised, source.counts.events);
+            page.note("Source", &format!("{}: {description}", visible(&source.name)));
         }
         return;
     }
+
     let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
-    for (kind, count) in sources.iter().flat_map(|s| &s.unrecognised) {
+    for (kind, count) in sources.iter().flat_map(|source| &source.unrecognised) {
         *kinds.entry(kind).or_default() += count;
     }
-    let mut kinds: Vec<(String, u64)> = kinds.into_iter().map(|(k, n)| (k.to_owned(), n)).collect();
+    let mut kinds: Vec<(String, u64)> =
+        kinds.into_iter().map(|(kind, count)| (kind.to_owned(), count)).collect();
     kinds.sort_by_key(|(_, count)| Reverse(*count));
-    let events = sources.iter().map(|s| s.counts.events).sum();
+
+    let events = sources.iter().map(|source| source.counts.events).sum();
     let description = words::unanalyzed(&kinds, events);
     page.note("Source", &format!("{} logs: {description}", sources.len()));
 }
 
-fn sources(page: &mut TextPage, r: &RunReport) {
-    unanalyzed(page, r);
-    for s in &r.sources {
-        let (c, name) = (&s.counts, visible(&s.name));
-        // A source without a format has one problem, which is reported below.
-        if c.quarantined > 0 && !s.is_unknown_format() {
-            let first = s.quarantined.first().map_or(String::new(), |q| {
-                format!("; first on line {}: {}", number(q.line), visible(&q.reason))
-            });
-            let (count, total) = (number(c.quarantined), plural(c.read, "record", "records"));
-            page.note(
-                "Source",
-                &format!("{name}: {count} of {total} quarantined as malformed{first}"),
-            );
-        }
-        if !c.is_balanced() {
-            page.note("Source", &format!("{name}: counts do not add up; please report this"));
-        }
-        for p in &s.problems {
-            page.note("Source", &format!("{name}: {}", visible(p)));
-        }
-        for note in s.quality.iter().take(MAX_QUALITY_CHANGES) {
-            page.note("Quality", &format!("{name}: {}", words::quality(note)));
-        }
-        let more = s.quality.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + s.quality_dropped;
-        if more > 0 {
-            let n = plural(more, "more change", "more changes");
-            page.note("Quality", &format!("{name}: {n} (--report lists them)"));
-        }
+fn sources(page: &mut TextPage, report: &RunReport) {
+    unanalyzed(page, report);
+    for source in &report.sources {
+        source_problems(page, source);
+        quality_changes(page, source);
+    }
+}
+
+fn source_problems(page: &mut TextPage, source: &SourceReport) {
+    let counts = &source.counts;
+    let name = visible(&source.name);
+
+    // A source without a format has one problem, which is reported below.
+    if counts.quarantined > 0 && !source.is_unknown_format() {
+        let first = source.quarantined.first().map_or(String::new(), |record| {
+            format!("; first on line {}: {}", number(record.line), visible(&record.reason))
+        });
+        let count = number(counts.quarantined);
+        let total = plural(counts.read, "record", "records");
+        page.note("Source", &format!("{name}: {count} of {total} quarantined as malformed{first}"));
+    }
+    if !counts.is_balanced() {
+        page.note("Source", &format!("{name}: counts do not add up; please report this"));
+    }
+    for problem in &source.problems {
+        page.note("Source", &format!("{name}: {}", visible(problem)));
+    }
+}
+
+fn quality_changes(page: &mut TextPage, source: &SourceReport) {
+    let name = visible(&source.name);
+    for note in source.quality.iter().take(MAX_QUALITY_CHANGES) {
+        page.note("Quality", &format!("{name}: {}", words::quality(note)));
+    }
+    let more =
+        source.quality.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + source.quality_dropped;
+    if more > 0 {
+        let count = plural(more, "more change", "more changes");
+        page.note("Quality", &format!("{name}: {count} (--report lists them)"));
     }
 }
 
 /// Reports missing detectors, one line per reason. Omits detectors that are still learning if the
 /// state line already covers them.
-fn missing_detectors(page: &mut TextPage, r: &RunReport) {
-    let learning = matches!(r.state, RunState::Learning { .. });
+fn missing_detectors(page: &mut TextPage, report: &RunReport) {
+    let learning = matches!(report.state, RunState::Learning { .. });
     let mut by_reason: Vec<(Absence, Vec<&MissingVoter>)> = Vec::new();
-    for m in &r.verdicts.missing {
-        if learning && m.reason == Absence::Learning {
+    for voter in &report.verdicts.missing {
+        if learning && voter.reason == Absence::Learning {
             continue;
         }
-        match by_reason.iter_mut().find(|(reason, _)| *reason == m.reason) {
-            Some((_, voters)) => voters.push(m),
-            None => by_reason.push((m.reason, vec![m])),
+        match by_reason.iter_mut().find(|(reason, _)| *reason == voter.reason) {
+            Some((_, voters)) => voters.push(voter),
+            None => by_reason.push((voter.reason, vec![voter])),
         }
     }
+
     for (reason, voters) in by_reason {
-        let max = voters.iter().map(|m| m.verdicts).max().unwrap_or_default();
-        let same = voters.iter().all(|m| m.verdicts == max);
+        let max = voters.iter().map(|voter| voter.verdicts).max().unwrap_or_default();
+        let same = voters.iter().all(|voter| voter.verdicts == max);
         let upto = if same { "" } else { "up to " };
-        let names: Vec<String> = voters.iter().map(|m| m.detector.name().to_owned()).collect();
-        let (names, n) = (text::list(&names), plural(max, "event", "events"));
-        page.note("Models", &format!("no score from {names} for {upto}{n} ({})", absence(reason)));
+        let names: Vec<String> =
+            voters.iter().map(|voter| voter.detector.name().to_owned()).collect();
+        let names = text::list(&names);
+        let count = plural(max, "event", "events");
+        page.note(
+            "Models",
+            &format!("no score from {names} for {upto}{count} ({})", absence(reason)),
+        );
     }
 }
 
 /// Reports the verdicts suppressed by each exception, and the total if some exceptions are omitted.
-fn suppressed(page: &mut TextPage, r: &RunReport) {
-    for by in r.hidden.by.iter().take(MAX_EXCEPTIONS) {
-        let verdicts = match (by.verdicts, by.partly) {
+fn suppressed(page: &mut TextPage, report: &RunReport) {
+    for hits in report.hidden.by.iter().take(MAX_EXCEPTIONS) {
+        let verdicts = match (hits.verdicts, hits.partly) {
             (0, partly) => format!("part of the evidence in {}", plural(partly, "event", "events")),
             (all, 0) => plural(all, "event", "events"),
             (all, partly) => {
-                let (all, partly) = (plural(all, "event", "events"), number(partly));
+                let all = plural(all, "event", "events");
+                let partly = number(partly);
                 format!("{all}, and part of the evidence in {partly} more,")
             }
         };
-        let (id, scope, reason) = (&by.exception, visible(&by.scope), visible(&by.reason));
+        let id = &hits.exception;
+        let scope = visible(&hits.scope);
+        let reason = visible(&hits.reason);
         let text = format!("{verdicts} suppressed by exception {id} ({scope}): {reason}");
         page.note("Hidden", &text);
     }
-    let more = r.hidden.by.len().saturating_sub(MAX_EXCEPTIONS) as u64;
+
+    let more = report.hidden.by.len().saturating_sub(MAX_EXCEPTIONS) as u64;
     if more > 0 {
         let more = plural(more, "more exception", "more exceptions");
-        let all = plural(r.hidden.verdicts, "event", "events");
+        let all = plural(report.hidden.verdicts, "event", "events");
         page.note("Hidden", &format!("{all} suppressed in total; {more} not listed"));
     }
 }
 
 /// Reports high-risk accounts. Medium-risk accounts appear only in the HTML report.
-fn accounts(page: &mut TextPage, r: &RunReport) {
-    let high: Vec<_> = r.accounts.iter().filter(|a| a.level >= RiskLevel::High).collect();
-    for a in high.iter().take(MAX_ACCOUNTS) {
-        let (name, level, risk, at) = (visible(&a.account), a.level.name(), a.risk, time(a.at));
+fn accounts(page: &mut TextPage, report: &RunReport) {
+    let high: Vec<_> =
+        report.accounts.iter().filter(|account| account.level >= RiskLevel::High).collect();
+    for account in high.iter().take(MAX_ACCOUNTS) {
+        let name = visible(&account.account);
+        let level = account.level.name();
+        let risk = account.risk;
+        let at = time(account.at);
         page.note(
             "Account",
-            &format!("{name} at {level} risk (score {risk:.1}) at {at}: {}", factors(a)),
+            &format!("{name} at {level} risk (score {risk:.1}) at {at}: {}", factors(account)),
         );
     }
+
     let more = high.len().saturating_sub(MAX_ACCOUNTS) as u64;
     if more > 0 {
         let more = plural(more, "more account", "more accounts");
@@ -222,18 +255,20 @@ fn accounts(page: &mut TextPage, r: &RunReport) {
     }
 }
 
-fn new_devices(page: &mut TextPage, r: &RunReport) {
-    for new in r.new_devices.iter().take(MAX_NEW_DEVICES) {
+fn new_devices(page: &mut TextPage, report: &RunReport) {
+    for new in report.new_devices.iter().take(MAX_NEW_DEVICES) {
         page.note("New", &digest::sentence(new));
         for event in new.unusual.iter().take(MAX_NEW_DEVICES) {
-            let (when, summary) = (time(event.time), visible(&event.summary));
+            let when = time(event.time);
+            let summary = visible(&event.summary);
             page.note("", &format!("{when} {summary} (score {:.1})", event.score));
         }
         if let more @ 1.. = new.unusual.len().saturating_sub(MAX_NEW_DEVICES) {
             page.note("", &format!("and {more} more (--report lists them)"));
         }
     }
-    if let Some(more) = digest::overflow_note(&r.new_devices, MAX_NEW_DEVICES) {
+
+    if let Some(more) = digest::overflow_note(&report.new_devices, MAX_NEW_DEVICES) {
         page.note("New", &more);
     }
 }
@@ -250,10 +285,11 @@ fn new_device_json(new: &NewDevice) -> Value {
 
 /// Reports the event classes whose benign scores have drifted. The HTML report has per-detector
 /// details.
-fn drifts(page: &mut TextPage, r: &RunReport) {
-    let Some(first) = r.drift.iter().map(|d| d.first).min() else { return };
-    let classes: BTreeSet<EventClass> = r.drift.iter().map(|d| d.class).collect();
-    let classes: Vec<String> = classes.iter().map(|c| c.name().to_owned()).collect();
+fn drifts(page: &mut TextPage, report: &RunReport) {
+    let Some(first) = report.drift.iter().map(|status| status.first).min() else { return };
+    let classes: BTreeSet<EventClass> = report.drift.iter().map(|status| status.class).collect();
+    let classes: Vec<String> = classes.iter().map(|class| class.name().to_owned()).collect();
+
     page.note(
         "Drift",
         &format!(
@@ -265,38 +301,40 @@ fn drifts(page: &mut TextPage, r: &RunReport) {
     );
 }
 
-fn overload(page: &mut TextPage, r: &RunReport) {
-    for (reason, &n) in r.overload.shed.iter().filter(|(_, n)| **n > 0) {
+fn overload(page: &mut TextPage, report: &RunReport) {
+    for (reason, &count) in report.overload.shed.iter().filter(|(_, count)| **count > 0) {
         let reason = visible(crate::words::shed_reason(reason));
-        page.note("Shed", &format!("{}: {reason}", plural(n, "event", "events")));
+        page.note("Shed", &format!("{}: {reason}", plural(count, "event", "events")));
     }
-    for (kind, count) in r.lost() {
-        let (description, count) = (kind.description(), number(count));
+    for (kind, count) in report.lost() {
+        let description = kind.description();
+        let count = number(count);
         page.note("Limit", &format!("{description}: {count}; {}", kind.advice()));
     }
 }
 
-fn recall(page: &mut TextPage, r: &RunReport) {
-    let Some(labelled) = &r.labelled else { return };
+fn recall(page: &mut TextPage, report: &RunReport) {
+    let Some(labelled) = &report.labelled else { return };
     let parts: Vec<String> = labelled
         .iter()
-        .map(|(label, l)| {
-            let (found, rows) = (number(l.found), number(l.rows));
-            format!("{} {found} of {rows} ({})", visible(label), percent(l.found, l.rows))
+        .map(|(label, counts)| {
+            let found = number(counts.found);
+            let rows = number(counts.rows);
+            format!("{} {found} of {rows} ({})", visible(label), percent(counts.found, counts.rows))
         })
         .collect();
     page.note("Labels", &format!("flagged per label: {}", parts.join(" · ")));
 }
 
-fn next_steps(page: &mut TextPage, r: &RunReport) {
-    if let Some(t) = r.ranked().first() {
-        page.note("Explain", &format!("watchfire explain {}", &t.id.to_string()[..12]));
+fn next_steps(page: &mut TextPage, report: &RunReport) {
+    if let Some(finding) = report.ranked().first() {
+        page.note("Explain", &format!("watchfire explain {}", &finding.id.to_string()[..12]));
     }
-    match &r.outputs.report {
+    match &report.outputs.report {
         Some(path) => page.note("Report", &format!("{} (open it in a browser)", visible(path))),
         None => page.note("Report", "add --report FILE.html for a detailed HTML report"),
     }
-    match &r.outputs.findings {
+    match &report.outputs.findings {
         Some(path) => page.note(
             "Output",
             &format!("{} (OCSF findings, one JSON object per line)", visible(path)),
@@ -306,38 +344,62 @@ fn next_steps(page: &mut TextPage, r: &RunReport) {
     }
 }
 
-fn time_json(t: Timestamp) -> Value {
-    json!({ "time": time(t), "micros": t.micros() })
+fn time_json(at: Timestamp) -> Value {
+    json!({ "time": time(at), "micros": at.micros() })
+}
+
+fn account_json(account: &AccountRisk) -> Value {
+    json!({
+        "account": account.account,
+        "risk": f64::from(account.risk),
+        "level": account.level,
+        "first": time_json(account.first),
+        "at": time_json(account.at),
+        "logons": account.logons,
+        "factors": {
+            "new_hosts": account.new_hosts,
+            "new_sources": account.new_sources,
+            "odd_hours": account.odd_hours,
+            "impossible_travel": account.journeys,
+        },
+        "why": factors(account),
+        "advice": advice(account),
+    })
 }
 
 /// Returns the summary as JSON with stable keys. Times are given both in RFC 3339 and in
 /// microseconds.
-pub fn json(r: &RunReport) -> Value {
-    let incidents: Value = r
+pub fn json(report: &RunReport) -> Value {
+    let incidents: Value = report
         .incidents
         .iter()
-        .map(|i| with_timeline_json(i, &r.examples.get_all(&i.findings)))
+        .map(|incident| with_timeline_json(incident, &report.examples.get_all(&incident.findings)))
         .collect();
-    let accounts = r.accounts.iter().map(|a| {
-        json!({
-            "account": a.account, "risk": f64::from(a.risk), "level": a.level,
-            "first": time_json(a.first), "at": time_json(a.at), "logons": a.logons,
-            "factors": {
-                "new_hosts": a.new_hosts, "new_sources": a.new_sources,
-                "odd_hours": a.odd_hours, "impossible_travel": a.journeys,
-            },
-            "why": factors(a), "advice": advice(a),
-        })
-    });
+    let accounts = report.accounts.iter().map(account_json);
+
     json!({
-        "version": r.version, "sentence": r.headline(), "state": r.state,
-        "elapsed_seconds": r.elapsed_secs, "events_per_second": r.events_per_second,
-        "first_event": r.first_event.map(time_json), "last_event": r.last_event.map(time_json),
-        "intake": r.total_counts(), "verdicts": r.verdicts, "hidden": r.hidden,
-        "bundle": r.bundle, "budget": r.budget, "windows": r.windows,
-        "incidents": incidents, "findings": r.findings.len(), "labelled": r.labelled,
-        "drift": r.drift, "accounts": accounts.collect::<Value>(),
-        "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),
-        "sources": r.sources, "overload": r.overload, "losses": r.losses, "outputs": r.outputs,
+        "version": report.version,
+        "sentence": report.headline(),
+        "state": report.state,
+        "elapsed_seconds": report.elapsed_secs,
+        "events_per_second": report.events_per_second,
+        "first_event": report.first_event.map(time_json),
+        "last_event": report.last_event.map(time_json),
+        "intake": report.total_counts(),
+        "verdicts": report.verdicts,
+        "hidden": report.hidden,
+        "bundle": report.bundle,
+        "budget": report.budget,
+        "windows": report.windows,
+        "incidents": incidents,
+        "findings": report.findings.len(),
+        "labelled": report.labelled,
+        "drift": report.drift,
+        "accounts": accounts.collect::<Value>(),
+        "new_devices": report.new_devices.iter().map(new_device_json).collect::<Value>(),
+        "sources": report.sources,
+        "overload": report.overload,
+        "losses": report.losses,
+        "outputs": report.outputs,
     })
 }

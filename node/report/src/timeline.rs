@@ -25,7 +25,9 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
         examples.partition(|example| example.class == EventClass::Window);
     windows.sort_by(|a, b| b.verdict.score.total_cmp(&a.verdict.score).then(a.time.cmp(&b.time)));
     let mut features = BTreeSet::new();
-    windows.retain(|example| features.insert(example.contributions.first().map(|it| &it.feature)));
+    windows
+        .retain(|example| features.insert(example.contributions.first().map(|top| &top.feature)));
+
     let mut steps: Vec<TimelineStep<'r>> = events
         .iter()
         .chain(&windows)
@@ -39,10 +41,12 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineSte
             }
         })
         .collect();
+
     steps.sort_by_key(|step| (Reverse(step.severity), step.time, step.summary));
     let mut seen = BTreeSet::new();
     steps.retain(|step| seen.insert(step.rule.unwrap_or(step.summary)));
     steps.sort_by_key(|step| (step.time, step.summary));
+
     let kinds: BTreeSet<Option<&str>> = steps.iter().map(|step| step.rule).collect();
     if kinds.len() > 1 || !windows.is_empty() { steps } else { Vec::new() }
 }

@@ -71,28 +71,28 @@ struct IncidentActor {
 }
 
 impl From<&Incident> for IncidentSummary {
-    fn from(it: &Incident) -> Self {
-        let actors = it.actors.iter();
+    fn from(incident: &Incident) -> Self {
+        let actors = incident.actors.iter();
         Self {
-            id: it.id.to_string(),
-            title: it.title.clone(),
-            severity: it.severity.name(),
-            severity_id: it.severity.id(),
-            class: it.class.name(),
-            entity: it.entity.to_string(),
-            entity_kind: it.entity.kind(),
-            techniques: it.techniques.iter().map(ToString::to_string).collect(),
-            score: it.score.into(),
-            count: it.count,
-            first_seen: it.first_seen.into(),
-            last_seen: it.last_seen.into(),
+            id: incident.id.to_string(),
+            title: incident.title.clone(),
+            severity: incident.severity.name(),
+            severity_id: incident.severity.id(),
+            class: incident.class.name(),
+            entity: incident.entity.to_string(),
+            entity_kind: incident.entity.kind(),
+            techniques: incident.techniques.iter().map(ToString::to_string).collect(),
+            score: incident.score.into(),
+            count: incident.count,
+            first_seen: incident.first_seen.into(),
+            last_seen: incident.last_seen.into(),
             actors: actors
-                .map(|it| IncidentActor { name: it.0.to_string(), count: it.1 })
+                .map(|(name, count)| IncidentActor { name: name.to_string(), count: *count })
                 .collect(),
-            actor_count: it.actor_count,
-            findings: it.findings.iter().map(ToString::to_string).collect(),
-            advice: it.advice.clone(),
-            escalations: it.escalations.clone(),
+            actor_count: incident.actor_count,
+            findings: incident.findings.iter().map(ToString::to_string).collect(),
+            advice: incident.advice.clone(),
+            escalations: incident.escalations.clone(),
         }
     }
 }
@@ -145,7 +145,11 @@ pub fn matched_rule_views<'a>(
             raw: example.raw.clone(),
             source: example.source.to_string(),
             line: example.position.line,
-            context: example.context.iter().map(|(k, v)| (k.to_string(), v.to_string())).collect(),
+            context: example
+                .context
+                .iter()
+                .map(|(name, value)| (name.to_string(), value.to_string()))
+                .collect(),
         },
     };
     matched_rules(examples).into_iter().map(view).collect()

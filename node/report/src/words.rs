@@ -21,8 +21,8 @@ pub fn shed_reason(key: &str) -> &str {
     }
 }
 
-pub const fn absence(a: Absence) -> &'static str {
-    match a {
+pub const fn absence(reason: Absence) -> &'static str {
+    match reason {
         Absence::Learning => "still learning",
         Absence::Down => "detector not running",
         Absence::Late => "timed out",
@@ -34,8 +34,8 @@ pub const fn absence(a: Absence) -> &'static str {
 }
 
 /// Describes the change in a detector's scores since training.
-const fn change(d: &DriftStatus) -> &'static str {
-    match d.change {
+const fn change(status: &DriftStatus) -> &'static str {
+    match status.change {
         DriftKind::Higher => "higher",
         DriftKind::Lower => "lower",
         DriftKind::Wider => "more spread out",
@@ -45,20 +45,20 @@ const fn change(d: &DriftStatus) -> &'static str {
 }
 
 /// Describes a detector's drift in one sentence.
-pub fn drift(d: &DriftStatus) -> String {
+pub fn drift(status: &DriftStatus) -> String {
     format!(
         "{} scores of {} events are {} than in training, first reported at {} ({} in {})",
-        d.detector.name(),
-        d.class.name(),
-        change(d),
-        time(d.first),
-        plural(u64::from(d.alarms), "alarm", "alarms"),
-        plural(d.observations, "observation", "observations"),
+        status.detector.name(),
+        status.class.name(),
+        change(status),
+        time(status.first),
+        plural(u64::from(status.alarms), "alarm", "alarms"),
+        plural(status.observations, "observation", "observations"),
     )
 }
 
-pub const fn abstention(a: Abstention) -> &'static str {
-    match a {
+pub const fn abstention(reason: Abstention) -> &'static str {
+    match reason {
         Abstention::NotApplicable => "no score for this event",
         Abstention::NoModel => "no model for this class",
     }
@@ -69,8 +69,9 @@ const MAX_KINDS: usize = 8;
 
 /// Describes the number and kinds of records that no rule or model applies to.
 pub fn unanalyzed(unrecognised: &[(String, u64)], events: u64) -> String {
-    let n = number(unrecognised.iter().map(|(_, count)| count).sum());
+    let unanalyzed = number(unrecognised.iter().map(|(_, count)| count).sum());
     let all = plural(events, "record", "records");
+
     let kinds: Vec<String> = unrecognised
         .iter()
         .take(MAX_KINDS)
@@ -80,9 +81,10 @@ pub fn unanalyzed(unrecognised: &[(String, u64)], events: u64) -> String {
         0 => String::new(),
         count => format!(" ({count} more in the JSON output)"),
     };
+
     format!(
-        "{n} of {all} were not recognised as logons, flows or alerts, and no rule covers them: \
-         {}{more}",
+        "{unanalyzed} of {all} were not recognised as logons, flows or alerts, and no rule covers \
+         them: {}{more}",
         list(&kinds)
     )
 }

@@ -72,14 +72,15 @@ pub fn daily_capacity(
     };
     // This validates all costs, including the cost per finding.
     let load = estimate(&events.forecast, &unit_costs)?;
-    let day = events.series.grid().seasons().short.max(1);
+
+    let steps_per_day = events.series.grid().seasons().short.max(1);
     let steps = events.forecast.mean.len().min(findings.forecast.mean.len());
     let day_at = |from: usize| {
-        let steps = from..(from + day).min(steps);
+        let steps = from..(from + steps_per_day).min(steps);
         let findings = findings.forecast.sum(steps.clone(), LEVEL);
         let minutes = |findings: f64| findings.max(0.0) * costs.minutes_per_finding;
         DailyCapacity {
-            day: from / day + 1,
+            day: from / steps_per_day + 1,
             analyst_minutes: DemandEstimate {
                 mean: minutes(findings.expected),
                 high: minutes(findings.high),
@@ -88,14 +89,15 @@ pub fn daily_capacity(
             events_per_sec: peak(&load.stream_events_per_sec, steps),
         }
     };
-    Ok((0..steps).step_by(day).map(day_at).collect())
+
+    Ok((0..steps).step_by(steps_per_day).map(day_at).collect())
 }
 
-fn peak(need: &Demand, steps: Range<usize>) -> DemandEstimate {
-    let band = need.bands.iter().find(|band| band.level == LEVEL).or(need.bands.first());
-    let high = band.map_or(&need.mean, |band| &band.high);
+fn peak(demand: &Demand, steps: Range<usize>) -> DemandEstimate {
+    let band = demand.bands.iter().find(|band| band.level == LEVEL).or(demand.bands.first());
+    let high = band.map_or(&demand.mean, |band| &band.high);
     let max = |values: &[f64]| values[steps.clone()].iter().copied().fold(0.0, f64::max);
-    DemandEstimate { mean: max(&need.mean), high: max(high) }
+    DemandEstimate { mean: max(&demand.mean), high: max(high) }
 }
 
 #[cfg(test)]

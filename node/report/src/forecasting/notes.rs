@@ -1,6 +1,7 @@
 //! Notes that qualify the numbers of a forecast.
 
 use super::{SeriesForecast, format_compact, percent};
+use forecast::forecaster::LeadAccuracy;
 use forecast::series::RowStats;
 use forecast::shift::Shift;
 use forecast::skill::Skill;
@@ -19,53 +20,63 @@ pub fn notes(result: &SeriesForecast) -> Vec<String> {
             number(result.series.len() as u64)
         ));
     }
+
     if let Some(shift) = result.forecast.shift {
         notes.push(format!("Typical values {}; older ones are not used.", describe_shift(&shift)));
     }
     let earlier = result.shifts.iter().filter(|shift| result.forecast.shift != Some(**shift));
     let earlier: Vec<String> = earlier.map(describe_shift).collect();
-    if let [.., _] = &*earlier {
+    if !earlier.is_empty() {
         let recent = earlier[earlier.len().saturating_sub(MAX_SHIFTS)..].join("; ");
         notes.push(format!("Shifts in typical values: {recent}."));
     }
-    notes.extend(
-        result.strength.map(|s| describe_strength(s, result.series.grid().seasons().short)),
-    );
-    notes.extend(result.accuracy.iter().filter_map(|accuracy| {
-        let online = &accuracy.online;
-        let shares: Vec<String> = online
-            .coverage()
-            .iter()
-            .filter_map(|c| {
-                let share = 100.0 * c.share()?;
-                Some(format!("{share:.0}% were inside the {}% interval", percent(c.level)))
-            })
-            .collect();
-        let seen = online.coverage().first().filter(|c| c.seen > 0)?.seen;
-        let fallback = online.fallback().map_or_else(String::new, |kind| {
-            format!("; using {}, which was more accurate recently", kind.name())
-        });
-        let (day, coverage) = (accuracy.day, shares.join(", "));
-        Some(format!("{day}-day-ahead accuracy: of {seen} actual values, {coverage}{fallback}."))
-    }));
+
+    if let Some(strength) = result.strength {
+        notes.push(describe_strength(strength, result.series.grid().seasons().short));
+    }
+    notes.extend(result.accuracy.iter().filter_map(describe_accuracy));
     notes.extend(describe_irregular_rows(&result.treated));
     notes
 }
 
+/// Describes how often actual values fell into the intervals, or returns `None` before the first.
+fn describe_accuracy(accuracy: &LeadAccuracy) -> Option<String> {
+    let online = &accuracy.online;
+    let seen = online.coverage().first().filter(|interval| interval.seen > 0)?.seen;
+
+    let shares: Vec<String> = online
+        .coverage()
+        .iter()
+        .filter_map(|interval| {
+            let share = 100.0 * interval.share()?;
+            Some(format!("{share:.0}% were inside the {}% interval", percent(interval.level)))
+        })
+        .collect();
+    let coverage = shares.join(", ");
+    let fallback = online.fallback().map_or_else(String::new, |kind| {
+        format!("; using {}, which was more accurate recently", kind.name())
+    });
+
+    let day = accuracy.day;
+    Some(format!("{day}-day-ahead accuracy: of {seen} actual values, {coverage}{fallback}."))
+}
+
 fn describe_shift(shift: &Shift) -> String {
-    let [before, after] = [shift.before, shift.after].map(format_compact);
+    let before = format_compact(shift.before);
+    let after = format_compact(shift.after);
     format!("changed from {before} to {after} at {}", time(shift.at))
 }
 
-fn describe_strength(strength: Strength, day: usize) -> String {
+fn describe_strength(strength: Strength, short_season: usize) -> String {
     let word = |share: f64| match share {
-        s if s >= WEAK => "strong",
-        s if s >= WEAK / 2.0 => "weak",
+        share if share >= WEAK => "strong",
+        share if share >= WEAK / 2.0 => "weak",
         _ => "none",
     };
-    let short = if day == 7 { "weekly" } else { "daily" };
+
+    let short = if short_season == 7 { "weekly" } else { "daily" };
     let mut parts = vec![format!("{short} {}", word(strength.short))];
-    if day != 7 {
+    if short_season != 7 {
         parts.push(format!("weekly {}", word(strength.long)));
     }
     format!("Seasonality: {}. Trend: {}.", parts.join(", "), word(strength.trend))
@@ -79,6 +90,7 @@ fn describe_irregular_rows(treated: &RowStats) -> Option<String> {
         (negatives, "negative values treated as 0"),
         (not_a_number, "rows without a value"),
     ];
+
     let irregular: Vec<String> = irregular
         .iter()
         .filter(|(count, _)| *count > 0)
@@ -92,7 +104,9 @@ pub fn skill_note(skill: Option<Skill>) -> String {
     let Some(skill) = skill else {
         return "Measuring its accuracy needs five days; until then it triggers nothing.".into();
     };
-    let [error, naive] = [skill.error, skill.naive_error].map(super::format_compact);
+
+    let error = super::format_compact(skill.error);
+    let naive = super::format_compact(skill.naive_error);
     let effect = if skill.beats_naive() { "can trigger alerts" } else { "triggers nothing" };
     format!(
         "Measured accuracy: over the last {} days, it was off by {error} an hour on average, and \

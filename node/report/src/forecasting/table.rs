@@ -23,6 +23,10 @@ pub const MAX_ROW_BYTES: usize = 64 << 10;
 /// many steps.
 const MIN_NUMERIC_DATE: f64 = 10_000_000.0;
 
+/// The number of rows between two reports of progress.
+const PROGRESS_ROWS: usize = 100_000;
+
+/// An error that prevents a table from being read as time series.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
@@ -36,7 +40,7 @@ pub enum Error {
         reason: String,
     },
     /// The rows of a window do not form a valid series.
-    #[error("series {name}{}: {reason}", line.map(|l| format!(", line {l}")).unwrap_or_default())]
+    #[error("series {name}{}: {reason}", line.map(|n| format!(", line {n}")).unwrap_or_default())]
     Series {
         /// The series name, including its origin.
         name: String,
@@ -71,8 +75,14 @@ pub struct SeriesWindow {
 impl SeriesWindow {
     /// Creates an empty window for a series that does not come from a table.
     pub fn new(series: String) -> Self {
-        let (origin, time_format) = (String::new(), TimeFormat::Utc);
-        Self { series, label: None, origin, time_format, rows: Vec::new(), lines: Vec::new() }
+        Self {
+            series,
+            label: None,
+            origin: String::new(),
+            time_format: TimeFormat::Utc,
+            rows: Vec::new(),
+            lines: Vec::new(),
+        }
     }
 
     /// Returns the series name and origin, for display.
@@ -93,9 +103,10 @@ impl SeriesWindow {
             series::Error::Row { row, value, problem } => Error::Series {
                 name: self.name(),
                 line: self.lines.get(row).map(|line| u64::from(*line)),
-                reason: match value.is_nan() {
-                    true => "missing value (use --missing gaps to treat it as not observed)".into(),
-                    false => format!("{value} {problem}"),
+                reason: if value.is_nan() {
+                    "missing value (use --missing gaps to treat it as not observed)".into()
+                } else {
+                    format!("{value} {problem}")
                 },
             },
             other => Error::Series { name: self.name(), line: None, reason: other.to_string() },
@@ -130,6 +141,39 @@ impl Columns {
     }
 }
 
+/// The windows of a table in order of appearance, indexed by series and origin.
+#[derive(Default)]
+struct WindowIndex {
+    windows: Vec<SeriesWindow>,
+    positions: HashMap<(String, String), usize>,
+    /// The position of the previous row's window.
+    last: usize,
+}
+
+impl WindowIndex {
+    fn get_or_insert(
+        &mut self,
+        series: &str,
+        origin: &str,
+        time_format: TimeFormat,
+    ) -> &mut SeriesWindow {
+        let previous = self.windows.get(self.last);
+        let is_same =
+            previous.is_some_and(|window| window.series == series && window.origin == origin);
+        if !is_same {
+            // Most tables are grouped by series, so this lookup is rare.
+            let key = (series.to_owned(), origin.to_owned());
+            self.last = *self.positions.entry(key).or_insert_with(|| {
+                let empty = SeriesWindow::new(series.to_owned());
+                self.windows.push(SeriesWindow { origin: origin.to_owned(), time_format, ..empty });
+                self.windows.len() - 1
+            });
+        }
+
+        &mut self.windows[self.last]
+    }
+}
+
 /// Reads a table, periodically calling `on_progress` with the number of rows read.
 pub fn read(
     mut input: impl BufRead,
@@ -141,67 +185,70 @@ pub fn read(
     if head.is_empty() {
         return Err(Error::Empty);
     }
+
     let (mut table, start) = Table::find(&head, &Columns::REQUIRED).map_err(Error::Header)?;
     let Some(columns) = Columns::from_table(&table) else { return Err(Error::Empty) };
     table.infer_date_order(columns.time, &head[start..], true);
-    let mut number = head[..start].iter().filter(|b| **b == b'\n').count() as u64;
+
+    let mut line_number = head[..start].iter().filter(|byte| **byte == b'\n').count() as u64;
     let mut rest = head[start..].chain(input);
-    let (mut windows, mut indices) = (Vec::<SeriesWindow>::new(), HashMap::new());
-    let (mut count, mut last) = (0usize, 0usize);
+    let mut index = WindowIndex::default();
+    let mut row_count = 0usize;
     let mut bytes = Vec::new();
     loop {
         bytes.clear();
         if rest.by_ref().take(MAX_ROW_BYTES as u64 + 1).read_until(b'\n', &mut bytes)? == 0 {
             break;
         }
-        number += 1;
-        let line_error = |reason: String| Error::Line { line: number, reason };
+        line_number += 1;
+        let line_error = |reason: String| Error::Line { line: line_number, reason };
         if bytes.len() > MAX_ROW_BYTES {
             return Err(line_error(format!("row exceeds {MAX_ROW_BYTES} bytes")));
         }
+
         let text = line(&bytes);
-        let Some(row) = table.row(&text).map_err(|e| line_error(e.to_string()))? else { continue };
-        count += 1;
-        if count > MAX_ROWS {
+        let Some(row) = table.row(&text).map_err(|error| line_error(error.to_string()))? else {
+            continue;
+        };
+        row_count += 1;
+        if row_count > MAX_ROWS {
             return Err(line_error(format!("table exceeds {MAX_ROWS} rows; split it by series")));
         }
-        if count.is_multiple_of(100_000) {
-            on_progress(count);
+        if row_count.is_multiple_of(PROGRESS_ROWS) {
+            on_progress(row_count);
         }
+
         let name = row[columns.series].as_ref();
         let origin = columns.origin.map_or("", |at| row[at].as_ref());
         let (time, time_format) =
             parse_time(&row[columns.time], &table, grid).map_err(line_error)?;
         let value = table.number(&row[columns.value]);
-        let value = value.map_err(|e| line_error(format!("value: {e}")))?.unwrap_or(f64::NAN);
-        let same = windows.get(last).is_some_and(|w| w.series == name && w.origin == origin);
-        if !same {
-            // Most tables are grouped by series, so this lookup is rare.
-            last = *indices.entry((name.to_owned(), origin.to_owned())).or_insert_with(|| {
-                let (origin, window) = (origin.to_owned(), SeriesWindow::new(name.to_owned()));
-                windows.push(SeriesWindow { origin, time_format, ..window });
-                windows.len() - 1
-            });
-        }
-        let window = &mut windows[last];
+        let value =
+            value.map_err(|error| line_error(format!("value: {error}")))?.unwrap_or(f64::NAN);
+
+        let window = index.get_or_insert(name, origin, time_format);
         if window.time_format != time_format {
             let reason = "t: timestamps and step numbers cannot be mixed in one series";
             return Err(line_error(reason.into()));
         }
         window.rows.push((time, value));
-        window.lines.push(u32::try_from(number).unwrap_or(u32::MAX));
+        window.lines.push(u32::try_from(line_number).unwrap_or(u32::MAX));
     }
-    if windows.is_empty() { Err(Error::Empty) } else { Ok(windows) }
+
+    if index.windows.is_empty() { Err(Error::Empty) } else { Ok(index.windows) }
 }
 
 /// Parses a step number or a timestamp. A timestamp without an offset is in UTC.
 fn parse_time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, TimeFormat), String> {
-    if let Some(step) = table.number(text).ok().flatten().filter(|n| n.abs() < MIN_NUMERIC_DATE) {
-        return match step.fract() == 0.0 {
-            true => Ok((grid.time_of(step as i64), TimeFormat::Steps)),
-            false => Err(format!("t: `{text}` is not a whole number of steps")),
-        };
+    if let Some(step) =
+        table.number(text).ok().flatten().filter(|number| number.abs() < MIN_NUMERIC_DATE)
+    {
+        if step.fract() != 0.0 {
+            return Err(format!("t: `{text}` is not a whole number of steps"));
+        }
+        return Ok((grid.time_of(step as i64), TimeFormat::Steps));
     }
+
     let read = table.time(text, 0).or_else(|error| parse_timestamp(text).ok_or(error));
     let time = read.map_err(|error| {
         format!("t: {error}; expected a step number or a time such as 2026-03-01T14:00:00Z")

@@ -3,7 +3,7 @@
 
 use super::Column::{Left, Right};
 use super::incidents::{anchor, badge, technique};
-use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, t, table_head};
+use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, table_head};
 use crate::model::RunReport;
 use crate::words::{absence, abstention};
 use domain::findings::Indicators;
@@ -12,7 +12,9 @@ use domain::{
 };
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use text::{number, percent, plural, severity_key, span, time, truncate, value, visible_record};
+use text::{
+    number, percent, plural, severity_key, span, time, truncate, value, visible, visible_record,
+};
 
 /// Maximum characters shown of a raw record.
 const MAX_RAW_CHARS: usize = 2_000;
@@ -23,22 +25,25 @@ const MAX_CONTRIBUTIONS: usize = 8;
 /// Maximum indicators shown per finding.
 const MAX_INDICATORS: usize = 8;
 
-pub(super) fn section(r: &RunReport) -> Markup {
-    let ranked = r.ranked();
-    let full = select_detailed(r, &ranked);
+pub(super) fn section(report: &RunReport) -> Markup {
+    let ranked = report.ranked();
+    let full = select_detailed(report, &ranked);
     let (shown, rest): (Vec<&Finding>, Vec<&Finding>) =
-        ranked.into_iter().partition(|t| full.contains(&t.id));
+        ranked.into_iter().partition(|finding| full.contains(&finding.id));
+
     html! {
         section #findings aria-labelledby="findings-h" {
             h2 #findings-h { "Findings" }
             @if shown.is_empty() {
                 p.empty { "None." }
             } @else {
-                p.sub { "Each finding covers one kind of attack by or on one entity in one hour. "
-                    "Sorted by severity." }
-                (controls(r))
-                @for (n, item) in shown.iter().enumerate() {
-                    (finding(r, item, n == 0))
+                p.sub {
+                    "Each finding covers one kind of attack by or on one entity in one hour. "
+                    "Sorted by severity."
+                }
+                (controls(report))
+                @for (index, item) in shown.iter().enumerate() {
+                    (finding_details(report, item, index == 0))
                 }
                 p #no-match.empty hidden { "No matching findings." }
                 @if !rest.is_empty() { (compact(&rest)) }
@@ -48,59 +53,82 @@ pub(super) fn section(r: &RunReport) -> Markup {
 }
 
 /// Selects the findings to show in full: the most severe of each top incident, then others by rank.
-fn select_detailed(r: &RunReport, ranked: &[&Finding]) -> BTreeSet<FindingId> {
+fn select_detailed(report: &RunReport, ranked: &[&Finding]) -> BTreeSet<FindingId> {
     let mut full: BTreeSet<FindingId> = BTreeSet::new();
-    for incident in r.incidents.iter().take(FULL_FINDINGS / 2) {
+    for incident in report.incidents.iter().take(FULL_FINDINGS / 2) {
         let members: BTreeSet<FindingId> = incident.findings.iter().copied().collect();
-        full.extend(ranked.iter().find(|t| members.contains(&t.id)).map(|t| t.id));
+        full.extend(
+            ranked.iter().find(|finding| members.contains(&finding.id)).map(|finding| finding.id),
+        );
     }
-    for t in ranked {
+
+    for finding in ranked {
         if full.len() >= FULL_FINDINGS {
             break;
         }
-        full.insert(t.id);
+        full.insert(finding.id);
     }
     full
 }
 
-fn controls(r: &RunReport) -> Markup {
+fn controls(report: &RunReport) -> Markup {
     html! {
         div.controls {
-            label { span.sr { "Filter findings" }
+            label {
+                span.sr { "Filter findings" }
                 input #filter type="search" placeholder="Filter by host, class, rule…"
-                    autocomplete="off"; }
+                    autocomplete="off";
+            }
+
             div.chips role="group" aria-label="Severity" {
-                @for s in Severity::ALL.into_iter().rev() {
-                    @let n = r.findings.iter().filter(|t| t.severity == s).count() as u64;
-                    @if n > 0 {
-                        button type="button" data-severity=(severity_key(s)) aria-pressed="true"
-                            class=(format!("chip {}", severity_key(s))) { (s.name()) " "
-                                (number(n)) }
+                @for severity in Severity::ALL.into_iter().rev() {
+                    @let count = report
+                        .findings
+                        .iter()
+                        .filter(|finding| finding.severity == severity)
+                        .count() as u64;
+                    @if count > 0 {
+                        button type="button" data-severity=(severity_key(severity))
+                            aria-pressed="true" class=(format!("chip {}", severity_key(severity)))
+                        {
+                            (severity.name()) " "
+                            (number(count))
+                        }
                     }
                 }
             }
+
             button.plain #expand type="button" { "Expand all" }
         }
     }
 }
 
-fn finding(r: &RunReport, f: &Finding, open: bool) -> Markup {
-    let key = severity_key(f.severity);
-    let examples = r.examples.get(f.id);
+fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup {
+    let key = severity_key(finding.severity);
+    let examples = report.examples.get(finding.id);
+
     html! {
-        details.finding id=(anchor(f.id)) data-severity=(key) open[open] {
+        details.finding id=(anchor(finding.id)) data-severity=(key) open[open] {
             summary {
-                (badge(f.severity))
-                span.what { (f.name()) }
-                span.who { (t(&f.entity.to_string())) }
-                span.count { (plural(f.count, "event", "events")) }
-                span.score { @if f.score > 0.0 { (format!("{:.2}", f.score)) } @else { "rules" } }
+                (badge(finding.severity))
+                span.what { (finding.name()) }
+                span.who { (visible(&finding.entity.to_string())) }
+                span.count { (plural(finding.count, "event", "events")) }
+                span.score {
+                    @if finding.score > 0.0 { (format!("{:.2}", finding.score)) } @else { "rules" }
+                }
             }
+
             div.body {
-                (overview(f))
-                @for (n, e) in examples.iter().enumerate() { (example(r, e, n, examples.len())) }
+                (overview(finding))
+                @for (index, example) in examples.iter().enumerate() {
+                    (example_details(report, example, index, examples.len()))
+                }
                 @if examples.is_empty() { p.soft { "No example events stored." } }
-                p.go { code { "watchfire explain " (&f.id.to_string()[..12]) } span.id { (f.id) } }
+                p.go {
+                    code { "watchfire explain " (&finding.id.to_string()[..12]) }
+                    span.id { (finding.id) }
+                }
             }
         }
     }
@@ -109,12 +137,13 @@ fn finding(r: &RunReport, f: &Finding, open: bool) -> Markup {
 fn indicators(label: &str, set: &Indicators) -> Markup {
     let top = set.top();
     let more = top.len().saturating_sub(MAX_INDICATORS) as u64;
+
     html! {
         @if !top.is_empty() {
             dt { (label) }
             dd {
-                @for (name, n) in top.into_iter().take(MAX_INDICATORS) {
-                    span.pair { (t(name)) " " span.n { (number(n)) } }
+                @for (name, count) in top.into_iter().take(MAX_INDICATORS) {
+                    span.pair { (visible(name)) " " span.n { (number(count)) } }
                     " "
                 }
                 @if more > 0 {
@@ -128,60 +157,74 @@ fn indicators(label: &str, set: &Indicators) -> Markup {
     }
 }
 
-fn overview(f: &Finding) -> Markup {
+fn overview(finding: &Finding) -> Markup {
     html! {
         dl.facts {
-            dt { "Time" } dd { (span(f.first_seen, f.last_seen)) }
-            @if let Some(id) = &f.technique { dt { "Technique" } dd { (technique(id)) } }
-            (indicators("Targets", &f.targets))
-            (indicators("Rules", &f.rules))
-            @if !f.voters.is_empty() {
+            dt { "Time" } dd { (span(finding.first_seen, finding.last_seen)) }
+            @if let Some(id) = &finding.technique { dt { "Technique" } dd { (technique(id)) } }
+            (indicators("Targets", &finding.targets))
+            (indicators("Rules", &finding.rules))
+
+            @if !finding.voters.is_empty() {
                 dt { "Flagged by" }
                 dd {
-                    @for (d, n) in &f.voters {
-                        span.pair { (d.name()) " " span.n { (percent(*n, f.count)) } } " "
+                    @for (detector, count) in &finding.voters {
+                        span.pair {
+                            (detector.name()) " " span.n { (percent(*count, finding.count)) }
+                        }
+                        " "
                     }
                 }
             }
-            @if !f.missing.is_empty() {
+
+            @if !finding.missing.is_empty() {
                 dt { "Missing" }
                 dd {
-                    @for (d, n) in &f.missing {
-                        span.pair { (d.name()) " " span.n { (number(*n)) } } " "
+                    @for (detector, count) in &finding.missing {
+                        span.pair { (detector.name()) " " span.n { (number(*count)) } } " "
                     }
                 }
             }
-            (indicators("Ground truth", &f.labels))
+            (indicators("Ground truth", &finding.labels))
         }
     }
 }
 
-fn example(r: &RunReport, e: &Example, n: usize, total: usize) -> Markup {
-    let location = format!("{}, line {}", t(&e.source), number(e.position.line));
+fn example_details(report: &RunReport, example: &Example, index: usize, total: usize) -> Markup {
+    let location = format!("{}, line {}", visible(&example.source), number(example.position.line));
     html! {
         div.example {
             h3 {
-                @if total > 1 { "Example " (n + 1) ": " }
-                (t(&e.summary))
+                @if total > 1 { "Example " (index + 1) ": " }
+                (visible(&example.summary))
             }
-            p.soft { (time(e.time)) " · " (e.class.name()) " · " (location) }
+            p.soft { (time(example.time)) " · " (example.class.name()) " · " (location) }
             // Only the first example is shown in full. The others show just their records.
-            @if n == 0 {
-                @if e.verdict.relevant_votes().next().is_some() { (votes(r, e)) }
-                (rules(&e.verdict.rules))
-                (contributions(e.relevant_contributions()))
+            @if index == 0 {
+                @if example.verdict.relevant_votes().next().is_some() { (votes(report, example)) }
+                (rules(&example.verdict.rules))
+                (contributions(example.relevant_contributions()))
             }
-            pre.raw tabindex="0" aria-label="Raw record" { (visible_record(&truncate(&e.raw,
-                MAX_RAW_CHARS))) }
-            @if !e.context.is_empty() { p.soft { "Context"
-                @for (name, value) in &e.context { " · " code { (t(name)) } " " (t(value)) }
-            } }
-            p.versions {
-                @if e.verdict.bundle == 0 { "no models trained yet" } @else {
-                    "bundle " code { (format!("{:016x}", e.verdict.bundle)) }
+            pre.raw tabindex="0" aria-label="Raw record" {
+                (visible_record(&truncate(&example.raw, MAX_RAW_CHARS)))
+            }
+            @if !example.context.is_empty() {
+                p.soft {
+                    "Context"
+                    @for (name, value) in &example.context {
+                        " · " code { (visible(name)) } " " (visible(value))
+                    }
                 }
-                " · input hash " code { (format!("{:016x}", e.verdict.inputs)) }
-                " · decided by " (decided_by(&e.verdict))
+            }
+
+            p.versions {
+                @if example.verdict.bundle == 0 {
+                    "no models trained yet"
+                } @else {
+                    "bundle " code { (format!("{:016x}", example.verdict.bundle)) }
+                }
+                " · input hash " code { (format!("{:016x}", example.verdict.inputs)) }
+                " · decided by " (decided_by(&example.verdict))
             }
         }
     }
@@ -191,7 +234,7 @@ fn example(r: &RunReport, e: &Example, n: usize, total: usize) -> Markup {
 fn decided_by(verdict: &Verdict) -> &'static str {
     let votes = verdict.votes.iter();
     let positive_votes =
-        votes.filter(|v| matches!(v.ballot, Ballot::Voted { flagged: true, .. })).count();
+        votes.filter(|vote| matches!(vote.ballot, Ballot::Voted { flagged: true, .. })).count();
     match verdict.source {
         VerdictSource::Rules => "rules",
         VerdictSource::Ml if positive_votes < 2 && !verdict.rules.is_empty() => {
@@ -201,47 +244,62 @@ fn decided_by(verdict: &Verdict) -> &'static str {
     }
 }
 
-fn votes(r: &RunReport, e: &Example) -> Markup {
-    let threshold = r.bundle.as_ref().and_then(|b| b.classes.get(&e.class)).map(|c| c.threshold);
-    let top = e.verdict.votes.iter().fold(threshold.unwrap_or(3.0), |top, v| match v.ballot {
-        Ballot::Voted { tail, .. } if tail.is_finite() => top.max(tail),
-        _ => top,
+fn votes(report: &RunReport, example: &Example) -> Markup {
+    let threshold = report
+        .bundle
+        .as_ref()
+        .and_then(|bundle| bundle.classes.get(&example.class))
+        .map(|class| class.threshold);
+    let top = example.verdict.votes.iter().fold(threshold.unwrap_or(3.0), |top, vote| {
+        match vote.ballot {
+            Ballot::Voted { tail, .. } if tail.is_finite() => top.max(tail),
+            _ => top,
+        }
     });
-    let unit = match e.class {
+    let unit = match example.class {
         domain::EventClass::Window => "days of a benign host or account",
         _ => "benign events",
     };
+
     html! {
         table.votes {
             caption { "Votes. Tail is how rare the score is: 3 means 1 in 1,000 " (unit) }
-            (table_head(&[Left("Detector"), Right("Score"), Right("Tail"), Right("Threshold"),
-                Left("Tail vs. threshold"), Left("Vote")]))
+            (table_head(&[
+                Left("Detector"),
+                Right("Score"),
+                Right("Tail"),
+                Right("Threshold"),
+                Left("Tail vs. threshold"),
+                Left("Vote"),
+            ]))
             tbody {
-                @for v in e.verdict.relevant_votes() {
+                @for vote in example.verdict.relevant_votes() {
                     tr {
-                        th scope="row" { (v.detector.name()) }
-                        @match v.ballot {
-                            Ballot::Voted { score, tail, flagged } => {
-                                td.r { (format!("{score:.3}")) }
-                                td.r { (format!("{tail:.2}")) }
-                                td.r { (threshold.map_or("–".to_owned(), |x| format!("{x:.2}"))) }
-                                td { (plots::tail(tail, threshold, top, flagged)) }
-                                td { @if flagged { strong.threat { "anomalous" } }
-                                    @else { "benign" } }
-                            }
-                            Ballot::Abstained(reason) => {
-                                td.r { "–" } td.r { "–" } td.r { "–" } td {}
-                                td { "abstained: " (abstention(reason)) }
-                            }
-                            Ballot::Missing(reason) => {
-                                td.r { "–" } td.r { "–" } td.r { "–" } td {}
-                                td { strong.missing { "missing" } ": " (absence(reason)) }
-                            }
-                        }
+                        th scope="row" { (vote.detector.name()) }
+                        (ballot_cells(&vote.ballot, threshold, top))
                     }
                 }
             }
         }
+    }
+}
+
+/// Renders the cells of one vote. `top` is the largest tail score in the table.
+fn ballot_cells(ballot: &Ballot, threshold: Option<f32>, top: f32) -> Markup {
+    let no_score = html! { td.r { "–" } td.r { "–" } td.r { "–" } td {} };
+
+    match *ballot {
+        Ballot::Voted { score, tail, flagged } => html! {
+            td.r { (format!("{score:.3}")) }
+            td.r { (format!("{tail:.2}")) }
+            td.r { (threshold.map_or("–".to_owned(), |threshold| format!("{threshold:.2}"))) }
+            td { (plots::tail(tail, threshold, top, flagged)) }
+            td { @if flagged { strong.threat { "anomalous" } } @else { "benign" } }
+        },
+        Ballot::Abstained(reason) => html! { (no_score) td { "abstained: " (abstention(reason)) } },
+        Ballot::Missing(reason) => html! {
+            (no_score) td { strong.missing { "missing" } ": " (absence(reason)) }
+        },
     }
 }
 
@@ -251,18 +309,24 @@ fn rules(hits: &[RuleHit]) -> Markup {
             table.rules {
                 caption { "Matched rules" }
                 (table_head(&[Left("Rule"), Left("Level"), Left("Matched fields")]))
+
                 tbody {
-                    @for h in hits {
+                    @for hit in hits {
                         tr {
-                            th scope="row" { (t(&h.title))
-                                @if h.correlation { span.soft { " (correlation)" } } }
-                            td { (badge(h.severity)) }
-                            td { @for (name, value) in &h.fields {
-                                span.pair {
-                                    (t(text::field_label(name))) " = "
-                                    code { (t(&truncate(value, 120))) }
-                                } " "
-                            } }
+                            th scope="row" {
+                                (visible(&hit.title))
+                                @if hit.correlation { span.soft { " (correlation)" } }
+                            }
+                            td { (badge(hit.severity)) }
+                            td {
+                                @for (name, value) in &hit.fields {
+                                    span.pair {
+                                        (visible(text::field_label(name))) " = "
+                                        code { (visible(&truncate(value, 120))) }
+                                    }
+                                    " "
+                                }
+                            }
                         }
                     }
                 }
@@ -272,25 +336,38 @@ fn rules(hits: &[RuleHit]) -> Markup {
 }
 
 fn contributions(all: &[Contribution]) -> Markup {
-    let max_share = all.iter().map(|c| c.share).fold(0.0_f32, f32::max).max(f32::MIN_POSITIVE);
+    let max_share = all
+        .iter()
+        .map(|contribution| contribution.share)
+        .fold(0.0_f32, f32::max)
+        .max(f32::MIN_POSITIVE);
     html! {
         @if !all.is_empty() {
             table.reasons {
                 caption { "Contributing features" }
-                (table_head(&[Left("Feature"), Right("Share of score"), Left(""), Right("Observed"),
-                    Left("Observed vs. baseline"), Left("Baseline")]))
+                (table_head(&[
+                    Left("Feature"),
+                    Right("Share of score"),
+                    Left(""),
+                    Right("Observed"),
+                    Left("Observed vs. baseline"),
+                    Left("Baseline"),
+                ]))
+
                 tbody {
-                    @for c in all.iter().take(MAX_CONTRIBUTIONS) {
+                    @for contribution in all.iter().take(MAX_CONTRIBUTIONS) {
                         tr {
-                            th scope="row" { (t(&c.feature)) }
-                            td.r { (format!("{:.0}%", c.share * 100.0)) }
-                            td { (plots::share(c.share / max_share)) }
-                            td.r.observed { @match c.value {
-                                Some(v) => (value(v)),
-                                None => (t(&truncate(&c.observed, 40))),
-                            } }
-                            td { (plots::baseline(c)) }
-                            td.usual { (t(&plots::describe_baseline(c))) }
+                            th scope="row" { (visible(&contribution.feature)) }
+                            td.r { (format!("{:.0}%", contribution.share * 100.0)) }
+                            td { (plots::share(contribution.share / max_share)) }
+                            td.r.observed {
+                                @match contribution.value {
+                                    Some(observed) => (value(observed)),
+                                    None => (visible(&truncate(&contribution.observed, 40))),
+                                }
+                            }
+                            td { (plots::baseline(contribution)) }
+                            td.usual { (visible(&plots::describe_baseline(contribution))) }
                         }
                     }
                 }
@@ -303,12 +380,14 @@ fn compact(rest: &[&Finding]) -> Markup {
     let listed = rest.len().min(COMPACT_FINDINGS);
     html! {
         details.more-findings {
-            summary { (plural(rest.len() as u64, "more finding", "more findings"))
-                " (summary)" }
+            summary { (plural(rest.len() as u64, "more finding", "more findings")) " (summary)" }
             @if listed < rest.len() {
-                p.soft { "The first " (number(listed as u64))
-                    " are listed; all are in the findings output." }
+                p.soft {
+                    "The first " (number(listed as u64))
+                    " are listed; all are in the findings output."
+                }
             }
+
             div.scroll {
                 table #compact {
                     thead { tr {
@@ -321,21 +400,27 @@ fn compact(rest: &[&Finding]) -> Markup {
                         th scope="col" { "ID" }
                     } }
                     tbody {
-                        @for f in rest.iter().take(COMPACT_FINDINGS) {
-                            tr id=(anchor(f.id)) data-severity=(severity_key(f.severity)) {
-                                td data-n=(f.severity.id()) { (f.severity.name()) }
-                                td { (f.name()) }
-                                td { (t(&truncate(&f.entity.to_string(), 64))) }
-                                td.r data-n=(f.count) { (number(f.count)) }
-                                td.r data-n=(format!("{:.3}", f.score)) { (format!("{:.2}",
-                                    f.score)) }
-                                td data-n=(f.first_seen.micros()) { (time(f.first_seen)) }
-                                td { code { (&f.id.to_string()[..12]) } }
-                            }
+                        @for finding in rest.iter().take(COMPACT_FINDINGS) {
+                            (compact_row(finding))
                         }
                     }
                 }
             }
+        }
+    }
+}
+
+/// Renders one row of the compact table. `data-n` is the number by which a cell is sorted.
+fn compact_row(finding: &Finding) -> Markup {
+    html! {
+        tr id=(anchor(finding.id)) data-severity=(severity_key(finding.severity)) {
+            td data-n=(finding.severity.id()) { (finding.severity.name()) }
+            td { (finding.name()) }
+            td { (visible(&truncate(&finding.entity.to_string(), 64))) }
+            td.r data-n=(finding.count) { (number(finding.count)) }
+            td.r data-n=(format!("{:.3}", finding.score)) { (format!("{:.2}", finding.score)) }
+            td data-n=(finding.first_seen.micros()) { (time(finding.first_seen)) }
+            td { code { (&finding.id.to_string()[..12]) } }
         }
     }
 }

@@ -1,6 +1,7 @@
 //! Inline plots for table cells: a share, a tail score against its threshold, and a value against
 //! its baseline. The same information is available as text for screen readers.
 
+use super::coordinate;
 use domain::Contribution;
 use maud::{Markup, html};
 use text::value;
@@ -13,26 +14,26 @@ const MARGIN: f32 = 7.0;
 
 /// Renders a bar that fills the fraction `part` (0 to 1) of the width.
 pub(super) fn share(part: f32) -> Markup {
-    let w = (part.clamp(0.0, 1.0) * 72.0).max(1.0);
+    let width = (part.clamp(0.0, 1.0) * 72.0).max(1.0);
     html! {
         svg.share viewBox="0 0 72 8" width="72" height="8" aria-hidden="true" {
             rect.track width="72" height="8" rx="2" {}
-            rect.fill width=(format!("{w:.1}")) height="8" rx="2" {}
+            rect.fill width=(coordinate(width)) height="8" rx="2" {}
         }
     }
 }
 
 /// Renders a tail score as a bar with a tick at the threshold. `top` is the largest tail score in
 /// the table.
-pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, threat: bool) -> Markup {
-    let x = |v: f32| (v / (top * 1.05).max(0.1)).clamp(0.0, 1.0) * WIDTH;
-    let class = if threat { "fill hot" } else { "fill" };
+pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, is_flagged: bool) -> Markup {
+    let x = |value: f32| (value / (top * 1.05).max(0.1)).clamp(0.0, 1.0) * WIDTH;
+    let class = if is_flagged { "fill hot" } else { "fill" };
     html! {
         svg.tail viewBox="0 0 180 12" width="180" height="12" aria-hidden="true" {
             rect.track y="2" width="180" height="8" rx="2" {}
-            rect class=(class) y="2" width=(format!("{:.1}", x(tail).max(1.0))) height="8" rx="2" {}
-            @if let Some(th) = threshold {
-                line.threshold x1=(format!("{:.1}", x(th))) x2=(format!("{:.1}", x(th))) y1="0"
+            rect class=(class) y="2" width=(coordinate(x(tail).max(1.0))) height="8" rx="2" {}
+            @if let Some(threshold) = threshold {
+                line.threshold x1=(coordinate(x(threshold))) x2=(coordinate(x(threshold))) y1="0"
                     y2="12" {}
             }
         }
@@ -41,34 +42,35 @@ pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, threat: bool) ->
 
 /// Returns the signed logarithm. Byte counts and durations span many orders of magnitude, so they
 /// are compared on this scale.
-fn signed_log(v: f32) -> f32 {
-    v.signum() * v.abs().ln_1p()
+fn signed_log(value: f32) -> f32 {
+    value.signum() * value.abs().ln_1p()
 }
 
-pub(super) fn describe_baseline(c: &Contribution) -> String {
-    match c.baseline {
+pub(super) fn describe_baseline(contribution: &Contribution) -> String {
+    match contribution.baseline {
         Some([low, mid, high]) => {
             format!("{} to {}, median {}", value(low), value(high), value(mid))
         }
-        None => c.describe_frequency().unwrap_or_default(),
+        None => contribution.describe_frequency().unwrap_or_default(),
     }
 }
 
 /// Plots an observed value against its baseline on a signed log scale: a band from the 5th to the
 /// 95th percentile, a tick at the median and a dot for the value. For a categorical feature, plots
 /// the frequency of the value.
-pub(super) fn baseline(c: &Contribution) -> Markup {
-    match (c.value, c.baseline, c.frequency) {
+pub(super) fn baseline(contribution: &Contribution) -> Markup {
+    match (contribution.value, contribution.baseline, contribution.frequency) {
         (Some(observed), Some(base), _)
-            if observed.is_finite() && base.iter().all(|b| b.is_finite()) =>
+            if observed.is_finite() && base.iter().all(|bound| bound.is_finite()) =>
         {
-            range(observed, base, &describe_baseline(c))
+            range(observed, base, &describe_baseline(contribution))
         }
-        (_, _, Some(f)) => html! {
+        (_, _, Some(frequency)) => html! {
             svg.frequency viewBox="0 0 180 18" width="180" height="18" role="img"
-                aria-label=(describe_baseline(c)) {
+                aria-label=(describe_baseline(contribution))
+            {
                 rect.track x="7" y="7" width="166" height="4" rx="2" {}
-                rect.band x="7" y="7" width=(format!("{:.1}", f.clamp(0.0, 1.0) * 166.0))
+                rect.band x="7" y="7" width=(coordinate(frequency.clamp(0.0, 1.0) * 166.0))
                     height="4" rx="2" {}
             }
         },
@@ -79,20 +81,23 @@ pub(super) fn baseline(c: &Contribution) -> Markup {
 fn range(observed: f32, base: [f32; 3], usual: &str) -> Markup {
     let [low, mid, high] = base.map(signed_log);
     let dot = signed_log(observed);
-    let (from, to) = (low.min(dot), high.max(dot));
+    let from = low.min(dot);
+    let to = high.max(dot);
     let pad = ((to - from) * 0.08).max(0.05);
-    let x = |v: f32| MARGIN + (v - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 2.0 * MARGIN);
+    let x = |value: f32| {
+        MARGIN + (value - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 2.0 * MARGIN)
+    };
+
     let outside = observed < base[0] || observed > base[2];
     let label = format!("observed {}; baseline {usual}", value(observed));
     html! {
         svg.baseline viewBox="0 0 180 18" width="180" height="18" role="img" aria-label=(label) {
             line.axis x1="7" x2="173" y1="9" y2="9" {}
-            rect.band x=(format!("{:.1}", x(low))) y="4" height="10" rx="2"
-                width=(format!("{:.1}", (x(high) - x(low)).max(2.0))) {}
-            line.median x1=(format!("{:.1}", x(mid))) x2=(format!("{:.1}", x(mid))) y1="3" y2="15"
-                {}
-            circle class=(if outside { "dot hot" } else { "dot" }) cx=(format!("{:.1}", x(dot)))
-                cy="9" r="4.5" {}
+            rect.band x=(coordinate(x(low))) y="4" height="10" rx="2"
+                width=(coordinate((x(high) - x(low)).max(2.0))) {}
+            line.median x1=(coordinate(x(mid))) x2=(coordinate(x(mid))) y1="3" y2="15" {}
+            circle class=(if outside { "dot hot" } else { "dot" }) cx=(coordinate(x(dot))) cy="9"
+                r="4.5" {}
         }
     }
 }

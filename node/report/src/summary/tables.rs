@@ -21,6 +21,7 @@ fn row(name: &str, counts: &[u64]) -> Vec<String> {
     std::iter::once(visible(name)).chain(counts.iter().copied().map(number)).collect()
 }
 
+/// Shortens an RFC 3339 time to `YYYY-MM-DD HH:MM`.
 fn minute(time: &str) -> String {
     time.replace('T', " ").chars().take(16).collect()
 }
@@ -35,7 +36,10 @@ fn coverage(sources: &SourceCoverage) -> Vec<Vec<String>> {
         row("Degraded sources", &[degraded.len() as u64]),
         row("Records in the last hour", &[*received]),
     ];
-    rows.extend((*received > 0).then(|| vec!["Analyzed".into(), analyzed]));
+    if *received > 0 {
+        rows.push(vec!["Analyzed".into(), analyzed]);
+    }
+
     let unreachable = &sources.unreachable_nodes;
     for (names, state) in [(unreachable, "unreachable"), (silent, "silent"), (degraded, "degraded")]
     {
@@ -57,13 +61,23 @@ impl Summary {
     }
 
     fn trend(&self) -> Table {
-        let counts = |name: &str, it: &PeriodCounts| {
-            row(name, &[it.opened, it.closed, it.findings, it.false_positives, it.noise])
+        let counts = |name: &str, period: &PeriodCounts| {
+            row(
+                name,
+                &[
+                    period.opened,
+                    period.closed,
+                    period.findings,
+                    period.false_positives,
+                    period.noise,
+                ],
+            )
         };
         let active = self.days.iter().filter(|day| day.opened + day.closed + day.findings > 0);
         let days = active.map(|day| counts(&minute(&day.from), day));
         let totals =
             [counts("This period", &self.total), counts("Previous period", &self.previous)];
+
         Table {
             id: "trend",
             title: "Trend",
@@ -76,16 +90,19 @@ impl Summary {
     fn response_table(&self) -> Table {
         let time = |secs: Option<f64>| secs.map_or("-".into(), duration);
         let measured = self.response_times.iter().filter(|row| row.reached + row.missed > 0);
-        let rows = measured.map(|it| {
-            let usual_name = match it.milestone {
+        let rows = measured.map(|times| {
+            let usual_name = match times.milestone {
                 "acknowledge" => " (MTTA)",
                 "close" => " (MTTR)",
                 _ => "",
             };
-            let name = format!("Time to {} {}{usual_name}", it.milestone, it.severity);
-            let [target, median, p90] = [it.target_secs, it.median_secs, it.p90_secs].map(time);
-            vec![name, target, median, p90, number(it.reached), number(it.missed)]
+            let name = format!("Time to {} {}{usual_name}", times.milestone, times.severity);
+            let target = time(times.target_secs);
+            let median = time(times.median_secs);
+            let p90 = time(times.p90_secs);
+            vec![name, target, median, p90, number(times.reached), number(times.missed)]
         });
+
         Table {
             id: "response-times",
             title: "Response times",
@@ -97,11 +114,12 @@ impl Summary {
 
     pub fn tables(&self) -> Vec<Table> {
         let rules = self.noisy_rules.iter();
-        let rules = rules.map(|it| {
-            row(&it.rule, &[it.findings, it.true_positives, it.false_positives, it.noise])
+        let rules = rules.map(|rule| {
+            row(&rule.rule, &[rule.findings, rule.true_positives, rule.false_positives, rule.noise])
         });
         let countries = self.countries.iter().take(MAX_ROWS);
-        let mut all = vec![
+
+        let mut tables = vec![
             self.response_table(),
             self.trend(),
             Table {
@@ -115,18 +133,22 @@ impl Summary {
                 id: "countries",
                 title: "Top countries",
                 columns: &["Country", "Findings", "High or above"],
-                rows: countries.map(|it| row(&it.country, &[it.findings, it.severe])).collect(),
+                rows: countries
+                    .map(|counts| row(&counts.country, &[counts.findings, counts.severe]))
+                    .collect(),
                 empty: "No finding has a country. Add a GeoIP table to see them.",
             },
         ];
-        all.extend(self.sources.iter().map(|sources| Table {
-            id: "coverage",
-            title: "Source coverage",
-            columns: &["Sources", "Now"],
-            rows: coverage(sources),
-            empty: "",
-        }));
-        all.extend(self.overview.tables.clone());
-        all
+        if let Some(sources) = &self.sources {
+            tables.push(Table {
+                id: "coverage",
+                title: "Source coverage",
+                columns: &["Sources", "Now"],
+                rows: coverage(sources),
+                empty: "",
+            });
+        }
+        tables.extend(self.overview.tables.clone());
+        tables
     }
 }

@@ -30,21 +30,25 @@ const MAX_LISTED_INCIDENTS: usize = 200;
 
 /// Shows the incidents of a run: the most severe in full, then one line each.
 pub(super) fn show_run(page: &mut TextPage, report: &RunReport) {
-    let mut all = report.incidents.iter();
-    for incident in all.by_ref().take(MAX_DETAILED_INCIDENTS) {
+    let mut remaining = report.incidents.iter();
+    for incident in remaining.by_ref().take(MAX_DETAILED_INCIDENTS) {
         page.blank();
         show_incident(page, incident);
         show_timeline(page, &report.examples.get_all(&incident.findings));
     }
-    if all.len() == 0 {
+    if remaining.len() == 0 {
         return;
     }
+
     page.blank();
-    for incident in all.by_ref().take(MAX_LISTED_INCIDENTS) {
+    for incident in remaining.by_ref().take(MAX_LISTED_INCIDENTS) {
         page.severity(incident.severity, &visible(&incident.title));
     }
-    if all.len() > 0 {
-        page.plain(&format!("and {}", plural(all.len() as u64, "more incident", "more incidents")));
+    if remaining.len() > 0 {
+        page.plain(&format!(
+            "and {}",
+            plural(remaining.len() as u64, "more incident", "more incidents")
+        ));
     }
     page.plain("--json and --report have the details of every incident");
 }
@@ -52,8 +56,8 @@ pub(super) fn show_run(page: &mut TextPage, report: &RunReport) {
 /// Renders incidents without their timelines, as newline-terminated lines.
 pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
     let mut page = TextPage::new(style);
-    for (n, incident) in all.iter().enumerate() {
-        if n > 0 {
+    for (index, incident) in all.iter().enumerate() {
+        if index > 0 {
             page.blank();
         }
         show_incident(&mut page, incident);
@@ -65,33 +69,43 @@ pub fn incidents(all: &[Incident], style: &TerminalStyle) -> String {
     page.finish()
 }
 
-fn show_incident(page: &mut TextPage, i: &Incident) {
-    page.severity(i.severity, &visible(&i.title));
-    i.escalations.iter().for_each(|reason| page.field("escalated", &visible(reason)));
-    let mut attackers: Vec<String> =
-        i.actors.iter().take(3).map(|(a, n)| format!("{} ({})", visible(a), number(*n))).collect();
-    let others = i.actor_count.saturating_sub(attackers.len() as u64);
+fn show_incident(page: &mut TextPage, incident: &Incident) {
+    page.severity(incident.severity, &visible(&incident.title));
+    for reason in &incident.escalations {
+        page.field("escalated", &visible(reason));
+    }
+
+    let mut attackers: Vec<String> = incident
+        .actors
+        .iter()
+        .take(3)
+        .map(|(actor, count)| format!("{} ({})", visible(actor), number(*count)))
+        .collect();
+    let others = incident.actor_count.saturating_sub(attackers.len() as u64);
     if others > 0 {
         attackers.push(plural(others, "other", "others"));
     }
     page.field("entities", &text::list(&attackers));
-    let length = i.last_seen.since(i.first_seen);
-    let when = span(i.first_seen, i.last_seen);
+
+    let length = incident.last_seen.since(incident.first_seen);
+    let when = span(incident.first_seen, incident.last_seen);
     let when = if length >= 1.0 { format!("{when} ({})", text::duration(length)) } else { when };
     page.field("time", &when);
+
     let mut details = vec![
-        i.class.title().to_owned(),
-        plural(i.count, "matching event", "matching events"),
-        plural(i.findings.len() as u64, "finding", "findings"),
+        incident.class.title().to_owned(),
+        plural(incident.count, "matching event", "matching events"),
+        plural(incident.findings.len() as u64, "finding", "findings"),
     ];
-    if i.score > 0.0 {
-        details.push(format!("score {:.1}", i.score));
+    if incident.score > 0.0 {
+        details.push(format!("score {:.1}", incident.score));
     }
     page.field("details", &details.join(" · "));
-    if !i.techniques.is_empty() {
-        page.field("ATT&CK", &visible(&i.technique_labels()));
+
+    if !incident.techniques.is_empty() {
+        page.field("ATT&CK", &visible(&incident.technique_labels()));
     }
-    for (number, step) in (1..).zip(i.steps()) {
+    for (number, step) in (1..).zip(incident.steps()) {
         page.field(if number == 1 { "actions" } else { "" }, &format!("{number}. {step}"));
     }
 }
@@ -107,12 +121,13 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
     most_severe.sort_by_key(|step| (Reverse(step.severity), step.time));
     most_severe.truncate(MAX_STEPS);
     most_severe.sort_by_key(|step| step.time);
-    for (n, step) in most_severe.iter().enumerate() {
+    for (index, step) in most_severe.iter().enumerate() {
         let summary: String = visible(step.summary).chars().take(MAX_STEP_CHARS).collect();
         let rule = step.rule.map_or(String::new(), |rule| format!("{}: ", visible(rule)));
-        let name = if n == 0 { "timeline" } else { "" };
+        let name = if index == 0 { "timeline" } else { "" };
         page.field(name, &format!("{} {rule}{summary}", text::time(step.time)));
     }
+
     let mut rules = matched_rules(examples);
     // Informational rules only feed correlations, and a single rule adds little to the title.
     rules.retain(|rule| rule.hit.severity >= Severity::Low);
@@ -142,10 +157,12 @@ pub fn with_timeline_json<'a>(
 ) -> Value {
     let examples: Vec<&Example> = examples.into_iter().collect();
     let mut value = incident_json(incident);
-    let step = |s: &TimelineStep<'_>| {
-        let (time, severity) = (time_json(s.time), s.severity.name());
-        json!({ "time": time, "severity": severity, "rule": s.rule, "what": s.summary })
+    let step = |step: &TimelineStep<'_>| {
+        let time = time_json(step.time);
+        let severity = step.severity.name();
+        json!({ "time": time, "severity": severity, "rule": step.rule, "what": step.summary })
     };
+
     value["story"] = steps(examples.iter().copied()).iter().map(step).collect();
     value["first_seen_facts"] = json!(FirstSeen::of(examples.iter().copied()));
     value["matched_rules"] = rules_json(examples);

@@ -11,6 +11,14 @@ const LABEL_WIDTH: usize = 10;
 
 const NOTE_WIDTH: usize = 8;
 
+/// Parameters of SGR escape sequences.
+const BOLD: &str = "1";
+const DIM: &str = "2";
+const BOLD_WHITE_ON_RED: &str = "1;97;41";
+const BOLD_RED: &str = "1;31";
+const YELLOW: &str = "33";
+const CYAN: &str = "36";
+
 /// A buffer that builds the summary line by line.
 pub(super) struct TextPage {
     out: String,
@@ -45,8 +53,8 @@ impl TextPage {
     /// Writes `first`, which is already styled and padded to `indent` columns, followed by the
     /// wrapped `text`.
     fn write_wrapped(&mut self, first: &str, indent: usize, text: &str, code: &str) {
-        for (n, line) in wrap(text, self.width.saturating_sub(indent)).iter().enumerate() {
-            if n == 0 {
+        for (index, line) in wrap(text, self.width.saturating_sub(indent)).iter().enumerate() {
+            if index == 0 {
                 self.out.push_str(first);
             } else {
                 self.out.extend(std::iter::repeat_n(' ', indent));
@@ -58,38 +66,39 @@ impl TextPage {
     }
 
     pub(super) fn heading(&mut self, text: &str) {
-        self.write_wrapped("", 0, text, "1");
+        self.write_wrapped("", 0, text, BOLD);
     }
 
     pub(super) fn plain(&mut self, text: &str) {
-        self.write_wrapped("", 0, text, "2");
+        self.write_wrapped("", 0, text, DIM);
     }
 
     /// Writes the first line of an incident.
-    pub(super) fn severity(&mut self, s: Severity, title: &str) {
-        let code = match s {
-            Severity::Critical => "1;97;41",
-            Severity::High => "1;31",
-            Severity::Medium => "33",
-            Severity::Low => "36",
-            Severity::Informational => "2",
+    pub(super) fn severity(&mut self, severity: Severity, title: &str) {
+        let code = match severity {
+            Severity::Critical => BOLD_WHITE_ON_RED,
+            Severity::High => BOLD_RED,
+            Severity::Medium => YELLOW,
+            Severity::Low => CYAN,
+            Severity::Informational => DIM,
         };
-        let name = s.name().to_uppercase();
+
+        let name = severity.name().to_uppercase();
         let pad = " ".repeat(INDENT - name.len());
         let first = format!("{}{pad}", self.paint(code, &name));
-        self.write_wrapped(&first, INDENT, title, "1");
+        self.write_wrapped(&first, INDENT, title, BOLD);
     }
 
     /// Writes a labelled line of an incident.
     pub(super) fn field(&mut self, name: &str, text: &str) {
         let first =
-            format!("{}{}", " ".repeat(INDENT), self.paint("2", &format!("{name:<LABEL_WIDTH$}")));
+            format!("{}{}", " ".repeat(INDENT), self.paint(DIM, &format!("{name:<LABEL_WIDTH$}")));
         self.write_wrapped(&first, INDENT + LABEL_WIDTH, text, "");
     }
 
     /// Writes a labelled line in the section after the incidents.
     pub(super) fn note(&mut self, name: &str, text: &str) {
-        let first = self.paint("2", &format!("{name:<NOTE_WIDTH$}"));
+        let first = self.paint(DIM, &format!("{name:<NOTE_WIDTH$}"));
         self.write_wrapped(&first, NOTE_WIDTH, text, "");
     }
 }
@@ -105,6 +114,7 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
             lines.push(String::new());
             used = 0;
         }
+
         let line = lines.len() - 1;
         if used > 0 {
             lines[line].push(' ');

@@ -9,36 +9,40 @@ fn share(part: f64) -> String {
 }
 
 /// Formats a measured value with at most four decimal places.
-fn amount(v: f64) -> String {
-    match v.abs() {
-        a if a >= 1e12 => format!("{v:.1e}"),
-        a if a >= 1e3 => format!("{}{}", if v < 0.0 { "-" } else { "" }, number(a.round() as u64)),
-        a if a == 0.0 || a >= 1e-3 => {
-            let text = format!("{v:.4}");
+fn amount(value: f64) -> String {
+    match value.abs() {
+        size if size >= 1e12 => format!("{value:.1e}"),
+        size if size >= 1e3 => {
+            format!("{}{}", if value < 0.0 { "-" } else { "" }, number(size.round() as u64))
+        }
+        size if size == 0.0 || size >= 1e-3 => {
+            let text = format!("{value:.4}");
             text.trim_end_matches('0').trim_end_matches('.').to_owned()
         }
-        _ => format!("{v:.1e}"),
+        _ => format!("{value:.1e}"),
     }
 }
 
 /// Formats an estimated count to two significant digits.
-fn approximate(n: u64) -> String {
-    match n {
-        0..100 => number(n),
+fn approximate(count: u64) -> String {
+    match count {
+        0..100 => number(count),
         _ => {
-            let unit = 10u64.pow(n.ilog10() - 1);
-            format!("about {}", number(n / unit * unit))
+            let unit = 10u64.pow(count.ilog10() - 1);
+            format!("about {}", number(count / unit * unit))
         }
     }
 }
 
 /// Describes a quality change in one sentence, without naming the source.
 pub fn quality(note: &QualityIssue) -> String {
-    let class = note.class.map_or("", |c| c.name());
+    let class = note.class.map_or("", |class| class.name());
     let records = if class.is_empty() { "records".to_owned() } else { format!("{class} records") };
-    let field = note.field.as_deref().map_or("a field".to_owned(), |f| format!("`{}`", visible(f)));
+    let field =
+        note.field.as_deref().map_or("a field".to_owned(), |name| format!("`{}`", visible(name)));
     let now = percent(note.cases, note.looked_at);
     let during = period(note.since, note.last, note.until);
+
     match &note.change {
         QualityChange::Missing { before } => {
             let usual = share(*before);
@@ -54,8 +58,10 @@ pub fn quality(note: &QualityIssue) -> String {
         ),
         QualityChange::Outside { low, high, now_low, now_high } => {
             let found = match (now_low, now_high) {
-                (Some(a), Some(b)) if a == b => amount(*a),
-                (Some(a), Some(b)) => format!("{} to {}", amount(*a), amount(*b)),
+                (Some(lowest), Some(highest)) if lowest == highest => amount(*lowest),
+                (Some(lowest), Some(highest)) => {
+                    format!("{} to {}", amount(*lowest), amount(*highest))
+                }
                 _ => "not finite".to_owned(),
             };
             format!(
@@ -98,12 +104,13 @@ fn describe_record_change(
     during: &str,
 ) -> String {
     let now = percent(note.cases, note.looked_at);
-    let kind = note.class.map_or("record".to_owned(), |c| format!("{} record", c.name()));
+    let kind = note.class.map_or("record".to_owned(), |class| format!("{} record", class.name()));
+
     match change {
         QualityChange::Gap { seconds, usual } => {
             let more = match note.cases {
                 0 | 1 => String::new(),
-                n => format!(", the longest of {} such gaps", number(n)),
+                count => format!(", the longest of {} such gaps", number(count)),
             };
             format!(
                 "no {kind} for {} after {}{more} (usual longest gap: {})",
