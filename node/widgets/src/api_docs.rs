@@ -4,20 +4,28 @@ use super::with_code_spans;
 use maud::{Markup, html};
 use serde_json::Value;
 
+/// One operation of an OpenAPI document.
+struct Route<'a> {
+    method: String,
+    path: &'a str,
+    operation: &'a Value,
+}
+
+fn routes_with_tag<'a>(spec: &'a Value, tag: &str) -> Vec<Route<'a>> {
+    let mut routes = Vec::new();
+    for (path, item) in spec["paths"].as_object().into_iter().flatten() {
+        for (method, operation) in item.as_object().into_iter().flatten() {
+            if operation["tags"][0] == tag {
+                routes.push(Route { method: method.to_uppercase(), path, operation });
+            }
+        }
+    }
+    routes
+}
+
 /// Renders the body of the page from an OpenAPI document, with a section for each tag and its
 /// description.
 pub fn render_docs(spec: &Value, tags: &[(&str, &str)]) -> Markup {
-    let routes = |section: &str| -> Vec<(String, &str, &Value)> {
-        let paths = spec["paths"].as_object().into_iter().flatten();
-        let operations = paths.flat_map(|(path, item)| {
-            let methods = item.as_object().into_iter().flatten();
-            methods.map(move |(method, operation)| (method, &**path, operation))
-        });
-        operations
-            .filter(|(.., operation)| operation["tags"][0] == section)
-            .map(|(method, path, operation)| (method.to_uppercase(), path, operation))
-            .collect()
-    };
     html! {
         main.docs {
             p.path { a href="/" { "Console" } " /" }
@@ -32,11 +40,12 @@ pub fn render_docs(spec: &Value, tags: &[(&str, &str)]) -> Markup {
                 "curl -H \"Authorization: Bearer $KEY\" \\\n  "
                 "'http://127.0.0.1:8300/api/v1/findings?severity=high&open=true'"
             }
-            @for (section, about) in tags.iter().filter(|(tag, _)| !routes(tag).is_empty()) {
-                h2 id=(section) { (section) }
-                p.soft { (about) }
-                @for (method, path, operation) in routes(section) {
-                    (render_route(&method, path, operation, spec))
+            @for (tag, about) in tags {
+                @let routes = routes_with_tag(spec, tag);
+                @if !routes.is_empty() {
+                    h2 id=(tag) { (tag) }
+                    p.soft { (about) }
+                    @for route in routes { (render_route(route, spec)) }
                 }
             }
         }
@@ -51,23 +60,34 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Markup {
+fn render_route(route: Route<'_>, spec: &Value) -> Markup {
+    let Route { method, path, operation } = route;
     let parameters = operation["parameters"].as_array().map(Vec::as_slice).unwrap_or_default();
     let body_schema = &operation["requestBody"]["content"]["application/json"]["schema"];
     let responses = operation["responses"].as_object().into_iter().flatten();
+
     html! {
         details {
             summary {
                 span.method { (method) } " " code { (path) } " "
                 span.soft { (text(&operation["summary"])) }
             }
+
             div {
                 @if operation["description"].is_string() { p { (render_description(operation)) } }
                 p.soft { "Permission: " code { (text(&operation["x-permission"])) } }
-                @if !parameters.is_empty() { table { @for parameter in parameters { tr {
-                    td { code { (text(&parameter["name"])) } }
-                    td { (render_description(parameter)) }
-                } } } }
+
+                @if !parameters.is_empty() {
+                    table {
+                        @for parameter in parameters {
+                            tr {
+                                td { code { (text(&parameter["name"])) } }
+                                td { (render_description(parameter)) }
+                            }
+                        }
+                    }
+                }
+
                 @if !body_schema.is_null() { h3 { "Body" } (render_fields(body_schema, spec)) }
                 h3 { "Responses" }
                 @for (status, response) in responses {
@@ -81,19 +101,24 @@ fn render_route(method: &str, path: &str, operation: &Value, spec: &Value) -> Ma
     }
 }
 
+/// Returns the name of the schema that a `$ref` points to, which is empty without one.
+fn referenced_name(schema: &Value) -> &str {
+    text(&schema["$ref"]).rsplit('/').next().unwrap_or_default()
+}
+
 fn render_fields(schema: &Value, spec: &Value) -> Markup {
     let resolve = |schema: &Value| {
-        let name = text(&schema["$ref"]).rsplit('/').next().unwrap_or_default().to_owned();
-        spec["components"]["schemas"].get(&name).cloned().unwrap_or_else(|| schema.clone())
+        spec["components"]["schemas"].get(referenced_name(schema)).unwrap_or(schema).clone()
     };
     let items = schema.get("items").unwrap_or(schema);
     let schema = resolve(items);
     let variants = schema["oneOf"].as_array().cloned().unwrap_or_else(|| vec![schema]);
+
     html! {
         @for variant in variants {
-            @if let Some(spec) = resolve(&variant)["properties"].as_object() {
+            @if let Some(properties) = resolve(&variant)["properties"].as_object() {
                 table {
-                    @for (name, field) in spec {
+                    @for (name, field) in properties {
                         tr {
                             td { code { (name) } }
                             td.soft { (type_name(field)) }
@@ -110,6 +135,6 @@ fn type_name(field: &Value) -> String {
     match &field["type"] {
         Value::String(name) => name.clone(),
         Value::Array(types) => types.iter().map(text).collect::<Vec<_>>().join(" or "),
-        _ => text(&field["$ref"]).rsplit('/').next().unwrap_or_default().to_owned(),
+        _ => referenced_name(field).to_owned(),
     }
 }

@@ -14,24 +14,34 @@ pub fn head(
         (None, 0) => "No changes yet".to_owned(),
         (None, count) => format!("{}, integrity verified", plural(count, "entry", "entries")),
     };
+
     html! {
         div #head {
             div.head { div {
                 h1 { (headline) }
+
                 @match broken {
                     Some(error) => { p.say.bad { (icon("bad", "bad")) span { (error) } } }
                     None => { p.lede {
                         "A hash chain makes changes to entries detectable. The latest "
-                            (number(retained))
+                        (number(retained))
                         " are shown and verified; " code { "watchfire audit verify --file" }
                         " verifies a node's full audit file."
                     } }
                 }
-                @if spooled > 0 { p.say { (icon("warn", "warn")) span {
-                    (plural(spooled, "entry is", "entries are")) " stored on this node, and will \
-                    join the log when it reaches the quorum."
-                } } }
+
+                @if spooled > 0 {
+                    p.say {
+                        (icon("warn", "warn"))
+                        span {
+                            (plural(spooled, "entry is", "entries are"))
+                            " stored on this node, and will join the log when it reaches the \
+                             quorum."
+                        }
+                    }
+                }
             } }
+
             form.filter role="search" action="/audit" { label.query {
                 (icon("find", "")) span.sr { "Filter" }
                 input type="search" name="q" data-filter value=(filter)

@@ -15,45 +15,69 @@ pub fn head(
 ) -> Markup {
     let query =
         format!("controls={}&from={}&to={}", framework.key(), url_encode(from), url_encode(to));
-    html! { div #head {
-        div.head {
-            div {
-                h1 { "Evidence for " (framework.title()) }
-                @if let Some(evidence) = evidence { p.lede { (evidence.period()) } }
-                p.lede { (DISCLAIMER) }
-                @for problem in evidence.iter().flat_map(|it| &it.incomplete) {
-                    p.say { (icon("warn", "warn")) span { "Incomplete: " (problem) } }
+
+    html! {
+        div #head {
+            div.head {
+                div {
+                    h1 { "Evidence for " (framework.title()) }
+                    @if let Some(evidence) = evidence { p.lede { (evidence.period()) } }
+                    p.lede { (DISCLAIMER) }
+                    @for problem in evidence.iter().flat_map(|evidence| &evidence.incomplete) {
+                        p.say { (icon("warn", "warn")) span { "Incomplete: " (problem) } }
+                    }
+                }
+                nav.acts aria-label="Download" {
+                    @for format in ["pdf", "csv"] {
+                        a.btn href={ "/api/v1/evidence?format=" (format) "&" (query) } download {
+                            (format.to_uppercase())
+                        }
+                    }
                 }
             }
-            nav.acts aria-label="Download" { @for format in ["pdf", "csv"] {
-                a.btn href={ "/api/v1/evidence?format=" (format) "&" (query) } download {
-                    (format.to_uppercase())
+
+            form.filter action="/evidence" {
+                label {
+                    "Framework "
+                    select name="controls" {
+                        @for choice in Framework::ALL {
+                            option value=(choice.key()) selected[choice == framework] {
+                                (choice.title())
+                            }
+                        }
+                    }
                 }
-            } }
+                label { "From " input type="date" name="from" value=(from); }
+                label { "To " input type="date" name="to" value=(to); }
+                button.btn { "Show" }
+            }
         }
-        form.filter action="/evidence" {
-            label { "Framework " select name="controls" { @for it in Framework::ALL {
-                option value=(it.key()) selected[it == framework] { (it.title()) }
-            } } }
-            label { "From " input type="date" name="from" value=(from); }
-            label { "To " input type="date" name="to" value=(to); }
-            button.btn { "Show" }
-        }
-    } }
+    }
 }
 
 pub fn section(section: &EvidenceSection) -> Markup {
     let id = format!("evidence-{}", section.id);
-    html! { section.panel id=(id) aria-labelledby={ (id) "-title" } {
-        header { h2 id={ (id) "-title" } { (section.title) } span.soft { (section.controls) } }
-        @if section.rows.is_empty() { p.none { "None." } } @else { div.scroll { table {
-            thead { tr { @for name in &section.columns { th scope="col" { (name) } } } }
-            tbody { @for row in section.rows.iter().take(MAX_ROWS) {
-                tr { @for cell in row { td { (cell) } } }
-            } }
-        } } }
-        p.foot { (section.note) @if section.rows.len() > MAX_ROWS {
-            " The downloads have all " (section.rows.len()) " rows."
-        } }
-    } }
+    html! {
+        section.panel id=(id) aria-labelledby={ (id) "-title" } {
+            header { h2 id={ (id) "-title" } { (section.title) } span.soft { (section.controls) } }
+            @if section.rows.is_empty() {
+                p.none { "None." }
+            } @else {
+                div.scroll { table {
+                    thead { tr { @for name in &section.columns { th scope="col" { (name) } } } }
+                    tbody {
+                        @for row in section.rows.iter().take(MAX_ROWS) {
+                            tr { @for cell in row { td { (cell) } } }
+                        }
+                    }
+                } }
+            }
+            p.foot {
+                (section.note)
+                @if section.rows.len() > MAX_ROWS {
+                    " The downloads have all " (section.rows.len()) " rows."
+                }
+            }
+        }
+    }
 }

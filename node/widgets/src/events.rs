@@ -43,10 +43,12 @@ pub fn entity_url(kind: &str, name: &str) -> String {
 
 /// Returns the query for a host's events, under its short and its qualified name.
 pub fn host_query(name: &str) -> String {
-    let names = match name.contains(['.', ':', '"', '\\']) {
-        true => quote(name),
-        false => format!("({} OR \"{name}.*\")", quote(name)),
+    let names = if name.contains(['.', ':', '"', '\\']) {
+        quote(name)
+    } else {
+        format!("({} OR \"{name}.*\")", quote(name))
     };
+
     match name.parse::<IpAddr>() {
         Ok(_) => format!("host:{names}"),
         // A connection in a Windows log has addresses at both ends. NXLog renames `Computer`.
@@ -58,8 +60,8 @@ pub fn host_query(name: &str) -> String {
 
 /// Returns the query for an account's events, with any domain or none.
 pub fn account_query(name: &str) -> String {
-    let local = name.rsplit('\\').next().and_then(|it| it.split('@').next());
-    format!("account:{}", quote(local.filter(|it| !it.is_empty()).unwrap_or(name)))
+    let local = name.rsplit('\\').next().and_then(|part| part.split('@').next());
+    format!("account:{}", quote(local.filter(|part| !part.is_empty()).unwrap_or(name)))
 }
 
 /// Returns the URL of an entity's events shortly before, during and after a period.
@@ -75,20 +77,22 @@ pub fn surroundings_url(entity: &Entity, from: Timestamp, to: Timestamp) -> Stri
 
 /// Returns the URL of a search shortly before, during and after a period.
 pub fn period_url(query: String, from: Timestamp, to: Timestamp) -> String {
-    let [since, until] = [from.plus_secs(-MARGIN_SECS), to.plus_secs(MARGIN_SECS)];
-    let format =
-        |at: Timestamp| Some(search::format_time(Timestamp::from_micros(at.secs() * 1_000_000)));
-    url(
-        "/events",
-        &SearchRequest { query, since: format(since), until: format(until), ..Default::default() },
-    )
+    let since = Some(format_secs(from.plus_secs(-MARGIN_SECS).secs()));
+    let until = Some(format_secs(to.plus_secs(MARGIN_SECS).secs()));
+    url("/events", &SearchRequest { query, since, until, ..Default::default() })
+}
+
+/// Formats Unix seconds as the bound of a search.
+fn format_secs(secs: i64) -> String {
+    search::format_time(Timestamp::from_micros(secs * 1_000_000))
 }
 
 /// Returns the URL of a search on the page at `path`.
 pub fn url(path: &str, request: &SearchRequest) -> String {
     let options = [("since", &request.since), ("until", &request.until), ("after", &request.after)];
-    let given = options.into_iter().filter_map(|(name, it)| Some((name, it.as_ref()?)));
-    let options: String = given.map(|(name, it)| format!("&{name}={}", url_encode(it))).collect();
+    let given = options.into_iter().filter_map(|(name, value)| Some((name, value.as_ref()?)));
+    let options: String =
+        given.map(|(name, value)| format!("&{name}={}", url_encode(value))).collect();
     format!("{path}?q={}{options}", url_encode(&request.query))
 }
 
@@ -105,125 +109,196 @@ fn query_url(request: &SearchRequest, query: String) -> String {
 }
 
 pub fn introduction() -> Markup {
-    html! { section.panel #event-help { header { h2 { "Examples" } } div.body {
-        ul.examples { @for query in EXAMPLES {
-            li { a.mono href=(search_url(query)) { (query) } } } }
-        p.note { "A term is a field and a value, or any text in the record. Values may have \
-        wildcards, and be networks or ranges. Times are ages such as 24h, or dates in UTC." }
-    } } }
+    html! {
+        section.panel #event-help {
+            header { h2 { "Examples" } }
+            div.body {
+                ul.examples {
+                    @for query in EXAMPLES {
+                        li { a.mono href=(search_url(query)) { (query) } }
+                    }
+                }
+                p.note {
+                    "A term is a field and a value, or any text in the record. Values may have \
+                     wildcards, and be networks or ranges. Times are ages such as 24h, or dates in \
+                     UTC."
+                }
+            }
+        }
+    }
 }
 
 fn gaps(missing: &[Gap]) -> Markup {
-    html! { @if !missing.is_empty() {
-        div.say.warn #missing role="status" { (icon("warn", "warn")) div {
-            b { "Not searched" }
-            ul { @for gap in missing { li { (visible(&gap.to_string())) } } }
-        } }
-    } }
+    html! {
+        @if !missing.is_empty() {
+            div.say.warn #missing role="status" {
+                (icon("warn", "warn"))
+                div {
+                    b { "Not searched" }
+                    ul { @for gap in missing { li { (visible(&gap.to_string())) } } }
+                }
+            }
+        }
+    }
 }
 
 /// Renders the main column: the total with its histogram, and the table or the events.
 pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
+    let mut panels = vec![total_panel(request, found)];
+    if found.matched > 0 {
+        match &found.table {
+            Some(table) if table.fields.is_empty() => {}
+            Some(table) => panels.push(counts("event-table", request, table)),
+            None => panels.push(table::render(request, found)),
+        }
+    }
+    panels
+}
+
+fn total_panel(request: &SearchRequest, found: &SearchResponse) -> Markup {
     let interval = found.interval_secs.unwrap_or(1);
     let zoom = |start: i64| {
-        let at = |secs: i64| Some(search::format_time(Timestamp::from_micros(secs * 1_000_000)));
-        let (since, until) = (at(start), at(start + interval));
+        let since = Some(format_secs(start));
+        let until = Some(format_secs(start + interval));
         url("/events", &SearchRequest { since, until, after: None, ..request.clone() })
     };
     let export = url("/events/export", &SearchRequest { after: None, ..request.clone() });
-    let total = html! { section.panel #event-total {
-        header {
-            h2 { (number(found.matched)) " of " (plural(found.searched, "record", "records")) }
-            span.more.acts { @for format in ["csv", "json"] {
-                a href={ (export) "&format=" (format) } { "Export " (format.to_uppercase()) }
-            } }
+
+    html! {
+        section.panel #event-total {
+            header {
+                h2 { (number(found.matched)) " of " (plural(found.searched, "record", "records")) }
+                span.more.acts {
+                    @for format in ["csv", "json"] {
+                        a href={ (export) "&format=" (format) } {
+                            "Export " (format.to_uppercase())
+                        }
+                    }
+                }
+            }
+
+            div.body.stack {
+                (gaps(&found.missing))
+                @for hint in &found.hints {
+                    p.say.warn.query-hint role="status" { (icon("warn", "warn")) (visible(hint)) }
+                }
+                @if found.approximate {
+                    p.note.warn {
+                        "There are too many distinct values, so the result is incomplete."
+                    }
+                }
+                (plot::histogram(&found.timeline, interval, zoom))
+                @if found.matched == 0 {
+                    (empty_state("find", "", "No events match", &html! {
+                        "Check the field names and the times. A value must match the whole field \
+                         unless it has wildcards."
+                    }))
+                }
+            }
         }
-        div.body.stack {
-            (gaps(&found.missing))
-            @for hint in &found.hints {
-                p.say.warn.query-hint role="status" { (icon("warn", "warn")) (visible(hint)) }
-            }
-            @if found.approximate {
-                p.note.warn { "There are too many distinct values, so the result is incomplete." }
-            }
-            (plot::histogram(&found.timeline, interval, zoom))
-            @if found.matched == 0 {
-                (empty_state("find", "", "No events match", &html! {
-                    "Check the field names and the times. A value must match the whole field \
-                     unless it has wildcards."
-                }))
-            }
-        }
-    } };
-    let rest = match &found.table {
-        Some(table) if table.fields.is_empty() => None,
-        Some(table) => Some(counts("event-table", request, table)),
-        None => Some(table::render(request, found)),
-    };
-    [total].into_iter().chain(rest.filter(|_| found.matched > 0)).collect()
+    }
 }
 
 fn counts(id: &str, request: &SearchRequest, Table { fields, rows }: &Table) -> Markup {
-    html! { section.panel.counts id=(id) {
-        table {
-            thead { tr { @for field in fields { th scope="col" { (field) } }
-                th.r scope="col" { "Events" } } }
-            tbody { @for (values, count) in rows.iter().take(MAX_TABLE_ROWS) { tr {
-                @for (field, value) in fields.iter().zip(values) { td.mono {
-                    @if field == "time" { (visible(value)) }
-                    @else { (narrow(request, field, value)) }
+    html! {
+        section.panel.counts id=(id) {
+            table {
+                thead { tr {
+                    @for field in fields { th scope="col" { (field) } }
+                    th.r scope="col" { "Events" }
                 } }
-                td.r { (number(*count)) }
-            } } }
+
+                tbody {
+                    @for (values, count) in rows.iter().take(MAX_TABLE_ROWS) {
+                        tr {
+                            @for (field, value) in fields.iter().zip(values) {
+                                td.mono {
+                                    @if field == "time" {
+                                        (visible(value))
+                                    } @else {
+                                        (narrow(request, field, value))
+                                    }
+                                }
+                            }
+                            td.r { (number(*count)) }
+                        }
+                    }
+                }
+            }
+
+            @if rows.len() > MAX_TABLE_ROWS {
+                p.none { "The export has all " (number(rows.len() as u64)) " rows." }
+            }
         }
-        @if rows.len() > MAX_TABLE_ROWS {
-            p.none { "The export has all " (number(rows.len() as u64)) " rows." }
-        }
-    } }
+    }
 }
 
 /// Renders the most frequent values of the key fields, and the fields of the listed events.
 pub fn summaries(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
-    let summary = |it: &Table| counts(&format!("top-{}", it.fields.concat()), request, it);
+    let summary = |table: &Table| counts(&format!("top-{}", table.fields.concat()), request, table);
     found.summaries.iter().map(summary).chain(fields::list(found)).collect()
 }
 
 pub fn save_form(query: &str) -> Markup {
-    html! { form.panel #save-rule method="post" action="/events" data-whole {
-        header { h2 { "Save as a rule" } }
-        div.body.stack {
-            input type="hidden" name="q" value=(query);
-            label.field { span { "Title" } input name="title" required maxlength="120"; }
-            label.field { span { "Severity" } select name="level" {
-                @for level in ["low", "medium", "high", "critical"] {
-                    option selected[level == "medium"] { (level) }
+    html! {
+        form.panel #save-rule method="post" action="/events" data-whole {
+            header { h2 { "Save as a rule" } }
+            div.body.stack {
+                input type="hidden" name="q" value=(query);
+                label.field { span { "Title" } input name="title" required maxlength="120"; }
+                label.field {
+                    span { "Severity" }
+                    select name="level" {
+                        @for level in ["low", "medium", "high", "critical"] {
+                            option selected[level == "medium"] { (level) }
+                        }
+                    }
                 }
-            } }
-            div.acts { button.btn { "Save" }
-                p.note { "It starts disabled, so that you can backtest it." } }
+                div.acts {
+                    button.btn { "Save" }
+                    p.note { "It starts disabled, so that you can backtest it." }
+                }
+            }
         }
-    } }
+    }
+}
+
+/// Renders a backtest's hits by day or by entity, or nothing without any.
+fn hit_table(title: &str, counts: &[HitCount], label: impl Fn(&HitCount) -> Markup) -> Markup {
+    html! {
+        @if !counts.is_empty() {
+            table {
+                thead { tr { th scope="col" { (title) } th.r scope="col" { "Hits" } } }
+                tbody {
+                    @for count in counts {
+                        tr { td.mono { (label(count)) } td.r { (number(count.hits)) } }
+                    }
+                }
+            }
+        }
+    }
 }
 
 pub fn backtest(report: &BacktestReport) -> Markup {
-    let table = |title: &str, counts: &[HitCount], link: &dyn Fn(&HitCount) -> Markup| {
+    let search_link = |entity: &HitCount| {
         html! {
-            @if !counts.is_empty() { table {
-                thead { tr { th scope="col" { (title) } th.r scope="col" { "Hits" } } }
-                tbody { @for it in counts {
-                    tr { td.mono { (link(it)) } td.r { (number(it.hits)) } } } }
-            } }
+            a href=(search_url(&quote(&entity.name))) { (visible(&entity.name)) }
         }
     };
-    let search =
-        |it: &HitCount| html! { a href=(search_url(&quote(&it.name))) { (visible(&it.name)) } };
-    html! { div.stack.counts #backtest role="status" {
-        h3 { (plural(report.hits, "hit", "hits")) " by "
-            (plural(report.entity_count, "entity", "entities")) }
-        (gaps(&report.missing))
-        (table("Day (UTC)", &report.days, &|it| html! { (it.name) }))
-        (table("Entity", &report.entities, &search))
-        @if !report.examples.is_empty() { h3 { "First matches" } }
-        @for example in &report.examples { pre { (visible_record(&truncate(&example.raw, 600))) } }
-    } }
+
+    html! {
+        div.stack.counts #backtest role="status" {
+            h3 {
+                (plural(report.hits, "hit", "hits")) " by "
+                (plural(report.entity_count, "entity", "entities"))
+            }
+            (gaps(&report.missing))
+            (hit_table("Day (UTC)", &report.days, |day| html! { (day.name) }))
+            (hit_table("Entity", &report.entities, search_link))
+            @if !report.examples.is_empty() { h3 { "First matches" } }
+            @for example in &report.examples {
+                pre { (visible_record(&truncate(&example.raw, 600))) }
+            }
+        }
+    }
 }

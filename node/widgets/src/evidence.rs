@@ -32,11 +32,11 @@ fn feature_name(feature: &str) -> String {
 /// Formats a tail value as a rarity among benign events, such as "1 in 1,000".
 fn rarity(tail: f32) -> String {
     let one_in = 10f64.powf(f64::from(tail).clamp(0.0, 15.0));
-    let digits = 10f64.powf((one_in.log10().floor() - 1.0).max(0.0));
-    match (one_in / digits).round() * digits {
-        few if few < 2.0 => "common".into(),
-        many => format!("1 in {}", number(many as u64)),
-    }
+    // Round to two significant digits.
+    let unit = 10f64.powf((one_in.log10().floor() - 1.0).max(0.0));
+    let rounded = (one_in / unit).round() * unit;
+
+    if rounded < 2.0 { "common".into() } else { format!("1 in {}", number(rounded as u64)) }
 }
 
 pub fn votes(example: &Example) -> Markup {
@@ -45,32 +45,46 @@ pub fn votes(example: &Example) -> Markup {
         _ => 0.0,
     };
     let top = example.verdict.votes.iter().map(tail).fold(4.0, f32::max) * 1.1;
+
     html! {
         table.votes.plain {
             caption.sr { "Rarity among benign events, by detector" }
-            tbody { @for vote in example.verdict.relevant_votes() { tr {
-                th scope="row" { (vote.detector.name()) }
-                @match vote.ballot {
-                    Ballot::Voted { tail, flagged, .. } => {
-                        @let class = if flagged { "odd" } else { "v" };
-                        td.bar { (bar(f64::from(tail / top), None, class)) }
-                        td { (rarity(tail)) }
-                        td class=(if flagged { "high" } else { "soft" }) {
-                            (if flagged { "malicious" } else { "benign" }) }
-                    }
-                    Ballot::Abstained(reason) => { td.soft colspan="3" { (abstention(reason)) } }
-                    Ballot::Missing(reason) => {
-                        td.warn colspan="3" { "no score: " (absence(reason)) }
+
+            tbody {
+                @for vote in example.verdict.relevant_votes() {
+                    tr {
+                        th scope="row" { (vote.detector.name()) }
+                        @match vote.ballot {
+                            Ballot::Voted { tail, flagged, .. } => {
+                                @let class = if flagged { "odd" } else { "v" };
+                                td.bar { (bar(f64::from(tail / top), None, class)) }
+                                td { (rarity(tail)) }
+                                td class=(if flagged { "high" } else { "soft" }) {
+                                    (if flagged { "malicious" } else { "benign" })
+                                }
+                            }
+                            Ballot::Abstained(reason) => {
+                                td.soft colspan="3" { (abstention(reason)) }
+                            }
+                            Ballot::Missing(reason) => {
+                                td.warn colspan="3" { "no score: " (absence(reason)) }
+                            }
+                        }
                     }
                 }
-            } } }
+            }
         }
+
         @if example.class == domain::EventClass::Window {
-            p.note { "1 in 100 means that a benign host or account scores this high on one day in \
-                      100. The models report it if at least two of the three detectors agree." }
+            p.note {
+                "1 in 100 means that a benign host or account scores this high on one day in 100. \
+                 The models report it if at least two of the three detectors agree."
+            }
         } @else if example.verdict.is_supported_by_models() {
-            p.note { "1 in 100 means that one benign event in 100 scores this high. The models \
-                      report an event if at least two of the three detectors flag it." }
+            p.note {
+                "1 in 100 means that one benign event in 100 scores this high. The models report \
+                 an event if at least two of the three detectors flag it."
+            }
         }
     }
 }
@@ -80,11 +94,14 @@ pub fn rules(hits: &[RuleHit], is_linked: bool) -> Markup {
     let mut all: Vec<&RuleHit> = hits.iter().collect();
     all.sort_by_key(|hit| std::cmp::Reverse(hit.severity));
     let (first, others) = all.split_at(all.len().min(MAX_EXPANDED_RULES));
+
     html! {
-        ul.rules { @for one in first { (hit(one, is_linked)) } }
+        ul.rules { @for hit in first { (rule_item(hit, is_linked)) } }
         @if !others.is_empty() {
-            details.deeper { summary { (others.len()) " more" } ul.rules { @for one in others {
-                (hit(one, is_linked)) } } }
+            details.deeper {
+                summary { (others.len()) " more" }
+                ul.rules { @for hit in others { (rule_item(hit, is_linked)) } }
+            }
         }
     }
 }
@@ -112,52 +129,62 @@ fn describe_field<'a>(field: &'a str, value: &str) -> (&'a str, String) {
     }
 }
 
-fn hit(hit: &RuleHit, is_linked: bool) -> Markup {
+fn rule_item(hit: &RuleHit, is_linked: bool) -> Markup {
     // The rule set's version is irrelevant to this event.
     let fields = hit.fields.iter().filter(|(field, _)| field != "rule_set");
     html! {
         li {
             (rule_link(&hit.title, is_linked)) " " (severity_tag(hit.severity))
-            dl.facts { @for (field, value) in fields {
-                @let (label, value) = describe_field(field, value);
-                dt { (visible(label)) }
-                dd { (visible(&truncate(&value, MAX_VALUE_CHARS))) }
-            } }
+            dl.facts {
+                @for (field, value) in fields {
+                    @let (label, value) = describe_field(field, value);
+                    dt { (visible(label)) }
+                    dd { (visible(&truncate(&value, MAX_VALUE_CHARS))) }
+                }
+            }
         }
     }
 }
 
-fn baseline_text(c: &Contribution) -> String {
-    match c.baseline {
+fn baseline_text(contribution: &Contribution) -> String {
+    match contribution.baseline {
         Some([low, middle, high]) if low < high => {
             format!("{} to {}, median {}", value(low), value(high), value(middle))
         }
         Some([_, middle, _]) => format!("always {}", value(middle)),
-        None => visible(&c.describe_frequency().unwrap_or_default()),
+        None => visible(&contribution.describe_frequency().unwrap_or_default()),
     }
 }
 
-fn observed_text(c: &Contribution) -> String {
-    c.value.map_or_else(|| visible(&truncate(&c.observed, MAX_VALUE_CHARS)), value)
+fn observed_text(contribution: &Contribution) -> String {
+    contribution
+        .value
+        .map_or_else(|| visible(&truncate(&contribution.observed, MAX_VALUE_CHARS)), value)
 }
 
 /// Returns a signed logarithm, since values span many orders of magnitude.
-fn signed_log(v: f32) -> f32 {
-    v.signum() * v.abs().ln_1p()
+fn signed_log(value: f32) -> f32 {
+    value.signum() * value.abs().ln_1p()
 }
 
 /// Renders a value against its baseline: a band from the 5th to the 95th percentile, with the
 /// median.
-fn range(c: &Contribution) -> Markup {
-    let Some((observed, base)) = c.value.zip(c.baseline) else { return html! {} };
-    if !observed.is_finite() || base.iter().any(|b| !b.is_finite()) {
+fn range(contribution: &Contribution) -> Markup {
+    let Some((observed, base)) = contribution.value.zip(contribution.baseline) else {
+        return html! {};
+    };
+    if !observed.is_finite() || base.iter().any(|bound| !bound.is_finite()) {
         return html! {};
     }
-    let ([low, middle, high], dot) = (base.map(signed_log), signed_log(observed));
-    let (from, to) = (low.min(dot), high.max(dot));
+
+    let [low, middle, high] = base.map(signed_log);
+    let dot = signed_log(observed);
+    let from = low.min(dot);
+    let to = high.max(dot);
     let pad = ((to - from) * 0.08).max(0.05);
-    let x = |v: f32| 5.0 + (v - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 10.0);
+    let x = |value: f32| 5.0 + (value - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 10.0);
     let class = if observed < base[0] || observed > base[2] { "odd" } else { "v" };
+
     html! {
         svg.range viewBox="0 0 104 12" aria-hidden="true" {
             path.t d="M2 6h100" {}
@@ -179,14 +206,18 @@ pub fn features(all: &[Contribution]) -> Markup {
                     th scope="col" { "Feature" } th.r scope="col" colspan="2" { "Share of score" }
                     th scope="col" { "Observed" } th scope="col" colspan="2" { "Benign baseline" }
                 } }
-                tbody { @for c in all.iter().take(MAX_FEATURES) { tr {
-                    th scope="row" { (feature_name(&c.feature)) }
-                    td.r { (format!("{:.0}%", c.share * 100.0)) }
-                    td.share { (bar(f64::from(c.share), None, "v")) }
-                    td { b { (observed_text(c)) } }
-                    td.range-cell { (range(c)) }
-                    td.soft { (baseline_text(c)) }
-                } } }
+                tbody {
+                    @for contribution in all.iter().take(MAX_FEATURES) {
+                        tr {
+                            th scope="row" { (feature_name(&contribution.feature)) }
+                            td.r { (format!("{:.0}%", contribution.share * 100.0)) }
+                            td.share { (bar(f64::from(contribution.share), None, "v")) }
+                            td { b { (observed_text(contribution)) } }
+                            td.range-cell { (range(contribution)) }
+                            td.soft { (baseline_text(contribution)) }
+                        }
+                    }
+                }
             } }
         }
     }
@@ -194,8 +225,11 @@ pub fn features(all: &[Contribution]) -> Markup {
 
 /// Renders the most convincing reason: the top feature whose value lies outside its baseline.
 pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
-    let found = all.iter().find(|c| {
-        c.value.zip(c.baseline).is_some_and(|(value, [low, _, high])| value > high || value < low)
+    let found = all.iter().find(|contribution| {
+        contribution
+            .value
+            .zip(contribution.baseline)
+            .is_some_and(|(value, [low, _, high])| value > high || value < low)
     })?;
     Some(html! {
         p.reason {
@@ -203,6 +237,16 @@ pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
             ", usually " (baseline_text(found))
         }
     })
+}
+
+fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
+    let feature = feature_name(columns.get(change.column).map_or("?", String::as_str));
+    match (&change.from, &change.to) {
+        (FeatureValue::Number(from), FeatureValue::Number(to)) => {
+            format!("{feature} {} instead of {}", value(*to), value(*from))
+        }
+        _ => format!("the most common value of {feature}"),
+    }
 }
 
 /// Renders the counterfactual, each model's decision path and the nearest benign events.
@@ -215,37 +259,39 @@ pub fn model_details(explained: &ExplainedVerdict) -> Markup {
         };
         return html! { p.note { (reason) } };
     };
-    let change = |change: &FeatureChange| {
-        let feature = dossier.columns.get(change.column).map_or("?", String::as_str);
-        match (&change.from, &change.to) {
-            (FeatureValue::Number(from), FeatureValue::Number(to)) => {
-                format!("{} {} instead of {}", feature_name(feature), value(*to), value(*from))
-            }
-            _ => format!("the most common value of {}", feature_name(feature)),
-        }
-    };
+    let describe = |change| describe_change(change, &dossier.columns);
+
     html! {
         @match &dossier.counterfactual {
             Some(changes) if !changes.is_empty() => {
-                p.note { "The event would have scored as benign if it had: "
-                    (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
+                p.note {
+                    "The event would have scored as benign if it had: "
+                    (changes.iter().map(describe).collect::<Vec<_>>().join("; ")) "."
+                }
             }
             Some(_) => { p.note { "The models alone score this event as benign." } }
             None => { p.note { "No small change would have made the event score as benign." } }
         }
+
         details.deeper {
             summary { "Decision paths and nearest benign events" }
             @for path in &dossier.paths {
                 h4 { (path.detector.name()) }
                 ol { @for step in path.steps.iter().take(12) { li { (visible(step)) } } }
             }
-            @for near in &dossier.nearest {
-                h4 { "Similar benign event at distance " (format!("{:.2}", near.distance))
-                    " (0 is identical)" }
-                ul { @for (feature, actual, benign) in &near.differences {
-                    li { (feature_name(feature)) ": " (value(*benign))
-                        " (this event: " (value(*actual)) ")" }
-                } }
+            @for neighbor in &dossier.nearest {
+                h4 {
+                    "Similar benign event at distance " (format!("{:.2}", neighbor.distance))
+                    " (0 is identical)"
+                }
+                ul {
+                    @for (feature, actual, benign) in &neighbor.differences {
+                        li {
+                            (feature_name(feature)) ": " (value(*benign))
+                            " (this event: " (value(*actual)) ")"
+                        }
+                    }
+                }
             }
         }
     }

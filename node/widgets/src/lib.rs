@@ -78,19 +78,24 @@ pub fn format_age(ms: u64) -> String {
 
 /// Formats a UTC time, omitting the date if it is the same as that of `now`.
 pub fn short_time(at: Timestamp, now: Timestamp) -> String {
-    let read = |t: Timestamp| Instant::from_microsecond(t.micros()).ok();
+    let read = |timestamp: Timestamp| Instant::from_microsecond(timestamp.micros()).ok();
     let full = time(at);
     // Logs with relative timestamps have no calendar date.
     let Some((at, now)) = read(at).zip(read(now)).filter(|_| !full.starts_with(['+', '-'])) else {
         return full;
     };
-    let (day, today) = (at.strftime("%Y-%m-%d").to_string(), now.strftime("%Y-%m-%d").to_string());
-    let year = day[..4] == today[..4];
-    match (day == today, year) {
-        (true, _) => at.strftime("%H:%M").to_string(),
-        (false, true) => at.strftime("%-d %b %H:%M").to_string(),
-        (false, false) => at.strftime("%-d %b %Y %H:%M").to_string(),
-    }
+
+    let day = at.strftime("%Y-%m-%d").to_string();
+    let today = now.strftime("%Y-%m-%d").to_string();
+    let is_this_year = day[..4] == today[..4];
+    let format = if day == today {
+        "%H:%M"
+    } else if is_this_year {
+        "%-d %b %H:%M"
+    } else {
+        "%-d %b %Y %H:%M"
+    };
+    at.strftime(format).to_string()
 }
 
 /// Returns the time elapsed since `from` and the start time, as text.
@@ -137,16 +142,20 @@ pub fn error_panel(id: &str, error: Option<&str>) -> Markup {
 
 pub fn reason_field(example: &str) -> Markup {
     html! {
-        label.field { span { "Reason (recorded in the audit log)" }
-            input name="reason" required maxlength="120" placeholder={ "e.g. " (example) }; }
+        label.field {
+            span { "Reason (recorded in the audit log)" }
+            input name="reason" required maxlength="120" placeholder={ "e.g. " (example) };
+        }
     }
 }
 
 /// Renders text, formatting the parts between backticks as code.
 pub fn with_code_spans(text: &str) -> Markup {
-    html! { @for (n, part) in text.split('`').enumerate() {
-        @if n % 2 == 1 { code { (part) } } @else { (part) }
-    } }
+    html! {
+        @for (index, part) in text.split('`').enumerate() {
+            @if index % 2 == 1 { code { (part) } } @else { (part) }
+        }
+    }
 }
 
 pub fn classification_label(label: Classification) -> &'static str {
@@ -159,7 +168,8 @@ pub fn classification_label(label: Classification) -> &'static str {
 /// Renders the pagination links for the list at `base`, which shows `rows` of `all` entries.
 pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
     let sign = if base.contains('?') { '&' } else { '?' };
-    let to = |from: usize| format!("{base}{sign}from={from}");
+    let page_url = |from: usize| format!("{base}{sign}from={from}");
+
     html! {
         @if all > rows {
             footer.foot {
@@ -169,8 +179,8 @@ pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
                 }
                 span.acts {
                     @let previous = from.saturating_sub(rows);
-                    @if from > 0 { a href=(to(previous)) rel="prev" { "Previous" } }
-                    @if from + rows < all { a href=(to(from + rows)) rel="next" { "Next" } }
+                    @if from > 0 { a href=(page_url(previous)) rel="prev" { "Previous" } }
+                    @if from + rows < all { a href=(page_url(from + rows)) rel="next" { "Next" } }
                 }
             }
         }
@@ -204,10 +214,10 @@ impl Lanes {
     /// Creates an axis that covers `spans`. It ends at `now`, or at the last activity if that was
     /// long ago.
     pub fn covering(spans: impl Iterator<Item = (Timestamp, Timestamp)>, now: Timestamp) -> Self {
-        let ends = spans.fold(None, |ends: Option<(Timestamp, Timestamp)>, (first, last)| {
-            Some(ends.map_or((first, last), |(a, b)| (a.min(first), b.max(last))))
-        });
+        let ends = spans
+            .reduce(|(earliest, latest), (first, last)| (earliest.min(first), latest.max(last)));
         let (first, last) = ends.unwrap_or((now, now));
+
         let is_now = now.since(last).abs() < AXIS_HOURS[2] * 3_600.0;
         let to = if is_now { now.max(last) } else { last };
         let hours = AXIS_HOURS.into_iter().find(|hours| to.since(first) <= hours * 3_600.0);
@@ -223,20 +233,24 @@ impl Lanes {
     pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
         let length = self.to.since(self.from).max(1.0);
         let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);
-        let (mut drawn, mut ends) = (BTreeSet::new(), None);
+
+        let mut drawn = BTreeSet::new();
+        let mut ends = None;
         for (first, last) in spans {
             let (from, to) = ends.unwrap_or((first, last));
             ends = Some((first.min(from), last.max(to)));
             // Skip spans that ended before the axis starts.
             if last >= self.from {
-                let (a, b) = (x(first).min(99.0), x(last));
+                let left = x(first).min(99.0);
+                let right = x(last);
                 // The set merges identical shapes, of which there can be thousands.
-                drawn.insert(format!("M{a:.1} 2h{:.1}v6H{a:.1}z", (b - a).max(1.0)));
+                drawn.insert(format!("M{left:.1} 2h{:.1}v6H{left:.1}z", (right - left).max(1.0)));
             }
         }
+
         let path: String = drawn.into_iter().collect();
-        let words = ends.map_or_else(String::new, |(a, b)| {
-            format!("{} to {}", short_time(a, self.now), short_time(b, self.now))
+        let words = ends.map_or_else(String::new, |(first, last)| {
+            format!("{} to {}", short_time(first, self.now), short_time(last, self.now))
         });
         html! {
             svg.lane viewBox="0 0 100 10" preserveAspectRatio="none" role="img" aria-label=(words) {
@@ -257,9 +271,11 @@ pub fn sign_in_url(to: &str) -> String {
 }
 
 pub fn url_encode(text: &str) -> String {
-    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.~".contains(&b);
-    let one = |b: u8| if plain(b) { char::from(b).to_string() } else { format!("%{b:02X}") };
-    text.bytes().map(one).collect()
+    let encode = |byte: u8| {
+        let is_unreserved = byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte);
+        if is_unreserved { char::from(byte).to_string() } else { format!("%{byte:02X}") }
+    };
+    text.bytes().map(encode).collect()
 }
 
 #[cfg(test)]

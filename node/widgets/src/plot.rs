@@ -44,13 +44,16 @@ impl Scale {
         html! {
             figure.chart {
                 figcaption { (unit) }
-                div.scale aria-hidden="true" { @for share in [1.0, 0.5, 0.0] {
-                    span { (format_count(self.top * share)) }
-                } }
+                div.scale aria-hidden="true" {
+                    @for share in [1.0, 0.5, 0.0] {
+                        span { (format_count(self.top * share)) }
+                    }
+                }
                 svg.plot viewBox=(format!("0 0 {WIDTH} {height}")) height=(height)
-                    preserveAspectRatio="none" role="img" aria-label=(description) {
-                    path.grid d=(format!("M0 0H{WIDTH}M0 {}H{WIDTH}M0 {height}H{WIDTH}",
-                        height / 2.0)) {}
+                    preserveAspectRatio="none" role="img" aria-label=(description)
+                {
+                    path.grid
+                        d=(format!("M0 0H{WIDTH}M0 {}H{WIDTH}M0 {height}H{WIDTH}", height / 2.0)) {}
                     (marks)
                 }
                 div.axis { @for time in times { span { (time) } } }
@@ -81,6 +84,18 @@ impl Scale {
     }
 }
 
+/// Returns evenly spaced labels for a time axis that has one step per hour from `start`.
+fn hour_labels(scale: &Scale, start: Timestamp, now: Timestamp) -> Vec<String> {
+    // Low charts are also narrow, so they get fewer labels.
+    let count = if scale.height < 150.0 { 3 } else { AXIS_LABELS };
+    let hours = (0..count).map(|index| index * scale.steps.saturating_sub(1) / (count - 1));
+
+    let mut labels: Vec<String> =
+        hours.map(|hour| short_time(start.plus_secs(hour as f64 * 3_600.0), now)).collect();
+    labels.dedup();
+    labels
+}
+
 /// Renders history and forecast, with prediction intervals and any critical windows.
 pub fn hourly_chart(
     outlook: &Outlook,
@@ -94,18 +109,13 @@ pub fn hourly_chart(
     let next = forecast.map_or(0, |forecast| forecast.mean.len().min(size.next));
     let mean = forecast.map_or(&[][..], |forecast| &forecast.mean[..next]);
     let bands = || forecast.iter().flat_map(|forecast| &forecast.bands);
+
     let inner = bands().next().map_or(&[][..], |band| &band.high[..next]);
     let max = observed.iter().chain(mean).chain(inner).copied().fold(1.0, f64::max);
     let scale = Scale::new(observed.len() + next, max, size.height);
-    let first = values.len() - observed.len();
-    let time = |at: usize| outlook.series.time(first).plus_secs(at as f64 * 3_600.0);
-    // Low charts are also narrow, so they get fewer labels.
-    let labels = if size.height < 150.0 { 3 } else { AXIS_LABELS };
-    let positions = (0..labels).map(|n| n * scale.steps.saturating_sub(1) / (labels - 1));
-    // The forecast starts at the last observed value.
-    let now_at = observed.len().saturating_sub(1);
-    let mut times: Vec<String> = positions.map(|at| short_time(time(at), now)).collect();
-    times.dedup();
+    let start = outlook.series.time(values.len() - observed.len());
+    let times = hour_labels(&scale, start, now);
+
     let unit = format!("{} per hour (times in UTC)", measure_label(outlook.subject.measure));
     let description = format!(
         "{} per hour, peak {}; {}",
@@ -113,15 +123,19 @@ pub fn hourly_chart(
         format_count(observed.iter().copied().fold(0.0, f64::max)),
         if next > 0 { "with a forecast" } else { "no forecast yet" }
     );
+
+    // The forecast starts at the last observed value.
+    let now_at = observed.len().saturating_sub(1);
     let marks = html! {
-        @for (n, band) in bands().enumerate().collect::<Vec<_>>().into_iter().rev() {
-            @let class = if n == 0 { "usual" } else { "usual wide" };
-            @let (low, high) = (&band.low[..next], &band.high[..next]);
+        @for (index, band) in bands().enumerate().collect::<Vec<_>>().into_iter().rev() {
+            @let class = if index == 0 { "usual" } else { "usual wide" };
+            @let low = &band.low[..next];
+            @let high = &band.high[..next];
             polygon class=(class) points=(scale.band(observed.len(), low, high)) {}
         }
         @for window in critical.iter().filter(|window| window.first < next) {
-            @let (from, to) = (scale.x(observed.len() + window.first),
-                scale.x(observed.len() + window.last.min(next - 1) + 1).min(WIDTH));
+            @let from = scale.x(observed.len() + window.first);
+            @let to = scale.x(observed.len() + window.last.min(next - 1) + 1).min(WIDTH);
             rect.critical x=(format!("{from:.1}")) y="0" height=(size.height)
                 width=(format!("{:.1}", (to - from).max(3.0))) {}
         }
@@ -134,14 +148,16 @@ pub fn hourly_chart(
 }
 
 /// Renders the recent event rate from (age in seconds, events per second) samples.
-pub fn rate_chart(all: &[(f64, f64)], height: f64) -> Markup {
-    let max = all.iter().map(|(_, value)| *value).fold(0.0, f64::max);
-    let minutes = (all.iter().map(|(age, _)| *age).fold(60.0, f64::max) / 60.0).ceil();
+pub fn rate_chart(samples: &[(f64, f64)], height: f64) -> Markup {
+    let max = samples.iter().map(|(_, value)| *value).fold(0.0, f64::max);
+    let minutes = (samples.iter().map(|(age, _)| *age).fold(60.0, f64::max) / 60.0).ceil();
     let scale = Scale::new(2, max, height);
+
     let point = |(age, value): &(f64, f64)| {
         format!("{:.1},{:.1} ", (1.0 - age / 60.0 / minutes) * WIDTH, scale.y(*value))
     };
-    let marks = html! { polyline.line points=(all.iter().map(point).collect::<String>()) {} };
+    let marks = html! { polyline.line points=(samples.iter().map(point).collect::<String>()) {} };
+
     let description = format!("events per second, peak {}", format_count(max));
     let times = [format!("{minutes} min ago"), "now".into()];
     scale.figure("Events per second", &description, &times, &marks)
@@ -149,13 +165,16 @@ pub fn rate_chart(all: &[(f64, f64)], height: f64) -> Markup {
 
 /// Renders hourly risk scores up to the present, oldest first.
 pub fn risk_chart(scores: &[f64]) -> Markup {
-    let (max, hours) = (scores.iter().copied().fold(0.0, f64::max), scores.len().max(2) - 1);
+    let max = scores.iter().copied().fold(0.0, f64::max);
+    let hours = scores.len().max(2) - 1;
     let scale = Scale::new(2, max.max(10.0), 110.0);
+
     let point = |(hour, score): (usize, &f64)| {
         format!("{:.1},{:.1} ", hour as f64 / hours as f64 * WIDTH, scale.y(*score))
     };
     let points: String = scores.iter().enumerate().map(point).collect();
     let marks = html! { polyline.line points=(points) {} };
+
     let times = [format!("{} days ago", hours / 24), "now".into()];
     scale.figure("Risk score", &format!("risk score, peak {max:.0}"), &times, &marks)
 }
@@ -166,26 +185,27 @@ pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> Str
     let steps = (last - first) / interval + 1;
     let max = counts.iter().map(|(_, count)| *count).max().unwrap_or(0);
     let scale = Scale::new(steps as usize, max as f64, 110.0);
-    let (width, total) = (WIDTH / steps as f64, counts.iter().map(|it| it.1).sum::<u64>());
+    let width = WIDTH / steps as f64;
     let at = |secs: i64| text::time(Timestamp::from_micros(secs * 1_000_000));
-    let marks = html! { @for (start, count) in counts {
-        @let height = (*count as f64 / scale.top * scale.height).max(1.5);
-        // The form offers the same to those who use a keyboard.
-        g.bar data-href=(link(*start)) {
-            title { (text::number(*count)) " from " (at(*start)) }
-            rect x=(format!("{:.2}", ((start - first) / interval) as f64 * width))
-                y=(format!("{:.1}", scale.height - height)) width=(format!("{:.2}", width * 0.9))
-                height=(format!("{height:.1}")) {}
+
+    let marks = html! {
+        @for (start, count) in counts {
+            @let height = (*count as f64 / scale.top * scale.height).max(1.5);
+            // The form offers the same to those who use a keyboard.
+            g.bar data-href=(link(*start)) {
+                title { (text::number(*count)) " from " (at(*start)) }
+                rect x=(format!("{:.2}", ((start - first) / interval) as f64 * width))
+                    y=(format!("{:.1}", scale.height - height))
+                    width=(format!("{:.2}", width * 0.9)) height=(format!("{height:.1}")) {}
+            }
         }
-    } };
+    };
+
     let unit = format!("Events per {}", text::duration(interval as f64));
     let times = [at(*first), at(last + interval)];
-    scale.figure(
-        &unit,
-        &format!("{total} events from {} to {}", times[0], times[1]),
-        &times,
-        &marks,
-    )
+    let total: u64 = counts.iter().map(|(_, count)| count).sum();
+    let description = format!("{total} events from {} to {}", times[0], times[1]);
+    scale.figure(&unit, &description, &times, &marks)
 }
 
 /// Formats an estimated count as a whole number.
@@ -207,8 +227,8 @@ pub fn legend(forecast: Option<&Forecast>) -> Markup {
             li { i.l {} "observed" }
             @if let Some(forecast) = forecast {
                 li { i.m {} "expected" }
-                @for (n, band) in forecast.bands.iter().enumerate() {
-                    li { i.wide[n > 0] {} (format!("{:.0}% interval", band.level * 100.0)) }
+                @for (index, band) in forecast.bands.iter().enumerate() {
+                    li { i.wide[index > 0] {} (format!("{:.0}% interval", band.level * 100.0)) }
                 }
             }
         }

@@ -19,72 +19,94 @@ impl PseudonymPage {
         let Self { incidents, closed, offset, .. } = self;
         let url =
             |closed: bool, offset: usize| format!("/pseudonyms?closed={closed}&offset={offset}");
-        html! { main.docs {
-            div.head {
-                div {
-                    h1 { @if *closed { "All incidents" } @else { "Open incidents" } }
-                    p.lede { "Each host, address and account always has the same pseudonym." }
-                }
-                form.acts method="post" action="/do/sign-out" {
-                    a.btn href=(url(!closed, 0)) {
-                        @if *closed { "Only open" } @else { "Include closed" }
+
+        html! {
+            main.docs {
+                div.head {
+                    div {
+                        h1 { @if *closed { "All incidents" } @else { "Open incidents" } }
+                        p.lede { "Each host, address and account always has the same pseudonym." }
                     }
-                    button.btn { "Sign out" }
-                }
-            }
-            @match &self.revealed {
-                Some(Ok(text)) => p.say role="status" { (visible(text)) },
-                Some(Err(error)) => p.say.bad role="alert" {
-                    (icon("bad", "bad")) span { (visible(error)) }
-                },
-                None => {}
-            }
-            @if self.may_reveal {
-                form.panel method="post" action=(url(*closed, *offset)) {
-                    header { h2 { "Reveal a name" } }
-                    div.body.stack {
-                        label.field {
-                            span { "Pseudonym" }
-                            input name="pseudonym" required pattern="p-[0-9a-f]+";
+                    form.acts method="post" action="/do/sign-out" {
+                        a.btn href=(url(!closed, 0)) {
+                            @if *closed { "Only open" } @else { "Include closed" }
                         }
-                        (reason_field("the owner must be contacted"))
-                        div.acts { button.btn { "Reveal" } }
+                        button.btn { "Sign out" }
+                    }
+                }
+
+                @match &self.revealed {
+                    Some(Ok(text)) => p.say role="status" { (visible(text)) },
+                    Some(Err(error)) => p.say.bad role="alert" {
+                        (icon("bad", "bad")) span { (visible(error)) }
+                    },
+                    None => {}
+                }
+                @if self.may_reveal { (reveal_form(&url(*closed, *offset))) }
+                @if incidents.is_empty() { p.none { "None." } }
+                @for incident in incidents { (panel(incident)) }
+                nav.acts aria-label="Pages" {
+                    @if *offset > 0 {
+                        a href=(url(*closed, offset.saturating_sub(PAGE_SIZE))) { "Previous" }
+                    }
+                    @if incidents.len() == PAGE_SIZE {
+                        a href=(url(*closed, offset + PAGE_SIZE)) { "Next" }
                     }
                 }
             }
-            @if incidents.is_empty() { p.none { "None." } }
-            @for incident in incidents { (panel(incident)) }
-            nav.acts aria-label="Pages" {
-                @if *offset > 0 {
-                    a href=(url(*closed, offset.saturating_sub(PAGE_SIZE))) { "Previous" }
+        }
+    }
+}
+
+fn reveal_form(action: &str) -> Markup {
+    html! {
+        form.panel method="post" action=(action) {
+            header { h2 { "Reveal a name" } }
+            div.body.stack {
+                label.field {
+                    span { "Pseudonym" }
+                    input name="pseudonym" required pattern="p-[0-9a-f]+";
                 }
-                @if incidents.len() == PAGE_SIZE {
-                    a href=(url(*closed, offset + PAGE_SIZE)) { "Next" }
-                }
+                (reason_field("the owner must be contacted"))
+                div.acts { button.btn { "Reveal" } }
             }
-        } }
+        }
     }
 }
 
 fn panel(incident: &PseudonymousIncident) -> Markup {
     let findings = text::plural(incident.finding_count as u64, "finding", "findings");
-    html! { section.panel {
-        header {
-            (severity_tag(incident.severity)) b.mono { (incident.entity) }
-            span.soft { "opened " (incident.opened) ", " (findings) }
-        }
-        div.scroll { table {
-            thead { tr { @for name in ["Activity", "By", "First seen", "Events", "Targets"] {
-                th scope="col" { (name) }
-            } } }
-            tbody { @for it in &incident.findings { tr {
-                th scope="row" {
-                    (it.activity) " "
-                    span.soft { (it.technique.as_deref().map(visible).unwrap_or_default()) }
+
+    html! {
+        section.panel {
+            header {
+                (severity_tag(incident.severity)) b.mono { (incident.entity) }
+                span.soft { "opened " (incident.opened) ", " (findings) }
+            }
+
+            div.scroll { table {
+                thead { tr {
+                    @for name in ["Activity", "By", "First seen", "Events", "Targets"] {
+                        th scope="col" { (name) }
+                    }
+                } }
+
+                tbody {
+                    @for finding in &incident.findings {
+                        tr {
+                            th scope="row" {
+                                (finding.activity) " "
+                                span.soft {
+                                    (finding.technique.as_deref().map(visible).unwrap_or_default())
+                                }
+                            }
+                            td.mono { (finding.entity) } td { (finding.first_seen) }
+                            td { (number(finding.events)) }
+                            td.mono { (finding.targets.join(" ")) }
+                        }
+                    }
                 }
-                td.mono { (it.entity) } td { (it.first_seen) } td { (number(it.events)) }
-                td.mono { (it.targets.join(" ")) }
-            } } }
-        } }
-    } }
+            } }
+        }
+    }
 }

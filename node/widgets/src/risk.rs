@@ -17,53 +17,88 @@ fn name(risk: &EntityRisk) -> String {
 }
 
 pub fn ranking(all: &[EntityRisk]) -> Markup {
-    html! { section.panel #ranking aria-labelledby="ranking-title" {
-        header { h2 #ranking-title { "Hosts and accounts" } span.more { "riskiest first" } }
-        @if all.is_empty() {
-            (empty_state("ok", "ok", "No host or account is at risk", &html! {
-                "Open findings add to a score, which halves every day after their events." }))
-        } @else { div.scroll { table {
-            thead { tr {
-                th scope="col" { "Name" } th scope="col" { "Level" } th.r scope="col" { "Score" }
-                th scope="col" { "Largest part" }
-            } }
-            tbody { @for it in all { tr {
-                th.mono scope="row" { a href=(risk_url(&it.entity)) { (name(it)) } }
-                td { (severity_tag(it.level().severity())) }
-                td.r { (format!("{:.0}", it.score)) }
-                td { @if let Some(part) = it.parts.first() { (visible(&part.title)) } }
-            } } }
-        } } }
-    } }
+    html! {
+        section.panel #ranking aria-labelledby="ranking-title" {
+            header { h2 #ranking-title { "Hosts and accounts" } span.more { "riskiest first" } }
+
+            @if all.is_empty() {
+                (empty_state("ok", "ok", "No host or account is at risk", &html! {
+                    "Open findings add to a score, which halves every day after their events." }))
+            } @else {
+                div.scroll { table {
+                    thead { tr {
+                        th scope="col" { "Name" } th scope="col" { "Level" }
+                        th.r scope="col" { "Score" }
+                        th scope="col" { "Largest part" }
+                    } }
+
+                    tbody {
+                        @for risk in all {
+                            tr {
+                                th.mono scope="row" {
+                                    a href=(risk_url(&risk.entity)) { (name(risk)) }
+                                }
+                                td { (severity_tag(risk.level().severity())) }
+                                td.r { (format!("{:.0}", risk.score)) }
+                                td {
+                                    @if let Some(part) = risk.parts.first() {
+                                        (visible(&part.title))
+                                    }
+                                }
+                            }
+                        }
+                    }
+                } }
+            }
+        }
+    }
 }
 
 pub fn details(risk: &EntityRisk) -> Markup {
-    html! { section.panel #risk aria-labelledby="risk-title" {
-        header {
-            h2 #risk-title { "Risk of " (name(risk)) ": " (format!("{:.0}", risk.score)) }
-            span.more { (severity_tag(risk.level().severity())) }
-        }
-        div.body { (plot::risk_chart(&risk.history)) }
-        @if risk.parts.is_empty() { p.none { "It has no recent open findings." } }
-        @else { div.scroll { table {
-            thead { tr {
-                th scope="col" { "Part" } th scope="col" { "Severity" }
-                th scope="col" { "Last seen" } th.r scope="col" { "Points" }
-            } }
-            tbody { @for part in &risk.parts { tr {
-                th scope="row" {
-                    @if let Some((id, _)) = part.finding {
-                        a href={ "/threats/" (id) } { (visible(&part.title)) }
-                    } @else { (visible(&part.title)) }
-                    @if part.criticality != 1.0 {
-                        span.soft { " ×" (part.criticality) " for criticality" }
+    html! {
+        section.panel #risk aria-labelledby="risk-title" {
+            header {
+                h2 #risk-title { "Risk of " (name(risk)) ": " (format!("{:.0}", risk.score)) }
+                span.more { (severity_tag(risk.level().severity())) }
+            }
+            div.body { (plot::risk_chart(&risk.history)) }
+
+            @if risk.parts.is_empty() {
+                p.none { "It has no recent open findings." }
+            } @else {
+                div.scroll { table {
+                    thead { tr {
+                        th scope="col" { "Part" } th scope="col" { "Severity" }
+                        th scope="col" { "Last seen" } th.r scope="col" { "Points" }
+                    } }
+
+                    tbody {
+                        @for part in &risk.parts {
+                            tr {
+                                th scope="row" {
+                                    @if let Some((id, _)) = part.finding {
+                                        a href={ "/threats/" (id) } { (visible(&part.title)) }
+                                    } @else {
+                                        (visible(&part.title))
+                                    }
+                                    @if part.criticality != 1.0 {
+                                        span.soft { " ×" (part.criticality) " for criticality" }
+                                    }
+                                }
+                                td {
+                                    @if let Some((_, severity)) = part.finding {
+                                        (severity_tag(severity))
+                                    } @else {
+                                        span.soft { "Below the threshold" }
+                                    }
+                                }
+                                td.num.soft { (short_time(part.time, risk.at)) }
+                                td.r { (format!("{:.1}", part.points)) }
+                            }
+                        }
                     }
-                }
-                td { @if let Some((_, severity)) = part.finding { (severity_tag(severity)) }
-                    @else { span.soft { "Below the threshold" } } }
-                td.num.soft { (short_time(part.time, risk.at)) }
-                td.r { (format!("{:.1}", part.points)) }
-            } } }
-        } } }
-    } }
+                } }
+            }
+        }
+    }
 }

@@ -32,46 +32,76 @@ pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
 
 /// Renders the most urgent incidents, out of `total`.
 pub fn queue(incidents: &[(Text, IncidentRecord)], total: usize, now: Timestamp) -> Markup {
-    html! { section.panel #queue aria-labelledby="queue-title" {
-        header {
-            h2 #queue-title { "Incidents that are not closed" }
-            span.more { (number(incidents.len() as u64)) " of " (number(total as u64)) }
+    html! {
+        section.panel #queue aria-labelledby="queue-title" {
+            header {
+                h2 #queue-title { "Incidents that are not closed" }
+                span.more { (number(incidents.len() as u64)) " of " (number(total as u64)) }
+            }
+
+            @if incidents.is_empty() {
+                (empty_state(
+                    "ok",
+                    "ok",
+                    "No open incidents",
+                    &html! { "No tenant of yours has one." },
+                ))
+            } @else {
+                div.scroll { table {
+                    thead { tr {
+                        @for name in ["Severity", "Tenant", "Incident", "Assignee", "Waiting"] {
+                            th scope="col" { (name) }
+                        }
+                    } }
+
+                    tbody {
+                        @for (tenant, incident) in incidents {
+                            tr {
+                                td { (severity_tag(incident.summary.severity)) }
+                                td { (tenant) }
+                                th scope="row" {
+                                    a href={ "/t/" (tenant) "/incidents/" (incident.id) } {
+                                        (visible(&incident.summary.title))
+                                    }
+                                }
+                                td {
+                                    (assignee_tag(
+                                        incident.assignees.first(),
+                                        incident.summary.severity,
+                                    ))
+                                }
+                                td { (waiting_time(incident.opened_at, now).0) }
+                            }
+                        }
+                    }
+                } }
+            }
         }
-        @if incidents.is_empty() {
-            (empty_state("ok", "ok", "No open incidents", &html! { "No tenant of yours has one." }))
-        } @else { div.scroll { table {
-            thead { tr {
-                @for name in ["Severity", "Tenant", "Incident", "Assignee", "Waiting"] {
-                    th scope="col" { (name) }
-                }
-            } }
-            tbody { @for (tenant, it) in incidents { tr {
-                td { (severity_tag(it.summary.severity)) }
-                td { (tenant) }
-                th scope="row" {
-                    a href={ "/t/" (tenant) "/incidents/" (it.id) } { (visible(&it.summary.title)) }
-                }
-                td { (assignee_tag(it.assignees.first(), it.summary.severity)) }
-                td { (waiting_time(it.opened_at, now).0) }
-            } } }
-        } } }
-    } }
+    }
 }
 
 /// Renders the user's tenants, each with the role and the number of incidents.
 pub fn tenant_list(tenants: &[(Text, Role, Option<usize>)]) -> Markup {
-    html! { section.panel #tenants aria-labelledby="tenants-title" {
-        header { h2 #tenants-title { "Your tenants" } }
-        div.scroll { table {
-            thead { tr {
-                th scope="col" { "Tenant" } th scope="col" { "Your role" }
-                th.r scope="col" { "Incidents" }
+    html! {
+        section.panel #tenants aria-labelledby="tenants-title" {
+            header { h2 #tenants-title { "Your tenants" } }
+            div.scroll { table {
+                thead { tr {
+                    th scope="col" { "Tenant" } th scope="col" { "Your role" }
+                    th.r scope="col" { "Incidents" }
+                } }
+                tbody {
+                    @for (name, role, count) in tenants {
+                        tr {
+                            th scope="row" { a href={ "/t/" (name) "/" } { (name) } }
+                            td { (role) }
+                            td.r {
+                                (count.map_or("unavailable".into(), |count| number(count as u64)))
+                            }
+                        }
+                    }
+                }
             } }
-            tbody { @for (name, role, count) in tenants { tr {
-                th scope="row" { a href={ "/t/" (name) "/" } { (name) } }
-                td { (role) }
-                td.r { (count.map_or("unavailable".into(), |it| number(it as u64))) }
-            } } }
-        } }
-    } }
+        }
+    }
 }

@@ -18,6 +18,7 @@ const PERIODS: [(&str, &str); 6] = [
 pub fn form(request: &SearchRequest, found: Option<&SearchResponse>, now: Timestamp) -> Markup {
     // A new ID replaces the form, and with it any text that was typed but not submitted.
     let id = format!("ask-{:x}", domain::entity::hash_bytes(url("", request).as_bytes()));
+
     html! {
         form.event-search id=(id) method="get" action="/events" role="search" {
             label.field.wide {
@@ -38,6 +39,7 @@ pub fn form(request: &SearchRequest, found: Option<&SearchResponse>, now: Timest
             button.btn.main { "Search" }
             (time_picker(request, now))
         }
+
         // The buttons beside fields submit this form. As links, each would repeat the query.
         form #refine method="get" action="/events" hidden {
             div id={ (id) "-current" } {
@@ -87,7 +89,9 @@ fn field_names(found: Option<&SearchResponse>) -> String {
     let mut names = BTreeSet::from(["account", "domain", "host", "port"]);
     names.extend(KEYS.map(|key| key.column));
     for event in found.iter().flat_map(|found| &found.events) {
-        names.extend(event.all_fields.keys().map(String::as_str).filter(|it| is_plain_field(it)));
+        names.extend(
+            event.all_fields.keys().map(String::as_str).filter(|name| is_plain_field(name)),
+        );
     }
     Vec::from_iter(names).join(" ")
 }
