@@ -14,15 +14,27 @@ use text::{hex, time};
 /// The namespace of the IDs of observables (STIX 2.1, section 2.9).
 const NAMESPACE: u128 = 0x00ab_edb4_aa42_466c_9c01_fed2_3315_a9b7;
 
+/// The times of an object, in RFC 3339 with milliseconds.
+#[derive(Clone, Copy)]
+struct ObjectTimes<'a> {
+    created: &'a str,
+    modified: &'a str,
+}
+
 /// The creation time of the objects that are the same in every export.
 const FIXED_TIME: &str = "2026-01-01T00:00:00.000Z";
+const FIXED_TIMES: ObjectTimes<'_> = ObjectTimes { created: FIXED_TIME, modified: FIXED_TIME };
 
 /// Returns an ID with the UUID that `name` hashes to, marked with `version`. Only observables may
 /// use version 5, but stable IDs let a receiver update the other objects too.
 fn id(kind: &str, name: &str, version: u8) -> String {
     let input = [&NAMESPACE.to_be_bytes(), name.as_bytes()].concat();
     let mut bytes = digest(&SHA1_FOR_LEGACY_USE_ONLY, &input).as_ref().to_vec();
-    (bytes[6], bytes[8]) = (bytes[6] & 0x0f | version << 4, bytes[8] & 0x3f | 0x80);
+
+    // Set the UUID's version and variant bits.
+    bytes[6] = bytes[6] & 0x0f | version << 4;
+    bytes[8] = bytes[8] & 0x3f | 0x80;
+
     let groups = [0..4, 4..6, 6..8, 8..10, 10..16].map(|range| hex(&bytes[range]));
     format!("{kind}--{}", groups.join("-"))
 }
@@ -32,12 +44,14 @@ fn precise_time(at: Timestamp) -> String {
     format!("{}.{:03}Z", time(at).trim_end_matches('Z'), at.millis().rem_euclid(1_000))
 }
 
-fn object(kind: &str, name: &str, (created, modified): (&str, &str), mut rest: Value) -> Value {
-    rest["id"] = id(kind, &format!("{kind}/{name}"), 4).into();
-    let common =
-        [("type", kind), ("spec_version", "2.1"), ("created", created), ("modified", modified)];
-    common.into_iter().for_each(|(key, value)| rest[key] = value.into());
-    rest
+/// Adds the properties that all objects have. The ID is derived from `kind` and `name`.
+fn object(kind: &str, name: &str, times: ObjectTimes<'_>, mut properties: Value) -> Value {
+    properties["id"] = id(kind, &format!("{kind}/{name}"), 4).into();
+    properties["type"] = kind.into();
+    properties["spec_version"] = "2.1".into();
+    properties["created"] = times.created.into();
+    properties["modified"] = times.modified.into();
+    properties
 }
 
 fn observable(entity: &Entity) -> Option<Value> {
@@ -48,6 +62,7 @@ fn observable(entity: &Entity) -> Option<Value> {
         Entity::User(_) => ("user-account", "account_login"),
         Entity::Source(_) => return None,
     };
+
     let name = entity.to_string();
     let id = id(kind, &json!({ key: name }).to_string(), 5);
     Some(json!({ "type": kind, "spec_version": "2.1", "id": id, key: name }))
@@ -55,8 +70,9 @@ fn observable(entity: &Entity) -> Option<Value> {
 
 fn attack_pattern(technique: &str) -> Value {
     let reference = json!({ "source_name": "mitre-attack", "external_id": technique });
-    let rest = json!({ "name": technique::label(technique), "external_references": [reference] });
-    object("attack-pattern", technique, (FIXED_TIME, FIXED_TIME), rest)
+    let properties =
+        json!({ "name": technique::label(technique), "external_references": [reference] });
+    object("attack-pattern", technique, FIXED_TIMES, properties)
 }
 
 /// A bundle that is being written.
@@ -71,22 +87,21 @@ pub struct Bundle {
 
 impl Bundle {
     pub fn new(now: Timestamp) -> Self {
-        let rest = json!({ "name": "Watchfire", "identity_class": "system" });
-        let identity = object("identity", "watchfire", (FIXED_TIME, FIXED_TIME), rest);
+        let properties = json!({ "name": "Watchfire", "identity_class": "system" });
+        let identity = object("identity", "watchfire", FIXED_TIMES, properties);
         let id = id("bundle", &now.micros().to_string(), 4);
         let head = Some(format!(r#"{{"type":"bundle","id":"{id}","objects":[{identity}"#));
         Self { now, head, identity: identity["id"].clone(), written: BTreeSet::new() }
     }
 
-    fn objects(&mut self, finding: &ReplicatedFinding) -> Vec<Value> {
-        // `created` must never change, whereas a late event can move `first_seen`.
-        let hour = Timestamp::from_micros(finding.first_seen.hour() * 3_600_000_000);
-        let times = (&*precise_time(hour), &*precise_time(self.now.max(hour)));
-        let (first, last) = (time(finding.first_seen), time(finding.last_seen));
+    fn incident(&self, finding: &ReplicatedFinding, times: ObjectTimes<'_>) -> Value {
+        let first = time(finding.first_seen);
+        let last = time(finding.last_seen);
         let rules: Vec<&str> = finding.rules.iter().map(|rule| &**rule).collect();
         let events = text::plural(finding.verdicts(), "matching event", "matching events");
         let rules = if rules.is_empty() { "none".into() } else { rules.join("; ") };
-        let rest = json!({
+
+        let properties = json!({
             "created_by_ref": self.identity,
             "name": format!("{}: {}", finding.name(), finding.entity),
             "description": format!("{events} from {first} to {last}. Rules: {rules}."),
@@ -97,18 +112,31 @@ impl Bundle {
             ],
             "external_references": [{ "source_name": "watchfire", "external_id": finding.id }],
         });
-        let mut objects = vec![object("incident", &finding.id.to_string(), times, rest)];
+        object("incident", &finding.id.to_string(), times, properties)
+    }
+
+    /// Returns a finding's incident and relationships, and the related objects not yet written.
+    fn objects(&mut self, finding: &ReplicatedFinding) -> Vec<Value> {
+        // `created` must never change, whereas a late event can move `first_seen`.
+        let hour = Timestamp::from_micros(finding.first_seen.hour() * 3_600_000_000);
+        let created = precise_time(hour);
+        let modified = precise_time(self.now.max(hour));
+        let times = ObjectTimes { created: &created, modified: &modified };
+
+        let mut objects = vec![self.incident(finding, times)];
         let pattern = finding.technique.as_deref().map(attack_pattern);
         for related in observable(&finding.entity).into_iter().chain(pattern) {
-            let (source, target) = (objects[0]["id"].clone(), related["id"].clone());
+            let source = objects[0]["id"].clone();
+            let target = related["id"].clone();
             if self.written.insert(domain::entity::hash_bytes(target.to_string().as_bytes())) {
                 objects.push(related);
             }
+
             let name = format!("{source}{target}");
-            let rest = json!({
+            let properties = json!({
                 "relationship_type": "related-to", "source_ref": source, "target_ref": target,
             });
-            objects.push(object("relationship", &name, times, rest));
+            objects.push(object("relationship", &name, times, properties));
         }
         objects
     }

@@ -22,22 +22,26 @@ impl Exporter for Csv {
     fn write(&mut self, findings: &[ReplicatedFinding]) -> Vec<u8> {
         let header = if std::mem::replace(&mut self.has_header, true) { "" } else { CSV_HEADER };
         let mut table = csv::Writer::from_writer(Vec::from(header));
-        for it in findings {
-            let rules: Vec<&str> = it.rules.iter().map(|rule| &**rule).collect();
+
+        for finding in findings {
+            let rules: Vec<&str> = finding.rules.iter().map(|rule| &**rule).collect();
             let row = [
-                it.id.to_string(),
-                severity_name(it.effective_severity()),
-                status_name(it.status()).to_owned(),
-                it.class.name().to_owned(),
-                it.technique.as_deref().unwrap_or_default().to_owned(),
-                it.entity.to_string(),
-                it.verdicts().to_string(),
-                time(it.first_seen),
-                time(it.last_seen),
-                voters(it).join(" "),
+                finding.id.to_string(),
+                severity_name(finding.effective_severity()),
+                status_name(finding.status()).to_owned(),
+                finding.class.name().to_owned(),
+                finding.technique.as_deref().unwrap_or_default().to_owned(),
+                finding.entity.to_string(),
+                finding.verdicts().to_string(),
+                time(finding.first_seen),
+                time(finding.last_seen),
+                voters(finding).join(" "),
                 rules.join("; "),
-                assignee_name(it).to_owned(),
-                it.classification().map_or("", |label| classification_name(Some(label))).to_owned(),
+                assignee_name(finding).to_owned(),
+                finding
+                    .classification()
+                    .map_or("", |label| classification_name(Some(label)))
+                    .to_owned(),
             ];
             // Writing to memory cannot fail.
             let _ = table.write_record(row.map(|cell| text::spreadsheet_cell(&cell)));
@@ -59,6 +63,7 @@ pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
         // Writing to memory cannot fail.
         let _ = table.write_record(cells.map(text::spreadsheet_cell));
     };
+
     let head = [
         ("From", &*evidence.from),
         ("To", &evidence.to),
@@ -66,20 +71,16 @@ pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
         ("Note", evidence.disclaimer),
     ];
     let incomplete = evidence.incomplete.iter().map(|problem| ("Incomplete", &**problem));
-    head.into_iter()
-        .chain(incomplete)
-        .for_each(|(field, value)| write("", "report", 0, field, value));
+    for (field, value) in head.into_iter().chain(incomplete) {
+        write("", "report", 0, field, value);
+    }
+
     for section in &evidence.sections {
         write(section.controls, section.id, 0, "Note", &section.note);
         for (number, row) in (1..).zip(&section.rows) {
             for (field, value) in section.columns.iter().zip(row) {
-                write(
-                    section.controls,
-                    section.id,
-                    number,
-                    field,
-                    if value == "-" { "" } else { value },
-                );
+                let value = if value == "-" { "" } else { value };
+                write(section.controls, section.id, number, field, value);
             }
         }
     }
@@ -113,7 +114,8 @@ pub struct Lines(pub OutputFormat);
 
 impl Exporter for Lines {
     fn write(&mut self, findings: &[ReplicatedFinding]) -> Vec<u8> {
-        let line = |it: &ReplicatedFinding| self.0.line(&FindingUpdate::since(None, it.clone()));
+        let line =
+            |finding: &ReplicatedFinding| self.0.line(&FindingUpdate::since(None, finding.clone()));
         findings.iter().flat_map(|finding| (line(finding) + "\n").into_bytes()).collect()
     }
 

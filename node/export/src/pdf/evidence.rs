@@ -1,6 +1,6 @@
 //! Audit evidence as a PDF. Cells wrap, because evidence must not be cut off.
 
-use super::canvas::{Colour, Font, GREY, INK, MARGIN};
+use super::canvas::{Area, Colour, Font, GREY, INK, MARGIN};
 use super::pages::{Pages, TABLE_CHARS, WIDTH};
 use coordination::control_log::tenants::Brand;
 use report::controls::{ControlEvidence, EvidenceSection};
@@ -21,8 +21,9 @@ fn printable(text: &str) -> Vec<char> {
 
 /// Breaks text into lines of at most `width` characters, at spaces where possible.
 pub(super) fn wrap(text: &str, width: usize) -> Vec<String> {
-    let (all, mut lines) = (printable(text), Vec::new());
-    let mut rest = &all[..];
+    let chars = printable(text);
+    let mut lines = Vec::new();
+    let mut rest = &chars[..];
     while rest.len() > width {
         let space = rest[..=width].iter().rposition(|c| *c == ' ').filter(|at| *at > 0);
         lines.push(rest[..space.unwrap_or(width)].iter().collect());
@@ -40,9 +41,12 @@ fn widths(columns: &[&str], rows: &[Vec<String>]) -> Vec<usize> {
             .fold(name.len(), usize::max)
             .min(TABLE_CHARS)
     };
+
     let mut widths: Vec<usize> = columns.iter().enumerate().map(longest).collect();
     while widths.iter().sum::<usize>() + GUTTER_CHARS * (widths.len() - 1) > TABLE_CHARS {
-        widths.iter_mut().max().into_iter().for_each(|widest| *widest -= 1);
+        if let Some(widest) = widths.iter_mut().max() {
+            *widest -= 1;
+        }
     }
     widths
 }
@@ -55,24 +59,27 @@ fn paragraph(pages: &mut Pages, colour: Colour, text: &str) {
     pages.top += 4.0;
 }
 
+/// Returns the lines of one row, with each cell wrapped and padded to the width of its column.
 fn row_lines(cells: &[impl AsRef<str>], widths: &[usize]) -> Vec<String> {
     let cells: Vec<Vec<String>> =
-        cells.iter().zip(widths).map(|(it, width)| wrap(it.as_ref(), *width)).collect();
+        cells.iter().zip(widths).map(|(cell, width)| wrap(cell.as_ref(), *width)).collect();
+
     let line = |at: usize| {
         let pad = |(cell, width): (&Vec<String>, &usize)| {
-            format!("{:1$}", cell.get(at).map_or("", |it| it), width + GUTTER_CHARS)
+            format!("{:1$}", cell.get(at).map_or("", |line| line), width + GUTTER_CHARS)
         };
         cells.iter().zip(widths).map(pad).collect::<String>().trim_end().to_owned()
     };
     (0..cells.iter().map(Vec::len).max().unwrap_or(0)).map(line).collect()
 }
 
-fn section(pages: &mut Pages, section: &EvidenceSection) {
+fn draw_section(pages: &mut Pages, section: &EvidenceSection) {
     pages.top += 16.0;
     pages.reserve(90.0);
     pages.line(Font::Bold(12.0), INK, section.title, 15.0);
     paragraph(pages, INK, &format!("Controls: {}", section.controls));
     paragraph(pages, GREY, &section.note);
+
     let rows = &section.rows[..section.rows.len().min(MAX_ROWS)];
     let widths = widths(&section.columns, rows);
     for (index, line) in rows.iter().flat_map(|row| row_lines(row, &widths)).enumerate() {
@@ -80,11 +87,15 @@ fn section(pages: &mut Pages, section: &EvidenceSection) {
             for heading in row_lines(&section.columns, &widths) {
                 pages.line(Font::Cell(TABLE_CHARS), GREY, &heading, LINE_HEIGHT);
             }
-            pages.page.rectangle((MARGIN, pages.top - 6.5), (WIDTH, 0.5), GREY);
+            pages.page.rectangle(
+                Area { left: MARGIN, top: pages.top - 6.5, width: WIDTH, height: 0.5 },
+                GREY,
+            );
             pages.top += 3.0;
         }
         pages.line(Font::Cell(TABLE_CHARS), INK, &line, LINE_HEIGHT);
     }
+
     match section.rows.len() - rows.len() {
         0 if rows.is_empty() => paragraph(pages, INK, "None."),
         0 => {}
@@ -93,14 +104,18 @@ fn section(pages: &mut Pages, section: &EvidenceSection) {
 }
 
 pub fn evidence_pdf(evidence: &ControlEvidence, brand: &Brand) -> Vec<u8> {
-    let (mut pages, title) = (Pages::new(), evidence.title());
+    let mut pages = Pages::new();
+    let title = evidence.title();
     pages.line(Font::Bold(20.0), INK, &title, 22.0);
     paragraph(&mut pages, INK, &evidence.period());
     paragraph(&mut pages, GREY, evidence.disclaimer);
     for problem in &evidence.incomplete {
         paragraph(&mut pages, INK, &format!("Incomplete: {problem}"));
     }
-    evidence.sections.iter().for_each(|it| section(&mut pages, it));
+
+    for section in &evidence.sections {
+        draw_section(&mut pages, section);
+    }
     pages.finish(&title, brand)
 }
 

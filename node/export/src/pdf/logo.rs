@@ -28,19 +28,24 @@ impl Logo {
         if width.max(height) > MAX_SIDE {
             return Err(format!("a logo has at most {MAX_SIDE} by {MAX_SIDE} pixels"));
         }
+
         let mut samples = vec![0; reader.output_buffer_size().unwrap_or_default()];
         let frame = reader.next_frame(&mut samples).map_err(invalid)?;
-        let on_white = |pixel: &[u8]| {
-            let (colour, alpha) = match *pixel {
-                [red, green, blue, alpha] => ([red, green, blue], alpha),
-                [grey, alpha] => ([grey; 3], alpha),
-                _ => ([0; 3], 0),
-            };
-            colour.map(|it| 255 - (u16::from(255 - it) * u16::from(alpha) / 255) as u8)
-        };
-        let rgb: Vec<u8> = samples.chunks(frame.color_type.samples()).flat_map(on_white).collect();
+        let rgb: Vec<u8> =
+            samples.chunks(frame.color_type.samples()).flat_map(blend_onto_white).collect();
+
         let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
         let pixels = encoder.write_all(&rgb).and_then(|()| encoder.finish());
         Ok(Self { width, height, pixels: pixels.map_err(|error| error.to_string())? })
     }
+}
+
+/// Converts an RGBA or grey-and-alpha pixel to RGB.
+fn blend_onto_white(pixel: &[u8]) -> [u8; 3] {
+    let (colour, alpha) = match *pixel {
+        [red, green, blue, alpha] => ([red, green, blue], alpha),
+        [grey, alpha] => ([grey; 3], alpha),
+        _ => ([0; 3], 0),
+    };
+    colour.map(|channel| 255 - (u16::from(255 - channel) * u16::from(alpha) / 255) as u8)
 }

@@ -30,7 +30,7 @@ impl Pages {
     }
 
     pub fn line(&mut self, font: Font, colour: canvas::Colour, text: &str, height: f32) {
-        self.page.text((MARGIN, self.top), font, colour, text);
+        self.page.text(MARGIN, self.top, font, colour, text);
         self.top += height;
     }
 

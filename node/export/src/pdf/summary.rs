@@ -1,6 +1,6 @@
 //! The manager's report as a PDF.
 
-use super::canvas::{self, BLUE, Font, GREY, INK, MARGIN};
+use super::canvas::{self, Area, BLUE, Font, GREY, INK, MARGIN};
 use super::evidence::wrap;
 use super::pages::{Pages, TABLE_CHARS, WIDTH};
 use super::{colour, format_minute};
@@ -26,11 +26,12 @@ const COLUMN_CHARS: usize = 14;
 impl Pages {
     fn row(&mut self, cells: &[impl AsRef<str>], colour: canvas::Colour) {
         let first = TABLE_CHARS - (cells.len() - 1) * COLUMN_CHARS;
-        self.page.text((MARGIN, self.top), Font::Cell(first), colour, cells[0].as_ref());
+        self.page.text(MARGIN, self.top, Font::Cell(first), colour, cells[0].as_ref());
+
         let rest: String =
-            cells[1..].iter().map(|it| format!("{:>COLUMN_CHARS$}", it.as_ref())).collect();
+            cells[1..].iter().map(|cell| format!("{:>COLUMN_CHARS$}", cell.as_ref())).collect();
         let left = MARGIN + WIDTH * first as f32 / TABLE_CHARS as f32;
-        self.page.text((left, self.top), Font::Cell(TABLE_CHARS), colour, &rest);
+        self.page.text(left, self.top, Font::Cell(TABLE_CHARS), colour, &rest);
         self.top += ROW_HEIGHT;
     }
 
@@ -40,9 +41,13 @@ impl Pages {
         if table.rows.is_empty() {
             self.line(Font::Plain(9.0), GREY, table.empty, ROW_HEIGHT);
         }
+
         for (index, row) in table.rows.iter().enumerate() {
             if self.reserve(ROW_HEIGHT) || index == 0 {
-                self.page.rectangle((MARGIN, self.top + 3.5), (WIDTH, 0.5), GREY);
+                self.page.rectangle(
+                    Area { left: MARGIN, top: self.top + 3.5, width: WIDTH, height: 0.5 },
+                    GREY,
+                );
                 self.row(table.columns, GREY);
             }
             self.row(row, INK);
@@ -57,9 +62,9 @@ impl Pages {
             let title = wrap(&visible(&incident.summary.title), TITLE_CHARS);
             self.reserve((title.len() + 1) as f32 * ROW_HEIGHT);
 
-            self.page.text((MARGIN, self.top), Font::Bold(9.0), colour(severity), severity.name());
+            self.page.text(MARGIN, self.top, Font::Bold(9.0), colour(severity), severity.name());
             for line in &title {
-                self.page.text((TITLE_LEFT, self.top), Font::Plain(9.0), INK, line);
+                self.page.text(TITLE_LEFT, self.top, Font::Plain(9.0), INK, line);
                 self.top += 11.0;
             }
 
@@ -70,7 +75,7 @@ impl Pages {
             let status = status_name(incident.status);
             let opened = format_minute(incident.opened_at);
             let state = format!("{}, opened {opened}, {status}, {assignees}", incident.id);
-            self.page.text((TITLE_LEFT, self.top), Font::Plain(8.0), GREY, &state);
+            self.page.text(TITLE_LEFT, self.top, Font::Plain(8.0), GREY, &state);
             self.top += 16.0;
         }
 
@@ -93,17 +98,21 @@ impl Pages {
         let left = MARGIN + SCALE_WIDTH;
         let base = self.top + CHART_HEIGHT;
         for (level, value) in [(self.top, most), (base, 0)] {
-            self.page.text((MARGIN, level + 3.0), Font::Plain(8.0), GREY, &number(value));
-            self.page.rectangle((left, level), (WIDTH - SCALE_WIDTH, 0.3), GREY);
+            self.page.text(MARGIN, level + 3.0, Font::Plain(8.0), GREY, &number(value));
+            self.page.rectangle(
+                Area { left, top: level, width: WIDTH - SCALE_WIDTH, height: 0.3 },
+                GREY,
+            );
         }
 
         let width = (WIDTH - SCALE_WIDTH) / days.len() as f32;
         for (index, (date, count)) in days.iter().enumerate() {
             let x = left + index as f32 * width;
             let height = CHART_HEIGHT * *count as f32 / most as f32;
-            self.page.rectangle((x, base - height), (width * 0.85, height), BLUE);
+            self.page
+                .rectangle(Area { left: x, top: base - height, width: width * 0.85, height }, BLUE);
             if index % days.len().div_ceil(MAX_DATE_LABELS) == 0 {
-                self.page.text((x, base + 11.0), Font::Plain(8.0), GREY, date);
+                self.page.text(x, base + 11.0, Font::Plain(8.0), GREY, date);
             }
         }
         self.top = base + 40.0;
