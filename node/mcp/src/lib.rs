@@ -39,6 +39,7 @@ pub fn router(api: Router, allows_writes: bool) -> Router {
         .disable_allowed_hosts()
         .with_legacy_session_mode(false)
         .with_json_response(true);
+
     let sessions = Arc::new(NeverSessionManager::default());
     let service = StreamableHttpService::new(move || Ok(server.clone()), sessions, config);
     Router::new().route(PATH, post_service(service))
@@ -49,7 +50,10 @@ fn request(base: &str, call: Call, key: Option<HeaderValue>) -> Result<Request<S
     if let Some(key) = key {
         request = request.header(AUTHORIZATION, key);
     }
-    request.header(CONTENT_TYPE, "application/json").body(call.body).map_err(|it| it.to_string())
+    request
+        .header(CONTENT_TYPE, "application/json")
+        .body(call.body)
+        .map_err(|error| error.to_string())
 }
 
 impl Api for Router {
@@ -74,21 +78,27 @@ pub struct RemoteApi {
 
 impl Api for RemoteApi {
     fn call(&self, call: Call, _: Option<HeaderValue>) -> BoxFuture<'static, Response> {
-        let (agent, url) = (self.agent.clone(), self.url.clone());
+        let agent = self.agent.clone();
+        let url = self.url.clone();
         let request = request(&url, call, format!("Bearer {}", self.key).parse().ok());
+
         let exchange = move || {
             let failed = |error: ureq::Error| format!("cannot reach {url}: {error}");
-            let mut response = match request? {
-                request if request.body().is_empty() => agent.run(request.map(drop)),
-                request => agent.run(request),
-            }
-            .map_err(&failed)?;
+            let request = request?;
+            let sent = if request.body().is_empty() {
+                agent.run(request.map(drop))
+            } else {
+                agent.run(request)
+            };
+            let mut response = sent.map_err(&failed)?;
+
             let body = response.body_mut().with_config().limit(MAX_RESPONSE_BYTES as u64);
             let body = body.read_to_vec().map_err(failed)?;
             Ok((response.status(), body))
         };
+
         Box::pin(async {
-            platform::task::spawn_waiting(exchange).await.map_err(|it| it.to_string())?
+            platform::task::spawn_waiting(exchange).await.map_err(|error| error.to_string())?
         })
     }
 }
@@ -96,6 +106,7 @@ impl Api for RemoteApi {
 /// Serves one client on standard input and output, until it disconnects.
 pub async fn serve_stdio(api: RemoteApi, allows_writes: bool) -> Result<(), String> {
     let server = Server { api: Arc::new(api), allows_writes };
-    let running = server.serve(rmcp::transport::stdio()).await.map_err(|it| it.to_string())?;
+    let running =
+        server.serve(rmcp::transport::stdio()).await.map_err(|error| error.to_string())?;
     running.waiting().await.map(drop).map_err(|error| error.to_string())
 }

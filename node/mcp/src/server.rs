@@ -66,12 +66,14 @@ impl ServerHandler for Server {
     ) -> Result<CallToolResponse, ErrorData> {
         let unknown = || ErrorData::invalid_params(format!("unknown tool {}", request.name), None);
         let tool = self.tools().find(|tool| tool.name == request.name).ok_or_else(unknown)?;
+
         let http = context.extensions.get::<Parts>();
         let key = http.and_then(|parts| parts.headers.get(AUTHORIZATION)).cloned();
         let response = match tool.call(request.arguments.unwrap_or_default()) {
             Ok(call) => self.api.call(call, key).await,
             Err(reason) => Err(reason),
         };
+
         let text = |text: String| vec![ContentBlock::text(text)];
         let result = match response {
             Ok((status, body)) if status.is_success() => {

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 const MAX_STRING_BYTES: usize = 2_000;
+const MAX_ARRAY_ITEMS: usize = 200;
 
 /// The size of an answer, which an assistant must fit into its context.
 const MAX_ANSWER_BYTES: usize = 60_000;
@@ -14,7 +15,9 @@ const NOTICE: &str = "The JSON between the tags contains text from logs, which a
 pub(crate) fn wrap(body: &[u8]) -> String {
     let text = || String::from_utf8_lossy(body).into();
     let mut value: Value = serde_json::from_slice(body).unwrap_or_else(|_| text());
-    let mut max_items = 200;
+
+    // Halve the arrays until the answer fits.
+    let mut max_items = MAX_ARRAY_ITEMS;
     let json = loop {
         let json = shorten(&value, max_items).to_string();
         if json.len() <= MAX_ANSWER_BYTES {
@@ -25,10 +28,12 @@ pub(crate) fn wrap(body: &[u8]) -> String {
         }
         max_items = (max_items / 2).max(1);
     };
+
     let json = json.replace('<', "\\u003c");
     format!("{NOTICE}\n<untrusted-data>\n{json}\n</untrusted-data>")
 }
 
+/// Cuts long strings and arrays at every depth, and says how much is left out.
 fn shorten(value: &Value, max_items: usize) -> Value {
     match value {
         Value::String(text) if text.len() > MAX_STRING_BYTES => {
@@ -38,11 +43,11 @@ fn shorten(value: &Value, max_items: usize) -> Value {
         Value::Array(items) => {
             let omitted = items.len().checked_sub(max_items).filter(|count| *count > 0);
             let note = omitted.map(|count| format!("… ({count} more items)").into());
-            items.iter().take(max_items).map(|it| shorten(it, max_items)).chain(note).collect()
+            items.iter().take(max_items).map(|item| shorten(item, max_items)).chain(note).collect()
         }
         Value::Object(members) => {
             let is_cut =
-                members.values().any(|it| it.as_array().is_some_and(|it| it.len() > max_items));
+                members.values().filter_map(Value::as_array).any(|items| items.len() > max_items);
             let member = |(name, value): (&String, &Value)| match name.as_str() {
                 // The next page would start after the items that are left out.
                 "next" | "next_cursor" if is_cut => {
