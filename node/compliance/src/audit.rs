@@ -60,6 +60,20 @@ pub struct AuditReport {
 impl rpc::JsonMessage for AuditRequest {}
 impl rpc::JsonMessage for AuditReport {}
 
+impl AuditReport {
+    fn lacks_entry(&self, number: u64) -> bool {
+        self.missing.iter().any(|&(first, last)| (first..=last).contains(&number))
+    }
+}
+
+/// Returns the first committed entry that the file has in a different form.
+fn find_forged<'a>(committed: &'a [AuditLine], file: &[AuditLine]) -> Option<&'a AuditLine> {
+    committed.iter().find(|entry| {
+        let position = file.binary_search_by_key(&entry.number, |line| line.number);
+        position.is_ok_and(|index| file[index] != **entry)
+    })
+}
+
 /// Serves a node's audit file.
 pub struct AuditService {
     pub file: AuditFile,
@@ -68,29 +82,32 @@ pub struct AuditService {
 }
 
 impl AuditService {
-    fn report(
-        &self,
-        AuditRequest { from, to, after }: AuditRequest,
-    ) -> Result<AuditReport, rpc::Error> {
-        let mut lines = self.file.entries().map_err(rpc::Error::rejected)?;
-        let committed = self.log.read(|log| {
-            log.audit()
-                .after(0)
-                .1
-                .map(|(number, entry, hash)| AuditLine::new(number, entry, hash))
-                .collect()
+    /// Returns the recent entries that the control log still holds.
+    fn committed_lines(&self) -> Vec<AuditLine> {
+        let lines = self.log.read(|log| {
+            let (_, entries) = log.audit().after(0);
+            entries.map(|(number, entry, hash)| AuditLine::new(number, entry, hash)).collect()
         });
-        let (mut modified, mut missing, mut recent): (_, _, Vec<AuditLine>) =
-            (Vec::new(), Vec::new(), committed.unwrap_or_default());
+        lines.unwrap_or_default()
+    }
+
+    /// Verifies the whole audit file, and selects the requested page of its entries.
+    fn report(&self, request: AuditRequest) -> Result<AuditReport, rpc::Error> {
+        let AuditRequest { from, to, after } = request;
+        let mut lines = self.file.entries().map_err(rpc::Error::rejected)?;
+        let committed = self.committed_lines();
+
         // A forger could recompute the whole chain, but not the hashes in the control log.
-        let last = lines.last().map_or(0, |line| line.number);
-        let stored =
-            |number| lines.binary_search_by_key(&number, |it| it.number).ok().map(|at| &lines[at]);
-        let forged = recent.iter().find(|it| stored(it.number).is_some_and(|stored| stored != *it));
-        modified
-            .extend(forged.map(|it| format!("entry {} differs from the control log", it.number)));
+        let mut modified = Vec::new();
+        if let Some(forged) = find_forged(&committed, &lines) {
+            modified.push(format!("entry {} differs from the control log", forged.number));
+        }
+
         // The file lags by a moment.
-        lines.extend(recent.extract_if(.., |line| line.number > last));
+        let last_stored = lines.last().map_or(0, |line| line.number);
+        lines.extend(committed.into_iter().filter(|line| line.number > last_stored));
+
+        let mut missing = Vec::new();
         for error in verify_chain(&lines, (0, Default::default())) {
             match error {
                 ChainError::Missing(first, last) => missing.push((first, last)),
@@ -100,12 +117,15 @@ impl AuditService {
                 ChainError::Changed(_) => {}
             }
         }
-        let range =
-            lines.first().zip(lines.last()).map(|(a, b)| (a.number, b.number, b.hash.clone()));
-        let is_wanted = |it: &AuditLine| {
-            it.number > after
-                && (from.micros()..to.micros()).contains(&it.micros)
-                && topic(it).is_some()
+
+        let range = lines
+            .first()
+            .zip(lines.last())
+            .map(|(first, last)| (first.number, last.number, last.hash.clone()));
+        let is_wanted = |line: &AuditLine| {
+            line.number > after
+                && (from.micros()..to.micros()).contains(&line.micros)
+                && topic(line).is_some()
         };
         let entries = lines.into_iter().filter(is_wanted).take(PAGE_ENTRIES).collect();
         Ok(AuditReport { range, modified, missing, entries, targets: self.targets })
@@ -139,14 +159,17 @@ impl rpc::Service for AuditService {
     }
 }
 
+/// Fetches all pages of one node's report.
 async fn fetch(
     NodeClient { transport, address }: NodeClient,
     Period { from, to }: Period,
 ) -> Result<AuditReport, Error> {
     let mut entries: Vec<AuditLine> = Vec::new();
     loop {
-        let request = AuditRequest { from, to, after: entries.last().map_or(0, |it| it.number) };
+        let request =
+            AuditRequest { from, to, after: entries.last().map_or(0, |line| line.number) };
         let mut report = rpc::call::<AuditService>(&transport, &address, &request, TIMEOUT).await?;
+
         let is_last = report.entries.len() < PAGE_ENTRIES;
         entries.append(&mut report.entries);
         if is_last {
@@ -172,63 +195,80 @@ pub(crate) async fn collect(
 ) -> Result<AuditEvidence, Error> {
     let reports =
         reachable(cluster.broadcast(|node| fetch(node, period)).await?, "audit log", incomplete);
-    // A node that joined late or was down lacks some entries. One with an intact file prevails.
-    let mut ordered: Vec<&AuditReport> = reports.iter().map(|(_, report)| report).collect();
-    ordered.sort_by_key(|report| report.modified.is_empty());
-    let lines: BTreeMap<u64, &AuditLine> =
-        ordered.iter().flat_map(|it| &it.entries).map(|it| (it.number, it)).collect();
-    let entries = lines.into_values().map(|line| (line, line.entry())).collect();
-    let entries = changes::outcomes(entries, |(_, entry)| entry);
-    let table = |wanted: Topic| Table {
-        topic: wanted,
-        note: "From the audit log. Names in privacy requests appear as the ID of their subject."
-            .into(),
-        columns: &["Entry", "Time", "User", "Action"],
-        rows: entries
-            .iter()
-            .filter(|(line, _)| topic(line) == Some(wanted))
-            .map(|(line, entry)| {
-                vec![
-                    line.number.to_string(),
-                    line.time.clone(),
-                    line.actor.clone(),
-                    changes::describe(entry),
-                ]
-            })
-            .collect(),
-    };
-    let chain = |(name, it): &(String, AuditReport)| {
-        let (first, last, hash) = it.range.clone().unwrap_or_default();
-        let gaps =
-            it.missing.iter().take(MAX_LISTED).map(|(first, last)| format!("{first} to {last}"));
-        let result = match (&it.modified[..], &it.missing[..]) {
-            ([], []) => "verified".to_owned(),
-            ([], _) => format!(
-                "INCOMPLETE: lacks entries {}; the rest is intact",
-                gaps.collect::<Vec<_>>().join(", ")
-            ),
-            (modified, _) => format!("FAILED: {}", modified.join("; ")),
-        };
-        vec![name.clone(), format!("{first} to {last}"), result, hash]
-    };
-    let mut starts = reports.iter().flat_map(|(_, it)| &it.missing).map(|(first, _)| *first);
-    let lacks = |report: &AuditReport, number| {
-        report.missing.iter().any(|it| (it.0..=it.1).contains(&number))
-    };
-    if let Some(number) = starts.find(|number| reports.iter().all(|(_, it)| lacks(it, *number))) {
+    if let Some(number) = find_lost_entry(&reports) {
         incomplete
             .push(format!("no reachable node has audit entry {number}, and maybe later ones"));
     }
-    let mut tables =
-        Vec::from([Topic::AccessChanges, Topic::RuleChanges, Topic::DataRequests].map(table));
-    tables.push(Table {
-        topic: Topic::AuditChain,
-        note:
-            "Each node recomputed the hash chain of its whole audit file, and compared it with the \
-               replicated log. Keep the last hash: a later report must still contain that entry."
-                .into(),
-        columns: &["Node", "Entries", "Result", "Last hash"],
-        rows: reports.iter().map(chain).collect(),
+
+    // A node that joined late or was down lacks some entries. One with an intact file prevails.
+    let mut intact_last: Vec<&AuditReport> = reports.iter().map(|(_, report)| report).collect();
+    intact_last.sort_by_key(|report| report.modified.is_empty());
+    let lines = intact_last
+        .iter()
+        .flat_map(|report| &report.entries)
+        .map(|line| (line.number, line))
+        .collect();
+    let targets = intact_last.last().map(|report| report.targets).unwrap_or_default();
+
+    let mut tables = entry_tables(lines);
+    tables.push(chain_table(&reports));
+    Ok(AuditEvidence { tables, targets })
+}
+
+/// Returns the number of an entry that every node lacks.
+fn find_lost_entry(reports: &[(String, AuditReport)]) -> Option<u64> {
+    let gaps = reports.iter().flat_map(|(_, report)| &report.missing);
+    gaps.map(|(first, _)| *first)
+        .find(|number| reports.iter().all(|(_, report)| report.lacks_entry(*number)))
+}
+
+/// Sorts the entries, which are keyed by their number, into one table per topic.
+fn entry_tables(lines: BTreeMap<u64, &AuditLine>) -> Vec<Table> {
+    let entries = lines.into_values().map(|line| (line, line.entry())).collect();
+    let entries = changes::outcomes(entries, |(_, entry)| entry);
+    let note = "From the audit log. Names in privacy requests appear as the ID of their subject.";
+
+    let table = |wanted: Topic| {
+        let selected = entries.iter().filter(|(line, _)| topic(line) == Some(wanted));
+        let rows = selected.map(|(line, entry)| {
+            let action = changes::describe(entry);
+            vec![line.number.to_string(), line.time.clone(), line.actor.clone(), action]
+        });
+        Table {
+            topic: wanted,
+            note: note.into(),
+            columns: &["Entry", "Time", "User", "Action"],
+            rows: rows.collect(),
+        }
+    };
+    Vec::from([Topic::AccessChanges, Topic::RuleChanges, Topic::DataRequests].map(table))
+}
+
+fn chain_table(reports: &[(String, AuditReport)]) -> Table {
+    let rows = reports.iter().map(|(node, report)| {
+        let (first, last, hash) = report.range.clone().unwrap_or_default();
+        vec![node.clone(), format!("{first} to {last}"), describe_integrity(report), hash]
     });
-    Ok(AuditEvidence { tables, targets: ordered.last().map(|it| it.targets).unwrap_or_default() })
+    let note = "Each node recomputed the hash chain of its whole audit file, and compared it with \
+        the replicated log. Keep the last hash: a later report must still contain that entry.";
+
+    Table {
+        topic: Topic::AuditChain,
+        note: note.into(),
+        columns: &["Node", "Entries", "Result", "Last hash"],
+        rows: rows.collect(),
+    }
+}
+
+fn describe_integrity(report: &AuditReport) -> String {
+    if !report.modified.is_empty() {
+        return format!("FAILED: {}", report.modified.join("; "));
+    }
+    if report.missing.is_empty() {
+        return "verified".to_owned();
+    }
+
+    let listed = report.missing.iter().take(MAX_LISTED);
+    let gaps: Vec<String> = listed.map(|(first, last)| format!("{first} to {last}")).collect();
+    format!("INCOMPLETE: lacks entries {}; the rest is intact", gaps.join(", "))
 }

@@ -7,6 +7,7 @@ use admin::{Error, FindingSource};
 use datapath::accounting::dated_series;
 use domain::Timestamp;
 use domain::hours::CounterKind;
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
 use text::time;
@@ -15,16 +16,17 @@ use text::time;
 const MAX_GAPS: usize = 3;
 
 pub(crate) fn sources(list: &SourceList) -> Table {
-    let rows = list.sources.iter().map(|it| {
-        let state = format!("{:?}", it.state).to_lowercase();
+    let rows = list.sources.iter().map(|source| {
+        let state = format!("{:?}", source.state).to_lowercase();
         vec![
-            it.name.clone(),
+            source.name.clone(),
             state,
-            it.last_received.clone(),
-            it.received.to_string(),
-            it.unanalyzed.to_string(),
+            source.last_received.clone(),
+            source.received.to_string(),
+            source.unanalyzed.to_string(),
         ]
     });
+
     Table {
         topic: Topic::Sources,
         note: "Senders, files and hosts at the time of collection, with their records of the \
@@ -38,9 +40,15 @@ pub(crate) fn sources(list: &SourceList) -> Table {
 
 /// Returns the runs of `hours` that are not in `active`, which must be sorted and within them.
 fn missing(active: impl Iterator<Item = i64>, hours: &Range<i64>) -> Vec<Range<i64>> {
-    let mut next = hours.start;
-    let gaps = active.chain([hours.end]).map(|hour| std::mem::replace(&mut next, hour + 1)..hour);
-    gaps.filter(|gap| !gap.is_empty()).collect()
+    let mut gaps = Vec::new();
+    let mut expected = hours.start;
+    for hour in active.chain([hours.end]) {
+        if expected < hour {
+            gaps.push(expected..hour);
+        }
+        expected = hour + 1;
+    }
+    gaps
 }
 
 /// Returns the source of a stream. Rotations, restarts, partitions and objects all begin new
@@ -50,47 +58,59 @@ fn stream_source(stream: &str) -> &str {
     stream.split(|c| c == '#' || has_parts && c == '/').next().unwrap_or(stream)
 }
 
-pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table, Error> {
-    let hours = period.from.hour()..period.to.plus_secs(-1e-6).hour() + 1;
-    let mut events: BTreeMap<String, BTreeMap<i64, u64>> = BTreeMap::new();
-    events.insert("(all sources)".into(), BTreeMap::new());
+/// The number of events in each hour that has any.
+type HourlyEvents = BTreeMap<i64, u64>;
+
+/// Counts the events of each source, and of all sources together.
+async fn count_events(
+    source: &FindingSource,
+    hours: Range<i64>,
+) -> Result<BTreeMap<String, HourlyEvents>, Error> {
+    const ALL_SOURCES: &str = "(all sources)";
+    let mut events = BTreeMap::from([(ALL_SOURCES.to_owned(), HourlyEvents::new())]);
+
     source
-        .for_each_hour(hours.clone(), |counts| {
-            for ((source, kind), count) in counts.counts.iter().filter(|(_, count)| **count > 0) {
-                let source = if source.is_empty() {
+        .for_each_hour(hours, |counts| {
+            for ((stream, kind), count) in counts.counts.iter() {
+                if *count == 0 || !matches!(kind, CounterKind::Events(_)) {
+                    continue;
+                }
+
+                let name = if stream.is_empty() {
                     "(other sources)"
                 } else {
-                    dated_series(stream_source(source))
+                    dated_series(stream_source(stream))
                 };
-                if matches!(kind, CounterKind::Events(_)) {
-                    for name in ["(all sources)", source] {
-                        *events
-                            .entry(name.to_owned())
-                            .or_default()
-                            .entry(counts.hour)
-                            .or_default() += count;
-                    }
+                for name in [ALL_SOURCES, name] {
+                    let hourly = events.entry(name.to_owned()).or_default();
+                    *hourly.entry(counts.hour).or_default() += count;
                 }
             }
         })
         .await?;
-    let row = |(name, counts): (String, BTreeMap<i64, u64>)| {
-        let mut gaps = missing(counts.keys().copied(), &hours);
-        gaps.sort_by_key(|gap| gap.start - gap.end);
-        let describe = |gap: &Range<i64>| {
-            let start = Timestamp::from_micros(gap.start * 3_600_000_000);
-            format!("{} h from {}", gap.end - gap.start, time(start))
-        };
-        let longest: Vec<String> = gaps.iter().take(MAX_GAPS).map(describe).collect();
-        let covered = format!("{} of {}", counts.len(), hours.end - hours.start);
-        vec![
-            name,
-            counts.values().sum::<u64>().to_string(),
-            covered,
-            gaps.len().to_string(),
-            longest.join("; "),
-        ]
+    Ok(events)
+}
+
+fn gap_row(name: String, counts: &HourlyEvents, hours: &Range<i64>) -> Vec<String> {
+    let mut gaps = missing(counts.keys().copied(), hours);
+    gaps.sort_by_key(|gap| Reverse(gap.end - gap.start));
+    let describe = |gap: &Range<i64>| {
+        let start = Timestamp::from_micros(gap.start * 3_600_000_000);
+        format!("{} h from {}", gap.end - gap.start, time(start))
     };
+    let longest: Vec<String> = gaps.iter().take(MAX_GAPS).map(describe).collect();
+
+    let events: u64 = counts.values().sum();
+    let covered = format!("{} of {}", counts.len(), hours.end - hours.start);
+    vec![name, events.to_string(), covered, gaps.len().to_string(), longest.join("; ")]
+}
+
+pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table, Error> {
+    // The end of the period is excluded.
+    let last_hour = period.to.plus_secs(-1e-6).hour();
+    let hours = period.from.hour()..last_hour + 1;
+    let events = count_events(source, hours.clone()).await?;
+
     Ok(Table {
         topic: Topic::Gaps,
         note:
@@ -98,7 +118,7 @@ pub(crate) async fn gaps(source: &FindingSource, period: Period) -> Result<Table
                events, whether the source was down, quiet or not yet connected."
                 .into(),
         columns: &["Source", "Events", "Hours with events", "Gaps", "Longest gaps"],
-        rows: events.into_iter().map(row).collect(),
+        rows: events.into_iter().map(|(name, counts)| gap_row(name, &counts, &hours)).collect(),
     })
 }
 

@@ -17,6 +17,8 @@ use search::TimeRange;
 use text::time;
 
 const MAX_DAYS: f64 = 400.0;
+const DEFAULT_DAYS: f64 = 30.0;
+const DAY_SECS: f64 = 86_400.0;
 
 /// The time that evidence covers. `to` is excluded.
 #[derive(Clone, Copy, Debug)]
@@ -29,22 +31,29 @@ impl Period {
     /// Parses two times, dates or ages. A date as the end includes that day. The default is the
     /// last 30 days.
     pub fn parse(from: Option<&str>, to: Option<&str>, now: Timestamp) -> Result<Self, String> {
-        let parse =
-            |text| TimeRange::parse(Some(text), None, now).map(|it| it.from).map_err(|it| it.0);
+        let parse = |text| {
+            TimeRange::parse(Some(text), None, now).map(|range| range.from).map_err(|error| error.0)
+        };
         let is_date =
             |text: &str| text.len() == "2026-01-31".len() && text.matches('-').count() == 2;
-        let end = |text| {
-            Ok::<_, String>(parse(text)?.plus_secs(if is_date(text) { 86_400.0 } else { 0.0 }))
-        };
-        let to = to.map(end).transpose()?.map_or(now, |to| to.min(now));
-        let from = from.map(parse).transpose()?.unwrap_or(to.plus_secs(-30.0 * 86_400.0));
-        match to.since(from) {
-            ..=0.0 => Err("the period must begin before its end, and in the past".into()),
-            secs if secs > MAX_DAYS * 86_400.0 => {
-                Err(format!("the period exceeds {MAX_DAYS} days"))
+
+        let to = match to {
+            Some(text) => {
+                let rest_of_day = if is_date(text) { DAY_SECS } else { 0.0 };
+                parse(text)?.plus_secs(rest_of_day).min(now)
             }
-            _ => Ok(Self { from, to }),
+            None => now,
+        };
+        let from = from.map(parse).transpose()?.unwrap_or(to.plus_secs(-DEFAULT_DAYS * DAY_SECS));
+
+        let length = to.since(from);
+        if length <= 0.0 {
+            return Err("the period must begin before its end, and in the past".into());
         }
+        if length > MAX_DAYS * DAY_SECS {
+            return Err(format!("the period exceeds {MAX_DAYS} days"));
+        }
+        Ok(Self { from, to })
     }
 
     fn contains(self, time: Timestamp) -> bool {
@@ -76,11 +85,13 @@ pub async fn collect(
 ) -> Result<ControlEvidence, Error> {
     let cluster =
         source.cluster().ok_or_else(|| Error::Declined("evidence needs a cluster".into()))?;
+
     let mut incomplete = Vec::new();
     let audit = audit::collect(cluster, period, &mut incomplete).await?;
     let privacy = reachable(cluster.privacy_status().await?, "retention", &mut incomplete);
     let vaults = reachable(cluster.vault_status().await?, "encryption", &mut incomplete);
     let incidents = source.incident_list(None).await?;
+
     let mut tables = vec![
         coverage::sources(&cluster.sources().await?),
         coverage::gaps(source, period).await?,
@@ -91,6 +102,7 @@ pub async fn collect(
     tables.extend(state::response_times(&incidents, &audit.targets, period, now));
     tables.extend(audit.tables);
     tables.sort_by_key(|table| table.topic);
+
     Ok(ControlEvidence {
         framework,
         from: time(period.from),

@@ -19,48 +19,58 @@ pub(crate) enum Topic {
 }
 
 impl Topic {
-    /// Returns the ID, the title, and the controls in the order of [`Framework::ALL`].
-    const fn describe(self) -> (&'static str, &'static str, [&'static str; 3]) {
+    const fn id(self) -> &'static str {
         match self {
-            Self::Sources => {
-                ("sources", "Log sources", ["CC7.2", "10.2.1, 10.4.1.1", "Art. 32(1)(b)"])
-            }
-            Self::Gaps => ("gaps", "Coverage and gaps", ["CC7.2", "10.7.2", "Art. 32(1)(b), (d)"]),
-            Self::Retention => ("retention", "Retention", ["C1.1, C1.2", "10.5.1", "Art. 5(1)(e)"]),
-            Self::Encryption => {
-                ("encryption", "Encryption at rest", ["CC6.1", "10.3.1", "Art. 32(1)(a)"])
-            }
-            Self::Access => {
-                ("access", "Access", ["CC6.1, CC6.3", "7.2.4, 10.3.1", "Art. 25(2), 32(4)"])
-            }
-            Self::AccessChanges => {
-                ("access_changes", "Changes of access", ["CC6.2, CC6.3", "10.2.1.5", "Art. 32(4)"])
-            }
-            Self::RuleChanges => (
-                "rule_changes",
-                "Changes of rules and settings",
-                ["CC8.1", "6.5.1, 10.2.1.2", "Art. 24(1)"],
-            ),
-            Self::ResponseTimes => (
-                "response_times",
-                "Incident response times",
-                ["CC7.3, CC7.4", "10.4.3, 12.10.5", "Art. 33(1)"],
-            ),
-            Self::Incidents => (
-                "incidents",
-                "High and critical incidents",
-                ["CC7.3, CC7.4", "10.4.3, 12.10.5", "Art. 33(5)"],
-            ),
-            Self::DataRequests => (
-                "data_requests",
-                "Searches, exports, erasures and legal holds",
-                ["CC6.7, C1.2", "10.2.1.3", "Art. 15, 17"],
-            ),
-            Self::AuditChain => (
-                "audit_chain",
-                "Integrity of the audit log",
-                ["CC2.1, CC7.2", "10.3.2, 10.3.4", "Art. 5(2)"],
-            ),
+            Self::Sources => "sources",
+            Self::Gaps => "gaps",
+            Self::Retention => "retention",
+            Self::Encryption => "encryption",
+            Self::Access => "access",
+            Self::AccessChanges => "access_changes",
+            Self::RuleChanges => "rule_changes",
+            Self::ResponseTimes => "response_times",
+            Self::Incidents => "incidents",
+            Self::DataRequests => "data_requests",
+            Self::AuditChain => "audit_chain",
+        }
+    }
+
+    const fn title(self) -> &'static str {
+        match self {
+            Self::Sources => "Log sources",
+            Self::Gaps => "Coverage and gaps",
+            Self::Retention => "Retention",
+            Self::Encryption => "Encryption at rest",
+            Self::Access => "Access",
+            Self::AccessChanges => "Changes of access",
+            Self::RuleChanges => "Changes of rules and settings",
+            Self::ResponseTimes => "Incident response times",
+            Self::Incidents => "High and critical incidents",
+            Self::DataRequests => "Searches, exports, erasures and legal holds",
+            Self::AuditChain => "Integrity of the audit log",
+        }
+    }
+
+    /// Returns the controls of `framework` that the topic supports.
+    const fn controls(self, framework: Framework) -> &'static str {
+        let (soc2, pci, gdpr) = match self {
+            Self::Sources => ("CC7.2", "10.2.1, 10.4.1.1", "Art. 32(1)(b)"),
+            Self::Gaps => ("CC7.2", "10.7.2", "Art. 32(1)(b), (d)"),
+            Self::Retention => ("C1.1, C1.2", "10.5.1", "Art. 5(1)(e)"),
+            Self::Encryption => ("CC6.1", "10.3.1", "Art. 32(1)(a)"),
+            Self::Access => ("CC6.1, CC6.3", "7.2.4, 10.3.1", "Art. 25(2), 32(4)"),
+            Self::AccessChanges => ("CC6.2, CC6.3", "10.2.1.5", "Art. 32(4)"),
+            Self::RuleChanges => ("CC8.1", "6.5.1, 10.2.1.2", "Art. 24(1)"),
+            Self::ResponseTimes => ("CC7.3, CC7.4", "10.4.3, 12.10.5", "Art. 33(1)"),
+            Self::Incidents => ("CC7.3, CC7.4", "10.4.3, 12.10.5", "Art. 33(5)"),
+            Self::DataRequests => ("CC6.7, C1.2", "10.2.1.3", "Art. 15, 17"),
+            Self::AuditChain => ("CC2.1, CC7.2", "10.3.2, 10.3.4", "Art. 5(2)"),
+        };
+
+        match framework {
+            Framework::Soc2 => soc2,
+            Framework::Pci => pci,
+            Framework::Gdpr => gdpr,
         }
     }
 }
@@ -74,17 +84,14 @@ pub(crate) struct Table {
 
 impl Table {
     pub fn into_section(self, framework: Framework) -> EvidenceSection {
-        let (id, title, controls) = self.topic.describe();
         let printable = |row: Vec<String>| row.iter().map(|cell| text::visible(cell)).collect();
-        let (columns, rows) =
-            (self.columns.to_vec(), self.rows.into_iter().map(printable).collect());
         EvidenceSection {
-            id,
-            title,
-            controls: controls[framework as usize],
+            id: self.topic.id(),
+            title: self.topic.title(),
+            controls: self.topic.controls(framework),
             note: self.note,
-            columns,
-            rows,
+            columns: self.columns.to_vec(),
+            rows: self.rows.into_iter().map(printable).collect(),
         }
     }
 }

@@ -16,8 +16,11 @@ use text::{duration, time};
 pub(crate) fn retention(nodes: &[(String, PrivacyStatus)]) -> Table {
     let mut rules: BTreeMap<_, Vec<&str>> = BTreeMap::new();
     for (name, status) in nodes {
-        status.retention.iter().for_each(|rule| rules.entry(rule).or_default().push(name));
+        for rule in &status.retention {
+            rules.entry(rule).or_default().push(name);
+        }
     }
+
     let holds = nodes.iter().map(|(_, status)| status.holds).max().unwrap_or(0);
     let suspended = if holds > 0 { " A legal hold currently suspends all periods." } else { "" };
     Table {
@@ -32,20 +35,20 @@ pub(crate) fn retention(nodes: &[(String, PrivacyStatus)]) -> Table {
 }
 
 pub(crate) fn encryption(nodes: &[(String, VaultStatus)]) -> Table {
-    let row = |(name, it): &(String, VaultStatus)| {
-        let progress = if it.complete { "complete" } else { "migrating" };
-        let rotated = Some(it.generation)
-            .filter(|it| *it > 0)
-            .map(|it| Timestamp::default().plus_secs(it as f64));
-        let state = it.error.clone().unwrap_or(progress.into());
+    let row = |(name, vault): &(String, VaultStatus)| {
+        let progress = if vault.complete { "complete" } else { "migrating" };
+        let rotated =
+            (vault.generation > 0).then(|| Timestamp::default().plus_secs(vault.generation as f64));
+        let state = vault.error.clone().unwrap_or(progress.into());
         vec![
             name.clone(),
-            it.scope.name().into(),
+            vault.scope.name().into(),
             state,
-            it.keys.join(", "),
+            vault.keys.join(", "),
             rotated.map_or("never".into(), time),
         ]
     };
+
     Table {
         topic: Topic::Encryption,
         note: "The data that each node encrypts with AES-256-GCM at the time of collection.".into(),
@@ -59,22 +62,23 @@ pub(crate) fn access(
     nodes: &[(String, PrivacyStatus)],
     now: Timestamp,
 ) -> Table {
-    let role = |role: Role| match nodes.iter().any(|(_, it)| it.pseudonymous_roles.contains(&role))
-    {
-        true => format!("{role} (pseudonyms)"),
-        false => role.to_string(),
+    let role = |role: Role| {
+        let is_pseudonymous =
+            nodes.iter().any(|(_, status)| status.pseudonymous_roles.contains(&role));
+        if is_pseudonymous { format!("{role} (pseudonyms)") } else { role.to_string() }
     };
-    let users = access.users().iter().map(|(name, it)| {
-        let state = if it.locked { "locked" } else { "active" };
-        vec![name.to_string(), "user".into(), role(it.role), time(it.since), state.into()]
+
+    let users = access.users().iter().map(|(name, user)| {
+        let state = if user.locked { "locked" } else { "active" };
+        vec![name.to_string(), "user".into(), role(user.role), time(user.since), state.into()]
     });
-    let keys =
-        access.tokens().values().filter(|it| it.kind == TokenKind::Key && now < it.until).map(
-            |it| {
-                let state = format!("expires {}", time(it.until));
-                vec![it.name.to_string(), "API key".into(), role(it.role), time(it.since), state]
-            },
-        );
+    let valid_keys =
+        access.tokens().values().filter(|token| token.kind == TokenKind::Key && now < token.until);
+    let keys = valid_keys.map(|key| {
+        let state = format!("expires {}", time(key.until));
+        vec![key.name.to_string(), "API key".into(), role(key.role), time(key.since), state]
+    });
+
     Table {
         topic: Topic::Access,
         note:
@@ -93,69 +97,78 @@ pub(crate) fn response_times(
     now: Timestamp,
 ) -> [Table; 2] {
     let opened: Vec<&IncidentRecord> =
-        all.incidents.iter().filter(|it| period.contains(it.opened_at)).collect();
-    let optional = |secs: Option<f64>| secs.map_or("-".into(), duration);
+        all.incidents.iter().filter(|incident| period.contains(incident.opened_at)).collect();
+    [milestone_table(&opened, targets, now), severe_incident_table(&opened)]
+}
+
+const INCIDENTS_NOTE: &str = "Incidents opened in the period, as far as they are still retained. \
+    Times count from the opening.";
+
+fn duration_cell(secs: Option<f64>) -> String {
+    secs.map_or("-".into(), duration)
+}
+
+fn milestone_table(opened: &[&IncidentRecord], targets: &ResponseTargets, now: Timestamp) -> Table {
     let mut rows = Vec::new();
     for severity in ResponseTargets::SEVERITIES {
-        let own = || opened.iter().copied().filter(|it| it.summary.severity == severity);
-        for step in Milestone::ALL.into_iter().filter(|_| own().count() > 0) {
+        let own =
+            || opened.iter().copied().filter(|incident| incident.summary.severity == severity);
+        let count = own().count();
+        if count == 0 {
+            continue;
+        }
+
+        for step in Milestone::ALL {
             let times = targets.measure(own(), step, now);
-            let reached = format!("{} of {}", times.reached, own().count());
-            let [target, median, p90] =
-                [targets.seconds(severity, step), times.median, times.p90].map(optional);
             rows.push(vec![
                 severity.name().into(),
                 step.name().into(),
-                reached,
-                median,
-                p90,
-                target,
+                format!("{} of {count}", times.reached),
+                duration_cell(times.median),
+                duration_cell(times.p90),
+                duration_cell(targets.seconds(severity, step)),
                 times.missed.to_string(),
             ]);
         }
     }
-    let incident = |it: &&IncidentRecord| {
-        let taken = |step: Milestone| {
-            optional(step.reached_at(it).map(|at| at.since(it.opened_at).max(0.0)))
-        };
-        let outcome = it.closing_reason.map_or("-", |reason| reason.name());
-        let head = [it.id.to_string(), it.summary.severity.name().into(), time(it.opened_at)];
-        head.into_iter().chain(Milestone::ALL.map(taken)).chain([outcome.into()]).collect()
-    };
-    let note = "Incidents opened in the period, as far as they are still retained. Times count \
-                from the opening.";
-    [
-        Table {
-            topic: Topic::ResponseTimes,
-            note: note.into(),
-            columns: &[
-                "Severity",
-                "Step",
-                "Reached",
-                "Median",
-                "90th percentile",
-                "Target",
-                "Missed",
-            ],
-            rows,
-        },
-        Table {
-            topic: Topic::Incidents,
-            note: note.into(),
-            columns: &[
-                "Incident",
-                "Severity",
-                "Opened",
-                "Acknowledged",
-                "Contained",
-                "Closed",
-                "Outcome",
-            ],
-            rows: opened
-                .iter()
-                .filter(|it| it.summary.severity >= Severity::High)
-                .map(incident)
-                .collect(),
-        },
-    ]
+
+    Table {
+        topic: Topic::ResponseTimes,
+        note: INCIDENTS_NOTE.into(),
+        columns: &["Severity", "Step", "Reached", "Median", "90th percentile", "Target", "Missed"],
+        rows,
+    }
+}
+
+fn incident_row(incident: &IncidentRecord) -> Vec<String> {
+    let mut row = vec![
+        incident.id.to_string(),
+        incident.summary.severity.name().into(),
+        time(incident.opened_at),
+    ];
+    for step in Milestone::ALL {
+        let taken = step.reached_at(incident).map(|at| at.since(incident.opened_at).max(0.0));
+        row.push(duration_cell(taken));
+    }
+    row.push(incident.closing_reason.map_or("-", |reason| reason.name()).into());
+    row
+}
+
+fn severe_incident_table(opened: &[&IncidentRecord]) -> Table {
+    let severe =
+        opened.iter().copied().filter(|incident| incident.summary.severity >= Severity::High);
+    Table {
+        topic: Topic::Incidents,
+        note: INCIDENTS_NOTE.into(),
+        columns: &[
+            "Incident",
+            "Severity",
+            "Opened",
+            "Acknowledged",
+            "Contained",
+            "Closed",
+            "Outcome",
+        ],
+        rows: severe.map(incident_row).collect(),
+    }
 }
