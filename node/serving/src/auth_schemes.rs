@@ -7,24 +7,29 @@ use base64::engine::general_purpose::STANDARD;
 /// Rewrites the `Authorization` schemes that shippers use to `Bearer KEY`. Accepts `Splunk KEY`,
 /// `ApiKey KEY`, and `Basic` or `ApiKey` with any name and the key in Base64.
 pub fn normalize_authorization(headers: &mut HeaderMap) {
-    let decode = |encoded: &str| {
-        let text = String::from_utf8(STANDARD.decode(encoded).ok()?).ok()?;
-        text.split_once(':').map(|(_, key)| key.to_owned())
-    };
-    let key = |header: &str| -> Option<String> {
-        let (scheme, rest) = header.split_once(' ').map(|(scheme, rest)| (scheme, rest.trim()))?;
-        match scheme.to_ascii_lowercase().as_str() {
-            "bearer" | "splunk" => Some(rest.to_owned()),
-            "apikey" => decode(rest).or_else(|| Some(rest.to_owned())),
-            "basic" => decode(rest),
-            _ => None,
-        }
-    };
-    let header = headers.get(AUTHORIZATION).and_then(|header| key(header.to_str().ok()?));
-    if let Some(bearer) = header.and_then(|key| HeaderValue::try_from(format!("Bearer {key}")).ok())
+    if let Some(key) = headers.get(AUTHORIZATION).and_then(extract_key)
+        && let Ok(bearer) = HeaderValue::try_from(format!("Bearer {key}"))
     {
         headers.insert(AUTHORIZATION, bearer);
     }
+}
+
+fn extract_key(header: &HeaderValue) -> Option<String> {
+    let (scheme, credentials) = header.to_str().ok()?.split_once(' ')?;
+    let credentials = credentials.trim();
+
+    match scheme.to_ascii_lowercase().as_str() {
+        "bearer" | "splunk" => Some(credentials.to_owned()),
+        "apikey" => decode_key(credentials).or_else(|| Some(credentials.to_owned())),
+        "basic" => decode_key(credentials),
+        _ => None,
+    }
+}
+
+/// Returns the key from `NAME:KEY` in Base64.
+fn decode_key(encoded: &str) -> Option<String> {
+    let text = String::from_utf8(STANDARD.decode(encoded).ok()?).ok()?;
+    text.split_once(':').map(|(_, key)| key.to_owned())
 }
 
 #[cfg(test)]

@@ -67,6 +67,7 @@ impl ControlLogHandle {
         let Self::Cluster(reader) = self else { return (true, true) };
         let Some(status) = reader.status() else { return (false, false) };
         let is_member = status.members.contains_key(&status.id);
+
         let links = reader.placement_status().map(|regions| regions.links).unwrap_or_default();
         let silence = links.values().filter_map(|link| link.heard_ms).min();
         let is_connected =
@@ -81,7 +82,11 @@ impl ControlLogHandle {
 
     /// Returns whether a command can be expected to commit.
     pub fn has_quorum(&self) -> bool {
-        !self.is_detached() && self.health().1
+        if self.is_detached() {
+            return false;
+        }
+        let (_, is_durable) = self.health();
+        is_durable
     }
 
     /// Returns whether the cluster may have changes that have not reached this node.
@@ -109,10 +114,12 @@ impl ControlLogHandle {
                 .map_err(|error| Error::OutcomeUnknown(error.to_string()))?,
             Self::Standalone(log) => {
                 let mut log = lock(log);
-                let (client, sequence) = (Client::default(), log.applied() + 1);
+                let client = Client::default();
+                let sequence = log.applied() + 1;
                 log.apply(sequence, &CommandRequest { client, sequence, command })
             }
         };
+
         match reply {
             CommandReply::Refused(refusal) => Err(Error::Refused(refusal).into()),
             reply => Ok(reply),

@@ -98,6 +98,27 @@ struct Ring {
     since: i64,
 }
 
+impl Ring {
+    /// Returns the sequence number that the next event will get.
+    fn next_number(&self) -> u64 {
+        self.first + self.events.len() as u64
+    }
+
+    /// Appends an event, and evicts the oldest ones until the limits hold.
+    fn push(&mut self, event: StreamEvent) {
+        self.bytes += event.data.len();
+        self.events.push_back(Arc::new(event));
+
+        while self.events.len() > MAX_BUFFERED_EVENTS || self.bytes > MAX_BUFFERED_BYTES {
+            let Some(evicted) = self.events.pop_front() else { break };
+            self.first += 1;
+            self.bytes -= evicted.data.len();
+            // Other events with the same timestamp may have been evicted too.
+            self.since = evicted.published_at + 1;
+        }
+    }
+}
+
 /// Fans out events to all open streams.
 pub struct EventHub {
     run: String,
@@ -144,31 +165,21 @@ impl EventHub {
         audience: Audience,
         data: &impl Serialize,
     ) {
-        let data = serde_json::to_string(data).unwrap_or_default();
-        let (published_at, watermark) =
-            (self.now.load(Ordering::Relaxed), self.watermark.load(Ordering::Relaxed));
-        let (finding, record) = (record.map(FindingFacts::from), record.cloned());
-        let mut ring = lock(&self.ring);
-        ring.bytes += data.len();
         let event = StreamEvent {
             name,
             severity,
             class,
             audience,
-            finding,
-            record,
-            data,
-            published_at,
-            watermark,
+            data: serde_json::to_string(data).unwrap_or_default(),
+            published_at: self.now.load(Ordering::Relaxed),
+            watermark: self.watermark.load(Ordering::Relaxed),
+            finding: record.map(FindingFacts::from),
+            record: record.cloned(),
         };
-        ring.events.push_back(Arc::new(event));
-        while ring.events.len() > MAX_BUFFERED_EVENTS || ring.bytes > MAX_BUFFERED_BYTES {
-            let Some(evicted) = ring.events.pop_front() else { break };
-            (ring.first, ring.bytes) = (ring.first + 1, ring.bytes - evicted.data.len());
-            // Other events with the same timestamp may have been evicted too.
-            ring.since = evicted.published_at + 1;
-        }
-        let next = ring.first + ring.events.len() as u64;
+
+        let mut ring = lock(&self.ring);
+        ring.push(event);
+        let next = ring.next_number();
         drop(ring);
         self.next.send_replace(next);
     }
@@ -194,12 +205,14 @@ impl EventHub {
             stale.map(|ms| ms as i64 + (CONVERGENCE_TIME + COALESCE_WINDOW).as_millis() as i64);
         self.now.store(wall.millis(), Ordering::Relaxed);
         self.watermark.store(lag.map_or(0, |lag| wall.millis() - lag), Ordering::Relaxed);
+
         lock(&self.coalescer).tick(now, |change| self.publish_change(change));
         if self.has_waiting_search.swap(false, Ordering::Relaxed) {
             self.next.send_modify(|_| ());
         }
     }
 
+    /// Returns whether an event is old enough for its filing to have arrived.
     fn is_settled(&self, event: &StreamEvent) -> bool {
         // An event from before a step back of the clock must not hold up the stream.
         let age = self.now.load(Ordering::Relaxed) - event.published_at;
@@ -208,14 +221,20 @@ impl EventHub {
 
     /// Offers findings to the searches again, because their filings have changed.
     pub fn publish_refiled(&self, mut records: BTreeMap<FindingId, ReplicatedFinding>) {
-        for event in lock(&self.ring).events.iter().rev().take_while(|it| !self.is_settled(it)) {
-            if let Some(record) =
-                event.record.as_ref().filter(|_| event.audience != Audience::Grouped)
+        // The searches have yet to read the unsettled events, and will then see the new filings.
+        let ring = lock(&self.ring);
+        for event in ring.events.iter().rev().take_while(|event| !self.is_settled(event)) {
+            if event.audience != Audience::Grouped
+                && let Some(record) = &event.record
             {
                 records.remove(&record.id);
             }
         }
-        records.values().for_each(|record| self.publish_finding(record, Audience::Searching));
+        drop(ring);
+
+        for record in records.values() {
+            self.publish_finding(record, Audience::Searching);
+        }
     }
 
     fn publish_change(&self, change: CoalescedChange) {
@@ -229,7 +248,8 @@ impl EventHub {
     }
 
     fn publish_finding(&self, record: &ReplicatedFinding, audience: Audience) {
-        let (class, view) = (Some(record.class), FindingView::from(record));
+        let class = Some(record.class);
+        let view = FindingView::from(record);
         self.push("finding", record.effective_severity(), class, Some(record), audience, &view);
     }
 
@@ -245,6 +265,7 @@ impl EventHub {
             "last_seen": time(group.last_seen),
             "ids": group.ids,
         });
+
         let class = Some(key.class);
         self.push("findings", key.severity, class, None, Audience::Grouped, &data);
     }
@@ -252,8 +273,8 @@ impl EventHub {
     /// Evicts all events, so that a client that resumes earlier must list the findings again.
     pub fn clear(&self) {
         let mut ring = lock(&self.ring);
-        let (first, since) =
-            (ring.first + ring.events.len() as u64, self.now.load(Ordering::Relaxed));
+        let first = ring.next_number();
+        let since = self.now.load(Ordering::Relaxed);
         *ring = Ring { first, events: VecDeque::new(), bytes: 0, since };
     }
 
@@ -277,13 +298,17 @@ impl EventHub {
     /// have been evicted or the position is invalid.
     pub fn resume(&self, position: &StreamPosition) -> Option<u64> {
         let ring = lock(&self.ring);
-        let next = ring.first + ring.events.len() as u64;
+        let next = ring.next_number();
         if position.run == self.run {
             return (position.number <= next).then_some(position.number);
         }
+
+        // The numbers of another run mean nothing here, so replay from the client's watermark.
+        if position.watermark < ring.since {
+            return None;
+        }
         let index = ring.events.iter().position(|event| event.published_at >= position.watermark);
-        (ring.since <= position.watermark)
-            .then(|| index.map_or(next, |index| ring.first + index as u64))
+        Some(index.map_or(next, |index| ring.first + index as u64))
     }
 
     /// Advances `next` to just past the first event that matches `filter`. Returns the number of
@@ -298,6 +323,7 @@ impl EventHub {
         let ring = lock(&self.ring);
         let missed = ring.first.saturating_sub(*next);
         *next = (*next).max(ring.first);
+
         while let Some(event) = ring.events.get((*next - ring.first) as usize) {
             if is_search && !self.is_settled(event) {
                 self.has_waiting_search.store(true, Ordering::Relaxed);

@@ -30,7 +30,7 @@ struct CacheEntry {
 
 enum RequestState {
     Running,
-    Cached(Box<(Parts, Bytes)>),
+    Cached(Box<CachedResponse>),
     /// The request succeeded, but there is no room for its response.
     Done,
 }
@@ -48,10 +48,18 @@ pub enum CacheLookup {
     Completed(Response),
 }
 
-fn clone_response((parts, body): &(Parts, Bytes)) -> Response {
-    let mut response = Response::new(Body::from(body.clone()));
-    (*response.status_mut(), *response.headers_mut()) = (parts.status, parts.headers.clone());
-    response
+struct CachedResponse {
+    parts: Parts,
+    body: Bytes,
+}
+
+impl CachedResponse {
+    fn replay(&self) -> Response {
+        let mut response = Response::new(Body::from(self.body.clone()));
+        *response.status_mut() = self.parts.status;
+        *response.headers_mut() = self.parts.headers.clone();
+        response
+    }
 }
 
 impl IdempotencyCache {
@@ -69,6 +77,7 @@ impl IdempotencyCache {
     ) -> Result<CacheLookup, Problem> {
         let Some(key) = headers.get("idempotency-key") else { return Ok(CacheLookup::New(None)) };
         let cache_key = (caller.clone(), *blake3::hash(key.as_bytes()).as_bytes());
+
         let mut entries = lock(&self.0);
         if let Some(entry) = entries.get(&cache_key) {
             return match &entry.state {
@@ -79,22 +88,14 @@ impl IdempotencyCache {
                     "this request has already succeeded, but its response was too large to keep; \
                      use a new Idempotency-Key to run it again",
                 )),
-                RequestState::Cached(cached) => Ok(CacheLookup::Completed(clone_response(cached))),
+                RequestState::Cached(cached) => Ok(CacheLookup::Completed(cached.replay())),
                 RequestState::Running => {
                     Err(Problem::conflict("this request is already running; retry later"))
                 }
             };
         }
-        if entries.len() >= MAX_CACHED_RESPONSES {
-            entries.retain(|_, it| now.saturating_sub(it.created_at).as_secs_f64() < SECS_PER_DAY);
-        }
-        if entries.len() >= MAX_CACHED_RESPONSES {
-            let completed =
-                entries.iter().filter(|(_, entry)| !matches!(entry.state, RequestState::Running));
-            let oldest = completed.min_by_key(|(_, it)| it.created_at).map(|(key, _)| key.clone());
-            let detail = "too many requests with an Idempotency-Key are in progress; retry later";
-            entries.remove(&oldest.ok_or_else(|| Problem::unavailable(detail))?);
-        }
+
+        make_room(&mut entries, now)?;
         entries.insert(
             cache_key.clone(),
             CacheEntry { fingerprint, created_at: now, state: RequestState::Running },
@@ -118,6 +119,27 @@ impl IdempotencyCache {
     }
 }
 
+/// Frees a place in a full cache: evicts the expired entries, or else the oldest completed one.
+fn make_room(entries: &mut BTreeMap<CacheKey, CacheEntry>, now: Duration) -> Result<(), Problem> {
+    if entries.len() >= MAX_CACHED_RESPONSES {
+        entries
+            .retain(|_, entry| now.saturating_sub(entry.created_at).as_secs_f64() < SECS_PER_DAY);
+    }
+    if entries.len() < MAX_CACHED_RESPONSES {
+        return Ok(());
+    }
+
+    let completed =
+        entries.iter().filter(|(_, entry)| !matches!(entry.state, RequestState::Running));
+    let oldest = completed.min_by_key(|(_, entry)| entry.created_at).map(|(key, _)| key.clone());
+    let Some(oldest) = oldest else {
+        let detail = "too many requests with an Idempotency-Key are in progress; retry later";
+        return Err(Problem::unavailable(detail));
+    };
+    entries.remove(&oldest);
+    Ok(())
+}
+
 /// Copies a response, unless it is too large or a stream.
 async fn buffer(response: Response) -> (RequestState, Response) {
     let size = response.body().size_hint().upper();
@@ -128,8 +150,8 @@ async fn buffer(response: Response) -> (RequestState, Response) {
     let (parts, body) = response.into_parts();
     match to_bytes(body, MAX_CACHED_RESPONSE_BYTES).await {
         Ok(body) => {
-            let cached = Box::new((parts, body));
-            let response = clone_response(&cached);
+            let cached = Box::new(CachedResponse { parts, body });
+            let response = cached.replay();
             (RequestState::Cached(cached), response)
         }
         Err(error) => (RequestState::Done, Problem::internal(error.to_string()).into_response()),
@@ -142,7 +164,7 @@ fn drop_oldest_responses(mut entries: Vec<&mut CacheEntry>) {
     let mut room = MAX_CACHE_BYTES;
     for entry in entries {
         let RequestState::Cached(cached) = &entry.state else { continue };
-        match room.checked_sub(cached.1.len()) {
+        match room.checked_sub(cached.body.len()) {
             Some(left) => room = left,
             None => entry.state = RequestState::Done,
         }

@@ -23,14 +23,16 @@ pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
             "description": "The session cookie set by `POST /api/v1/sessions`.",
         },
     });
+
     for (path, item) in spec["paths"].as_object_mut().into_iter().flatten() {
         let is_hec = path.starts_with("/services/collector");
         let media_type = if is_hec { "application/json" } else { PROBLEM_MEDIA_TYPE };
         let operations = item.as_object_mut().into_iter().flat_map(Map::values_mut);
-        for operation in operations.filter(|it| it.get("responses").is_some()) {
+        for operation in operations.filter(|operation| operation.get("responses").is_some()) {
             complete_operation(operation, media_type);
         }
     }
+
     if let Some(schemas) = spec["components"]["schemas"].as_object_mut() {
         name_union_variants(schemas);
     }
@@ -47,6 +49,7 @@ fn complete_operation(operation: &mut Value, error_type: &str) {
     ] {
         operation["responses"][status] = json!({ "description": description, "content": content });
     }
+
     operation["operationId"] = operation_id(operation["summary"].as_str().unwrap_or("")).into();
     if operation["x-permission"] != "none" {
         operation["security"] = json!([{ "key": [] }, { "session": [] }]);
@@ -64,15 +67,18 @@ fn operation_id(summary: &str) -> String {
 /// Gives each object in a union a schema of its own, such as `Channel_slack`. Client generators
 /// cannot name the inline ones.
 fn name_union_variants(schemas: &mut Map<String, Value>) {
-    let (original, mut named) = (schemas.clone(), Map::new());
+    let original = schemas.clone();
+    let mut named = Map::new();
     for (union, schema) in schemas.iter_mut() {
         let variants = schema.get_mut("oneOf").and_then(Value::as_array_mut).into_iter().flatten();
         for (index, variant) in variants.enumerate() {
             merge_parts(variant, &original);
             let Some(properties) = variant["properties"].as_object() else { continue };
+
             let tag = properties.values().find_map(|property| property["enum"][0].as_str());
             let key = properties.keys().next().filter(|_| properties.len() == 1);
             let label = tag.map(str::to_owned).or(key.cloned()).unwrap_or(index.to_string());
+
             let name = format!("{union}_{label}");
             let reference = json!({ "$ref": format!("#/components/schemas/{name}") });
             named.insert(name, std::mem::replace(variant, reference));
@@ -85,7 +91,8 @@ fn name_union_variants(schemas: &mut Map<String, Value>) {
 /// which a first part that denies unknown fields would reject.
 fn merge_parts(schema: &mut Value, schemas: &Map<String, Value>) {
     let Some(parts) = schema["allOf"].as_array() else { return };
-    let (mut properties, mut required) = (Map::new(), Vec::new());
+    let mut properties = Map::new();
+    let mut required = Vec::new();
     for part in parts {
         let target = part["$ref"].as_str().and_then(|path| schemas.get(path.rsplit('/').next()?));
         let part = target.unwrap_or(part);
@@ -93,6 +100,7 @@ fn merge_parts(schema: &mut Value, schemas: &Map<String, Value>) {
         properties.extend(own.clone());
         required.extend(part["required"].as_array().into_iter().flatten().cloned());
     }
+
     let description = schema["description"].as_str().unwrap_or_default();
     *schema = json!({
         "type": "object", "description": description, "properties": properties,
@@ -102,23 +110,36 @@ fn merge_parts(schema: &mut Value, schemas: &Map<String, Value>) {
 
 /// Rewrites the constructs of utoipa that validators or client generators misread.
 fn adapt_for_generators(value: &mut Value) {
-    let members = match value {
-        Value::Array(items) => return items.iter_mut().for_each(adapt_for_generators),
-        Value::Object(members) => members,
-        _ => return,
-    };
+    match value {
+        Value::Array(items) => {
+            for item in items {
+                adapt_for_generators(item);
+            }
+        }
+        Value::Object(members) => {
+            adapt_object(members);
+            for member in members.values_mut() {
+                adapt_for_generators(member);
+            }
+        }
+        _ => {}
+    }
+}
+
+fn adapt_object(members: &mut Map<String, Value>) {
     // The keys of a JSON object are strings, even if they are numbers in a map.
     members.remove("propertyNames");
-    if let Some(length) = members.get("prefixItems").and_then(|it| Some(it.as_array()?.len())) {
+
+    if let Some(length) = members.get("prefixItems").and_then(Value::as_array).map(Vec::len) {
         members.remove("items");
         members.extend(["minItems", "maxItems"].map(|key| (key.to_owned(), length.into())));
     }
+
     for kind in ["application/octet-stream", "application/pdf"] {
         if let Some(content) = members.get_mut(kind) {
             content["schema"] = json!({ "type": "string", "format": "binary" });
         }
     }
-    members.values_mut().for_each(adapt_for_generators);
 }
 
 /// The page's sections in order, as (OpenAPI tag, description).

@@ -37,9 +37,11 @@ impl PasswordService {
     /// Returns 422 if the password is too short or too long.
     pub async fn hash(&self, password: String) -> Result<Text, Problem> {
         if !PASSWORD_LENGTHS.contains(&password.chars().count()) {
-            let (min, max) = (PASSWORD_LENGTHS.start(), PASSWORD_LENGTHS.end());
+            let min = PASSWORD_LENGTHS.start();
+            let max = PASSWORD_LENGTHS.end();
             return Err(Problem::invalid(format!("the password needs {min} to {max} characters")));
         }
+
         let hash = self.run_blocking(move || {
             let salt = random_bytes();
             let hash = Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
@@ -63,8 +65,12 @@ impl PasswordService {
     ) -> Result<T, Problem> {
         let shutting_down = || Problem::unavailable("the node is shutting down");
         let permit = Arc::clone(&self.0).acquire_owned().await.map_err(|_| shutting_down())?;
+
         // The job outlives a cancelled caller, so it holds the permit itself.
-        let result = ThreadMode::default().run_blocking(move || (job(), permit).0).await;
-        result.map_err(|_| shutting_down())
+        let job_with_permit = move || {
+            let _permit = permit;
+            job()
+        };
+        ThreadMode::default().run_blocking(job_with_permit).await.map_err(|_| shutting_down())
     }
 }

@@ -34,7 +34,8 @@ pub struct Problem {
 
 impl Problem {
     pub fn new(status: StatusCode, detail: impl ToString) -> Self {
-        let (title, detail) = (status.canonical_reason().unwrap_or("Error"), detail.to_string());
+        let title = status.canonical_reason().unwrap_or("Error");
+        let detail = detail.to_string();
         Self { kind: "about:blank", title, status: status.as_u16(), detail, retry_after_secs: 1 }
     }
 
@@ -147,6 +148,7 @@ impl IntoResponse for Problem {
         let status = StatusCode::from_u16(self.status).unwrap_or_default();
         let body = serde_json::to_vec(&self).unwrap_or_default();
         let mut response = (status, body).into_response();
+
         let headers = response.headers_mut();
         headers.insert(CONTENT_TYPE, HeaderValue::from_static(PROBLEM_MEDIA_TYPE));
         if status == StatusCode::UNAUTHORIZED {

@@ -10,12 +10,18 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+/// The balance of one key. It is negative while tokens are reserved in advance.
+struct Bucket {
+    tokens: f64,
+    updated_at: Duration,
+}
+
 /// Token buckets keyed by name.
 pub struct RateLimiter {
     clock: Arc<dyn Clock>,
     per_second: f64,
     burst: f64,
-    buckets: Mutex<BTreeMap<Text, (f64, Duration)>>,
+    buckets: Mutex<BTreeMap<Text, Bucket>>,
 }
 
 impl RateLimiter {
@@ -33,15 +39,18 @@ impl RateLimiter {
     /// that exceeds `max_delay`.
     pub fn reserve(&self, key: &str, max_delay: Duration) -> Result<Duration, Problem> {
         let now = self.clock.now();
-        let refilled = |(tokens, updated_at): (f64, Duration)| {
-            (tokens + now.saturating_sub(updated_at).as_secs_f64() * self.per_second)
-                .min(self.burst)
+        let refilled = |bucket: &Bucket| {
+            let elapsed = now.saturating_sub(bucket.updated_at).as_secs_f64();
+            (bucket.tokens + elapsed * self.per_second).min(self.burst)
         };
+
         let mut buckets = lock(&self.buckets);
         if buckets.len() >= MAX_CALLERS {
-            buckets.retain(|_, bucket| refilled(*bucket) < self.burst);
+            // A full bucket is the same as none.
+            buckets.retain(|_, bucket| refilled(bucket) < self.burst);
         }
-        let tokens = buckets.get(key).map_or(self.burst, |bucket| refilled(*bucket));
+
+        let tokens = buckets.get(key).map_or(self.burst, refilled);
         let delay = (1.0 - tokens).max(0.0) / self.per_second;
         if delay > max_delay.as_secs_f64() {
             let seconds = delay.ceil().max(1.0) as u32;
@@ -51,7 +60,7 @@ impl RateLimiter {
             );
         }
 
-        buckets.insert(key.into(), (tokens - 1.0, now));
+        buckets.insert(key.into(), Bucket { tokens: tokens - 1.0, updated_at: now });
         Ok(Duration::from_secs_f64(delay))
     }
 }

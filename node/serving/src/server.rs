@@ -38,6 +38,10 @@ impl AuthenticatedFlag {
     pub fn set(&self) {
         self.0.store(true, Ordering::Relaxed);
     }
+
+    fn is_set(&self) -> bool {
+        self.0.load(Ordering::Relaxed)
+    }
 }
 
 /// The other end of a connection.
@@ -47,27 +51,36 @@ struct Peer {
     authenticated: AuthenticatedFlag,
 }
 
+struct Connection {
+    authenticated: AuthenticatedFlag,
+    task: AbortHandle,
+}
+
 /// Open connections, oldest first. At the limit, the oldest unauthenticated connection is evicted,
 /// so unauthenticated clients can only displace each other.
 #[derive(Default)]
-struct ConnectionTable(VecDeque<(AuthenticatedFlag, AbortHandle)>);
+struct ConnectionTable {
+    open: VecDeque<Connection>,
+}
 
 impl ConnectionTable {
     /// Evicts a connection if necessary. Returns whether a new one can be accepted.
     fn make_room(&mut self, losses: &Losses) -> bool {
         // Scanning the table for every connection would take quadratic time.
-        if self.0.len() >= MAX_CONNECTIONS.min(self.0.capacity()) {
-            self.0.retain(|(_, task)| !task.is_finished());
-            self.0.reserve(self.0.len());
+        if self.open.len() >= MAX_CONNECTIONS.min(self.open.capacity()) {
+            self.open.retain(|connection| !connection.task.is_finished());
+            self.open.reserve(self.open.len());
         }
-        if self.0.len() < MAX_CONNECTIONS {
+        if self.open.len() < MAX_CONNECTIONS {
             return true;
         }
+
         // Either an old connection is closed, or the new one.
         losses.record(Loss::ApiConnectionDropped, 1);
-        let index = self.0.iter().position(|(flag, _)| !flag.0.load(Ordering::Relaxed));
-        let evicted = index.and_then(|index| self.0.remove(index));
-        evicted.inspect(|(_, task)| task.abort()).is_some()
+        let oldest = self.open.iter().position(|connection| !connection.authenticated.is_set());
+        let Some(evicted) = oldest.and_then(|index| self.open.remove(index)) else { return false };
+        evicted.task.abort();
+        true
     }
 }
 
@@ -80,7 +93,8 @@ pub async fn serve(
     mut shutdown: watch::Receiver<bool>,
     losses: &Losses,
 ) {
-    let (mut tasks, mut connections) = (JoinSet::new(), ConnectionTable::default());
+    let mut tasks = JoinSet::new();
+    let mut connections = ConnectionTable::default();
     loop {
         tokio::select! {
             () = wait_for_shutdown(&mut shutdown) => break,
@@ -94,15 +108,17 @@ pub async fn serve(
                         trusted_proxies: Arc::clone(&trusted_proxies),
                         authenticated: authenticated.clone(),
                     };
-                    let task =
+                    let serving =
                         serve_connection(stream, tls.clone(), app.clone(), peer, shutdown.clone());
-                    connections.0.push_back((authenticated, tasks.spawn(task)));
+                    let task = tasks.spawn(serving);
+                    connections.open.push_back(Connection { authenticated, task });
                 }
                 Ok(_) => {}
                 Err(_) => sleep(ACCEPT_RETRY_DELAY).await,
             },
         }
     }
+
     drop(listener);
     let drain = async { while tasks.join_next().await.is_some() {} };
     // Connections that outlast the grace period are aborted.
@@ -144,11 +160,13 @@ async fn serve_http(
         let client = Client::new(peer.address, request.headers(), &peer.trusted_proxies);
         Client::scope(Some(client), app.call(request))
     });
+
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new())
         .header_read_timeout(HEADER_TIMEOUT)
         .max_buf_size(MAX_HEADER_BYTES);
     let mut connection = std::pin::pin!(http.serve_connection(stream, service).with_upgrades());
+
     // Connection errors are the client's concern and are not logged.
     tokio::select! {
         _ended = connection.as_mut() => {}

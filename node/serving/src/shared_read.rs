@@ -41,13 +41,17 @@ impl<T: Clone> SharedRead<T> {
             let State { value, requested, invalidated } = &*lock(&self.state);
             (value.clone(), requested > invalidated && now < *requested + MAX_AGE)
         };
+
         let value = match known {
             Some(known) if permit.is_err() && is_recent => return Ok(known),
             known => fetch(known).await?,
         };
+
+        // A fetch that started later may have finished first.
         let mut state = lock(&self.state);
         if now >= state.requested {
-            (state.value, state.requested) = (Some(value.clone()), now);
+            state.value = Some(value.clone());
+            state.requested = now;
         }
         Ok(value)
     }

@@ -124,11 +124,17 @@ impl TryFrom<RawCondition> for Condition {
     fn try_from(RawCondition { field, operator, value }: RawCondition) -> Result<Self, String> {
         let is_ordered = matches!(field, Field::Severity | Field::Score | Field::Verdicts);
         let is_equality = matches!(operator, Operator::Eq | Operator::Ne);
-        if !is_equality && is_ordered == (operator == Operator::Contains) {
+        let is_applicable = match operator {
+            Operator::Eq | Operator::Ne => true,
+            Operator::Gt | Operator::Gte | Operator::Lt | Operator::Lte => is_ordered,
+            Operator::Contains => !is_ordered,
+        };
+        if !is_applicable {
             return Err(
                 format!("{operator:?} does not apply to the field {field:?}").to_lowercase()
             );
         }
+
         // A misspelled name would otherwise match nothing, in silence.
         let is_known = |text: &str| match field {
             _ if !is_equality => true,
@@ -141,10 +147,11 @@ impl TryFrom<RawCondition> for Condition {
             let operand = match field {
                 Field::Severity => text.and_then(Severity::parse).map(severity_operand),
                 Field::Score | Field::Verdicts => value.as_f64().map(Operand::Number),
-                _ => text.filter(|it| is_known(it)).map(|it| Operand::Text(it.to_owned())),
+                _ => text.filter(|text| is_known(text)).map(|text| Operand::Text(text.to_owned())),
             };
             operand.ok_or_else(|| format!("invalid value {value} in a filter"))
         };
+
         let values = value.as_array().map_or(std::slice::from_ref(&value), Vec::as_slice);
         Ok(Self { field, operator, values: values.iter().map(operand).collect::<Result<_, _>>()? })
     }
@@ -167,6 +174,7 @@ impl Condition {
             Field::Status => Operand::Text(finding.status),
             Field::Assignee => Operand::Text(&*finding.assignee),
         };
+
         let holds = |value: &Operand<String>| match (&actual, value, self.operator) {
             (Operand::Text(text), Operand::Text(part), Operator::Contains) => text.contains(part),
             (Operand::Text(text), Operand::Text(other), _) => text == other,
@@ -182,7 +190,9 @@ impl Condition {
             }
             _ => false,
         };
-        self.values.iter().any(holds) != (self.operator == Operator::Ne)
+
+        let any_holds = self.values.iter().any(holds);
+        if self.operator == Operator::Ne { !any_holds } else { any_holds }
     }
 }
 
