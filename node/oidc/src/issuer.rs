@@ -67,27 +67,29 @@ impl Issuer {
             RateLimiter::new(Arc::clone(&clock), ISSUER_FETCHES_PER_SECOND, ISSUER_FETCH_BURST);
         let exchange_limiter =
             RateLimiter::new(Arc::clone(&clock), CODE_EXCHANGES_PER_SECOND, CODE_EXCHANGE_BURST);
-        let (refresh_lock, cache, last_contact) = Default::default();
+
         Arc::new(Self {
             settings,
             clock,
             fetch_limiter,
             exchange_limiter,
-            refresh_lock,
-            cache,
-            last_contact,
+            refresh_lock: tokio::sync::Mutex::default(),
+            cache: Mutex::default(),
+            last_contact: Mutex::default(),
         })
     }
 
     /// Returns the signing key named by a token's header, if the issuer has one for that algorithm.
     pub fn key(&self, header: &Header) -> Option<DecodingKey> {
         let matches = |key: &&Jwk| {
-            let (common, encryption_use) = (&key.common, Some(PublicKeyUse::Encryption));
-            let algorithm =
-                common.key_algorithm.is_none_or(|algorithm| algorithm == header.alg.into());
+            let common = &key.common;
             let is_named = header.kid.is_none() || common.key_id == header.kid;
-            is_named && common.public_key_use != encryption_use && algorithm
+            let can_sign = common.public_key_use != Some(PublicKeyUse::Encryption);
+            let has_algorithm =
+                common.key_algorithm.is_none_or(|algorithm| algorithm == header.alg.into());
+            is_named && can_sign && has_algorithm
         };
+
         let cache = lock(&self.cache);
         let keys =
             cache.keys.iter().filter(matches).filter_map(|key| DecodingKey::from_jwk(key).ok());
@@ -121,6 +123,7 @@ impl Issuer {
         if !is_key_unknown && !is_stale {
             return;
         }
+
         let issuer = Arc::clone(self);
         let task = tokio::spawn(async move { issuer.refresh(before).await });
         if is_key_unknown {
@@ -136,10 +139,12 @@ impl Issuer {
         if lock(&self.cache).fetched_at != before || self.fetch_limiter.acquire("").is_err() {
             return;
         }
+
         let settings = self.settings.clone();
         let fetched = platform::task::spawn_waiting(move || fetch_metadata(&settings)).await;
         let fetched = fetched.unwrap_or_else(|error| Err(error.to_string()));
         *lock(&self.last_contact) = Some(fetched.as_ref().map(drop).map_err(String::clone));
+
         match fetched {
             Ok((discovery, keys)) => {
                 let fetched_at = Some(self.clock.now());
@@ -168,16 +173,18 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
     if discovery.issuer != *issuer {
         return Err(format!("`issuer` differs from the provider's, {:?}", discovery.issuer));
     }
-    let others = [
+
+    let endpoints = [
         &discovery.authorization_endpoint,
         &discovery.token_endpoint,
         &discovery.userinfo_endpoint,
     ];
-    for url in others.into_iter().flatten().chain([&discovery.jwks_uri]) {
+    for url in endpoints.into_iter().flatten().chain([&discovery.jwks_uri]) {
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
             return Err(format!("{url:?} needs HTTPS; only a local issuer may use localhost"));
         }
     }
+
     let url = &discovery.jwks_uri;
     let mut keys = get(url, None).map_err(|error| format!("{url}: {error}"))?;
     // Skip keys of unsupported types instead of rejecting the whole set.

@@ -25,7 +25,10 @@ pub fn install() {
     let _already_installed = PROVIDER.install_default().is_err();
 }
 
-struct RingVerifier(Algorithm, DecodingKey);
+struct RingVerifier {
+    algorithm: Algorithm,
+    key: DecodingKey,
+}
 
 fn verifier(algorithm: &Algorithm, key: &DecodingKey) -> Result<Box<dyn JwtVerifier>> {
     let matches_key = matches!(
@@ -37,12 +40,12 @@ fn verifier(algorithm: &Algorithm, key: &DecodingKey) -> Result<Box<dyn JwtVerif
     if !matches_key {
         return Err(ErrorKind::InvalidAlgorithm.into());
     }
-    Ok(Box::new(RingVerifier(*algorithm, key.clone())))
+    Ok(Box::new(RingVerifier { algorithm: *algorithm, key: key.clone() }))
 }
 
 impl JwtVerifier for RingVerifier {
     fn algorithm(&self) -> Algorithm {
-        self.0
+        self.algorithm
     }
 }
 
@@ -51,7 +54,8 @@ impl Verifier<Vec<u8>> for RingVerifier {
         let verify_with = |algorithm: &'static dyn VerificationAlgorithm, key: &[u8]| {
             UnparsedPublicKey::new(algorithm, key).verify(message, signature)
         };
-        let verified = match (self.0, self.1.kind()) {
+
+        let verified = match (self.algorithm, self.key.kind()) {
             (Algorithm::EdDSA, DecodingKeyKind::SecretOrDer(key)) => verify_with(&ED25519, key),
             (Algorithm::ES256, DecodingKeyKind::SecretOrDer(key)) => {
                 verify_with(&ECDSA_P256_SHA256_FIXED, key)

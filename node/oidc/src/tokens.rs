@@ -35,7 +35,9 @@ pub fn is_jwt(secret: &str) -> bool {
 /// Returns whether `name` has the suffix that marks an OIDC user.
 pub fn is_oidc_user(name: &str) -> bool {
     let suffix = name.rsplit_once('~').map(|(_, suffix)| suffix);
-    suffix.is_some_and(|m| m.len() == SUFFIX_DIGITS && m.chars().all(|c| c.is_ascii_hexdigit()))
+    suffix.is_some_and(|suffix| {
+        suffix.len() == SUFFIX_DIGITS && suffix.chars().all(|c| c.is_ascii_hexdigit())
+    })
 }
 
 /// Decodes a token's header without verifying the token.
@@ -46,6 +48,35 @@ pub fn parse_header(token: &str) -> Result<Header, Problem> {
     let header =
         decode_header(token).ok().filter(|header| ACCEPTED_ALGORITHMS.contains(&header.alg));
     header.ok_or_else(|| Problem::unauthorized("expected a JWT signed with EdDSA, ES256 or RS256"))
+}
+
+/// Explains why a token for `audience` is invalid.
+fn describe_rejection(error: &ErrorKind, audience: &str) -> String {
+    match error {
+        ErrorKind::InvalidSignature => "invalid token signature".into(),
+        ErrorKind::ExpiredSignature => "the token has expired".into(),
+        ErrorKind::ImmatureSignature => {
+            "the token is not valid yet; compare the node and issuer clocks".into()
+        }
+        ErrorKind::InvalidIssuer => "the token is from another issuer".into(),
+        ErrorKind::InvalidAudience => format!("invalid audience: `aud` must be {audience}"),
+        ErrorKind::MissingRequiredClaim(claim) => format!("the token has no `{claim}`"),
+        _ => "the token is malformed".into(),
+    }
+}
+
+/// Explains why the token's `claim` gives the user `name` no access.
+fn describe_missing_group(name: &str, claims: &Value, claim: &str) -> String {
+    // Entra ID replaces the claim by a reference if it would list too many groups.
+    let is_overage = claims["_claim_names"].get(claim).is_some() || claims["hasgroups"] == true;
+    if is_overage {
+        format!(
+            "{name} is in more groups than the issuer puts into a token; assign app roles \
+             and set `claim = \"roles\"`, or emit only the groups assigned to Watchfire"
+        )
+    } else {
+        format!("{name} is in no group that has access (token claim `{claim}`)")
+    }
 }
 
 impl Issuer {
@@ -71,6 +102,7 @@ impl Issuer {
                 "access tokens are disabled; set `audience` under [api.openid]",
             ));
         };
+
         let claims = self.verify(token, &header, audience)?;
         if claims.get("cnf").is_some() {
             return Err(Problem::unauthorized("proof-of-possession tokens are not supported"));
@@ -86,27 +118,17 @@ impl Issuer {
         self.discovery()?;
         let unknown = "unknown signing key: the token's key is not among the OIDC issuer's keys";
         let key = self.key(header).ok_or_else(|| Problem::unauthorized(unknown))?;
+
         let mut validation = Validation::new(header.alg);
         validation.set_issuer(&[&self.settings.issuer]);
         validation.set_audience(&[audience]);
         validation.set_required_spec_claims(&REQUIRED_CLAIMS);
-        (validation.leeway, validation.validate_nbf) = (MAX_CLOCK_SKEW_SECS, true);
-        let claims = decode::<Value>(token, &key, &validation).map_err(|error| {
-            Problem::unauthorized(match error.kind() {
-                ErrorKind::InvalidSignature => "invalid token signature".into(),
-                ErrorKind::ExpiredSignature => "the token has expired".into(),
-                ErrorKind::ImmatureSignature => {
-                    "the token is not valid yet; compare the node and issuer clocks".into()
-                }
-                ErrorKind::InvalidIssuer => "the token is from another issuer".into(),
-                ErrorKind::InvalidAudience => {
-                    format!("invalid audience: `aud` must be {audience}")
-                }
-                ErrorKind::MissingRequiredClaim(claim) => format!("the token has no `{claim}`"),
-                _ => "the token is malformed".into(),
-            })
-        })?;
-        let claims = claims.claims;
+        validation.leeway = MAX_CLOCK_SKEW_SECS;
+        validation.validate_nbf = true;
+
+        let claims = decode::<Value>(token, &key, &validation)
+            .map_err(|error| Problem::unauthorized(describe_rejection(error.kind(), audience)))?
+            .claims;
         if !claims["iat"].is_number() || claims["sub"] == "" {
             return Err(Problem::unauthorized("the token has no `iat` or no `sub`; it needs both"));
         }
@@ -127,18 +149,9 @@ impl Issuer {
         if access.users().get(&name).is_some_and(|person| person.locked) {
             return Err(Problem::forbidden(format!("user {name} is disabled")));
         }
+
         let Some(group) = self.find_group(claims, tenant) else {
-            let claim = &self.settings.claim;
-            // Entra ID replaces the claim by a reference if it would list too many groups.
-            let is_overage =
-                claims["_claim_names"].get(claim).is_some() || claims["hasgroups"] == true;
-            let detail = match is_overage {
-                true => format!(
-                    "{name} is in more groups than the issuer puts into a token; assign app roles \
-                     and set `claim = \"roles\"`, or emit only the groups assigned to Watchfire"
-                ),
-                false => format!("{name} is in no group that has access (token claim `{claim}`)"),
-            };
+            let detail = describe_missing_group(&name, claims, &self.settings.claim);
             return Err(Problem::forbidden(detail));
         };
         let regions = region_set(&group.regions);
@@ -155,12 +168,13 @@ impl Issuer {
         if let Some(name) = access.users().keys().find(|name| name.ends_with(&suffix)) {
             return name.clone();
         }
+
         let display_name =
             NAME_CLAIMS.iter().find_map(|claim| claims[claim].as_str()).unwrap_or_default();
         let is_allowed = |c: &char| c.is_alphanumeric() || "@.-_+".contains(*c);
         let display_name: String = display_name.chars().filter(is_allowed).collect();
-        format!("{}{suffix}", &display_name[..display_name.floor_char_boundary(MAX_NAME_BYTES)])
-            .into()
+        let end = display_name.floor_char_boundary(MAX_NAME_BYTES);
+        format!("{}{suffix}", &display_name[..end]).into()
     }
 
     /// Returns the first configured group of a tenant that the claims include.
@@ -168,13 +182,14 @@ impl Issuer {
         let claim = &self.settings.claim;
         let value = claims.get(claim).or_else(|| claims.pointer(claim))?;
         let is_member = |group: &&GroupMapping| match value {
-            Value::Array(all) => all.iter().any(|one| *one == *group.name),
+            Value::Array(names) => names.iter().any(|name| *name == *group.name),
             // Scopes are a space-separated list, whereas a group name may contain spaces.
-            Value::String(all) if claim == "scope" || claim == "scp" => {
-                all.split(' ').any(|one| one == group.name)
+            Value::String(names) if claim == "scope" || claim == "scp" => {
+                names.split(' ').any(|name| name == group.name)
             }
-            one => *one == *group.name,
+            name => *name == *group.name,
         };
-        self.settings.groups.iter().filter(|it| it.applies_to(tenant)).find(is_member)
+
+        self.settings.groups.iter().filter(|group| group.applies_to(tenant)).find(is_member)
     }
 }
