@@ -77,8 +77,11 @@ impl AnalysisRequest {
         if !body.trim_ascii_start().starts_with(b"{") {
             return Ok(None);
         }
+
         match serde_json::from_slice::<Self>(body) {
-            Ok(request) if request.user_id.as_ref().is_some_and(|it| it.len() > MAX_USER_BYTES) => {
+            Ok(request)
+                if request.user_id.as_ref().is_some_and(|user| user.len() > MAX_USER_BYTES) =>
+            {
                 Err(Problem::invalid(format!("`userId` exceeds {MAX_USER_BYTES} bytes")))
             }
             Ok(request) => Ok(Some(request)),
@@ -97,14 +100,23 @@ impl AnalysisRequest {
                 let mut fields = fields.clone();
                 if fields.contains_key("sourceIp") || fields.contains_key("eventType") {
                     fields.entry("timestamp").or_insert_with(|| text::time(now).into());
-                    let user = self.user_id.as_deref();
-                    user.map(|user| fields.entry("userId").or_insert_with(|| user.into()));
+                    if let Some(user) = self.user_id.as_deref() {
+                        fields.entry("userId").or_insert_with(|| user.into());
+                    }
                 }
                 Value::Object(fields).to_string()
             }
         };
         join_lines(self.events.iter().map(line)).map_err(too_many_records)
     }
+}
+
+/// What remains of an [`AnalysisRequest`] once its records have become lines.
+#[derive(Default)]
+struct RequestContext {
+    user: Option<String>,
+    /// Identifies a retry, whose lines would differ by the timestamps that are filled in.
+    fingerprint: Option<blake3::Hash>,
 }
 
 /// The results for the submitted records.
@@ -172,18 +184,22 @@ impl ApiState {
         let now = self.wall();
         let convert = move |body: &[u8]| match AnalysisRequest::parse(body)? {
             Some(request) => {
-                Ok((request.to_lines(now)?, (request.user_id, Some(blake3::hash(body)))))
+                let lines = request.to_lines(now)?;
+                let fingerprint = Some(blake3::hash(body));
+                Ok((lines, RequestContext { user: request.user_id, fingerprint }))
             }
-            None => Ok((body.to_vec(), (None, None))),
+            None => Ok((body.to_vec(), RequestContext::default())),
         };
-        let (user, fingerprint) = upload.convert(convert).await?;
+        let RequestContext { user, fingerprint } = upload.convert(convert).await?;
         upload.fingerprint = fingerprint;
+
         let mut response = DetectionResponse::default();
         if !upload.records.is_empty() {
             response = self.analyze_records(upload, kind).await?;
         } else if user.is_some() {
             require_permission(caller, Permission::Read)?;
         }
+
         if let Some(user) = user {
             let can_read = caller.role.allows(Permission::Read);
             response.user = Some(self.assess(user, &response.results, can_read).await?);
@@ -200,13 +216,16 @@ impl ApiState {
         let mut lines = upload.records.split_inclusive(|byte| *byte == b'\n');
         upload.wants_scores = lines.nth(MAX_SCORED_EVENTS).is_none();
         let outcome = logs::analyze(&upload, Durability::Local).await?;
+
         let (mut records, mut results) = tokio::try_join!(
             cluster.findings_since(&outcome.start),
             cluster.event_scores(&outcome)
         )?;
+
         let results_omitted = outcome.counts.events.saturating_sub(results.len() as u64);
         records.retain(|record| kind.includes(&record.entity, record.class));
         results.retain(|event| includes_class(kind, event));
+
         let findings: Vec<_> = records.iter().map(ReplicatedFinding::to_finding).collect();
         let filings =
             if findings.is_empty() { Default::default() } else { self.findings.filings().await? };
@@ -222,6 +241,20 @@ impl ApiState {
         })
     }
 
+    /// Returns an account's stored profile, and its most severe open findings.
+    async fn load_account(
+        &self,
+        user_id: &str,
+    ) -> Result<(Option<AccountProfile>, Vec<ReplicatedFinding>), Problem> {
+        let term = format!("user:\"{}\"", user_id.replace('"', ""));
+        let search = admin::query::Query::parse(&term, self.wall()).map_err(Problem::invalid)?;
+        let open = FindingQuery { open: true, limit: MAX_ACCOUNT_FINDINGS, ..Default::default() };
+
+        let found = self.findings.search(open, &search);
+        let (profile, found) = tokio::try_join!(self.cluster()?.account_profile(user_id), found)?;
+        Ok((profile, found.records))
+    }
+
     /// Assesses an account by `events`, and by what the cluster knows if the caller `can_read`.
     async fn assess(
         &self,
@@ -229,23 +262,17 @@ impl ApiState {
         events: &[ScoredEvent],
         can_read: bool,
     ) -> Result<AccountAssessment, Problem> {
-        let (mut profile, mut records) = (None, Vec::new());
-        if can_read {
-            let term = format!("user:\"{}\"", user_id.replace('"', ""));
-            let search =
-                admin::query::Query::parse(&term, self.wall()).map_err(Problem::invalid)?;
-            let open =
-                FindingQuery { open: true, limit: MAX_ACCOUNT_FINDINGS, ..Default::default() };
-            let found = self.findings.search(open, &search);
-            let (stored, found) =
-                tokio::try_join!(self.cluster()?.account_profile(&user_id), found)?;
-            (profile, records) = (stored, found.records);
-        }
-        let is_own =
-            |it: &&ScoredEvent| it.user_id.iter().any(|it| it.eq_ignore_ascii_case(&user_id));
+        let (profile, records) =
+            if can_read { self.load_account(&user_id).await? } else { (None, Vec::new()) };
+
+        let is_own = |event: &&ScoredEvent| {
+            event.user_id.as_ref().is_some_and(|user| user.eq_ignore_ascii_case(&user_id))
+        };
         let own = events.iter().filter(is_own);
         let risks = own.clone().filter_map(|event| Some(event.deviation.as_ref()?.risk));
-        let risk = risks.fold(profile.as_ref().map_or(0.0, |it| it.risk(self.wall())), f32::max);
+        let risk =
+            risks.fold(profile.as_ref().map_or(0.0, |profile| profile.risk(self.wall())), f32::max);
+
         let severities = records.iter().map(ReplicatedFinding::effective_severity);
         let by_findings = match severities.chain(own.filter_map(|event| event.severity)).max() {
             Some(Severity::Critical) => RiskLevel::Critical,
@@ -253,6 +280,7 @@ impl ApiState {
             Some(Severity::Medium) => RiskLevel::Medium,
             _ => RiskLevel::Low,
         };
+
         let risk_level = RiskLevel::from_risk(risk).max(by_findings).name();
         let findings = records.iter().map(FindingView::from).collect();
         Ok(AccountAssessment { user_id, risk_level, risk, profile, findings })

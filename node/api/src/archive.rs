@@ -50,6 +50,7 @@ async fn search_events(
     Search::new(&request, api.wall()).map_err(Problem::invalid)?;
     // The audit entry has room only for the beginning of the query.
     tracing::info!(target: "audit", query = ?request.query, "audit: search");
+
     request.timeout_secs = request.timeout_secs.map(|secs| secs.min(MAX_TIMEOUT_SECS));
     let found = api.cluster()?.search(&request).await?;
     if headers.get(ACCEPT).is_some_and(|kind| kind == "text/csv") {
@@ -92,6 +93,7 @@ async fn backtest_rule(
         require_permission(&caller, Permission::Write(Resource::Playbooks))?;
     }
     TimeRange::parse(since.as_deref(), until.as_deref(), api.wall()).map_err(Problem::invalid)?;
+
     let subject = api.rule_catalog().await?.subject(&id, yaml.as_deref())?;
     let request = BacktestRequest { subject, since, until, timeout_secs: None };
     Ok(Json(api.cluster()?.backtest(&request).await?))

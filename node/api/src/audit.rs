@@ -67,13 +67,14 @@ pub async fn audit(
     api: SharedState,
     Query(AuditQuery { after }): Query<AuditQuery>,
 ) -> Result<Json<AuditEntries>, Problem> {
-    Ok(Json(api.control.read(|log| {
+    let entries = api.control.read(|log| {
         let (before, entries) = log.audit().after(after);
         let before = blake3::Hash::from_bytes(before).to_hex().to_string();
         let entries =
             entries.map(|(number, entry, link)| AuditLine::new(number, entry, link)).collect();
         AuditEntries { before, entries, count: log.audit().count(), spooled: api.spooled_audit() }
-    })?))
+    })?;
+    Ok(Json(entries))
 }
 
 /// The current error writing the audit file, if any.
@@ -83,7 +84,9 @@ pub struct AuditFileHealth(Mutex<Option<String>>);
 impl AuditFileHealth {
     pub(super) fn set(&self, problem: Option<String>) {
         let mut current = lock(&self.0);
-        if let Some(problem) = problem.as_ref().filter(|_| *current != problem) {
+        if *current != problem
+            && let Some(problem) = &problem
+        {
             tracing::warn!(problem, "failed to write the audit file");
         }
         *current = problem;
@@ -119,7 +122,8 @@ pub(super) fn is_triage(path: &str) -> bool {
 pub(super) fn is_export(uri: &axum::http::Uri) -> bool {
     let is_report = matches!(uri.path(), "/api/v1/report" | "/api/v1/evidence");
     let query = Query::<std::collections::BTreeMap<String, String>>::try_from_uri(uri);
-    let is_file = query.is_ok_and(|query| query.get("format").is_some_and(|it| it != "json"));
+    let is_file =
+        query.is_ok_and(|query| query.get("format").is_some_and(|format| format != "json"));
     let is_timeline = is_triage(uri.path()) && uri.path().ends_with("/timeline");
     uri.path() == "/api/threat/export" || is_timeline || is_report && is_file
 }
@@ -127,30 +131,38 @@ pub(super) fn is_export(uri: &axum::http::Uri) -> bool {
 /// Returns the action and the detail of a request. Passwords and channel secrets are redacted, and
 /// so are comments and pinned events, which can be erased.
 pub(super) fn describe_request(request: &Parts, body: &[u8]) -> (String, String) {
-    let (method, path) = (&request.method, request.uri.path());
-    let detail = match path {
-        _ if is_triage(path) && path.contains("/comments") => {
-            return (format!("{method} {path}"), "comment text omitted".into());
-        }
-        _ if is_triage(path) && path.ends_with("/pins") => "event omitted".into(),
-        _ if path.ends_with("/password") => "password redacted".into(),
-        _ if let Some(detail) = super::integrations::audit_detail(path, body) => detail,
-        _ if path.starts_with(notify::CHANNELS_PATH)
-            && (method == "PUT" || !path.ends_with("/replay")) =>
-        {
-            notify::audit_detail(body)
-        }
-        _ if path.starts_with(responses::RUNS_PATH) => responses::audit_detail(body),
-        _ => shorten(body, is_triage(path)),
-    };
-    (format!("{method} {}", request.uri), detail)
+    let path = request.uri.path();
+    if is_triage(path) && path.contains("/comments") {
+        return (format!("{} {path}", request.method), "comment text omitted".into());
+    }
+    (format!("{} {}", request.method, request.uri), describe_body(request, body))
+}
+
+fn describe_body(request: &Parts, body: &[u8]) -> String {
+    let path = request.uri.path();
+    let may_define_channel = path.starts_with(notify::CHANNELS_PATH)
+        && (request.method == "PUT" || !path.ends_with("/replay"));
+
+    if is_triage(path) && path.ends_with("/pins") {
+        "event omitted".into()
+    } else if path.ends_with("/password") {
+        "password redacted".into()
+    } else if let Some(detail) = super::integrations::audit_detail(path, body) {
+        detail
+    } else if may_define_channel {
+        notify::audit_detail(body)
+    } else if path.starts_with(responses::RUNS_PATH) {
+        responses::audit_detail(body)
+    } else {
+        shorten(body, is_triage(path))
+    }
 }
 
 /// Returns a body as text. A long one is truncated and followed by its hash. A JSON object's short
 /// fields come first, so that a list of IDs does not displace the change itself.
 fn shorten(body: &[u8], is_triage: bool) -> String {
     let json = Some(body).filter(|body| body.len() <= MAX_BODY_BYTES);
-    let text = match json.and_then(|it| serde_json::from_slice::<Map<String, Value>>(it).ok()) {
+    let text = match json.and_then(|json| serde_json::from_slice::<Map<String, Value>>(json).ok()) {
         Some(mut object) => {
             // These routes reject a comment, but only after it would have been recorded.
             object.retain(|name, _| !(is_triage && matches!(&**name, "comment" | "text")));
@@ -161,11 +173,14 @@ fn shorten(body: &[u8], is_triage: bool) -> String {
         }
         None => String::from_utf8_lossy(&body[..body.len().min(MAX_AUDIT_TEXT_BYTES)]).into(),
     };
+
     let text = visible(&text);
     if text.len() < MAX_AUDIT_TEXT_BYTES {
         return text;
     }
-    let (bytes, hash) = (body.len(), blake3::hash(body).to_hex());
+
+    let bytes = body.len();
+    let hash = blake3::hash(body).to_hex();
     let end = format!("… ({bytes} bytes, BLAKE3 {hash})");
     let prefix = &text[..text.floor_char_boundary(MAX_AUDIT_TEXT_BYTES - end.len())];
     format!("{prefix}{end}")
@@ -181,6 +196,7 @@ impl ApiState {
         if let Some(client) = Client::current() {
             detail = format!("{detail}{CLIENT_NOTE}{})", client.address).into();
         }
+
         let action = truncate(&visible(action));
         let action =
             action[..action.floor_char_boundary(MAX_AUDIT_ENTRY_BYTES - detail.len())].into();
@@ -213,7 +229,8 @@ impl ApiState {
     pub(super) async fn audit_failure(&self, entry: AuditEntry, outcome: &str, is_triage: bool) {
         // A client that retries other changes must not use up the room for triage.
         if is_triage || self.spooled_audit() < SPOOL_CAPACITY / 2 {
-            let detail = format!("{outcome}: {}", split_client(&entry.detail).0);
+            let (request_detail, _) = split_client(&entry.detail);
+            let detail = format!("{outcome}: {request_detail}");
             let failure = self.audit_entry(&entry.actor, &entry.action, &detail);
             // Best effort: the first entry already records the attempt.
             let _ = self.record_audit(AuditEntry { at: entry.at, ..failure }, true).await;
@@ -240,6 +257,7 @@ impl ApiState {
         });
         let lines: Vec<AuditLine> = lines.unwrap_or_default();
         let (Some(first), Some(last)) = (lines.first(), lines.last()) else { return };
+
         if let Some(file) = &self.audit_file
             && let Err(error) = file.append(&lines)
         {
@@ -247,6 +265,7 @@ impl ApiState {
             return self.audit_file_problem.set(Some(error.to_string()));
         }
         self.audit_file_problem.set(None);
+
         // A new node is not expected to have the entries from before it joined.
         if *last_number > 0 {
             let missing = first.number.saturating_sub(*last_number + 1);

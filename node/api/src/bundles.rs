@@ -25,8 +25,11 @@ use utoipa::{IntoParams, ToSchema};
 )]
 pub async fn bundles(api: SharedState) -> Result<Json<RolloutOverview>, Problem> {
     let Rollouts { nodes, latest } = api.cluster()?.rollouts().await?;
-    let node =
-        |it: RolloutStatus| NodeRollout { uses: it.uses, assigned: it.assigned, bundle: it.bundle };
+    let node = |status: RolloutStatus| NodeRollout {
+        uses: status.uses,
+        assigned: status.assigned,
+        bundle: status.bundle,
+    };
     let RolloutStatus { active, epoch, bundles, playbooks, .. } = latest;
     Ok(Json(RolloutOverview { active, epoch, bundles, playbooks, nodes: by_node(nodes, node) }))
 }
@@ -109,6 +112,7 @@ pub async fn register(
     let signature = signature.map(|text| text.parse()).transpose();
     let signature =
         signature.map_err(|reason| Problem::bad_request(format!("signature: {reason}")))?;
+
     let version =
         api.cluster()?.register_bundle(&bundle, signature, auto).await.map_err(unprocessable)?;
     Ok((StatusCode::CREATED, Json(RegisteredBundle { version })))
@@ -168,6 +172,7 @@ pub async fn step(
         (BundleStage::RolledBack, None) => Ok(BundleStep::Rollback),
     };
     let step = step.map_err(Problem::invalid)?;
+
     let cluster = api.cluster()?;
     let rollouts = cluster.rollouts().await?;
     let description = rollouts.plan(version, &step)?;

@@ -40,6 +40,7 @@ pub async fn wrap_request(State(losses): State<Losses>, request: Request, next: 
             Problem::unavailable(detail).into_response()
         }
     };
+
     match response.status() {
         StatusCode::TOO_MANY_REQUESTS => losses.record(Loss::ApiRateLimited, 1),
         StatusCode::PAYLOAD_TOO_LARGE => losses.record(Loss::ApiBodyTooLarge, 1),
@@ -69,6 +70,7 @@ async fn normalize_error(response: Response) -> Response {
     if !(status.is_client_error() || status.is_server_error()) || !is_text {
         return response;
     }
+
     let text = to_bytes(response.into_body(), MAX_ERROR_BYTES).await.unwrap_or_default();
     Problem::new(status, String::from_utf8_lossy(&text)).into_response()
 }

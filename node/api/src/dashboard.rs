@@ -95,6 +95,7 @@ async fn cluster_performance(
     let (mut statuses, mut by_node) = tokio::try_join!(cluster.statuses(), cluster.performance())?;
     statuses.retain(|name, _| members.contains(name));
     by_node.retain(|name, _| members.contains(name));
+
     Ok(Performance {
         events_per_second: by_node.values().map(|node| node.events_per_second).sum(),
         latency_p95_ms: by_node.values().filter_map(|node| node.latency_p95_ms).reduce(f64::max),
@@ -126,6 +127,7 @@ pub async fn metrics(
     let subject = |measure| Subject { region: region.clone(), ..Subject::all(measure) };
     let sum = |measure, hours| history.counts(&subject(measure), hours).sum::<u64>();
     let day = |measure| sum(measure, now + 1 - HOURS_PER_DAY..now + 1);
+
     let open = FindingQuery { open: true, limit: TOP_COUNT as u32, ..FindingQuery::default() };
     let open = api.findings.list(open).await?;
     let incidents = api.incident_list().await?;
@@ -133,6 +135,7 @@ pub async fn metrics(
     for incident in incidents.open() {
         *by_severity.entry(severity_name(incident.summary.severity)).or_default() += 1;
     }
+
     let performance_metrics = match api.findings.cluster() {
         Some(cluster) => cluster_performance(cluster, &members).await?,
         // A standalone `detect` run is a single node.
@@ -145,6 +148,7 @@ pub async fn metrics(
             ..Performance::default()
         },
     };
+
     Ok(Json(DashboardMetrics {
         real_time_stats: Statistics {
             events: day(Measure::Events(None)),

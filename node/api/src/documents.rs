@@ -36,7 +36,7 @@ pub async fn documents(
     // Notification channels are documents too, but have their own routes.
     let all = api.cluster()?.documents().await?.into_iter().filter(|(name, _)| is_valid_name(name));
     let summaries =
-        all.map(|(name, it)| (name, DocumentSummary { by: it.by, problem: it.problem }));
+        all.map(|(name, view)| (name, DocumentSummary { by: view.by, problem: view.problem }));
     Ok(Json(summaries.collect()))
 }
 
@@ -82,6 +82,7 @@ pub async fn put_document(
         let detail = format!("invalid name {name:?}: expected rules.json or indicators/NAME.jsonl");
         return Err(Problem::invalid(detail));
     }
+
     let cluster = api.cluster()?;
     let current_version = cluster.documents().await?.get(&name).map(|view| view.version);
     cluster.put_document(&name, current_version, &text).await.map_err(unprocessable)?;

@@ -9,8 +9,8 @@ use axum::body::Body;
 use axum::extract::Path;
 use axum::http::{HeaderMap, StatusCode};
 use axum::{Extension, Json};
-use coordination::control_log::Command;
 use coordination::control_log::access::{AccessToken, AuthenticatedCaller, TokenId, TokenKind};
+use coordination::control_log::{Command, CommandReply};
 use std::sync::Arc;
 use uplink::protocol::{self, MAX_REPORT_BYTES};
 use uplink::{EdgeHub, EdgeStatus, EdgeToken};
@@ -81,14 +81,17 @@ async fn join(
     let hash = <[u8; 32]>::try_from(&*read_body(body, 32).await?);
     let id =
         TokenId(hash.map_err(|_| Problem::bad_request("the body must be a hash of 32 bytes"))?);
+
     let invitation = extract_secret(&headers, &api.cookie).unwrap_or_default();
     api.audit(&caller, "POST /api/v1/uplink/join", format!("joined with key {id}")).await?;
     // Of concurrent requests, only the one that ends the invitation gets a key.
-    let ended = api.control.propose(Command::EndPass(TokenId::from_secret(invitation.as_bytes())));
-    if ended.await? != coordination::control_log::CommandReply::Done {
+    let invitation = TokenId::from_secret(invitation.as_bytes());
+    if api.control.propose(Command::EndPass(invitation)).await? != CommandReply::Done {
         return Err(Problem::conflict("the token has already been used"));
     }
-    let (since, lifetime) = (api.wall(), f64::from(*KEY_DAYS.end()) * SECS_PER_DAY);
+
+    let since = api.wall();
+    let lifetime = f64::from(*KEY_DAYS.end()) * SECS_PER_DAY;
     let pass = AccessToken {
         kind: TokenKind::Key,
         name: name.into(),
@@ -123,8 +126,9 @@ async fn report(
     let report = protocol::decode(&read_body(body, MAX_REPORT_BYTES).await?).map_err(|error| {
         Problem::bad_request(format!("{error}; upgrade the cluster before its edge nodes"))
     })?;
-    protocol::encode(&hub.accept(&caller.name, report).await.map_err(unavailable)?)
-        .map_err(unavailable)
+
+    let reply = hub.accept(&caller.name, report).await.map_err(unavailable)?;
+    protocol::encode(&reply).map_err(unavailable)
 }
 
 /// Download rules or models for an edge node

@@ -26,7 +26,15 @@ use utoipa::IntoParams;
 /// The reconnection delay advertised to clients.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
-const TOPICS: [&str; 2] = ["finding", "audit"];
+const FINDING_TOPIC: &str = "finding";
+const TOPICS: [&str; 2] = [FINDING_TOPIC, "audit"];
+
+/// The type and the field conditions of a WebSocket channel.
+#[derive(Debug, Default)]
+pub struct ChannelSelection {
+    pub kind: ChannelType,
+    pub conditions: Vec<Condition>,
+}
 
 /// Selects the events of a stream.
 #[derive(Debug, Default, Deserialize, IntoParams)]
@@ -51,7 +59,7 @@ pub struct StreamQuery {
     /// Only WebSocket channels have a type and conditions.
     #[serde(skip)]
     #[param(ignore)]
-    pub selection: (ChannelType, Vec<Condition>),
+    pub selection: ChannelSelection,
 }
 
 /// A parsed and validated stream query.
@@ -60,33 +68,46 @@ pub struct StreamFilter {
     severity: Severity,
     classes: Option<Vec<FindingClass>>,
     entity: Option<String>,
-    selection: (ChannelType, Vec<Condition>),
+    selection: ChannelSelection,
     search: Option<selection::Query>,
     excluded_audience: Audience,
 }
 
+fn split_list(list: &str) -> impl Iterator<Item = &str> {
+    list.split(',').map(str::trim)
+}
+
+fn parse_topic(name: &str) -> Result<String, Problem> {
+    if !TOPICS.contains(&name) {
+        let known = TOPICS.join(" or ");
+        return Err(Problem::bad_request(format!("unknown topic {name:?}; use {known}")));
+    }
+    Ok(name.to_owned())
+}
+
+fn parse_class(name: &str) -> Result<FindingClass, Problem> {
+    FindingClass::ALL.into_iter().find(|class| class.name() == name).ok_or_else(|| {
+        let known = FindingClass::ALL.map(FindingClass::name).join(", ");
+        Problem::bad_request(format!("unknown class {name:?}; available: {known}"))
+    })
+}
+
 impl StreamFilter {
     fn from_query(query: StreamQuery, now: Timestamp) -> Result<Self, Problem> {
-        let split_list = |all: &Option<String>| -> Option<Vec<String>> {
-            Some(all.as_ref()?.split(',').map(|one| one.trim().to_owned()).collect())
-        };
-        let (kind, conditions) = &query.selection;
+        let ChannelSelection { kind, conditions } = &query.selection;
         let search = query.q.as_deref().map(|text| selection::Query::parse_standing(text, now));
         let search = search.transpose().map_err(Problem::bad_request)?;
+
         let is_findings_only =
             search.is_some() || *kind != ChannelType::Custom || !conditions.is_empty();
-        let topics = split_list(&query.topics).or(is_findings_only.then(|| vec![TOPICS[0].into()]));
-        if let Some(other) = topics.iter().flatten().find(|one| !TOPICS.contains(&one.as_str())) {
-            let known = TOPICS.join(" or ");
-            return Err(Problem::bad_request(format!("unknown topic {other:?}; use {known}")));
-        }
-        let class = |name: String| {
-            FindingClass::ALL.into_iter().find(|class| class.name() == name).ok_or_else(|| {
-                let known = FindingClass::ALL.map(FindingClass::name).join(", ");
-                Problem::bad_request(format!("unknown class {name:?}; available: {known}"))
-            })
+        let topics = match &query.topics {
+            Some(list) => Some(split_list(list).map(parse_topic).collect::<Result<_, _>>()?),
+            None if is_findings_only => Some(vec![FINDING_TOPIC.into()]),
+            None => None,
         };
-        let classes = split_list(&query.class).map(|all| all.into_iter().map(class).collect());
+        let classes =
+            query.class.as_deref().map(|list| split_list(list).map(parse_class).collect());
+
         // A group has no single entity, so filters on findings need each one separately.
         let is_by_entity = matches!(kind, ChannelType::Behavior | ChannelType::Network);
         let is_ungrouped = query.unfold
@@ -94,6 +115,7 @@ impl StreamFilter {
             || query.entity.is_some()
             || is_by_entity
             || !conditions.is_empty();
+
         Ok(Self {
             topics,
             severity: query.severity.as_deref().map_or(Ok(Severity::ALL[0]), parse_severity)?,
@@ -106,11 +128,12 @@ impl StreamFilter {
     }
 
     pub fn matches(&self, event: &StreamEvent) -> bool {
-        let topic = if event.class.is_some() { TOPICS[0] } else { event.name };
-        let class = |class| self.classes.as_ref().is_none_or(|all| all.contains(&class));
+        let topic = if event.class.is_some() { FINDING_TOPIC } else { event.name };
+        let class = |class| self.classes.as_ref().is_none_or(|classes| classes.contains(&class));
+
         event.audience != self.excluded_audience
             && (event.audience != Audience::Searching || self.search.is_some())
-            && self.topics.as_ref().is_none_or(|all| all.iter().any(|one| one == topic))
+            && self.topics.as_ref().is_none_or(|topics| topics.iter().any(|name| name == topic))
             && event.severity >= self.severity
             && event.class.is_none_or(class)
             && event.finding.as_ref().is_none_or(|finding| self.matches_finding(finding))
@@ -120,14 +143,15 @@ impl StreamFilter {
         let Some((search, record)) = self.search.as_ref().zip(event.record.as_ref()) else {
             return true;
         };
+
         let replica = api.replica.get().and_then(Weak::upgrade);
-        let filings = replica.as_ref().map(|it| it.filings());
-        let filing = filings.as_ref().and_then(|it| it.all().get(&record.id));
+        let filings = replica.as_ref().map(|replica| replica.filings());
+        let filing = filings.as_ref().and_then(|filings| filings.all().get(&record.id));
         search.matches(record, filing)
     }
 
     fn matches_finding(&self, finding: &FindingFacts) -> bool {
-        let (kind, conditions) = &self.selection;
+        let ChannelSelection { kind, conditions } = &self.selection;
         self.entity.as_ref().is_none_or(|part| finding.name.contains(part))
             && kind.includes(&finding.entity, finding.class)
             && conditions.iter().all(|condition| condition.matches(finding))
@@ -162,8 +186,9 @@ impl StreamCursor {
         last_event_id: Option<String>,
     ) -> Result<Self, Problem> {
         let after = last_event_id.or(query.after.take());
-        let (filter, next) =
-            (StreamFilter::from_query(query, api.wall())?, *api.hub.subscribe().borrow());
+        let filter = StreamFilter::from_query(query, api.wall())?;
+        let next = *api.hub.subscribe().borrow();
+
         let mut cursor = Self { filter, next, pending: None };
         if let Some(id) = after {
             match id.parse().ok().and_then(|position| api.hub.resume(&position)) {
@@ -184,9 +209,11 @@ impl StreamCursor {
         if let Some(first) = self.pending.take() {
             return Some(first);
         }
+
         let before = self.next;
-        let matches =
-            |it: &StreamEvent| self.filter.matches(it) && self.filter.matches_search(it, api);
+        let matches = |event: &StreamEvent| {
+            self.filter.matches(event) && self.filter.matches_search(event, api)
+        };
         let (missed, found) =
             api.hub.next_matching(&mut self.next, self.filter.search.is_some(), matches);
         if missed > 0 {
@@ -196,6 +223,7 @@ impl StreamCursor {
             let data = json!({ "missed": missed, "snapshot": "/api/v1/findings" }).to_string();
             return Some(self.control_message(api, "lagged", &data));
         }
+
         let (number, event) = found?;
         let id = api.hub.position(number, Some(&event)).to_string();
         Some(StreamMessage { id, name: event.name, data: event.data.clone() })
@@ -256,7 +284,9 @@ pub async fn events(
         headers.get("last-event-id").and_then(|id| id.to_str().ok().map(str::to_owned));
     let updates = api.hub.subscribe();
     let cursor = StreamCursor::new(&api, query, last_event_id)?;
-    let (credentials, pings) = (StreamCredentials::new(&api, headers), ping_timer());
+
+    let credentials = StreamCredentials::new(&api, headers);
+    let pings = ping_timer();
     let state = SseState { api: api.0, cursor, credentials, updates, pings, _permit: permit };
     Ok(Sse::new(stream::unfold(state, next_sse_event)))
 }
@@ -277,6 +307,7 @@ async fn next_sse_event(mut state: SseState) -> Option<(Result<Event, Infallible
         if *state.updates.borrow_and_update() == CLOSED {
             return None;
         }
+
         let message = match state.cursor.next_message(&state.api) {
             Some(message) => message,
             None => tokio::select! {
@@ -288,6 +319,7 @@ async fn next_sse_event(mut state: SseState) -> Option<(Result<Event, Infallible
                 _ = state.pings.tick() => state.cursor.ping(&state.api),
             },
         };
+
         if !state.credentials.can_read(&state.api) {
             return None;
         }

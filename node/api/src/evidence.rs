@@ -54,7 +54,7 @@ impl ApiState {
         framework: Framework,
         period: [&str; 2],
     ) -> Result<ControlEvidence, Problem> {
-        let [from, to] = period.map(|bound| Some(bound).filter(|it| !it.is_empty()));
+        let [from, to] = period.map(|bound| Some(bound).filter(|text| !text.is_empty()));
         let period = Period::parse(from, to, self.wall()).map_err(Problem::bad_request)?;
         Ok(compliance::collect(&self.findings, framework, period, self.wall()).await?)
     }
@@ -66,12 +66,15 @@ impl ApiState {
         framework: Framework,
         period: [&str; 2],
     ) -> Result<Arc<ControlEvidence>, String> {
-        let (mut cache, key) = (self.evidence.lock().await, format!("{framework:?} {period:?}"));
+        let key = format!("{framework:?} {period:?}");
+        let mut cache = self.evidence.lock().await;
         cache.retain(|_, (at, _)| self.now() < *at + MAX_AGE);
         if let Some((_, evidence)) = cache.get(&key) {
             return Ok(Arc::clone(evidence));
         }
-        let evidence = Arc::new(self.evidence(framework, period).await.map_err(|it| it.detail)?);
+
+        let evidence =
+            Arc::new(self.evidence(framework, period).await.map_err(|problem| problem.detail)?);
         if cache.len() >= MAX_CACHED {
             cache.pop_first();
         }
@@ -99,12 +102,10 @@ pub async fn evidence(
     api: SharedState,
     Query(query): Query<EvidenceQuery>,
 ) -> Result<Response, Problem> {
-    let evidence = api
-        .evidence(
-            query.controls,
-            [&query.from, &query.to].map(|it| it.as_deref().unwrap_or_default()),
-        )
-        .await?;
+    let from = query.from.as_deref().unwrap_or_default();
+    let to = query.to.as_deref().unwrap_or_default();
+    let evidence = api.evidence(query.controls, [from, to]).await?;
+
     let (media_type, extension, content) = match query.format {
         EvidenceFormat::Json => return Ok(Json(evidence).into_response()),
         EvidenceFormat::Pdf => {

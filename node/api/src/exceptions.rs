@@ -96,9 +96,11 @@ pub async fn except(
     Json(Object(new)): Json<Object<NewException>>,
 ) -> Result<(StatusCode, Json<CreatedException>), Problem> {
     if !EXCEPTION_DAYS.contains(&new.days) {
-        let (min, max) = (EXCEPTION_DAYS.start(), EXCEPTION_DAYS.end());
+        let min = EXCEPTION_DAYS.start();
+        let max = EXCEPTION_DAYS.end();
         return Err(Problem::invalid(format!("days must be between {min} and {max}")));
     }
+
     let added = api.clock.wall();
     let non_empty =
         |text: Option<String>| text.filter(|text| !text.trim().is_empty()).map(Text::from);
@@ -114,7 +116,8 @@ pub async fn except(
             return Err(Problem::invalid("`finding` excludes host, account, address and rules"));
         }
         let finding = parse_finding_id(finding).map_err(Problem::invalid)?;
-        conditions = api.findings.exception_for(&api.findings.get(&finding).await?.1)?;
+        let (_, record) = api.findings.get(&finding).await?;
+        conditions = api.findings.exception_for(&record)?;
     }
     conditions.filter = non_empty(new.filter);
 
@@ -124,7 +127,9 @@ pub async fn except(
     if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
         return Err(Problem::invalid("rules must not contain an empty ID or title"));
     }
-    let (id, scope) = (exception.id().to_string(), exception.scope());
+
+    let id = exception.id().to_string();
+    let scope = exception.scope();
     exception.validate().map_err(Problem::invalid)?;
     api.findings.add_exception(exception).await?;
     Ok((StatusCode::CREATED, Json(CreatedException { id, scope })))

@@ -46,8 +46,8 @@ pub struct ExperimentList {
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn experiments(api: SharedState) -> Result<Json<ExperimentList>, Problem> {
-    let all = api.require_experiments()?;
-    Ok(Json(ExperimentList { experiments: all.catalog.clone(), runs: all.runs() }))
+    let runner = api.require_experiments()?;
+    Ok(Json(ExperimentList { experiments: runner.catalog.clone(), runs: runner.runs() }))
 }
 
 /// Run a chaos experiment
@@ -142,6 +142,7 @@ pub async fn experiment_report(
     let parsed = parsed.filter(|(_, kind)| ["json", "html"].contains(kind));
     let unknown = || Problem::not_found("the report name must be SEED.json or SEED.html");
     let (seed, kind) = parsed.ok_or_else(unknown)?;
+
     let (run, text) = api.require_experiments()?.report(number, seed, kind)?;
     let headers = if kind == "html" {
         [(CONTENT_TYPE, "text/html".into()), (CONTENT_SECURITY_POLICY, REPORT_CSP.into())]

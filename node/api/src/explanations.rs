@@ -131,34 +131,38 @@ pub async fn explain(
     Json(Object(request)): Json<Object<ExplainPredictionRequest>>,
 ) -> Result<Json<ExplainPredictionResponse>, Problem> {
     let (_, record) = api.findings.get(&parse_id(&request.threat_event_id)?).await?;
-    let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
-    let (explained, missing) = api.findings.explain(record.id, &depth).await?;
-    let verdicts = explained.iter().map(|it| explain_event(it, request.explanation_type)).collect();
+    let options = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
+    let (explained, missing) = api.findings.explain(record.id, &options).await?;
+
+    let verdicts =
+        explained.iter().map(|verdict| explain_event(verdict, request.explanation_type)).collect();
     let threat_event_id = record.id.to_string();
     Ok(Json(ExplainPredictionResponse { threat_event_id, verdicts, missing }))
 }
 
 fn explain_event(explained: &ExplainedVerdict, method: ExplanationType) -> EventExplanation {
     let example = &explained.example;
-    let mut reason = EventExplanation {
+    let mut explanation = EventExplanation {
         time: time(example.time),
         record: example.raw.clone(),
         rules: example.verdict.rules.iter().map(|rule| rule.title.to_string()).collect(),
         ..EventExplanation::default()
     };
-    let ModelExplanation::Decided { dossier, .. } = &explained.models else { return reason };
-    reason.voters = explain_detectors(dossier, method);
+
+    let ModelExplanation::Decided { dossier, .. } = &explained.models else { return explanation };
+    explanation.voters = explain_detectors(dossier, method);
     if method == ExplanationType::Influence {
         let changes = dossier.counterfactual.iter().flatten();
-        reason.benign_with = changes.map(|item| describe_change(item, &dossier.columns)).collect();
+        explanation.benign_with =
+            changes.map(|change| describe_change(change, &dossier.columns)).collect();
         let difference =
             |(name, value, benign_value)| FeatureDifference { name, value, benign_value };
         for neighbor in &dossier.nearest {
             let differences = neighbor.differences.iter().cloned().map(difference).collect();
-            reason.nearest.push(BenignNeighbor { distance: neighbor.distance, differences });
+            explanation.nearest.push(BenignNeighbor { distance: neighbor.distance, differences });
         }
     }
-    reason
+    explanation
 }
 
 fn explain_detectors(dossier: &Dossier, method: ExplanationType) -> Vec<DetectorExplanation> {

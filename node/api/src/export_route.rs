@@ -56,18 +56,35 @@ impl Export {
     async fn advance(mut self) -> Result<(Vec<u8>, Option<Self>), admin::Error> {
         let Some(query) = self.queries.pop() else {
             let unlisted = self.seen.len().saturating_sub(MAX_LISTED_IN_PDF) as u64;
-            self.api
-                .monitor
-                .losses()
-                .record(Loss::ExportTruncated, unlisted * u64::from(self.is_pdf));
+            let truncated = if self.is_pdf { unlisted } else { 0 };
+            self.api.monitor.losses().record(Loss::ExportTruncated, truncated);
             return Ok((self.exporter.finish(), None));
         };
+
         let mut records = self.api.findings.list(query).await?.records;
         let TimeRange { from, to } = self.range;
-        let is_in_range = |it: &ReplicatedFinding| it.last_seen >= from && it.first_seen <= to;
+        let is_in_range =
+            |finding: &ReplicatedFinding| finding.last_seen >= from && finding.first_seen <= to;
         records.retain(|record| is_in_range(record) && self.seen.insert(record.id));
         Ok((self.exporter.write(&records), Some(self)))
     }
+}
+
+/// Returns the queries of all passes, least severe first. Each covers one range of IDs.
+async fn plan_queries(
+    api: &ApiState,
+    severity: Option<Severity>,
+    open: bool,
+) -> Result<Vec<FindingQuery>, Problem> {
+    let mut queries = Vec::new();
+    for level in Severity::ALL.into_iter().filter(|level| Some(*level) >= severity) {
+        let query = FindingQuery { severity: Some(level), open, limit: 0, ..Default::default() };
+        let count = api.findings.list(query.clone()).await?.matching;
+        let ranges =
+            id_ranges(count).map(|ids| FindingQuery { ids, limit: u32::MAX, ..query.clone() });
+        queries.extend(ranges);
+    }
+    Ok(queries)
 }
 
 /// Export findings
@@ -100,23 +117,19 @@ pub async fn export(
     let severity = severity.as_deref().map(parse_severity).transpose()?;
     let range = TimeRange::parse(since.as_deref(), until.as_deref(), api.wall());
     let range = range.map_err(Problem::bad_request)?;
-    let mut queries = Vec::new();
-    for level in Severity::ALL.into_iter().filter(|level| Some(*level) >= severity) {
-        let query = FindingQuery { severity: Some(level), open, limit: 0, ..Default::default() };
-        let count = api.findings.list(query.clone()).await?.matching;
-        let ranges =
-            id_ranges(count).map(|ids| FindingQuery { ids, limit: u32::MAX, ..query.clone() });
-        queries.extend(ranges);
-    }
+    let queries = plan_queries(&api, severity, open).await?;
+
     let bound = |given: Option<String>, time| given.map(|_| time);
     let period = (bound(since, range.from), bound(until, range.to.plus_secs(1e-6)));
-    let (exporter, is_pdf) =
-        (format.exporter(api.wall(), period, api.brand()), format == ExportFormat::Pdf);
+    let exporter = format.exporter(api.wall(), period, api.brand());
+    let is_pdf = format == ExportFormat::Pdf;
     let export = Export { api: api.0, exporter, is_pdf, queries, range, seen: BTreeSet::new() };
+
     let parts = stream::try_unfold(Some(export), async |export| match export {
         Some(export) => export.advance().await.map(Some),
         None => Ok(None),
     });
+
     let (kind, extension) = format.file_type();
     let disposition = format!("attachment; filename=\"findings.{extension}\"");
     let headers = [(CONTENT_TYPE, kind.to_owned()), (CONTENT_DISPOSITION, disposition)];

@@ -52,6 +52,7 @@ impl FindingFilter {
             let detail = format!("limit must be {} to {}", PAGE_SIZES.start(), PAGE_SIZES.end());
             return Err(Problem::bad_request(detail));
         }
+
         Ok(FindingQuery {
             severity: self.severity.as_deref().map(parse_severity).transpose()?,
             open: self.open,
@@ -102,12 +103,18 @@ pub async fn findings(
     let search = admin::query::Query::parse(filter.q.as_deref().unwrap_or_default(), api.wall());
     let search = search.map_err(|error| Problem::bad_request(error.to_string()))?;
     let page = api.findings.search(filter.to_query()?, &search).await?;
+
     let has_more = page.matching > page.records.len() as u64;
     let last = page.records.last().filter(|_| has_more);
     let next_cursor = last.map(|record| encode_cursor(&FindingRank::from_record(record)));
     let findings = page.records.iter().map(FindingView::from).collect();
-    let (matching, known, node) = (page.matching, page.total, page.node);
-    Ok(Json(FindingPage { findings, next_cursor, matching, known, node }))
+    Ok(Json(FindingPage {
+        findings,
+        next_cursor,
+        matching: page.matching,
+        known: page.total,
+        node: page.node,
+    }))
 }
 
 /// Returns a finding's ETag: a hash of its triage state, then a hash of the whole finding.
@@ -176,13 +183,15 @@ pub async fn explanation(
     Path(id): Path<String>,
 ) -> Result<Json<FindingExplanation>, Problem> {
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
-    let depth = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
-    let (explained, missing) = api.findings.explain(record.id, &depth).await?;
+    let options = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
+    let (explained, missing) = api.findings.explain(record.id, &options).await?;
+
     let matched_rules = matched_rule_views(explained.iter().map(|item| &item.example));
     let examples = explained.into_iter();
-    let examples =
-        examples.map(|it| ExplainedExample { verdict: (&it.example).into(), models: it.models });
-    let (finding, examples) = (FindingView::from(&record), examples.collect());
+    let examples = examples
+        .map(|item| ExplainedExample { verdict: (&item.example).into(), models: item.models });
+    let finding = FindingView::from(&record);
+    let examples = examples.collect();
     Ok(Json(FindingExplanation { finding, examples, matched_rules, missing }))
 }
 
@@ -288,6 +297,7 @@ impl TriageRequest {
             classification,
             severity: self.severity.map(level).transpose()?,
         };
+
         if update == TriageUpdate::default() {
             let detail = "specify at least one of status, assignee, classification or severity";
             return Err(Problem::invalid(detail));
@@ -308,6 +318,7 @@ impl ApiState {
         if self.findings.cluster().is_none() {
             return Ok(name.into());
         }
+
         let now = self.wall();
         let warn = |_: &str| {
             warnings.insert("x-warning", HeaderValue::from_static("the assignee is not a user"));
@@ -344,15 +355,18 @@ pub async fn triage(
     Json(Object(change)): Json<Object<TriageRequest>>,
 ) -> Result<impl IntoResponse, Problem> {
     let mut update = change.into_update()?;
+
     // Makes the read and the update atomic on this node.
     let _guard = api.triage_lock.lock().await;
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
+
     let mut warnings = HeaderMap::new();
     if let Some(Some(name)) = &mut update.assignee
         && assignee(&record) != Some(&*name)
     {
         *name = api.resolve_assignee(name, &caller, &mut warnings)?;
     }
+
     let view = FindingView::from(&record);
     let detail = "the finding has changed since you read it; fetch it and retry";
     let conflict = || Problem::new(StatusCode::PRECONDITION_FAILED, detail);
@@ -360,6 +374,7 @@ pub async fn triage(
     if condition.is_some_and(|known| !is_triage_unchanged(known, &view)) {
         return Err(conflict());
     }
+
     let changed: ReplicatedFinding = match &api.findings {
         _ if describe_changes(&record, &update).is_empty() => record,
         admin::FindingSource::Cluster(_, node) if condition.is_some() => {
@@ -425,7 +440,9 @@ pub async fn triage_many(
             format!("ids must have {} to {} entries", BULK_SIZES.start(), BULK_SIZES.end());
         return Err(Problem::invalid(detail));
     }
-    let (count, mut update) = (ids.len(), change.into_update()?);
+
+    let count = ids.len();
+    let mut update = change.into_update()?;
     let mut warnings = HeaderMap::new();
     if let Some(Some(name)) = &mut update.assignee {
         match api.resolve_assignee(name, &caller, &mut warnings) {
@@ -435,6 +452,7 @@ pub async fn triage_many(
             Err(problem) => return Err(problem),
         }
     }
+
     let failed = api.findings.triage_all(ids, &update).await;
     let to_failure = |(id, error): &(FindingId, admin::Error)| TriageFailure {
         id: id.to_string(),

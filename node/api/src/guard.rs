@@ -5,7 +5,7 @@ use super::audit::{describe_request, is_export, is_triage};
 use super::auth_schemes::normalize_authorization;
 use super::body::read_body;
 use super::health::is_probe;
-use super::idempotency::CacheLookup;
+use super::idempotency::{CacheLookup, Fingerprint};
 use super::limits::{MAX_BODY_BYTES, MAX_FILE_BYTES, MAX_INGEST_DELAY, MAX_UNAUTHENTICATED_BYTES};
 use super::problem::Problem;
 use super::server::AuthenticatedFlag;
@@ -24,6 +24,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use tracing::Instrument as _;
 use utoipa::openapi::OpenApi;
+use utoipa::openapi::path::Operation;
 
 pub const PERMISSION_EXTENSION: &str = "x-permission";
 
@@ -54,19 +55,19 @@ pub fn route_requirements(openapi: &OpenApi) -> Result<RouteRequirements, String
         ];
         for (method, operation) in operations {
             let Some(operation) = operation else { continue };
-            let extensions = operation.extensions.as_ref();
-            let requirement =
-                match extensions.and_then(|all| all.get(PERMISSION_EXTENSION)?.as_str()) {
-                    Some("none") => Some(Requirement::Public),
-                    Some(text) => text.parse().ok().map(Requirement::Permission),
-                    None => None,
-                };
-            let requirement = requirement
+            let requirement = declared_requirement(operation)
                 .ok_or_else(|| format!("{method} {path} has no {PERMISSION_EXTENSION}"))?;
             requirements.insert((path.clone(), method), requirement);
         }
     }
     Ok(requirements)
+}
+
+fn declared_requirement(operation: &Operation) -> Option<Requirement> {
+    match operation.extensions.as_ref()?.get(PERMISSION_EXTENSION)?.as_str()? {
+        "none" => Some(Requirement::Public),
+        permission => permission.parse().ok().map(Requirement::Permission),
+    }
 }
 
 /// The state of the authorization middleware.
@@ -82,77 +83,76 @@ pub async fn authorize(
     next: Next,
 ) -> Result<Response, Problem> {
     normalize_authorization(request.headers_mut());
+
     // `HEAD` requires the same permission as `GET`.
     let method = match request.method() {
         &Method::HEAD => "GET",
         method => method.as_str(),
     };
     let path = request.extensions().get::<MatchedPath>().map(|path| path.as_str().to_owned());
-    let requirement =
-        guard.requirements.iter().find(|((p, m), _)| Some(p) == path.as_ref() && *m == method);
-    let Some((_, requirement)) = requirement else {
+    let Some(requirement) = guard.requirement(method, path.as_deref()) else {
         return Ok(guard.method_not_allowed(path.as_deref()));
     };
     if method != "GET" && !guard.state.is_allowed_cross_origin(request.headers()) {
         check_same_origin(request.headers())?;
     }
-    let Requirement::Permission(permission) = *requirement else {
-        if !path.as_deref().is_some_and(is_probe) {
-            guard.state.anonymous_requests.acquire(&Client::rate_limit_key())?;
-        }
-        let (parts, body) = request.into_parts();
-        let body = read_body(body, MAX_UNAUTHENTICATED_BYTES).await?;
-        return Ok(next.run(Request::from_parts(parts, Body::from(body))).await);
+
+    let Requirement::Permission(permission) = requirement else {
+        return guard.run_public(path.as_deref(), request, next).await;
     };
+
     guard.state.refresh_issuer_keys(request.headers()).await;
     let caller = guard.state.authenticate(request.headers())?;
-    request.extensions().get::<AuthenticatedFlag>().inspect(|connection| connection.set());
+    if let Some(connection) = request.extensions().get::<AuthenticatedFlag>() {
+        connection.set();
+    }
+
     let is_ingest = permission == Permission::Write(Resource::Events);
     if is_ingest {
         guard.pace_sender(&caller).await?;
     } else {
         guard.state.rate_limiter.acquire(&caller.name)?;
     }
+
     require_permission(&caller, permission)?;
     guard.state.check_tenant_scope(permission)?;
     if guard.state.is_pseudonymous(caller.role) && !path.as_deref().is_some_and(shows_no_names) {
         return refuse_pseudonymous(&caller, request.uri().path());
     }
     request.extensions_mut().insert(caller.clone());
+
     // Logs and reports are not audited, and their routes read the body under other limits.
     if is_ingest || permission == Permission::Write(Resource::Uplink) {
         guard.state.check_region_scope(&caller, permission, request.uri().path(), &[])?;
         return Ok(guard.mark_detached(next.run(request).await));
     }
-    let upload_permissions = [Resource::Bundles, Resource::Playbooks].map(Permission::Write);
-    let max_bytes =
-        if upload_permissions.contains(&permission) { MAX_FILE_BYTES } else { MAX_BODY_BYTES };
+
     let (parts, body) = request.into_parts();
-    let body = read_body(body, max_bytes).await?;
+    let body = read_body(body, max_body_bytes(permission)).await?;
     guard.state.check_region_scope(&caller, permission, parts.uri.path(), &body)?;
+
     // Some reads use `POST` because the query is too long for a URL.
     let is_event_export = permission == Permission::Search && is_export(&parts.uri);
     if permission == Permission::Read || is_event_export {
-        if is_export(&parts.uri) {
-            let entry = guard.state.audit_entry(&caller.name, &format!("GET {}", parts.uri), "");
-            guard.state.record_audit(entry, true).await?;
-        }
-        let mut response = next.run(Request::from_parts(parts, Body::from(body))).await;
-        if let Some(age) = guard.state.control.staleness() {
-            response.headers_mut().insert("x-staleness-ms", age.into());
-        }
-        return Ok(guard.mark_detached(response));
+        guard.run_read(&caller, parts, body, next).await
+    } else {
+        guard.spawn_write(caller, parts, body, next).await
     }
-    // Spawn the write so that it runs to completion even if the client disconnects.
-    let change = async move {
-        let response = guard.run_write(&caller, parts, body, next).await;
-        guard.state.known_incidents.invalidate(guard.state.now());
-        response
-    };
-    let change = Client::scope(Client::current(), change);
-    tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
-        Err(Problem::internal("the request failed and may be partly applied; see the node log"))
-    })
+}
+
+const fn max_body_bytes(permission: Permission) -> usize {
+    match permission {
+        Permission::Write(Resource::Bundles | Resource::Playbooks) => MAX_FILE_BYTES,
+        _ => MAX_BODY_BYTES,
+    }
+}
+
+/// Hashes a request, so that a retry can be told from another use of its `Idempotency-Key`.
+fn fingerprint(parts: &Parts, body: &[u8]) -> Fingerprint {
+    let mut hasher = blake3::Hasher::new();
+    hasher.update(format!("{} {}\n", parts.method, parts.uri).as_bytes());
+    hasher.update(body);
+    *hasher.finalize().as_bytes()
 }
 
 /// The console's only page for roles that are limited to pseudonyms.
@@ -188,6 +188,15 @@ pub(super) fn require_permission(
 }
 
 impl Guard {
+    fn requirement(&self, method: &str, path: Option<&str>) -> Option<Requirement> {
+        let path = path?;
+        let (_, requirement) = self
+            .requirements
+            .iter()
+            .find(|((route, allowed), _)| route == path && *allowed == method)?;
+        Some(*requirement)
+    }
+
     /// Delays a sender of logs that exceeds the rate limit. Only one with hundreds of concurrent
     /// requests is refused.
     async fn pace_sender(&self, caller: &AuthenticatedCaller) -> Result<(), Problem> {
@@ -214,11 +223,71 @@ impl Guard {
     }
 
     fn method_not_allowed(&self, path: Option<&str>) -> Response {
-        let methods = self.requirements.keys().filter(|(p, _)| Some(&**p) == path).map(|(_, m)| *m);
+        let methods = self
+            .requirements
+            .keys()
+            .filter(|(route, _)| Some(&**route) == path)
+            .map(|(_, method)| *method);
         let allow = methods.collect::<Vec<_>>().join(", ");
         let detail = format!("method not allowed; this path supports {allow}");
         let problem = Problem::new(StatusCode::METHOD_NOT_ALLOWED, detail);
         (AppendHeaders([(ALLOW, allow)]), problem).into_response()
+    }
+
+    /// Runs a request that needs no credentials, under the limits for anonymous clients.
+    async fn run_public(
+        &self,
+        path: Option<&str>,
+        request: Request,
+        next: Next,
+    ) -> Result<Response, Problem> {
+        if !path.is_some_and(is_probe) {
+            self.state.anonymous_requests.acquire(&Client::rate_limit_key())?;
+        }
+
+        let (parts, body) = request.into_parts();
+        let body = read_body(body, MAX_UNAUTHENTICATED_BYTES).await?;
+        Ok(next.run(Request::from_parts(parts, Body::from(body))).await)
+    }
+
+    /// Runs a read, which is audited only if it exports a file.
+    async fn run_read(
+        &self,
+        caller: &AuthenticatedCaller,
+        parts: Parts,
+        body: Bytes,
+        next: Next,
+    ) -> Result<Response, Problem> {
+        if is_export(&parts.uri) {
+            let entry = self.state.audit_entry(&caller.name, &format!("GET {}", parts.uri), "");
+            self.state.record_audit(entry, true).await?;
+        }
+
+        let mut response = next.run(Request::from_parts(parts, Body::from(body))).await;
+        if let Some(age) = self.state.control.staleness() {
+            response.headers_mut().insert("x-staleness-ms", age.into());
+        }
+        Ok(self.mark_detached(response))
+    }
+
+    /// Runs a write in its own task, so that it completes even if the client disconnects.
+    async fn spawn_write(
+        self: Arc<Self>,
+        caller: AuthenticatedCaller,
+        parts: Parts,
+        body: Bytes,
+        next: Next,
+    ) -> Result<Response, Problem> {
+        let change = async move {
+            let response = self.run_write(&caller, parts, body, next).await;
+            self.state.known_incidents.invalidate(self.state.now());
+            response
+        };
+        let change = Client::scope(Client::current(), change);
+
+        tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
+            Err(Problem::internal("the request failed and may be partly applied; see the node log"))
+        })
     }
 
     /// Runs a write with idempotency handling. The audit entry is stored first, so no change goes
@@ -230,15 +299,14 @@ impl Guard {
         body: Bytes,
         next: Next,
     ) -> Result<Response, Problem> {
-        let action = format!("{} {}", parts.method, parts.uri);
-        let mut hasher = blake3::Hasher::new();
-        let hash =
-            *hasher.update(action.as_bytes()).update(b"\n").update(&body).finalize().as_bytes();
-        let (idempotency, now) = (&self.state.idempotency, self.state.clock.now());
+        let hash = fingerprint(&parts, &body);
+        let idempotency = &self.state.idempotency;
+        let now = self.state.clock.now();
         let reservation = match idempotency.reserve(&caller.name, &parts.headers, hash, now)? {
             CacheLookup::Completed(response) => return Ok(response),
             CacheLookup::New(reservation) => reservation,
         };
+
         let (action, detail) = describe_request(&parts, &body);
         let entry = self.state.audit_entry(&caller.name, &action, &detail);
         let path = parts.uri.path();
@@ -254,6 +322,7 @@ impl Guard {
             }
             return Ok(idempotency.store(reservation, problem.into_response()).await);
         }
+
         let response = next.run(Request::from_parts(parts, Body::from(body))).await;
         let response = idempotency.store(reservation, response).await;
         let status = response.status();
@@ -270,12 +339,14 @@ impl Guard {
 /// `Sec-Fetch-Site`, and pass.
 pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-    let site = text("sec-fetch-site").is_none_or(|site| matches!(site, "same-origin" | "none"));
-    let origin = text(ORIGIN.as_str()).is_none_or(|origin| {
+    let is_same_site = text("sec-fetch-site")
+        .is_none_or(|is_same_site| matches!(is_same_site, "same-origin" | "none"));
+    let is_same_host = text(ORIGIN.as_str()).is_none_or(|origin| {
         let host = origin.split_once("://").map(|(_, host)| host);
         host.is_some() && host == text(HOST.as_str())
     });
-    if site && origin {
+
+    if is_same_site && is_same_host {
         return Ok(());
     }
     Err(Problem::forbidden("cross-site requests are not allowed"))
@@ -378,28 +449,27 @@ impl ApiState {
     }
 
     fn identify(&self, headers: &HeaderMap) -> Result<AuthenticatedCaller, Problem> {
-        let secret = extract_secret(headers, &self.cookie);
-        if let (Some(issuer), Some(token)) = (&self.issuer, secret)
-            && tokens::is_jwt(token)
-        {
-            return self
-                .control
-                .read(|log| issuer.authenticate(token, log.access(), self.tenant.as_deref()))?;
-        }
-        let caller = match secret.map(|secret| TokenId::from_secret(secret.as_bytes())) {
-            None => None,
-            Some(id) => self.control.authenticate(&id, self.clock.wall())?,
-        };
-        caller.ok_or_else(|| match secret {
-            None => Problem::unauthorized(
+        let Some(secret) = extract_secret(headers, &self.cookie) else {
+            return Err(Problem::unauthorized(
                 "sign in, or send `Authorization: Bearer KEY` (see `watchfire access key`)",
-            ),
+            ));
+        };
+        if let Some(issuer) = &self.issuer
+            && tokens::is_jwt(secret)
+        {
+            let tenant = self.tenant.as_deref();
+            return self.control.read(|log| issuer.authenticate(secret, log.access(), tenant))?;
+        }
+
+        let id = TokenId::from_secret(secret.as_bytes());
+        match self.control.authenticate(&id, self.clock.wall())? {
+            Some(caller) => Ok(caller),
             // Shippers drop a batch after a 401.
-            Some(_) if self.control.may_be_behind() => Problem::unavailable(
+            None if self.control.may_be_behind() => Err(Problem::unavailable(
                 "this node does not know the session or API key, but may be behind the cluster; \
                  retry later or on another node",
-            ),
-            Some(_) => Problem::unauthorized("the session or API key is invalid or has expired"),
-        })
+            )),
+            None => Err(Problem::unauthorized("the session or API key is invalid or has expired")),
+        }
     }
 }

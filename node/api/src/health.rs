@@ -37,20 +37,37 @@ pub struct Health {
     details: Option<HealthDetails>,
 }
 
+/// The cached result of a readiness check.
+pub(super) struct ReadinessCheck {
+    checked_at: Duration,
+    problem: Option<&'static str>,
+}
+
 impl ApiState {
     /// Like [`Self::unready_reason`], but cached, for anonymous callers.
     pub(super) fn readiness_problem(&self) -> Option<&'static str> {
-        let (now, mut cached) = (self.now(), lock(&self.readiness));
-        cached.take_if(|(at, _)| now > *at + READINESS_MAX_AGE);
-        cached.get_or_insert_with(|| (now, self.unready_reason(&self.monitor.health()))).1
+        let now = self.now();
+        let mut cached = lock(&self.readiness);
+        cached.take_if(|check| now > check.checked_at + READINESS_MAX_AGE);
+
+        let check = cached.get_or_insert_with(|| ReadinessCheck {
+            checked_at: now,
+            problem: self.unready_reason(&self.monitor.health()),
+        });
+        check.problem
     }
 
     /// Returns the reason why the node should receive no logs, if there is one.
     fn unready_reason(&self, details: &HealthDetails) -> Option<&'static str> {
-        match self.control.health() {
-            (false, _) => Some("the node is not serving"),
-            (_, false) if !self.control.is_detached() => Some("no quorum is available"),
-            _ => (!details.can_analyze()).then_some("a required actor is not up"),
+        let (is_serving, is_durable) = self.control.health();
+        if !is_serving {
+            Some("the node is not serving")
+        } else if !is_durable && !self.control.is_detached() {
+            Some("no quorum is available")
+        } else if !details.can_analyze() {
+            Some("a required actor is not up")
+        } else {
+            None
         }
     }
 }
@@ -70,13 +87,16 @@ impl ApiState {
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn health(api: SharedState, headers: HeaderMap) -> (StatusCode, Json<Health>) {
-    let ((serving, durable), details) = (api.control.health(), api.monitor.health());
+    let (serving, durable) = api.control.health();
+    let details = api.monitor.health();
     let detached = api.control.is_detached();
+
     let status = match api.unready_reason(&details) {
         Some(_) => "unavailable",
         None if detached || details.is_degraded() => "degraded",
         None => "ok",
     };
+
     let details = api.can_read(&headers).then_some(details);
     let code = if serving { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     (code, Json(Health { status, serving, durable, detached, details }))
@@ -112,5 +132,8 @@ pub async fn liveness() -> &'static str {
     extensions(("x-permission" = json!("none"))),
 )]
 pub async fn readiness(api: SharedState) -> Result<&'static str, Problem> {
-    api.readiness_problem().map_or(Ok("ok\n"), |it| Err(Problem::unavailable(it)))
+    match api.readiness_problem() {
+        None => Ok("ok\n"),
+        Some(reason) => Err(Problem::unavailable(reason)),
+    }
 }

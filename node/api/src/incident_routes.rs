@@ -134,10 +134,12 @@ async fn incidents(
     wanted.is_folded = folded;
     let search = selection::Query::parse(q.as_deref().unwrap_or_default(), api.wall());
     wanted.findings = api.findings.matching_ids(&search.map_err(Problem::bad_request)?).await?;
-    let all = || list.incidents.iter().filter(|it| wanted.matches(it));
-    let page = all().skip(offset.unwrap_or(0) as usize).take(limit.unwrap_or(u32::MAX) as usize);
+
+    let matching = || list.incidents.iter().filter(|incident| wanted.matches(incident));
+    let page =
+        matching().skip(offset.unwrap_or(0) as usize).take(limit.unwrap_or(u32::MAX) as usize);
     let page: Vec<IncidentView> = page.map(Into::into).collect();
-    let counts = [("x-total-count", all().count() as u64), ("x-findings-omitted", 0)];
+    let counts = [("x-total-count", matching().count() as u64), ("x-findings-omitted", 0)];
     Ok((AppendHeaders(counts), Json(page)))
 }
 
@@ -200,17 +202,18 @@ struct IncidentUpdateRequest {
 
 impl IncidentUpdateRequest {
     fn annotations(&self) -> Result<Vec<Annotation>, Problem> {
-        let mut all = Vec::new();
+        let mut annotations = Vec::new();
         if !self.add_tags.is_empty() || !self.remove_tags.is_empty() {
-            all.push(Annotation::Tags {
+            annotations.push(Annotation::Tags {
                 add: self.add_tags.clone(),
                 remove: self.remove_tags.clone(),
             });
         }
         if let Some(name) = &self.severity {
-            all.push(Annotation::Severity(name.as_deref().map(parse_severity).transpose()?));
+            annotations
+                .push(Annotation::Severity(name.as_deref().map(parse_severity).transpose()?));
         }
-        Ok(all)
+        Ok(annotations)
     }
 }
 
@@ -234,8 +237,10 @@ async fn update_incident(
 ) -> Result<(HeaderMap, Json<IncidentDetails>), Problem> {
     let annotations = request.annotations()?;
     let IncidentUpdateRequest { status, reason, assignee, contained, findings, .. } = request;
-    let (status, assignee) = (status.map(Into::into), assignee.map(|name| name.map(Into::into)));
+    let status = status.map(Into::into);
+    let assignee = assignee.map(|name| name.map(Into::into));
     let mut update = Update { status, reason, assignee, contained, findings: None };
+
     let has_update = update != Update::default();
     if !has_update && annotations.is_empty() {
         return Err(Problem::invalid(
@@ -243,6 +248,7 @@ async fn update_incident(
         ));
     }
     update.findings = findings.map(|ids| ids.0);
+
     let mut warnings = HeaderMap::new();
     if let Some(Some(name)) = &mut update.assignee
         && !api.incident(id).await?.assignees.contains(name)

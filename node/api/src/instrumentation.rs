@@ -24,9 +24,11 @@ pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Ne
     let route = matched.as_ref().map_or("unmatched", MatchedPath::as_str);
     let method = KNOWN_METHODS.into_iter().find(|known| known == request.method());
     let method = method.as_ref().map_or("other", Method::as_str);
-    let span = match is_probe(route) || route == "/metrics" {
-        true => Span::none(),
-        false => info_span!(
+
+    let span = if is_probe(route) || route == "/metrics" {
+        Span::none()
+    } else {
+        info_span!(
             target: trace::TARGET,
             "request",
             otel.name = format!("{method} {route}"),
@@ -34,16 +36,19 @@ pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Ne
             http.request.method = method,
             http.route = route,
             http.response.status_code = Empty,
-        ),
+        )
     };
     let parent = request.headers().get(trace::HEADER);
     let span = match parent.and_then(|header| TraceContext::parse(header.as_bytes())) {
         Some(parent) => parent.adopt(span),
         None => span,
     };
+
     let durations = api.request_times.with_labels(&[("method", method), ("route", route)]);
-    let (started, _in_progress) = (api.now(), api.requests.start());
+    let started = api.now();
+    let _in_progress = api.requests.start();
     let response = next.run(request).instrument(span.clone()).await;
+
     durations.observe(api.now().saturating_sub(started).as_secs_f64());
     span.record("http.response.status_code", i64::from(response.status().as_u16()));
     if response.status().is_server_error() {
@@ -54,12 +59,15 @@ pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Ne
 
 /// Shows the requests as the state and mailbox of the actor `api`. They never wait in a queue.
 pub fn observe(api: &Arc<ApiState>, actor: &ChildContext) {
-    let (state, requests) = (Arc::downgrade(api), api.requests.clone());
+    let state = Arc::downgrade(api);
+    let requests = api.requests.clone();
     actor.context.directory.attach_reader(&actor.path, move || {
         let api = state.upgrade()?;
-        let (requests, streams) = (api.requests.metrics().depth, api.hub.open_streams());
+        let requests = api.requests.metrics().depth;
+        let streams = api.hub.open_streams();
         Some(json!({ "requests_in_progress": requests, "event_streams": streams }))
     });
+
     actor.context.directory.attach_mailbox(&actor.path, move || {
         let metrics = requests.metrics();
         MailboxMetrics { sent: metrics.handled(), busy: metrics.busy, ..MailboxMetrics::default() }

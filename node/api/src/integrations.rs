@@ -134,51 +134,66 @@ fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, String> {
     serde_json::from_slice(body).map_err(|error| describe_parse_error(&error))
 }
 
-fn parse_webhook(body: &[u8], secret: &str) -> Result<(Option<String>, ChannelSpec), String> {
-    let it: WebhookRegistration = parse(body)?;
-    let mut hook = WebhookChannel::new(it.url, Secret::new(secret.into()));
-    (hook.events, hook.authentication) = (it.events, it.authentication);
-    let WebhookRegistration { filters: filter, internal, plain, tls, batch_size, .. } = it;
+/// A channel to add. Without a name, one is generated.
+struct NewChannel {
+    name: Option<String>,
+    spec: ChannelSpec,
+}
+
+fn parse_webhook(body: &[u8], secret: &str) -> Result<NewChannel, String> {
+    let request: WebhookRegistration = parse(body)?;
+    let mut hook = WebhookChannel::new(request.url, Secret::new(secret.into()));
+    hook.events = request.events;
+    hook.authentication = request.authentication;
+
+    let WebhookRegistration { filters: filter, internal, plain, tls, batch_size, .. } = request;
     let target = Channel::Webhook(hook);
-    Ok((it.name, ChannelSpec { target, filter, internal, plain, tls, batch_size }))
+    let spec = ChannelSpec { target, filter, internal, plain, tls, batch_size };
+    Ok(NewChannel { name: request.name, spec })
 }
 
 fn required<T>(field: &str, value: Option<T>) -> Result<T, String> {
     value.ok_or_else(|| format!("`{field}` is required for this platform"))
 }
 
-fn parse_siem(body: &[u8]) -> Result<(Option<String>, ChannelSpec), String> {
-    let it: SiemRegistration = parse(body)?;
-    let format = match (it.export_format, it.platform) {
+fn parse_siem(body: &[u8]) -> Result<NewChannel, String> {
+    let request: SiemRegistration = parse(body)?;
+    let format = match (request.export_format, request.platform) {
         (Some(SiemFormat::Cef), _) => OutputFormat::Cef,
         (Some(SiemFormat::Leef), _) | (None, SiemPlatform::Qradar) => OutputFormat::Leef,
         _ => OutputFormat::Ocsf,
     };
-    let target = match it.platform {
+
+    let target = match request.platform {
         SiemPlatform::Splunk => {
-            let mut splunk =
-                SplunkChannel::new(it.endpoint, required("token", it.token)?, it.index);
+            let mut splunk = SplunkChannel::new(
+                request.endpoint,
+                required("token", request.token)?,
+                request.index,
+            );
             splunk.format = Some(format);
             Channel::Splunk(splunk)
         }
         SiemPlatform::Qradar => {
-            let mut syslog = SyslogChannel::new(it.endpoint, format, it.plain);
+            let mut syslog = SyslogChannel::new(request.endpoint, format, request.plain);
             syslog.framing = Some(SyslogFraming::Newline);
             Channel::Syslog(syslog)
         }
         SiemPlatform::Sentinel => Channel::Sentinel(SentinelChannel {
-            url: it.endpoint,
-            rule: required("rule", it.rule)?,
-            stream: it.index,
-            tenant: required("tenant", it.tenant)?,
-            client_id: required("clientId", it.client_id)?,
-            client_secret: required("token", it.token)?,
-            authority: it.authority,
+            url: request.endpoint,
+            rule: required("rule", request.rule)?,
+            stream: request.index,
+            tenant: required("tenant", request.tenant)?,
+            client_id: required("clientId", request.client_id)?,
+            client_secret: required("token", request.token)?,
+            authority: request.authority,
             format,
         }),
     };
-    let SiemRegistration { filters: filter, internal, plain, tls, batch_size, .. } = it;
-    Ok((it.name, ChannelSpec { target, filter, internal, plain, tls, batch_size }))
+
+    let SiemRegistration { filters: filter, internal, plain, tls, batch_size, .. } = request;
+    let spec = ChannelSpec { target, filter, internal, plain, tls, batch_size };
+    Ok(NewChannel { name: request.name, spec })
 }
 
 /// Returns the audit detail of a request to one of these routes, without its secrets.
@@ -188,14 +203,14 @@ pub fn audit_detail(path: &str, body: &[u8]) -> Option<String> {
         "/api/integrations/siem" => parse_siem(body),
         _ => return None,
     };
-    Some(parsed.map_or_else(|error| error, |(_, spec)| describe_channel(&spec)))
+    Some(parsed.map_or_else(|error| error, |channel| describe_channel(&channel.spec)))
 }
 
 impl ApiState {
     /// Adds a channel that must not exist yet, and returns its name.
     async fn add_channel(
         &self,
-        (name, spec): (Option<String>, ChannelSpec),
+        NewChannel { name, spec }: NewChannel,
         caller: &AuthenticatedCaller,
     ) -> Result<String, Problem> {
         let name = name.unwrap_or_else(|| format!("{}-{}", spec.target.kind(), &secret()[..8]));

@@ -132,15 +132,22 @@ pub async fn model_status(
         cluster.new_devices(),
         cluster.performance()
     )?;
+
     let mut nodes = rollouts.nodes;
     nodes.retain(|name, _| members.contains(name));
-    let node = |it: RolloutStatus| {
-        let performance = performance.get(&it.name).cloned();
-        NodeModels { region: it.region, version: it.uses, bundle: it.bundle, performance }
+    let node = |status: RolloutStatus| {
+        let performance = performance.get(&status.name).cloned();
+        NodeModels {
+            region: status.region,
+            version: status.uses,
+            bundle: status.bundle,
+            performance,
+        }
     };
+
     Ok(Json(ModelOverview {
         nodes: by_node(nodes, node),
-        last_training: learning.state.cycles.iter().map(|it| it.began).max().map(text::time),
+        last_training: learning.state.cycles.iter().map(|cycle| cycle.began).max().map(text::time),
         learning,
         drifted: insights.classes.iter().any(|class| class.drifted),
         true_positives: insights.true_positives,
@@ -184,11 +191,15 @@ pub async fn post_model_status(
 )]
 pub async fn feature_importance(api: SharedState) -> Result<Json<FeatureImportance>, Problem> {
     let insights = api.cluster()?.insights().await?;
-    let weight = |it: FeatureInsight| FeatureWeight { name: it.name, importance: it.importance };
-    let class = |it: ClassInsight| ClassFeatures {
-        class: it.class,
-        features: it.features.into_iter().map(weight).collect(),
+    let weight = |feature: FeatureInsight| FeatureWeight {
+        name: feature.name,
+        importance: feature.importance,
     };
+    let class = |insight: ClassInsight| ClassFeatures {
+        class: insight.class,
+        features: insight.features.into_iter().map(weight).collect(),
+    };
+
     Ok(Json(FeatureImportance {
         bundle: insights.bundle,
         method: "mean contribution to the detectors' highest recent scores",

@@ -168,8 +168,7 @@ pub struct ApiState {
     /// Whether connections use TLS.
     secure: bool,
     rate_limiter: RateLimiter,
-    /// The time of the last readiness check, and the reason if it failed.
-    readiness: Mutex<Option<(Duration, Option<&'static str>)>>,
+    readiness: Mutex<Option<health::ReadinessCheck>>,
     /// Limits the requests without credentials, by client.
     anonymous_requests: RateLimiter,
     sign_in_limits: SignInLimits,
@@ -212,10 +211,14 @@ impl ApiState {
         secure: bool,
     ) -> Self {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let (monitor, audit_file_problem) = (Arc::<Monitor>::default(), Arc::default());
+        let monitor = Arc::<Monitor>::default();
+        let audit_file_problem = Arc::default();
         monitor.register_weak::<audit::AuditFileHealth>(&audit_file_problem);
         let audit_spool = audit::open_spool(&control, &findings, audit_file.as_ref());
-        audit_spool.iter().for_each(|spool| monitor.register_weak(spool));
+        if let Some(spool) = &audit_spool {
+            monitor.register_weak(spool);
+        }
+
         Self {
             tenant: control.reader().and_then(|log| log.tenant()),
             tenants: Mutex::default(),
@@ -342,11 +345,14 @@ impl Api {
         listen_address: Option<SocketAddr>,
     ) -> Self {
         state.cors_origins.clone_from(&settings.cors_origins);
-        if let (None, Some(issuer)) = (&state.issuer, settings.openid.clone()) {
-            state
-                .monitor
-                .register_weak(state.issuer.insert(Issuer::new(issuer, state.clock.clone())));
+        if state.issuer.is_none()
+            && let Some(config) = settings.openid.clone()
+        {
+            let issuer = Issuer::new(config, state.clock.clone());
+            state.monitor.register_weak(&issuer);
+            state.issuer = Some(issuer);
         }
+
         Self {
             state: Arc::new(state),
             frontend: None,
@@ -434,15 +440,19 @@ impl Api {
         traces: Arc<FindingTraces>,
         changed: FindingChanges,
     ) {
-        let (state, frontend) = (Arc::clone(&self.state), self.frontend.clone());
+        let state = Arc::clone(&self.state);
+        let frontend = self.frontend.clone();
         let _ = state.replica.set(Arc::downgrade(findings));
+
         findings.set_listener(Box::new(move |records| {
             traces.on_published(&records);
             if changed.receiver_count() > 0 {
                 // The last receiver may have just been dropped.
                 let _ = changed.send(Arc::new(records.clone()));
             }
-            frontend.iter().for_each(|frontend| frontend.findings_changed(&records));
+            if let Some(frontend) = &frontend {
+                frontend.findings_changed(&records);
+            }
             state.hub.publish_findings(records, state.clock.now());
         }));
     }
@@ -469,8 +479,11 @@ impl Api {
     pub async fn shutdown(&self) {
         let is_listening = self.bound.borrow().is_some();
         self.state.hub.close();
-        lock(&self.state.tenants).values().for_each(|tenant| tenant.state.hub.close());
+        for tenant in lock(&self.state.tenants).values() {
+            tenant.state.hub.close();
+        }
         self.shutdown_requested.send_replace(true);
+
         if is_listening {
             let mut ended = self.shutdown_complete.subscribe();
             // `self` holds the sender, so the channel cannot close first.
@@ -494,14 +507,8 @@ impl Api {
         })
     }
 
-    async fn listen(&self, address: SocketAddr) -> Result<(), Error> {
-        let app = self.router().map_err(Error::Route)?;
-        let tls = match (&self.settings.certificate, &self.settings.key) {
-            (Some(certificate), Some(key)) => {
-                Some(web::server_config(certificate, key, None, &[&TLS13])?)
-            }
-            _ => None,
-        };
+    /// Binds the listener, retrying until it succeeds. Only the first failure is logged.
+    async fn bind(&self, address: SocketAddr) -> PeerListener {
         // A restarted actor binds the same address as its previous incarnation.
         let listen_address = self.bound.borrow().unwrap_or(address);
         let listener = loop {
@@ -518,8 +525,22 @@ impl Api {
             }
             sleep(BIND_RETRY_INTERVAL).await;
         };
+
         *lock(&self.bind_error) = None;
         self.bound.send_replace(listener.address().ok());
+        listener
+    }
+
+    async fn listen(&self, address: SocketAddr) -> Result<(), Error> {
+        let app = self.router().map_err(Error::Route)?;
+        let tls = match (&self.settings.certificate, &self.settings.key) {
+            (Some(certificate), Some(key)) => {
+                Some(web::server_config(certificate, key, None, &[&TLS13])?)
+            }
+            _ => None,
+        };
+        let listener = self.bind(address).await;
+
         let tls = tls.map(|tls| TlsAcceptor::from(Arc::new(tls)));
         let losses = self.state.monitor.losses();
         // The configuration was validated, and trusting nobody is the safe fallback.
@@ -530,6 +551,7 @@ impl Api {
             ) => {}
             () = self.poll_changes() => {}
         }
+
         self.shutdown_complete.send_replace(true);
         Ok(())
     }
@@ -540,12 +562,14 @@ impl Api {
         if let Some(replica) = self.state.replica.get().and_then(Weak::upgrade) {
             replica.filings().take_changed();
         }
+
         let last = self.state.audit_file.as_ref().map_or(Ok(0), AuditFile::last_number);
         let mut last_audit_number = last.unwrap_or_else(|error| {
             let problem = format!("{error}; repair the audit file and restart the node");
             self.state.audit_file_problem.set(Some(problem));
             u64::MAX
         });
+
         let mut erased = 0;
         loop {
             let ApiState { hub, clock, control, .. } = &*self.state;
@@ -553,16 +577,19 @@ impl Api {
                 erased = self.state.erased();
                 hub.clear();
             }
-            if let Some(replica) = self.state.replica.get().and_then(Weak::upgrade) {
-                let changed = replica.filings().take_changed().into_iter();
-                hub.publish_refiled(
-                    changed.filter_map(|id| Some((id, replica.get(id)?))).collect(),
-                );
-            }
+            self.publish_refiled();
             hub.tick(clock.now(), clock.wall(), control.staleness());
             self.state.sync_audit_log(&mut last_audit_number);
             sleep(POLL_INTERVAL).await;
         }
+    }
+
+    /// Offers the findings whose filings have changed to the streams with a search.
+    fn publish_refiled(&self) {
+        let Some(replica) = self.state.replica.get().and_then(Weak::upgrade) else { return };
+        let changed = replica.filings().take_changed();
+        let findings = changed.into_iter().filter_map(|id| Some((id, replica.get(id)?)));
+        self.state.hub.publish_refiled(findings.collect());
     }
 
     /// Returns the router of this tenant.
@@ -575,6 +602,7 @@ impl Api {
         let has_experiments = self.state.experiments().is_some();
         let (mut routes, openapi) = api_routes(in_cluster, has_experiments).split_for_parts();
         let spec = openapi::openapi_document(&openapi).map_err(|error| error.to_string())?;
+
         let state = Arc::clone(&self.state);
         let mut requirements = guard::route_requirements(&openapi)?;
         requirements.extend(self.frontend.iter().flat_map(|frontend| frontend.permissions()));
@@ -584,10 +612,13 @@ impl Api {
         let read = guard::Requirement::Permission(coordination::roles::Permission::Read);
         requirements.insert((mcp::PATH.to_owned(), "POST"), read);
         let guard = Arc::new(Guard { requirements, state });
+
         let admit = middleware::from_fn_with_state(Arc::clone(&guard), guard::authorize);
         let routes = routes.route_layer(admit.clone()).with_state(Arc::clone(&self.state));
         let assistant = mcp::router(routes.clone(), self.settings.mcp_writes).route_layer(admit);
-        let pages = self.frontend.clone().map(|it| it.routes(guard, routes.clone(), &spec));
+        let pages =
+            self.frontend.clone().map(|frontend| frontend.routes(guard, routes.clone(), &spec));
+
         let losses = self.state.monitor.losses().clone();
         let app = routes
             .merge(assistant)

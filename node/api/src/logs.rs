@@ -77,8 +77,9 @@ pub async fn send(
     upload: Upload,
 ) -> Result<Json<IngestResponse>, Problem> {
     let durability = query.durability.as_deref().unwrap_or(Durability::Local.name());
-    let invalid = |e: String| upload.refuse(Problem::bad_request(e));
+    let invalid = |reason: String| upload.refuse(Problem::bad_request(reason));
     let outcome = analyze(&upload, durability.parse().map_err(invalid)?).await?;
+
     Ok(Json(IngestResponse {
         events: outcome.counts.events,
         rejected: outcome.counts.quarantined,

@@ -106,10 +106,12 @@ impl ApiState {
         plan: bool,
     ) -> Result<Json<MembershipPlan>, Problem> {
         let cluster = self.cluster()?;
-        Ok(Json(match plan {
-            true => cluster.plan_membership(name, change).await?,
-            false => cluster.change_membership(name, change).await?,
-        }))
+        let outcome = if plan {
+            cluster.plan_membership(name, change).await?
+        } else {
+            cluster.change_membership(name, change).await?
+        };
+        Ok(Json(outcome))
     }
 }
 
@@ -184,7 +186,8 @@ pub async fn unbar(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn flags(api: SharedState) -> Result<Json<BTreeMap<String, String>>, Problem> {
-    Ok(Json(api.cluster()?.flags(false).await?.1))
+    let (_, flags) = api.cluster()?.flags(false).await?;
+    Ok(Json(flags))
 }
 
 /// A request to set a flag.

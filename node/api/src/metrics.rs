@@ -17,7 +17,7 @@ use pipeline::findings::view::severity_name;
 
 const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
 
-fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
+fn write_node(metrics: &mut Metrics, status: &NodeStatus, serving: bool, durable: bool) {
     let version =
         [("version", host::VERSION), ("node", &*status.name), ("region", &*status.region)];
     metrics.add(("info", "gauge", "Version, name and region of the node."), [(&version[..], 1.0)]);
@@ -25,6 +25,7 @@ fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (b
     metrics.one(("serving", "gauge", "Whether the node serves requests."), gauge(serving));
     let help = "Whether a quorum is available to make writes durable.";
     metrics.one(("durable", "gauge", help), gauge(durable));
+
     let is_leader = status.leader == Some(status.id);
     metrics.one(("raft_is_leader", "gauge", "Whether this is the Raft leader."), gauge(is_leader));
     let help = "Current Raft term.";
@@ -33,9 +34,14 @@ fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (b
     metrics.one(("raft_applied_index", "gauge", help), status.applied as f64);
     let help = "Index of the last control log entry stored on the node.";
     metrics.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
+
     let help = "Peer connections refused before or after authentication.";
     let refused = status.connections.refused as f64;
     metrics.one(("connections_refused_total", "counter", help), refused);
+}
+
+/// Adds the state of the node's replica of the findings.
+fn write_replica(metrics: &mut Metrics, status: &NodeStatus) {
     let findings = &status.threats;
     metrics.one(("threats", "gauge", "Findings stored on the node."), findings.records as f64);
     let help = "Findings dropped because the store was full.";
@@ -44,10 +50,11 @@ fn write_node(metrics: &mut Metrics, status: &NodeStatus, (serving, durable): (b
     metrics.one(("findings_expired_total", "counter", help), findings.collected as f64);
     let help = "Finding changes not yet replicated to other nodes.";
     metrics.one(("threats_untold", "gauge", help), findings.unsent as f64);
+
     let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);
     let peers: Vec<_> =
         findings.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
-    let equal = peers.iter().map(|(label, peer)| (&label[..], gauge(peer.equal)));
+    let equal = peers.iter().map(|(label, peer)| (&label[..], f64::from(peer.equal)));
     let help = "Whether the peer's findings matched at the last sync.";
     metrics.add(("threats_equal", "gauge", help), equal);
 }
@@ -72,9 +79,27 @@ fn write_health(metrics: &mut Metrics, health: &HealthView, now: Timestamp) {
     }
 }
 
+/// Adds the resources that the process uses, and the load on its API.
+fn write_usage(metrics: &mut Metrics, api: &ApiState) {
+    if let Some(free_bytes) = api.audit_file.as_ref().and_then(AuditFile::free_bytes) {
+        let help = "Free space on the data directory's disk.";
+        metrics.one(("disk_free_bytes", "gauge", help), free_bytes as f64);
+    }
+
+    let help = "Open event streams.";
+    metrics.one(("api_streams", "gauge", help), api.hub.open_streams() as f64);
+    let help = "Resident memory size.";
+    metrics.one(("memory_bytes", "gauge", help), memory_mib() * 1_048_576.0);
+    let help = "CPU time used.";
+    metrics.one(("cpu_seconds_total", "counter", help), cpu_time().as_secs_f64());
+    let help = "Time until the response to an API request starts.";
+    metrics.histograms("api_request_seconds", help, &api.request_times);
+}
+
 impl ApiState {
     async fn count_open_findings(&self) -> Result<Vec<(String, u64)>, Problem> {
-        let (mut all, mut more_severe) = (Vec::new(), 0);
+        let mut counts = Vec::new();
+        let mut more_severe = 0;
         for severity in Severity::ALL.into_iter().rev() {
             let query = FindingQuery {
                 open: true,
@@ -84,10 +109,10 @@ impl ApiState {
             };
             let matching = self.findings.list(query).await?.matching;
             // Findings may change between two queries.
-            all.push((severity_name(severity), matching.saturating_sub(more_severe)));
+            counts.push((severity_name(severity), matching.saturating_sub(more_severe)));
             more_severe = matching;
         }
-        Ok(all)
+        Ok(counts)
     }
 }
 
@@ -108,34 +133,31 @@ pub async fn read_metrics(
     let mut metrics = Metrics::default();
     if let (Some(status), FindingSource::Cluster(_, local)) = (api.control.status(), &api.findings)
     {
-        write_node(&mut metrics, &status, api.control.health());
+        let (serving, durable) = api.control.health();
+        write_node(&mut metrics, &status, serving, durable);
+        write_replica(&mut metrics, &status);
         write_open(&mut metrics, &api.count_open_findings().await?);
+
         let (owned, ownerless) = api.control.read(|log| {
-            let count = |owner| log.workloads().all().values().filter(|w| w.owner == owner).count();
+            let count = |owner| {
+                log.workloads().all().values().filter(|workload| workload.owner == owner).count()
+            };
             (count(Some(status.id)), count(None))
         })?;
         metrics.one(("workloads_owned", "gauge", "Workloads owned by this node."), owned as f64);
         metrics.one(("workloads_ownerless", "gauge", "Unowned workloads."), ownerless as f64);
+
         if let Ok(health) = local.health().await {
             write_health(&mut metrics, &health, api.clock.wall());
         }
     }
+
     if let Some(staleness) = api.control.staleness() {
         let help = "Time since the last heartbeat of the member that has been silent longest.";
         metrics.one(("silence_seconds", "gauge", help), staleness as f64 / 1_000.0);
     }
-    if let Some(free_bytes) = api.audit_file.as_ref().and_then(AuditFile::free_bytes) {
-        let help = "Free space on the data directory's disk.";
-        metrics.one(("disk_free_bytes", "gauge", help), free_bytes as f64);
-    }
-    let help = "Open event streams.";
-    metrics.one(("api_streams", "gauge", help), api.hub.open_streams() as f64);
-    let help = "Resident memory size.";
-    metrics.one(("memory_bytes", "gauge", help), memory_mib() * 1_048_576.0);
-    let help = "CPU time used.";
-    metrics.one(("cpu_seconds_total", "counter", help), cpu_time().as_secs_f64());
-    let help = "Time until the response to an API request starts.";
-    metrics.histograms("api_request_seconds", help, &api.request_times);
+    write_usage(&mut metrics, &api);
+
     api.monitor.metrics(&mut metrics);
     Ok(([(CONTENT_TYPE, TEXT_FORMAT)], metrics.finish()))
 }

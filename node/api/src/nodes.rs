@@ -69,10 +69,12 @@ pub async fn order(
     Json(Object(RegionOrderRequest { order, plan, .. })): Json<Object<RegionOrderRequest>>,
 ) -> Result<Json<Moves>, Problem> {
     let cluster = api.cluster()?;
-    Ok(Json(match plan {
-        true => Moves::Planned(cluster.plan_order(&name, Some(order)).await?),
-        false => Moves::Done(cluster.set_region_order(&name, Some(order)).await?),
-    }))
+    let moves = if plan {
+        Moves::Planned(cluster.plan_order(&name, Some(order)).await?)
+    } else {
+        Moves::Done(cluster.set_region_order(&name, Some(order)).await?)
+    };
+    Ok(Json(moves))
 }
 
 /// Return a region to service
@@ -120,10 +122,12 @@ pub async fn own(
     Json(Object(MoveWorkloadRequest { node, plan })): Json<Object<MoveWorkloadRequest>>,
 ) -> Result<Json<Moves>, Problem> {
     let cluster = api.cluster()?;
-    Ok(Json(match plan {
-        true => Moves::Planned(cluster.plan_move(workload, &node).await?),
-        false => Moves::Done(cluster.move_workload(workload, &node).await?),
-    }))
+    let moves = if plan {
+        Moves::Planned(cluster.plan_move(workload, &node).await?)
+    } else {
+        Moves::Done(cluster.move_workload(workload, &node).await?)
+    };
+    Ok(Json(moves))
 }
 
 /// List actors (the internal components of each node)

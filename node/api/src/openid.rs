@@ -44,10 +44,11 @@ impl LoginAttempt {
         let derive = |context: &str| {
             blake3::Hash::from_bytes(blake3::derive_key(context, secret.as_bytes())).to_string()
         };
+
         Self {
             // All tenants share one redirect URI, whose page finds the tenant here.
             state: derive("watchfire 2026 openid state")
-                + &tenant.map(|it| format!(".{it}")).unwrap_or_default(),
+                + &tenant.map(|name| format!(".{name}")).unwrap_or_default(),
             nonce: derive("watchfire 2026 openid nonce"),
             verifier: derive("watchfire 2026 openid verifier"),
         }
@@ -94,6 +95,7 @@ pub async fn begin(api: SharedState, headers: HeaderMap) -> Result<impl IntoResp
     let Some(endpoint) = issuer.discovery()?.authorization_endpoint else {
         return Err(issuer_unavailable("it has no authorization endpoint"));
     };
+
     let secret = secret();
     let LoginAttempt { state, nonce, verifier } = LoginAttempt::new(&secret, api.tenant.as_deref());
     let challenge = BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, verifier.as_bytes()));
@@ -107,6 +109,7 @@ pub async fn begin(api: SharedState, headers: HeaderMap) -> Result<impl IntoResp
         .append_pair("code_challenge", &challenge)
         .append_pair("code_challenge_method", "S256")
         .finish();
+
     let location = format!("{endpoint}{}{query}", if endpoint.contains('?') { '&' } else { '?' });
     let cookie = build_cookie(&api, &api.login_cookie_name(), &secret, OIDC_LOGIN_TTL_SECS);
     Ok((StatusCode::SEE_OTHER, AppendHeaders([(SET_COOKIE, cookie), (LOCATION, location)])))
@@ -128,28 +131,41 @@ pub async fn complete_login(
     code: String,
     state: &str,
 ) -> Result<IssuedToken, Problem> {
-    let (issuer, client) = api.oidc_client()?;
-    let (tenant, secret) =
-        (api.tenant.as_deref(), extract_secret(headers, &api.login_cookie_name()));
+    let (issuer, _) = api.oidc_client()?;
+    let tenant = api.tenant.as_deref();
+    let secret = extract_secret(headers, &api.login_cookie_name());
     let attempt = secret.map(|secret| LoginAttempt::new(secret, tenant));
-    let Some(LoginAttempt { nonce, verifier, .. }) =
-        attempt.filter(|attempt| attempt.state == state)
-    else {
+    let Some(attempt) = attempt.filter(|attempt| attempt.state == state) else {
         return Err(Problem::unauthorized(
             "the sign-in expired or began in another browser; sign in again",
         ));
     };
+
+    let claims = redeem_code(api, headers, code, attempt).await?;
+    let user = update_user(api, issuer, &claims).await?;
+    update_guest_roles(api, issuer, &claims, &user).await?;
+    Ok(issue_token(TokenKind::Session, &user, Role::Viewer, &user, OIDC_SESSION_TTL_SECS))
+}
+
+/// Exchanges an authorization code, and returns the verified claims about the user.
+async fn redeem_code(
+    api: &ApiState,
+    headers: &HeaderMap,
+    code: String,
+    attempt: LoginAttempt,
+) -> Result<Value, Problem> {
+    let LoginAttempt { nonce, verifier, .. } = attempt;
+    let (issuer, client) = api.oidc_client()?;
+
     issuer.exchange_limiter.acquire("")?;
     issuer.ensure_loaded().await;
-    let (discovery, settings) = (issuer.discovery()?, issuer.settings.clone());
+    let discovery = issuer.discovery()?;
+    let settings = issuer.settings.clone();
     let redirect_uri = api.redirect_uri(&settings, headers);
     let request = move || exchange(&discovery, &settings, &code, &verifier, &redirect_uri);
-    let (mut claims, user_info) = match platform::task::spawn_waiting(request).await {
-        Ok(Ok((token, user_info))) => {
-            let header = tokens::parse_header(&token)?;
-            issuer.refresh_for(&header).await;
-            (issuer.verify(&token, &header, client)?, user_info)
-        }
+
+    let (token, user_info) = match platform::task::spawn_waiting(request).await {
+        Ok(Ok(exchanged)) => exchanged,
         Ok(Err(Error::Refused(status, error_code))) if status < 500 => {
             tracing::warn!(status, error_code, "the OIDC issuer rejected an authorization code");
             return Err(Problem::unauthorized(
@@ -159,28 +175,42 @@ pub async fn complete_login(
         Ok(Err(error)) => return Err(issuer_unavailable(&error.to_string())),
         Err(error) => return Err(issuer_unavailable(&error.to_string())),
     };
+
+    let header = tokens::parse_header(&token)?;
+    issuer.refresh_for(&header).await;
+    let mut claims = issuer.verify(&token, &header, client)?;
     let is_for_other_client = claims.get("azp").is_some_and(|azp| azp != client);
     if claims["nonce"] != *nonce || is_for_other_client {
         return Err(Problem::unauthorized(
             "the ID token belongs to another sign-in; sign in again",
         ));
     }
+
     // Some issuers report groups only through the UserInfo endpoint.
     if let Some(Value::Object(user_info)) =
         user_info.filter(|user_info| user_info["sub"] == claims["sub"])
         && let Some(claims) = claims.as_object_mut()
     {
-        user_info.into_iter().for_each(|(name, value)| _ = claims.entry(name).or_insert(value));
+        for (name, value) in user_info {
+            claims.entry(name).or_insert(value);
+        }
     }
+    Ok(claims)
+}
+
+/// Stores the role and the regions that the claims grant, and returns the user's name.
+async fn update_user(api: &ApiState, issuer: &Issuer, claims: &Value) -> Result<Text, Problem> {
     let (caller, current_role, current_regions) = api.control.read(|log| {
-        let caller = issuer.resolve_caller(&claims, log.access(), tenant)?;
+        let caller = issuer.resolve_caller(claims, log.access(), api.tenant.as_deref())?;
         let role = log.access().users().get(&caller.name).map(|user| user.role);
         let regions = log.region_scopes().for_user(&caller.name);
         Ok::<_, Problem>((caller, role, regions))
     })??;
+
     let AuthenticatedCaller { name: user, role, regions, .. } = caller;
     if current_role != Some(role) || current_regions != regions {
-        let (name, now) = (user.clone(), api.clock.wall());
+        let name = user.clone();
+        let now = api.clock.wall();
         // Prefer the command that nodes on the previous release can also read.
         let command = if current_regions.is_empty() && regions.is_empty() {
             Command::PutPerson { name, role, locked: false, now }
@@ -189,8 +219,7 @@ pub async fn complete_login(
         };
         api.control.propose(command).await?;
     }
-    update_guest_roles(api, issuer, &claims, &user).await?;
-    Ok(issue_token(TokenKind::Session, &user, Role::Viewer, &user, OIDC_SESSION_TTL_SECS))
+    Ok(user)
 }
 
 /// Gives a user of the default tenant the roles that their groups have in the other tenants, and
@@ -201,16 +230,22 @@ async fn update_guest_roles(
     claims: &Value,
     user: &str,
 ) -> Result<(), Problem> {
-    let (name, now) = (guest_name(user), api.clock.wall());
+    let name = guest_name(user);
+    let now = api.clock.wall();
     let change = |(tenant, own): (&Text, &Tenant)| {
         let current = own.log.access().users().get(&name);
         let group = issuer.find_group(claims, Some(tenant));
-        let wanted = group.map(|it| (it.role, it.regions.iter().map(Text::from).collect()));
-        let granted = current.map(|it| (it.role, own.log.region_scopes().for_user(&name)));
+        let wanted =
+            group.map(|group| (group.role, group.regions.iter().map(Text::from).collect()));
+        let granted = current.map(|guest| (guest.role, own.log.region_scopes().for_user(&name)));
+
+        // A tenant's decision to lock the user out stands.
+        if granted == wanted || current.is_some_and(|guest| guest.locked) {
+            return None;
+        }
+
         let name = name.clone();
         let command = match wanted {
-            // A tenant's decision to lock the user out stands.
-            _ if granted == wanted || current.is_some_and(|it| it.locked) => return None,
             Some((role, regions)) => {
                 Command::PutPersonIn { name, role, regions, locked: None, now }
             }
@@ -218,6 +253,7 @@ async fn update_guest_roles(
         };
         Some((command.in_tenant(tenant), current.is_none()))
     };
+
     let changes: Vec<_> =
         api.control.read(|log| log.tenants().all().iter().filter_map(change).collect())?;
     for (command, is_new) in changes {
@@ -240,38 +276,52 @@ fn exchange(
 ) -> Result<(String, Option<Value>), Error> {
     let client = settings.client_id.as_deref().unwrap_or_default();
     let secret = settings.client_secret.as_deref().map(read).transpose()?;
-    let mut form = vec![
+    let form = vec![
         ("grant_type", "authorization_code"),
         ("code", code),
         ("redirect_uri", redirect_uri),
         ("code_verifier", verifier),
         ("client_id", client),
     ];
-    let endpoint = discovery.token_endpoint.as_deref().unwrap_or_default();
-    let methods = &discovery.token_endpoint_auth_methods_supported;
-    let supports = |name: &str| methods.iter().any(|method| method == name);
-    let secret = secret.as_deref().map(str::trim);
-    // Basic is the default for a registered client (OpenID Connect Core, section 9).
-    let basic =
-        secret.filter(|_| supports("client_secret_basic") || !supports("client_secret_post"));
-    let with_basic = basic.map(|secret| {
-        let encode = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
-        let credentials = BASE64_STANDARD.encode(format!("{}:{}", encode(client), encode(secret)));
-        post(endpoint, Some(&format!("Basic {credentials}")), &form)
-    });
-    // The client may be registered for the other method. A refused client has not used the code.
-    let needs_form = |response: &Result<Value, Error>| {
-        let Err(Error::Refused(status, code)) = response else { return false };
-        (*status == 401 || code == "invalid_client") && supports("client_secret_post")
-    };
-    let response = with_basic.filter(|response| !needs_form(response)).unwrap_or_else(|| {
-        form.extend(secret.map(|secret| ("client_secret", secret)));
-        post(endpoint, None, &form)
-    })?;
+    let response = request_tokens(discovery, client, secret.as_deref().map(str::trim), form)?;
+
     let token = response["id_token"].as_str().unwrap_or_default().to_owned();
     let user_info = match (&discovery.userinfo_endpoint, response["access_token"].as_str()) {
         (Some(endpoint), Some(token)) => get(endpoint, Some(&format!("Bearer {token}"))).ok(),
         _ => None,
     };
     Ok((token, user_info))
+}
+
+/// Posts `form` to the token endpoint, with the client's secret in a header or else in the form.
+fn request_tokens<'a>(
+    discovery: &DiscoveryDocument,
+    client: &str,
+    secret: Option<&'a str>,
+    mut form: Vec<(&'a str, &'a str)>,
+) -> Result<Value, Error> {
+    let endpoint = discovery.token_endpoint.as_deref().unwrap_or_default();
+    let methods = &discovery.token_endpoint_auth_methods_supported;
+    let supports = |name: &str| methods.iter().any(|method| method == name);
+    let supports_post = supports("client_secret_post");
+
+    // Basic is the default for a registered client (OpenID Connect Core, section 9).
+    if let Some(secret) = secret
+        && (supports("client_secret_basic") || !supports_post)
+    {
+        let encode = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
+        let credentials = BASE64_STANDARD.encode(format!("{}:{}", encode(client), encode(secret)));
+        match post(endpoint, Some(&format!("Basic {credentials}")), &form) {
+            // The client may be registered for the other method. A refused client has not used
+            // the code.
+            Err(Error::Refused(status, code))
+                if supports_post && (status == 401 || code == "invalid_client") => {}
+            response => return response,
+        }
+    }
+
+    if let Some(secret) = secret {
+        form.push(("client_secret", secret));
+    }
+    post(endpoint, None, &form)
 }

@@ -38,13 +38,13 @@ pub struct UserView {
 }
 
 impl UserView {
-    fn new((name, person): (&Text, &User), scopes: &RegionScopes) -> Self {
+    fn new(name: &Text, user: &User, scopes: &RegionScopes) -> Self {
         Self {
             name: name.to_string(),
-            role: person.role,
-            locked: person.locked,
-            has_password: person.password.is_some(),
-            since: time(person.since),
+            role: user.role,
+            locked: user.locked,
+            has_password: user.password.is_some(),
+            since: time(user.since),
             regions: to_strings(&scopes.for_user(name)),
         }
     }
@@ -151,7 +151,7 @@ pub struct KeyView {
 }
 
 impl KeyView {
-    fn new((id, token): (&TokenId, &AccessToken), scopes: &RegionScopes) -> Self {
+    fn new(id: &TokenId, token: &AccessToken, scopes: &RegionScopes) -> Self {
         Self {
             id: id.to_string(),
             name: token.name.to_string(),
@@ -174,7 +174,8 @@ impl KeyView {
 )]
 pub async fn people(api: SharedState) -> Result<Json<Vec<UserView>>, Problem> {
     let all = api.control.read(|log| {
-        log.access().users().iter().map(|user| UserView::new(user, log.region_scopes())).collect()
+        let users = log.access().users().iter();
+        users.map(|(name, user)| UserView::new(name, user, log.region_scopes())).collect()
     });
     Ok(Json(all?))
 }
@@ -198,12 +199,15 @@ pub async fn change_person(
         let detail = format!("user {name} not found; invite users with `POST /api/v1/links`");
         return Err(Problem::not_found(detail));
     }
+
     let unrestricted = request.regions.as_ref().is_none_or(Vec::is_empty);
     let remains_admin = !request.locked && request.role == Role::Admin && unrestricted;
     if !remains_admin {
         api.control.read(|log| protect_last_admin(log, &name))??;
     }
-    let (name, now) = (name.into(), api.clock.wall());
+
+    let name = name.into();
+    let now = api.clock.wall();
     let UpdateUserRequest { role, locked, regions } = request;
     let command = match regions.map(|regions| region_set(&regions)) {
         None => Command::PutPerson { name, role, locked, now },
@@ -279,7 +283,7 @@ pub async fn invite(
 pub async fn keys(api: SharedState) -> Result<Json<Vec<KeyView>>, Problem> {
     let all = api.control.read(|log| {
         let keys = log.access().tokens().iter().filter(|(_, token)| token.kind == TokenKind::Key);
-        keys.map(|key| KeyView::new(key, log.region_scopes())).collect()
+        keys.map(|(id, token)| KeyView::new(id, token, log.region_scopes())).collect()
     });
     Ok(Json(all?))
 }
@@ -300,13 +304,16 @@ pub async fn make_key(
     Json(Object(request)): Json<Object<CreateKeyRequest>>,
 ) -> Result<(StatusCode, Json<CreateKeyResponse>), Problem> {
     if !KEY_DAYS.contains(&request.days) {
-        let (min, max) = (KEY_DAYS.start(), KEY_DAYS.end());
+        let min = KEY_DAYS.start();
+        let max = KEY_DAYS.end();
         return Err(Problem::invalid(format!("days must be between {min} and {max}")));
     }
+
     let seconds = f64::from(request.days) * SECS_PER_DAY;
     let issued = issue_token(TokenKind::Key, &request.name, request.role, &caller.name, seconds)
         .limited_to(&request.regions);
     api.control.propose(issued.command).await?;
+
     if let Some(site) = request.site {
         let bind = Command::BindKey { key: issued.id, site: site.into() };
         if let Err(problem) = api.control.propose(bind).await {
@@ -315,7 +322,9 @@ pub async fn make_key(
             return Err(problem);
         }
     }
-    let (id, until) = (issued.id.to_string(), time(issued.until));
+
+    let id = issued.id.to_string();
+    let until = time(issued.until);
     Ok((StatusCode::CREATED, Json(CreateKeyResponse { key: issued.secret, id, until })))
 }
 

@@ -49,11 +49,13 @@ impl ApiState {
         &self,
         query: &PseudonymQuery,
     ) -> Result<Vec<PseudonymousIncident>, Problem> {
-        let ((pseudonyms, findings), all) =
-            (self.pseudonyms()?, self.findings.incident_list(None).await?);
-        let selected = all.incidents.iter().filter(|it| query.closed || !it.is_closed());
+        let (pseudonyms, findings) = self.pseudonyms()?;
+        let all = self.findings.incident_list(None).await?;
+
+        let selected =
+            all.incidents.iter().filter(|incident| query.closed || !incident.is_closed());
         let page = selected.skip(query.offset).take(PAGE_SIZE);
-        Ok(page.map(|it| pseudonyms.incident(it, |id| findings.get(id))).collect())
+        Ok(page.map(|incident| pseudonyms.incident(incident, |id| findings.get(id))).collect())
     }
 }
 
@@ -97,14 +99,23 @@ pub async fn reveal(
     if reason.trim().is_empty() {
         return Err(Problem::bad_request("give a reason, which is recorded in the audit log"));
     }
-    let ((pseudonyms, findings), mut name) = (api.pseudonyms()?, None);
-    findings.for_each(|it| name = name.take().or_else(|| pseudonyms.reveal(&pseudonym, it))).await;
+
+    let (pseudonyms, findings) = api.pseudonyms()?;
+    let mut name = None;
+    findings
+        .for_each(|finding| {
+            if name.is_none() {
+                name = pseudonyms.reveal(&pseudonym, finding);
+            }
+        })
+        .await;
     if name.is_none() {
         // An incident names the host that its findings know only by address.
         let all = api.findings.incident_list(None).await?;
-        let mut names = all.incidents.iter().map(|it| it.summary.entity.to_string());
+        let mut names = all.incidents.iter().map(|incident| incident.summary.entity.to_string());
         name = names.find(|name| pseudonyms.of(name) == pseudonym);
     }
+
     let name = name.ok_or_else(|| Problem::not_found("no finding has this pseudonym"))?;
     Ok(Json(RevealedName { name }))
 }

@@ -22,8 +22,9 @@ impl ApiState {
         {
             return Ok(());
         }
-        let (name, regions) = (&caller.name, &caller.regions);
-        let regions = regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
+
+        let name = &caller.name;
+        let regions = caller.regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
         let detail = format!("{name} has {permission} only in {regions}, not in other regions");
         Err(Problem::forbidden(detail))
     }
@@ -56,19 +57,21 @@ fn affected_regions(log: &ControlLog, path: &str, body: &[u8]) -> Option<Vec<Tex
         let node = log.nodes().members().values().find(|node| node.name == *name)?;
         Some(node.region.clone())
     };
+    // A move affects the workload's home and the region of the node that the body names.
+    let regions_of_move = |workload| {
+        let home = log.workloads().all().get(&workload)?.home.clone();
+        let request: Value = serde_json::from_slice(body).ok()?;
+        Some(vec![home, region_of(request["node"].as_str()?)?])
+    };
+
     let parts: Vec<&str> = path.strip_prefix("/api/v1/")?.split('/').collect();
     Some(match *parts {
         ["regions", name, ..] => vec![name.into()],
         ["members", name, ..] | ["barred", "node", name] => vec![region_of(name)?],
-        ["workloads", number, ..] => {
-            let home = log.workloads().all().get(&number.parse().ok()?)?.home.clone();
-            let to: Value = serde_json::from_slice(body).ok()?;
-            vec![home, region_of(to["node"].as_str()?)?]
-        }
+        ["workloads", number, ..] => regions_of_move(number.parse().ok()?)?,
         ["sites", name, "owner"] => {
-            let home = log.workloads().all().get(&log.sites().find(name)?.0)?.home.clone();
-            let to: Value = serde_json::from_slice(body).ok()?;
-            vec![home, region_of(to["node"].as_str()?)?]
+            let (workload, _) = log.sites().find(name)?;
+            regions_of_move(workload)?
         }
         // A simulated cluster belongs to no region.
         ["experiments", ..] => Vec::new(),

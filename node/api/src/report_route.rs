@@ -50,8 +50,11 @@ pub async fn report(
     api: SharedState,
     Query(ReportQuery { days, format }): Query<ReportQuery>,
 ) -> Result<Response, Problem> {
-    let days = Some(days.unwrap_or(7)).filter(|days| (1..=MAX_DAYS).contains(days));
-    let days = days.ok_or_else(|| Problem::bad_request(format!("days must be 1 to {MAX_DAYS}")))?;
+    let days = days.unwrap_or(7);
+    if !(1..=MAX_DAYS).contains(&days) {
+        return Err(Problem::bad_request(format!("days must be 1 to {MAX_DAYS}")));
+    }
+
     let summary = api.findings.summary(days, &api.response_targets, api.wall()).await?;
     let file = "attachment; filename=\"watchfire-report.pdf\"";
     let headers = [(CONTENT_TYPE, "application/pdf"), (CONTENT_DISPOSITION, file)];

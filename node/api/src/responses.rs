@@ -30,7 +30,9 @@ pub fn audit_detail(body: &[u8]) -> String {
         *document = "…".into();
     }
     if let Some(values) = redacted.get_mut("values").and_then(Value::as_object_mut) {
-        values.values_mut().for_each(|value| *value = "…".into());
+        for value in values.values_mut() {
+            *value = "…".into();
+        }
     }
     visible(&redacted.to_string()).chars().take(MAX_AUDIT_CHARS).collect()
 }

@@ -64,8 +64,9 @@ async fn entity_risk(
 ) -> Result<Json<RiskView>, Problem> {
     let past = TimeRange::parse(at.as_deref(), None, api.wall()).map_err(Problem::bad_request)?;
     let at = if at.is_some() { past.from } else { api.wall() };
-    let is_account = kind.map(|it| matches!(it, EntityKind::User));
+    let is_account = kind.map(|kind| matches!(kind, EntityKind::User));
     let query = RiskQuery::Entity { name, is_account, has_history: history, at };
+
     let risk = api.findings.risk(query).await?.pop();
     Ok(Json(RiskView::from(&risk.ok_or_else(|| Problem::unavailable("the node sent no score"))?)))
 }
@@ -95,9 +96,11 @@ async fn riskiest_entities(
     api: SharedState,
     Query(RankingQuery { limit }): Query<RankingQuery>,
 ) -> Result<Json<Vec<RiskView>>, Problem> {
-    let limit =
-        Some(limit.unwrap_or(50)).filter(|it| (1..=triage::MAX_RANKED_ENTITIES).contains(it));
-    let limit = limit.ok_or_else(|| Problem::bad_request("limit must be 1 to 500"))?;
+    let limit = limit.unwrap_or(50);
+    if !(1..=triage::MAX_RANKED_ENTITIES).contains(&limit) {
+        return Err(Problem::bad_request("limit must be 1 to 500"));
+    }
+
     let all = api.findings.risk(RiskQuery::Top { limit, at: api.wall() }).await?;
     Ok(Json(all.iter().map(Into::into).collect()))
 }
@@ -121,5 +124,5 @@ struct SigningKeys {
 )]
 async fn signing_keys(api: SharedState) -> Json<SigningKeys> {
     let notifier = api.notifier.get().and_then(Weak::upgrade);
-    Json(SigningKeys { keys: notifier.map(|it| it.signing_keys()).unwrap_or_default() })
+    Json(SigningKeys { keys: notifier.map(|notifier| notifier.signing_keys()).unwrap_or_default() })
 }

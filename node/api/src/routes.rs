@@ -12,7 +12,18 @@ use utoipa_axum::routes;
 /// Returns all routes with their OpenAPI descriptions. Cluster and experiment routes are included
 /// only where available.
 pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<ApiState>> {
-    let routes = OpenApiRouter::new()
+    let routes = standalone_routes();
+    if !in_cluster {
+        return routes;
+    }
+
+    let routes = if has_experiments { routes.merge(experiment_routes()) } else { routes };
+    add_cluster_routes(routes)
+}
+
+/// Returns the routes that work with and without a cluster.
+fn standalone_routes() -> OpenApiRouter<Arc<ApiState>> {
+    OpenApiRouter::new()
         .merge(health_routes())
         .routes(routes!(sessions::sign_in))
         .routes(routes!(openid::begin))
@@ -40,11 +51,10 @@ pub fn api_routes(in_cluster: bool, has_experiments: bool) -> OpenApiRouter<Arc<
         .routes(routes!(socket::socket))
         .routes(routes!(super::report_route::report))
         .merge(super::risk_routes::routes())
-        .merge(super::incident_routes::routes());
-    if !in_cluster {
-        return routes;
-    }
-    let routes = if has_experiments { routes.merge(experiment_routes()) } else { routes };
+        .merge(super::incident_routes::routes())
+}
+
+fn add_cluster_routes(routes: OpenApiRouter<Arc<ApiState>>) -> OpenApiRouter<Arc<ApiState>> {
     routes
         .routes(routes!(metrics::read_metrics))
         .routes(routes!(logs::send))

@@ -54,7 +54,8 @@ impl ApiState {
     /// Replaces the given version of the rule document, and waits until this node has the new one.
     async fn put_rules(&self, version: Option<u64>, text: &[u8]) -> Result<(), Problem> {
         self.cluster()?.put_document(RULES, version, text).await?;
-        let is_newer = |log: &ControlLog| rule_document(log).map(|it| it.version) != version;
+        let is_newer =
+            |log: &ControlLog| rule_document(log).map(|document| document.version) != version;
         self.wait_for_applied(|log| is_newer(log).then_some(())).await
     }
 
@@ -173,6 +174,7 @@ async fn change_rule(
     {
         return Err(Problem::conflict("rules cannot be edited until all nodes are upgraded"));
     }
+
     let catalog = api.rule_catalog().await?;
     let version = catalog.version;
     let changed = spawn_blocking(move || catalog.change(&id, &change)).await;

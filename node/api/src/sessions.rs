@@ -91,6 +91,7 @@ fn current_user(caller: &AuthenticatedCaller) -> CurrentUser {
         .into_iter()
         .filter(|read| caller.role.allows(*read))
         .chain(writes);
+
     CurrentUser {
         name: caller.name.to_string(),
         role: caller.role,
@@ -145,6 +146,20 @@ async fn audit_refusal(api: &ApiState, name: Option<Text>, method: &str, status:
     }
 }
 
+/// Returns 401 unless the password is that of an enabled user, and 429 after too many attempts.
+async fn check_password(api: &ApiState, name: &str, password: String) -> Result<(), Problem> {
+    api.sign_in_limits.acquire(name)?;
+
+    let hash = api.control.read(|log| {
+        let user = log.access().users().get(name)?;
+        user.password.clone().filter(|_| !user.locked)
+    })?;
+    if !api.passwords.verify(password, hash).await? {
+        return Err(Problem::unauthorized("invalid user name or password"));
+    }
+    Ok(())
+}
+
 async fn start_session(
     api: &ApiState,
     headers: &HeaderMap,
@@ -155,7 +170,8 @@ async fn start_session(
     let (seconds, issued) = match credentials {
         SignInRequest::Link { link } => {
             let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
-            let (link, now) = (TokenId::from_secret(link.as_bytes()), api.clock.wall());
+            let link = TokenId::from_secret(link.as_bytes());
+            let now = api.clock.wall();
             let redeem = Command::UseLink { link, session: session.id, now, until: session.until };
             (SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
         }
@@ -165,23 +181,18 @@ async fn start_session(
             (OIDC_SESSION_TTL_SECS, session)
         }
         SignInRequest::Password { name, password } => {
-            api.sign_in_limits.acquire(&name)?;
-            let hash = api.control.read(|log| {
-                let person = log.access().users().get(&*name)?;
-                person.password.clone().filter(|_| !person.locked)
-            })?;
-            if !api.passwords.verify(password, hash).await? {
-                return Err(Problem::unauthorized("invalid user name or password"));
-            }
+            check_password(api, &name, password).await?;
             let session =
                 issue_token(TokenKind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_TTL_SECS);
             (SESSION_TTL_SECS, session)
         }
     };
+
     let IssuedToken { secret, id, command, .. } = issued;
     api.control.propose(command).await?;
     // A follower applies the committed session slightly later than the leader.
     let caller = api.wait_for_applied(|log| log.authenticate(&id, api.clock.wall())).await?;
+
     // Audit before releasing the secret, so that no sign-in goes unrecorded.
     api.audit(&caller, "POST /api/v1/sessions", format!("signed in with {method}")).await?;
     cookies.push((SET_COOKIE, build_cookie(api, &api.cookie, &secret, seconds)));
@@ -213,6 +224,7 @@ pub async fn sign_out(
         let detail = "an API key has no session; revoke it with `DELETE /api/v1/keys/{id}`";
         return Err(Problem::conflict(detail));
     }
+
     api.control.propose(Command::EndPass(TokenId::from_secret(secret.as_bytes()))).await?;
     let cookie = build_cookie(&api, &api.cookie, "", 0.0);
     Ok((StatusCode::NO_CONTENT, AppendHeaders([(SET_COOKIE, cookie)])))
@@ -255,6 +267,7 @@ pub async fn set_password(
         let detail = "OIDC users cannot set a local password; change it at your identity provider";
         return Err(Problem::conflict(detail));
     }
+
     let keep =
         extract_secret(&headers, &api.cookie).map(|secret| TokenId::from_secret(secret.as_bytes()));
     let required = api.control.read(|log| required_password(log, &keep?, api.clock.wall()))?;
@@ -266,7 +279,9 @@ pub async fn set_password(
             return Err(Problem::forbidden(detail));
         }
     }
-    let (name, hash) = (caller.name, api.passwords.hash(request.password).await?);
+
+    let name = caller.name;
+    let hash = api.passwords.hash(request.password).await?;
     api.control.propose(Command::SetPassword { name, hash, keep }).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -43,20 +43,29 @@ pub fn aliases(requirements: &mut RouteRequirements) -> Router<Arc<ApiState>> {
         ("PUT", "/_bulk", ingest, put(elastic::bulk)),
         ("PUT", "/{index}/_bulk", ingest, put(elastic::bulk_for_index)),
     ];
-    aliases.into_iter().fold(Router::new(), |router, (method, path, requirement, handler)| {
+
+    let mut router = Router::new();
+    for (method, path, requirement, handler) in aliases {
         requirements.insert((path.to_owned(), method), requirement);
-        router.route(path, handler)
-    })
+        router = router.route(path, handler);
+    }
+    router
 }
 
 /// Answers the requests with which shippers probe a server, and adapts responses to them.
 pub async fn adapt(api: SharedState, request: Request, next: Next) -> Response {
-    match api.uploads {
-        Some(_) if request.uri().path().starts_with("/services/collector") => {
-            splunk::adapt(request, next).await
-        }
-        Some(_) if request.uri().path() == "/v1/logs" => otlp::adapt(request, next).await,
-        Some(_) if elastic::is_from_client(&request) => elastic::adapt(&api, request, next).await,
-        _ => next.run(request).await,
+    if api.uploads.is_none() {
+        return next.run(request).await;
+    }
+
+    let path = request.uri().path();
+    if path.starts_with("/services/collector") {
+        splunk::adapt(request, next).await
+    } else if path == "/v1/logs" {
+        otlp::adapt(request, next).await
+    } else if elastic::is_from_client(&request) {
+        elastic::adapt(&api, request, next).await
+    } else {
+        next.run(request).await
     }
 }

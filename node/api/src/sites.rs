@@ -138,8 +138,10 @@ pub async fn move_site(
     Json(Object(MoveWorkloadRequest { node, plan })): Json<Object<MoveWorkloadRequest>>,
 ) -> Result<Json<Moves>, Problem> {
     let cluster = api.cluster()?;
-    Ok(Json(match plan {
-        true => Moves::Planned(cluster.plan_site_move(&name, &node).await?),
-        false => Moves::Done(cluster.move_site(&name, &node).await?),
-    }))
+    let moves = if plan {
+        Moves::Planned(cluster.plan_site_move(&name, &node).await?)
+    } else {
+        Moves::Done(cluster.move_site(&name, &node).await?)
+    };
+    Ok(Json(moves))
 }

@@ -59,6 +59,7 @@ pub async fn socket(
     // Browsers let any page open a WebSocket with this origin's cookies.
     check_same_origin(&headers)?;
     let permit = api.acquire_stream_permit()?;
+
     let upgrade = upgrade
         .max_message_size(MAX_MESSAGE_BYTES)
         .max_frame_size(MAX_MESSAGE_BYTES)
@@ -77,8 +78,11 @@ async fn serve_socket(
     mut channels: Channels,
     socket: &mut WebSocket,
 ) {
-    let (mut updates, mut pings) = (api.hub.subscribe(), ping_timer());
-    let (mut messages, mut has_backlog) = (Vec::new(), false);
+    let mut updates = api.hub.subscribe();
+    let mut pings = ping_timer();
+    let mut messages = Vec::new();
+    let mut has_backlog = false;
+
     loop {
         // Commands come first, so that a backlog does not delay credits and acknowledgements.
         tokio::select! {
@@ -98,6 +102,7 @@ async fn serve_socket(
         if *updates.borrow_and_update() == CLOSED {
             return;
         }
+
         while messages.len() < MAX_MESSAGES_PER_WRITE
             && let Some(message) = channels.next_message(api).await
         {
@@ -107,10 +112,13 @@ async fn serve_socket(
         if messages.is_empty() {
             continue;
         }
+
+        if !credentials.can_read(api) {
+            return;
+        }
         let mut batch = stream::iter(messages.drain(..).map(|text| Ok(Message::text(text))));
-        if !credentials.can_read(api)
-            || !matches!(timeout(SEND_TIMEOUT, socket.send_all(&mut batch)).await, Ok(Ok(())))
-        {
+        let sent = timeout(SEND_TIMEOUT, socket.send_all(&mut batch)).await;
+        if !matches!(sent, Ok(Ok(()))) {
             return;
         }
     }

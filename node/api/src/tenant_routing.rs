@@ -34,16 +34,24 @@ fn split_prefix(target: &str) -> Option<(&str, &str)> {
 /// Returns the tenant of the console page that caused a request. The console's links have no
 /// prefix, and a cookie could not tell two tabs apart.
 fn referring_tenant(headers: &HeaderMap) -> Option<&str> {
+    if headers.contains_key(AUTHORIZATION) {
+        return None;
+    }
+
     let text = |name| headers.get(name)?.to_str().ok();
-    let (_, address) =
-        text(REFERER).filter(|_| !headers.contains_key(AUTHORIZATION))?.split_once("://")?;
-    Some(split_prefix(address.strip_prefix(text(HOST)?)?)?.0)
+    let (_, address) = text(REFERER)?.split_once("://")?;
+    let path = address.strip_prefix(text(HOST)?)?;
+    let (tenant, _) = split_prefix(path)?;
+    Some(tenant)
 }
 
 impl ApiState {
     /// Returns the tenant that issued the request's key or session.
     fn issuing_tenant(&self, headers: &mut HeaderMap) -> Option<Text> {
-        self.control.read(|log| log.tenants().all().keys().next().map(drop)).ok()??;
+        if self.control.read(|log| log.tenants().all().is_empty()).ok()? {
+            return None;
+        }
+
         normalize_authorization(headers);
         let id = TokenId::from_secret(extract_secret(headers, &self.cookie)?.as_bytes());
         self.control.read(|log| log.tenants().issuer_of(&id).cloned()).ok()?
@@ -68,11 +76,12 @@ impl Api {
     }
 }
 
+/// Passes a request to the tenant that its path names, or else its referrer, or its credentials.
 async fn dispatch(
     State((api, default)): State<(Arc<ApiState>, Router)>,
     mut request: Request,
 ) -> Result<Response, Problem> {
-    let target = request.uri().path_and_query().map_or("/", |it| it.as_str()).to_owned();
+    let target = request.uri().path_and_query().map_or("/", |target| target.as_str()).to_owned();
     let named = if let Some((name, rest)) = split_prefix(&target) {
         let rest = format!("/{}", rest.trim_start_matches('/')).parse::<Uri>();
         *request.uri_mut() = rest.map_err(|_| Problem::bad_request("invalid path"))?;
@@ -87,20 +96,28 @@ async fn dispatch(
     } else {
         None
     };
+
     let router = match named.clone().or_else(|| api.issuing_tenant(request.headers_mut())) {
         Some(name) if name != DEFAULT_TENANT => api.tenant_router(&name)?,
         _ => default,
     };
     let Ok(mut response) = TowerToHyperService::new(router).call(request).await;
-    if let Some((name, location)) = named.zip(response.headers_mut().get_mut(LOCATION))
+    if let Some(name) = named {
+        prefix_redirect(&mut response, &name);
+    }
+    Ok(response)
+}
+
+/// Keeps a redirect to a local path within the tenant.
+fn prefix_redirect(response: &mut Response, tenant: &str) {
+    if let Some(location) = response.headers_mut().get_mut(LOCATION)
         && let Ok(path) = location.to_str()
         && path.starts_with('/')
         && split_prefix(path).is_none()
-        && let Ok(prefixed) = (tenant_path(Some(&name)) + path).try_into()
+        && let Ok(prefixed) = (tenant_path(Some(tenant)) + path).try_into()
     {
         *location = prefixed;
     }
-    Ok(response)
 }
 
 #[cfg(test)]

@@ -53,11 +53,20 @@ pub struct Queue {
     pub incidents: Vec<(Text, IncidentRecord)>,
 }
 
+/// A tenant whose incidents the caller may read.
+struct ReadableTenant {
+    name: Text,
+    role: Role,
+    api: Arc<ApiState>,
+}
+
 impl ApiState {
     /// Returns the tenant's brand. Its title defaults to the tenant's name.
     pub fn brand(&self) -> Brand {
-        let brand =
-            self.control.reader().and_then(|log| log.tenant_settings(|it| it.brand.clone()));
+        let brand = self
+            .control
+            .reader()
+            .and_then(|log| log.tenant_settings(|settings| settings.brand.clone()));
         let brand = brand.unwrap_or_default();
         Brand { title: brand.title.or_else(|| self.tenant.clone()), ..brand }
     }
@@ -68,12 +77,17 @@ impl ApiState {
     }
 
     /// Returns the tenants whose incidents the request's credentials may read, with the role.
-    fn readable_tenants(self: &Arc<Self>, headers: &HeaderMap) -> Vec<(Text, Role, Arc<Self>)> {
-        let others: Vec<_> = lock(&self.tenants).values().map(|it| Arc::clone(&it.state)).collect();
+    fn readable_tenants(self: &Arc<Self>, headers: &HeaderMap) -> Vec<ReadableTenant> {
+        let others: Vec<_> =
+            lock(&self.tenants).values().map(|tenant| Arc::clone(&tenant.state)).collect();
         let readable = |api: Arc<Self>| {
-            let role =
-                api.authenticate(headers).ok().filter(|it| api.may_read_names(it.role))?.role;
-            Some((api.tenant.clone().unwrap_or(DEFAULT_TENANT.into()), role, api))
+            let role = api
+                .authenticate(headers)
+                .ok()
+                .filter(|caller| api.may_read_names(caller.role))?
+                .role;
+            let name = api.tenant.clone().unwrap_or(DEFAULT_TENANT.into());
+            Some(ReadableTenant { name, role, api })
         };
         [Arc::clone(self)].into_iter().chain(others).filter_map(readable).collect()
     }
@@ -85,17 +99,31 @@ impl ApiState {
         wanted: &IncidentSelection,
         limit: usize,
     ) -> Queue {
-        let (tenants, mut queue) = (self.readable_tenants(headers), Queue::default());
-        let lists = join_all(tenants.iter().map(|(.., api)| api.incident_list())).await;
-        let mut all = Vec::new();
-        for ((name, role, _), list) in tenants.iter().zip(&lists) {
-            let (before, own) = (all.len(), list.iter().flat_map(|list| &list.incidents));
-            all.extend(own.filter(|it| wanted.matches(it)).map(|it| (name, it)));
-            queue.tenants.push((name.clone(), *role, list.is_ok().then(|| all.len() - before)));
+        let tenants = self.readable_tenants(headers);
+        let mut queue = Queue::default();
+        let lists = join_all(tenants.iter().map(|tenant| tenant.api.incident_list())).await;
+
+        let mut selected = Vec::new();
+        for (ReadableTenant { name, role, .. }, list) in tenants.iter().zip(&lists) {
+            let before = selected.len();
+            let own = list.iter().flat_map(|list| &list.incidents);
+            selected.extend(
+                own.filter(|incident| wanted.matches(incident)).map(|incident| (name, incident)),
+            );
+            queue.tenants.push((
+                name.clone(),
+                *role,
+                list.is_ok().then(|| selected.len() - before),
+            ));
         }
+
         // Risk scores rest on each tenant's own labels, so they are not compared.
-        all.sort_by_key(|(_, it)| (Reverse(it.summary.severity), it.opened_at));
-        let first = all.into_iter().take(limit).map(|(name, it)| (name.clone(), it.clone()));
+        selected
+            .sort_by_key(|(_, incident)| (Reverse(incident.summary.severity), incident.opened_at));
+        let first = selected
+            .into_iter()
+            .take(limit)
+            .map(|(name, incident)| (name.clone(), incident.clone()));
         Queue { incidents: first.collect(), ..queue }
     }
 }
@@ -133,13 +161,14 @@ async fn list_tenants(
     let (mut all, missing) = tenancy::list(api.cluster()?).await?;
     if caller.role != Role::Admin {
         let readable = api.readable_tenants(&headers);
-        all.retain(|name, _| readable.iter().any(|(it, ..)| it == name));
+        all.retain(|name, _| readable.iter().any(|tenant| tenant.name == *name));
     }
-    let views = all.into_iter().map(|(name, it)| TenantView {
+
+    let views = all.into_iter().map(|(name, tenant)| TenantView {
         name: name.to_string(),
-        title: it.settings.brand.title.map(|title| title.to_string()),
-        quotas: it.settings.quotas,
-        usage: it.usage,
+        title: tenant.settings.brand.title.map(|title| title.to_string()),
+        quotas: tenant.settings.quotas,
+        usage: tenant.usage,
     });
     Ok((AppendHeaders([("x-unreachable", missing.join(","))]), Json(views.collect::<Vec<_>>())))
 }
@@ -187,11 +216,13 @@ async fn queue(
     wanted.is_folded = Some(false);
     let Queue { tenants, incidents } =
         api.queue(&headers, &wanted, limit.unwrap_or(1_000).into()).await;
+
     let total: usize = tenants.iter().filter_map(|(.., count)| *count).sum();
-    let failed: Vec<_> = tenants.iter().filter(|it| it.2.is_none()).map(|it| &*it.0).collect();
-    let view = |(name, it): &(Text, _)| QueuedIncident {
+    let unreadable = tenants.iter().filter(|(.., count)| count.is_none());
+    let failed: Vec<_> = unreadable.map(|(name, ..)| &**name).collect();
+    let view = |(name, incident): &(Text, _)| QueuedIncident {
         tenant: name.to_string(),
-        incident: IncidentView::from(it),
+        incident: IncidentView::from(incident),
     };
     let counts = [("x-total-count", total.to_string()), ("x-unreachable", failed.join(","))];
     Ok((AppendHeaders(counts), Json(incidents.iter().map(view).collect::<Vec<_>>())))

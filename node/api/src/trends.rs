@@ -30,19 +30,26 @@ enum Granularity {
 }
 
 impl Granularity {
-    /// Returns the hours per bucket and the buckets per seasonal cycle.
-    const fn bucket_shape(self) -> (i64, usize) {
+    const fn hours_per_bucket(self) -> i64 {
         match self {
-            Self::Hourly => (1, 24),
-            Self::Daily => (24, 7),
-            Self::Weekly => (7 * 24, 1),
+            Self::Hourly => 1,
+            Self::Daily => 24,
+            Self::Weekly => 7 * 24,
+        }
+    }
+
+    const fn buckets_per_season(self) -> usize {
+        match self {
+            Self::Hourly => 24,
+            Self::Daily => 7,
+            Self::Weekly => 1,
         }
     }
 
     /// Returns the first hour of the bucket that contains `hour`. Weeks start on Monday.
     const fn bucket_start(self, hour: i64) -> i64 {
         let from = if matches!(self, Self::Weekly) { FIRST_MONDAY_HOUR } else { 0 };
-        hour - (hour - from).rem_euclid(self.bucket_shape().0)
+        hour - (hour - from).rem_euclid(self.hours_per_bucket())
     }
 }
 
@@ -127,7 +134,7 @@ pub async fn trends(
     api: SharedState,
     Json(Object(TrendRequest { time_range, categories, granularity })): Json<Object<TrendRequest>>,
 ) -> Result<Json<TrendList>, Problem> {
-    let (hours, season) = granularity.bucket_shape();
+    let hours = granularity.hours_per_bucket();
     let start = granularity.bucket_start(parse_time("start", &time_range.start)?.hour());
     let end = parse_time("end", &time_range.end)?.plus_secs(-1e-6).hour() + 1;
     let steps = (end - start + hours - 1).div_euclid(hours);
@@ -136,30 +143,18 @@ pub async fn trends(
             format!("timeRange spans {steps} time buckets; it must span 1 to {MAX_TREND_POINTS}");
         return Err(Problem::invalid(detail));
     }
+
     let measures =
         categories.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
     let history = api.findings.history(start..end).await?;
     let now = api.clock.wall().hour();
+
     let trend_for = |measure: Measure| {
         let counts: Vec<u64> = history.counts(&Subject::all(measure), start..end).collect();
-        let sums: Vec<u64> =
-            counts.chunks(hours as usize).map(|bucket| bucket.iter().sum()).collect();
         let finished = (0..steps).take_while(|step| start + (step + 1) * hours <= now.min(end));
-        let complete: Vec<f64> = finished.map(|step| sums[step as usize] as f64).collect();
-        let trend = Trend::estimate(&complete, season);
-        TrendView {
-            category: category(measure),
-            total: sums.iter().sum(),
-            direction: match trend {
-                Trend { chance, .. } if chance >= SIGNIFICANCE_LEVEL => "steady",
-                Trend { rises: false, .. } => "falling",
-                _ => "rising",
-            },
-            per_step: trend.per_step,
-            chance: trend.chance,
-            points: (start..end).step_by(hours as usize).zip(sums).map(point).collect(),
-        }
+        trend_view(measure, &counts, start, granularity, finished.count())
     };
+
     let trends = if measures.is_empty() {
         let all = FindingClass::ALL.iter().map(|class| trend_for(Measure::Findings(Some(*class))));
         all.filter(|trend| trend.total > 0).collect()
@@ -169,8 +164,40 @@ pub async fn trends(
     Ok(Json(TrendList { granularity, trends }))
 }
 
-fn point((hour, count): (i64, u64)) -> TrendPoint {
-    TrendPoint { time: time(Timestamp::from_micros(hour * 3_600_000_000)), count }
+/// Sums the hourly `counts`, which begin at the hour `start`, into buckets. Only the first
+/// `finished` buckets are tested for a trend.
+fn trend_view(
+    measure: Measure,
+    counts: &[u64],
+    start: i64,
+    granularity: Granularity,
+    finished: usize,
+) -> TrendView {
+    let hours = granularity.hours_per_bucket() as usize;
+    let sums: Vec<u64> = counts.chunks(hours).map(|bucket| bucket.iter().sum()).collect();
+
+    let complete: Vec<f64> = sums[..finished].iter().map(|sum| *sum as f64).collect();
+    let trend = Trend::estimate(&complete, granularity.buckets_per_season());
+    let direction = if trend.chance >= SIGNIFICANCE_LEVEL {
+        "steady"
+    } else if trend.rises {
+        "rising"
+    } else {
+        "falling"
+    };
+
+    let points = (start..).step_by(hours).zip(&sums).map(|(hour, &count)| TrendPoint {
+        time: time(Timestamp::from_micros(hour * 3_600_000_000)),
+        count,
+    });
+    TrendView {
+        category: category(measure),
+        total: sums.iter().sum(),
+        direction,
+        per_step: trend.per_step,
+        chance: trend.chance,
+        points: points.collect(),
+    }
 }
 
 fn parse_time(name: &str, text: &str) -> Result<Timestamp, Problem> {
@@ -287,21 +314,27 @@ pub async fn predictions(
     if target_metrics.is_empty() {
         return Err(Problem::invalid("targetMetrics must name a metric, such as scan"));
     }
+
     let measures =
         target_metrics.iter().map(|name| parse_measure(name)).collect::<Result<Vec<_>, _>>()?;
     let node = api.cluster()?.node(None).await?;
     let outlooks = node.forecasts(&OutlookQuery::default()).await?.outlooks;
+
     let mut predictions = Vec::new();
     for measure in measures {
         let metric = category(measure);
-        let forecast = match outlooks.iter().find(|one| one.subject.measure == measure) {
+        let forecast = match outlooks.iter().find(|outlook| outlook.subject.measure == measure) {
             Some(outlook) => outlook.forecast.clone(),
             None => Err("no data yet; an hour is counted 15 minutes after it ends".into()),
         };
-        predictions.push(match forecast.map(|all| all.truncated(forecast_period as usize)) {
-            Ok(forecast) => to_prediction(metric, forecast, confidence_level),
-            Err(reason) => Prediction { metric, missing: Some(reason), ..Prediction::default() },
-        });
+        predictions.push(
+            match forecast.map(|forecast| forecast.truncated(forecast_period as usize)) {
+                Ok(forecast) => to_prediction(metric, forecast, confidence_level),
+                Err(reason) => {
+                    Prediction { metric, missing: Some(reason), ..Prediction::default() }
+                }
+            },
+        );
     }
     Ok(Json(Predictions { predictions }))
 }
@@ -309,7 +342,10 @@ pub async fn predictions(
 fn to_prediction(metric: String, forecast: Forecast, level: f64) -> Prediction {
     let band = forecast.band(level);
     let methods = forecast.methods.iter();
-    let methods = methods.map(|m| MethodView { name: m.kind.name(), weight: m.weight }).collect();
+    let methods = methods
+        .map(|method| MethodView { name: method.kind.name(), weight: method.weight })
+        .collect();
+
     let point = |(step, expected): (usize, &f64)| PredictedPoint {
         time: time(forecast.time(step)),
         expected: *expected,

@@ -17,6 +17,7 @@ use futures_util::StreamExt as _;
 use host::timezone::Timezone;
 use ingest::gateway::{self, Gateway, OnRejection, PushOutcome, Semaphores};
 use ingest::protocols::{TooManyRecords, check_lines};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::io::Read as _;
 use std::sync::Arc;
@@ -68,8 +69,8 @@ impl Uploads {
     }
 
     pub fn new(gateway: Arc<Gateway>, timezones: BTreeMap<String, Timezone>) -> Self {
-        let (node_budget, sender_budgets) =
-            (Semaphores::new(BUDGET_BYTES), Semaphores::new(BUDGET_BYTES / 2));
+        let node_budget = Semaphores::new(BUDGET_BYTES);
+        let sender_budgets = Semaphores::new(BUDGET_BYTES / 2);
         Self { gateway, timezones, node_budget, sender_budgets }
     }
 }
@@ -92,6 +93,11 @@ pub struct Upload {
     budget: Option<[OwnedSemaphorePermit; 2]>,
 }
 
+fn query_parameter<'a>(parts: &'a Parts, wanted: &str) -> Option<Cow<'a, str>> {
+    let mut query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
+    query.find(|(name, _)| name == wanted).map(|(_, value)| value)
+}
+
 fn source_name(caller: &AuthenticatedCaller) -> String {
     format!("http:{}", caller.name)
 }
@@ -103,10 +109,10 @@ impl ApiState {
         caller: &AuthenticatedCaller,
         parts: &Parts,
     ) -> Result<Option<Text>, Problem> {
-        let mut query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
-        let Some((_, name)) = query.find(|(name, _)| name == "site") else {
+        let Some(name) = query_parameter(parts, "site") else {
             return Ok(caller.site.clone());
         };
+
         if let Some(own) = caller.site.as_ref().filter(|own| **own != *name) {
             return Err(Problem::forbidden(format!("this key sends only to site {own}")));
         }
@@ -128,6 +134,7 @@ impl FromRequest<Arc<ApiState>> for Upload {
         else {
             return Err(Problem::not_found("`detect --serve` cannot ingest logs; use a cluster"));
         };
+
         let mut upload = Self {
             records: Vec::new(),
             key: parts.headers.get("idempotency-key").map(|key| key.as_bytes().to_vec()),
@@ -171,6 +178,7 @@ impl Upload {
             durability,
             wants_scores: self.wants_scores,
         };
+
         let content = self.fingerprint.as_ref().map_or(&records[..], |hash| hash.as_bytes());
         let outcome = match &self.key {
             Some(key) => self.gateway().submit_once(request, key, content, on_rejection).await,
@@ -195,17 +203,19 @@ impl Upload {
     }
 
     async fn read(&mut self, parts: &Parts, body: Body) -> Result<(), Problem> {
-        let mut query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
-        if let Some((_, name)) = query.find(|(name, _)| name == "timezone") {
+        if let Some(name) = query_parameter(parts, "timezone") {
             // A plus sign that was not escaped arrives as a space.
             let timezone: Result<_, String> = name.replace(' ', "+").parse();
             self.timezone = timezone.map_err(Problem::bad_request)?;
         }
+
         let is_gzip = is_declared_gzip(&parts.headers)?;
-        let length = parts.headers.get(CONTENT_LENGTH).and_then(|n| n.to_str().ok()?.parse().ok());
+        let length =
+            parts.headers.get(CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
         if length.is_some_and(|length| length > MAX_BYTES) {
             return Err(too_large());
         }
+
         let mut frames = body.into_data_stream();
         while let Some(frame) = timeout(BODY_TIMEOUT, frames.next()).await.map_err(|_| stalled())? {
             let frame = frame.map_err(|_| stalled())?;
@@ -218,6 +228,7 @@ impl Upload {
                 self.reserve(length.filter(|_| is_plain).unwrap_or(MAX_BYTES)).await;
             }
         }
+
         // Some senders compress without declaring it.
         if is_gzip || self.records.starts_with(&GZIP_MAGIC) {
             self.decompress().await?;
@@ -225,6 +236,7 @@ impl Upload {
         check_lines(&self.records).map_err(too_many_records)
     }
 
+    /// Decompresses the records. The budget is reserved only if they exceed the small limit.
     async fn decompress(&mut self) -> Result<(), Problem> {
         let compressed = Arc::new(std::mem::take(&mut self.records));
         for limit in [SMALL_BYTES, MAX_BYTES] {
@@ -273,7 +285,7 @@ fn is_declared_gzip(headers: &HeaderMap) -> Result<bool, Problem> {
 fn gunzip(compressed: &[u8], limit: usize) -> Result<Vec<u8>, Problem> {
     let mut records = Vec::new();
     let read = MultiGzDecoder::new(compressed).take(limit as u64).read_to_end(&mut records);
-    read.map_err(|e| Problem::bad_request(format!("the body is not valid gzip: {e}")))?;
+    read.map_err(|error| Problem::bad_request(format!("the body is not valid gzip: {error}")))?;
     Ok(records)
 }
 

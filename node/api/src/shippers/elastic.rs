@@ -36,8 +36,11 @@ const SETUP_PREFIXES: [&str; 7] = [
 /// Returns whether a request is meant for Elasticsearch. `/` is also the console, which browsers
 /// request as HTML.
 pub fn is_from_client(request: &Request) -> bool {
-    let header = |name| request.headers().get(name).and_then(|it| it.to_str().ok()).unwrap_or("");
-    let (accept, scheme) = (header(ACCEPT), header(AUTHORIZATION).split(' ').next());
+    let header =
+        |name| request.headers().get(name).and_then(|value| value.to_str().ok()).unwrap_or("");
+    let accept = header(ACCEPT);
+    let scheme = header(AUTHORIZATION).split(' ').next();
+
     match request.uri().path() {
         "/" if accept.contains("html") => false,
         "/" => accept.contains("json") || matches!(scheme, Some("Basic" | "ApiKey")),
@@ -54,24 +57,27 @@ fn handshake(api: &ApiState, method: &Method, path: &str) -> Option<Value> {
     if SETUP_PREFIXES.iter().any(|prefix| path.starts_with(prefix)) {
         return Some(json!({ "acknowledged": true }));
     }
+    if !method.is_safe() {
+        return None;
+    }
+
     let license =
         json!({ "status": "active", "uid": "watchfire", "type": "basic", "mode": "basic" });
-    Some(match (method.is_safe(), path) {
-        (true, "/") => json!({
+    Some(match path {
+        "/" => json!({
             "name": "watchfire", "cluster_name": "watchfire", "cluster_uuid": "watchfire",
             "version": { "number": VERSION, "build_flavor": "default" },
             // Logstash and the clients of version 7 compare it.
             "tagline": "You Know, for Search",
         }),
-        (true, "/_license") => json!({ "license": license }),
-        (true, "/_xpack") => {
+        "/_license" => json!({ "license": license }),
+        "/_xpack" => {
             let features = json!({ "ilm": { "available": false, "enabled": false } });
             json!({ "license": license, "features": features })
         }
-        (true, "/_cluster/health") => json!({ "cluster_name": "watchfire", "status": colour(api) }),
+        "/_cluster/health" => json!({ "cluster_name": "watchfire", "status": colour(api) }),
         // Beats 7 looks for the template's name in the body.
-        (true, path) => json!([{ "name": path.strip_prefix("/_cat/templates/")? }]),
-        _ => return None,
+        _ => json!([{ "name": path.strip_prefix("/_cat/templates/")? }]),
     })
 }
 
@@ -80,7 +86,7 @@ pub async fn adapt(api: &ApiState, request: Request, next: Next) -> Response {
     let mut response = match handshake(api, request.method(), request.uri().path()) {
         Some(answer) => {
             // A client that is still sending a template would otherwise see a reset.
-            let drained = request.into_body().into_data_stream().all(|it| ready(it.is_ok()));
+            let drained = request.into_body().into_data_stream().all(|chunk| ready(chunk.is_ok()));
             let _late = tokio::time::timeout(BODY_TIMEOUT, drained).await;
             Json(answer).into_response()
         }
@@ -120,8 +126,12 @@ pub async fn bulk(api: SharedState, mut upload: Upload) -> Result<Json<BulkRespo
     let bulk::BulkActions { mut items, ids } =
         actions.map_err(|detail| upload.refuse(Problem::bad_request(detail)))?;
     upload.key = upload.key.take().or(ids.map(|hash| hash.as_bytes().to_vec()));
+
+    // Count the items that failed the conversion, before the parsers mark further ones.
     let mut invalid = items.iter().filter_map(|item| item.error.as_ref());
-    let (count, example) = (invalid.clone().count() as u64, invalid.next().cloned());
+    let count = invalid.clone().count() as u64;
+    let example = invalid.next().cloned();
+
     let mut on_rejection = |line: u64, error: &parsers::Error| {
         // The first copy of a duplicate was analyzed, so the shipper has nothing to correct.
         let is_duplicate = matches!(error, parsers::Error::Duplicate);
@@ -133,6 +143,7 @@ pub async fn bulk(api: SharedState, mut upload: Upload) -> Result<Json<BulkRespo
     if let Some(example) = example {
         upload.gateway().stats().reject(&upload.source, RejectReason::Malformed, count, &example);
     }
+
     let took = api.clock.now().saturating_sub(started).as_millis() as u64;
     Ok(Json(BulkResponse { took, errors: items.iter().any(|item| item.error.is_some()), items }))
 }

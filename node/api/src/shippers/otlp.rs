@@ -65,9 +65,10 @@ pub async fn export_logs(
     headers: HeaderMap,
     mut upload: Upload,
 ) -> Result<impl IntoResponse, Problem> {
-    let (encoding, kind) = match has_type(&headers, JSON) {
-        true => (Encoding::Json, JSON),
-        false => (Encoding::Protobuf, PROTOBUF),
+    let (encoding, kind) = if has_type(&headers, JSON) {
+        (Encoding::Json, JSON)
+    } else {
+        (Encoding::Protobuf, PROTOBUF)
     };
     let convert = move |body: &[u8]| match otlp::to_lines(body, encoding) {
         Ok(lines) => Ok((lines, ())),
@@ -75,6 +76,7 @@ pub async fn export_logs(
         Err(error) => Err(Problem::bad_request(error.to_string())),
     };
     upload.convert(convert).await?;
+
     let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
     let first = outcome.examples.into_iter().next();
     let rejected = first.map(|(_, reason, _)| (outcome.counts.quarantined, reason));

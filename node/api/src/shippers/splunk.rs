@@ -22,6 +22,14 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use utoipa::{IntoParams, ToSchema};
 
+const SUCCESS: HecCode = (0, "Success");
+const INVALID_TOKEN: HecCode = (4, "Invalid token");
+const INTERNAL_ERROR: HecCode = (8, "Internal server error");
+const SERVER_BUSY: HecCode = (9, "Server is busy");
+const CHANNEL_MISSING: HecCode = (10, "Data channel is missing");
+const HEALTHY: HecCode = (17, "HEC is healthy");
+const UNHEALTHY: HecCode = (18, "HEC is unhealthy, queues are full");
+
 /// Numbers the acknowledged requests. It starts at random, so that nodes issue different IDs.
 static SERIAL: ProcessLocal<AtomicU64> = ProcessLocal::new(|| host::entropy::random().into());
 
@@ -67,7 +75,7 @@ pub struct HecQuery {
 
 impl HecQuery {
     fn channel<'a>(&'a self, headers: &'a HeaderMap) -> Option<&'a str> {
-        let header = headers.get("x-splunk-request-channel").and_then(|it| it.to_str().ok());
+        let header = headers.get("x-splunk-request-channel").and_then(|value| value.to_str().ok());
         header.or(self.channel.as_deref())
     }
 }
@@ -78,20 +86,24 @@ pub async fn adapt(request: Request, next: Next) -> Response {
     if request.method() == Method::OPTIONS {
         return [(ALLOW, "GET, POST, OPTIONS")].into_response();
     }
+
     let response = next.run(request).await;
     if response.headers().get(CONTENT_TYPE).is_none_or(|kind| kind != PROBLEM_MEDIA_TYPE) {
         return response;
     }
+
     let (mut head, body) = response.into_parts();
     let (code, text) = match head.status.as_u16() {
-        401 | 403 => (4, "Invalid token"),
-        408 | 429 | 503 => (9, "Server is busy"),
-        500.. => (8, "Internal server error"),
+        401 | 403 => INVALID_TOKEN,
+        408 | 429 | 503 => SERVER_BUSY,
+        500.. => INTERNAL_ERROR,
         _ => hec::INVALID_FORMAT,
     };
+
     let body = to_bytes(body, MAX_BODY_BYTES).await.unwrap_or_default();
     let mut problem: BTreeMap<String, Value> = serde_json::from_slice(&body).unwrap_or_default();
     problem.extend([("code".into(), code.into()), ("text".into(), text.into())]);
+
     head.headers.remove(CONTENT_LENGTH);
     // Splunk's JavaScript library parses no other type.
     head.headers.insert(CONTENT_TYPE, HeaderValue::from_static("application/json"));
@@ -127,6 +139,7 @@ async fn analyze(
     if upload.records.is_empty() && invalid.is_none() {
         return refuse(hec::NO_DATA, None, None);
     }
+
     let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
     if let Some(InvalidEnvelopes { counts, code, number, reason }) = invalid {
         for (kind, count) in counts {
@@ -139,9 +152,10 @@ async fn analyze(
     if let Some(reason) = parse_failure(&outcome) {
         return refuse(hec::INVALID_FORMAT, Some(0), Some(reason));
     }
+
     let ack_id =
         channel.map(|channel| hec::ack_id(channel, SERIAL.get().fetch_add(1, Ordering::Relaxed)));
-    respond(StatusCode::OK, (0, "Success"), HecResponse { ack_id, ..HecResponse::default() })
+    respond(StatusCode::OK, SUCCESS, HecResponse { ack_id, ..HecResponse::default() })
 }
 
 /// Ingest events (Splunk HEC, short path)
@@ -226,13 +240,15 @@ pub async fn acknowledgements(
     body: Body,
 ) -> Result<Response, Problem> {
     let Some(channel) = query.channel(&headers) else {
-        return Ok(refuse((10, "Data channel is missing"), None, None).into_response());
+        return Ok(refuse(CHANNEL_MISSING, None, None).into_response());
     };
+
     // Clients send it with any content type.
     let asked = serde_json::from_slice(&read_body(body, MAX_BODY_BYTES).await?);
     let Ok(AcknowledgementQuery { acks }) = asked else {
         return Ok(refuse(hec::INVALID_FORMAT, None, None).into_response());
     };
+
     let acks = acks.into_iter().map(|id| (id, hec::is_acknowledged(channel, id))).collect();
     Ok(Json(Acknowledgements { acks }).into_response())
 }
@@ -251,8 +267,8 @@ pub async fn acknowledgements(
 pub async fn health(api: SharedState) -> HecResult {
     let reason = api.readiness_problem().map(str::to_owned);
     let (status, code) = match reason {
-        None => (StatusCode::OK, (17, "HEC is healthy")),
-        Some(_) => (StatusCode::SERVICE_UNAVAILABLE, (18, "HEC is unhealthy, queues are full")),
+        None => (StatusCode::OK, HEALTHY),
+        Some(_) => (StatusCode::SERVICE_UNAVAILABLE, UNHEALTHY),
     };
     respond(status, code, HecResponse { reason, ..HecResponse::default() })
 }

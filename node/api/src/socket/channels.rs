@@ -1,7 +1,7 @@
 //! The channels of one WebSocket: their commands, and the order in which they are served.
 
 use crate::ApiState;
-use crate::events::{StreamCursor, StreamMessage, StreamQuery};
+use crate::events::{ChannelSelection, StreamCursor, StreamMessage, StreamQuery};
 use domain::Text;
 use notify::change::FindingUpdate;
 use notify::consumer::Consumer;
@@ -9,6 +9,7 @@ use pipeline::findings::view::FindingView;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use serving::stream_filter::{ChannelType, Condition};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Weak;
 
@@ -64,6 +65,7 @@ struct Subscribe {
     confirm: bool,
 }
 
+/// Parses a number up to 255, or one of four names, which are spread evenly over that range.
 fn parse_priority(priority: &Value) -> Result<u8, String> {
     let names = ["low", "normal", "high", "critical"];
     let named = names.iter().position(|name| priority == name).map(|rank| rank as u64 * 85);
@@ -102,15 +104,17 @@ impl Source {
     async fn next(&mut self, api: &ApiState, channel: &str) -> Result<Option<String>, String> {
         let (consumer, fetched) = match self {
             Self::Stream(cursor) => {
-                return Ok(cursor.next_message(api).map(|it| encode(channel, &it)));
+                return Ok(cursor.next_message(api).map(|message| encode(channel, &message)));
             }
             Self::Consumer(consumer, fetched) => (consumer, fetched),
         };
+
         if fetched.is_empty() {
             fetched.extend(consumer.poll().await.map_err(|error| error.to_string())?);
         }
         Ok(fetched.pop_front().map(|(sequence, change)| {
-            let (id, data) = (change.id(), FindingView::from(&change.record));
+            let id = change.id();
+            let data = FindingView::from(&change.record);
             json!({
                 "channel": channel, "event": "finding", "id": id, "sequence": sequence,
                 "data": data,
@@ -133,8 +137,12 @@ impl Channels {
     pub async fn next_message(&mut self, api: &ApiState) -> Option<String> {
         let is_fair_turn = self.sent % FAIR_TURN == FAIR_TURN - 1;
         let mut ready: Vec<_> =
-            self.open.iter_mut().filter(|(_, it)| it.credit != Some(0)).collect();
-        ready.sort_by_key(|(_, it)| (if is_fair_turn { 0 } else { !it.priority }, it.served_at));
+            self.open.iter_mut().filter(|(_, channel)| channel.credit != Some(0)).collect();
+        ready.sort_by_key(|(_, channel)| {
+            let priority = if is_fair_turn { 0 } else { channel.priority };
+            (Reverse(priority), channel.served_at)
+        });
+
         for (name, channel) in ready {
             match channel.source.next(api, name).await {
                 Ok(None) => {}
@@ -162,30 +170,39 @@ impl Channels {
 
     async fn try_execute(&mut self, api: &ApiState, text: &str) -> Result<Option<String>, String> {
         let mut fields: Map<String, Value> =
-            serde_json::from_str(text).map_err(|it| it.to_string())?;
+            serde_json::from_str(text).map_err(|error| error.to_string())?;
         fields.entry("do").or_insert_with(|| "subscribe".into());
-        let unknown = |channel: &str| format!("channel {channel:?} not found");
+
         match serde_json::from_value(fields.into()).map_err(|error| error.to_string())? {
             Command::Subscribe(request) => return self.subscribe(api, *request).await,
             Command::Unsubscribe { channel } => drop(self.open.remove(&channel)),
             Command::Credit { channel, more } => {
-                let open = self.open.get_mut(&channel).ok_or_else(|| unknown(&channel))?;
+                let open = self.subscription(&channel)?;
                 open.credit = open.credit.map(|credit| credit.saturating_add(more));
             }
             Command::Ack { channel, sequence } => {
-                let open = self.open.get_mut(&channel).ok_or_else(|| unknown(&channel))?;
-                let Source::Consumer(consumer, unsent) = &mut open.source else {
-                    return Err(format!("channel {channel:?} has no consumer"));
-                };
-                if unsent.front().is_some_and(|(next, _)| sequence >= *next) {
-                    return Err(notify::consumer::Error::NotSent(sequence).to_string());
-                }
-                consumer.acknowledge(sequence).await.map_err(|error| error.to_string())?;
-                let reply = json!({ "channel": channel, "event": "acked", "sequence": sequence });
-                return Ok(Some(reply.to_string()));
+                return self.acknowledge(&channel, sequence).await.map(Some);
             }
         }
         Ok(None)
+    }
+
+    fn subscription(&mut self, channel: &str) -> Result<&mut Subscription, String> {
+        self.open.get_mut(channel).ok_or_else(|| format!("channel {channel:?} not found"))
+    }
+
+    /// Acknowledges a consumer's messages up to `sequence`, and returns the reply.
+    async fn acknowledge(&mut self, channel: &str, sequence: u64) -> Result<String, String> {
+        let Source::Consumer(consumer, unsent) = &mut self.subscription(channel)?.source else {
+            return Err(format!("channel {channel:?} has no consumer"));
+        };
+        if unsent.front().is_some_and(|(next, _)| sequence >= *next) {
+            return Err(notify::consumer::Error::NotSent(sequence).to_string());
+        }
+
+        consumer.acknowledge(sequence).await.map_err(|error| error.to_string())?;
+        let reply = json!({ "channel": channel, "event": "acked", "sequence": sequence });
+        Ok(reply.to_string())
     }
 
     async fn subscribe(
@@ -199,6 +216,7 @@ impl Channels {
             return Err(format!("a socket can have at most {MAX_CHANNELS} channels"));
         }
         let priority = parse_priority(&priority)?;
+
         let mut reply = json!({ "channel": channel, "event": "subscribed" });
         let source = if let Some(name) = consumer {
             let is_narrowed = matches!(kind, ChannelType::Behavior | ChannelType::Network);
@@ -211,11 +229,12 @@ impl Channels {
             Source::Consumer(Box::new(opened.map_err(|error| error.to_string())?), VecDeque::new())
         } else {
             let mut query = wants.unwrap_or_default();
-            query.selection = (kind, filters);
+            query.selection = ChannelSelection { kind, conditions: filters };
             let cursor = StreamCursor::new(api, query, None).map_err(|problem| problem.detail)?;
             reply["id"] = cursor.ping(api).id.into();
             Source::Stream(cursor)
         };
+
         self.open.insert(channel, Subscription { source, priority, credit, served_at: 0 });
         Ok(confirm.then(|| reply.to_string()))
     }
