@@ -17,6 +17,7 @@ use axum::body::{Body, to_bytes};
 use axum::http::header::{CONTENT_TYPE, COOKIE, HOST, HeaderMap, HeaderName, ORIGIN, SET_COOKIE};
 use axum::http::{Request, StatusCode};
 use axum::response::{IntoResponse, Redirect, Response};
+use coordination::control_log::access::AuthenticatedCaller;
 use domain::{Text, lock};
 use host::entropy;
 use hyper::service::Service as _;
@@ -54,11 +55,16 @@ pub struct ActionHistory(Mutex<VecDeque<CompletedAction>>);
 impl ActionHistory {
     pub fn record(&self, user: &Text, message: String, undo: Vec<ApiCall>) -> String {
         let token = entropy::secret()[..16].to_owned();
-        let mut all = lock(&self.0);
-        if all.len() == MAX_HISTORY {
-            all.pop_front();
+        let mut actions = lock(&self.0);
+        if actions.len() == MAX_HISTORY {
+            actions.pop_front();
         }
-        all.push_back(CompletedAction { token: token.clone(), user: user.clone(), message, undo });
+        actions.push_back(CompletedAction {
+            token: token.clone(),
+            user: user.clone(),
+            message,
+            undo,
+        });
         token
     }
 
@@ -84,24 +90,63 @@ pub async fn handle_form(
     if action == "sign-in" {
         return sign_in(api, routes, headers, form).await;
     }
-    let to = safe_redirect(form.get("back"));
+
+    let back = safe_redirect(form.get("back"));
     let Ok(caller) = api.authenticate(headers) else {
-        return Redirect::to(&sign_in_url(to)).into_response();
+        return Redirect::to(&sign_in_url(back)).into_response();
     };
     // Some forms read findings before they call the API.
     if !api.can_read(headers) && action != "sign-out" {
         return render_error(StatusCode::FORBIDDEN, "this role may not read findings");
     }
-    let planned = match action {
-        "sign-out" => return sign_out(routes, headers).await,
+    if action == "sign-out" {
+        return sign_out(routes, headers).await;
+    }
+
+    let (calls, message, mut undo) = match plan_action(api, &caller, action, form).await {
+        Ok(planned) => planned,
+        Err(error) => return refusal(StatusCode::UNPROCESSABLE_ENTITY, &error, headers, form),
+    };
+
+    let mut to = back.to_owned();
+    for call in calls {
+        let path = call.path.clone();
+        let response = call_api(routes, headers, call).await;
+        match response.status() {
+            StatusCode::CREATED if action == "user" => {
+                let created = json_body(response).await;
+                return user_actions::secret_page(api, headers, &message, &created);
+            }
+            StatusCode::CREATED if action == "open-incident" => {
+                let created = json_body(response).await;
+                to = format!("/incidents/{}", created["id"].as_str().unwrap_or_default());
+            }
+            StatusCode::CREATED => undo.extend(undo_creation(&path, &json_body(response).await)),
+            status if status.is_success() => {}
+            status => return refusal(status, &error_detail(response).await, headers, form),
+        }
+    }
+
+    let token = api.history.record(&caller.name, message, undo);
+    Redirect::to(&with_confirmation(&to, &token)).into_response()
+}
+
+/// Translates a form into API calls, without making them.
+async fn plan_action(
+    api: &Console,
+    caller: &AuthenticatedCaller,
+    action: &str,
+    form: &Form,
+) -> ActionPlan {
+    match action {
         "password" => plan_password(form),
         "undo" => match api.history.find(&caller.name, form.get("token").unwrap_or_default()) {
             Some(completed) => Ok((completed.undo, "Action undone".to_owned(), Vec::new())),
             None => Err("this action can no longer be undone".to_owned()),
         },
-        "triage" => finding_actions::plan(api, &caller, form).await,
-        "incident" => incident_actions::plan(api, &caller, form).await,
-        "incidents" => incident_actions::plan_bulk(api, &caller, form).await,
+        "triage" => finding_actions::plan(api, caller, form).await,
+        "incident" => incident_actions::plan(api, caller, form).await,
+        "incidents" => incident_actions::plan_bulk(api, caller, form).await,
         "open-incident" => incident_actions::plan_opening(form),
         "save-search" => saved_searches::plan(api, form, true),
         "delete-search" => saved_searches::plan(api, form, false),
@@ -121,31 +166,7 @@ pub async fn handle_form(
         "respond" => response_actions::plan(form),
         "notify" => plan_channel(form),
         _ => Err(format!("unknown action {action}")),
-    };
-    let (calls, message, mut undo) = match planned {
-        Ok(planned) => planned,
-        Err(error) => return refusal(StatusCode::UNPROCESSABLE_ENTITY, &error, headers, form),
-    };
-    let mut to = to.to_owned();
-    for call in calls {
-        let path = call.path.clone();
-        let response = call_api(routes, headers, call).await;
-        match response.status() {
-            StatusCode::CREATED if action == "user" => {
-                let created = json_body(response).await;
-                return user_actions::secret_page(api, headers, &message, &created);
-            }
-            StatusCode::CREATED if action == "open-incident" => {
-                let created = json_body(response).await;
-                to = format!("/incidents/{}", created["id"].as_str().unwrap_or_default());
-            }
-            StatusCode::CREATED => undo.extend(undo_creation(&path, &json_body(response).await)),
-            status if status.is_success() => {}
-            status => return refusal(status, &error_detail(response).await, headers, form),
-        }
     }
-    let token = api.history.record(&caller.name, message, undo);
-    Redirect::to(&with_confirmation(&to, &token)).into_response()
 }
 
 /// Adds the token of a completed action to the query of `url`, before any fragment.
@@ -183,6 +204,7 @@ pub async fn call_api(routes: &ApiRouter, headers: &HeaderMap, call: ApiCall) ->
             request = request.header(&name, value);
         }
     }
+
     let request = request.header(CONTENT_TYPE, "application/json");
     let Ok(request) = request.body(Body::from(body.to_string())) else {
         return render_error(StatusCode::UNPROCESSABLE_ENTITY, "invalid request");
@@ -220,8 +242,10 @@ async fn sign_in(api: &Console, routes: &ApiRouter, headers: &HeaderMap, form: &
     let body: BTreeMap<_, _> = form.0.iter().filter(|(name, _)| name != "to").cloned().collect();
     let call = ApiCall::new("POST", "/api/v1/sessions", json!(body));
     let response = call_api(routes, headers, call).await;
+
     if !response.status().is_success() {
-        let (status, detail) = (response.status(), error_detail(response).await);
+        let status = response.status();
+        let detail = error_detail(response).await;
         return (status, sign_in::form(api, to, Some(&detail), headers)).into_response();
     }
     with_cookies(&response, Redirect::to(to).into_response())
@@ -252,11 +276,13 @@ fn plan_password(form: &Form) -> ActionPlan {
 
 fn plan_actor_command(form: &Form) -> ActionPlan {
     let (node, path) = form.get("node").zip(form.get("path")).ok_or("select a component")?;
-    let (act, reason) = (form.get("act").ok_or("select an action")?, form.reason()?);
+    let act = form.get("act").ok_or("select an action")?;
+    let reason = form.reason()?;
     let call = |act: &str| {
         let body = json!({ "node": node, "path": path, "act": act, "reason": reason });
         ApiCall::new("POST", "/api/v1/actors/acts", body)
     };
+
     let (word, undo) = match act {
         "suspend" => ("suspended", Some("resume")),
         "resume" => ("resumed", Some("suspend")),
@@ -274,6 +300,7 @@ fn plan_add_exception(form: &Form) -> ActionPlan {
     let rules: Vec<&str> = parse_rules(form.get("rules").unwrap_or_default()).collect();
     let days: u16 =
         non_empty("days").and_then(|days| days.parse().ok()).ok_or("select a duration")?;
+
     let body = json!({
         "host": non_empty("host"),
         "account": non_empty("account"),
@@ -295,16 +322,19 @@ fn plan_remove_exception(form: &Form) -> ActionPlan {
 fn plan_site(form: &Form) -> ActionPlan {
     let non_empty = |name| form.get(name).map(str::trim).filter(|text| !text.is_empty());
     let name = non_empty("name").ok_or("a site name is required")?;
-    let (path, failover) = (format!("/api/v1/sites/{}", url_encode(name)), non_empty("failover"));
+    let path = format!("/api/v1/sites/{}", url_encode(name));
+    let failover = non_empty("failover");
     let networks: Option<Vec<_>> =
-        non_empty("networks").map(|it| it.split(',').map(str::trim).collect());
+        non_empty("networks").map(|list| list.split(',').map(str::trim).collect());
+
     let (call, verb) = match form.get("act") {
         Some("add") => {
-            let (home, parent, networks) =
-                (non_empty("home"), non_empty("parent"), networks.unwrap_or_default());
             let body = json!({
-                "name": name, "home": home, "failover": failover,
-                "parent": parent, "networks": networks,
+                "name": name,
+                "home": non_empty("home"),
+                "failover": failover,
+                "parent": non_empty("parent"),
+                "networks": networks.unwrap_or_default(),
             });
             (ApiCall::new("POST", "/api/v1/sites", body), "added")
         }
@@ -361,14 +391,15 @@ fn plan_retraining(form: &Form) -> ActionPlan {
 fn plan_playbook_activation(form: &Form) -> ActionPlan {
     let name = form.get("name").ok_or("select a playbook")?;
     let version: u64 =
-        form.get("version").and_then(|v| v.parse().ok()).ok_or("select a version")?;
+        form.get("version").and_then(|text| text.parse().ok()).ok_or("select a version")?;
     let body = json!({ "version": version, "reason": form.get("reason") });
     ApiCall::new("PUT", format!("/api/v1/playbooks/{}/active", url_encode(name)), body)
         .confirmed_by(format!("Version {version} of {name} is active"))
 }
 
 fn plan_bundle_stage(form: &Form) -> ActionPlan {
-    let version: u64 = form.get("version").and_then(|v| v.parse().ok()).ok_or("select a bundle")?;
+    let version: u64 =
+        form.get("version").and_then(|text| text.parse().ok()).ok_or("select a bundle")?;
     let stage = form.get("stage").ok_or("select a rollout stage")?;
     let mut body = json!({ "stage": stage, "reason": form.reason()? });
     if let Some(region) = form.get("region") {
@@ -386,6 +417,7 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
     };
     let post =
         |path: &str, body| ApiCall::new("POST", format!("/api/v1/experiments/runs{path}"), body);
+
     match action {
         "experiment" => {
             let name = form.get("experiment").ok_or("select an experiment")?;
@@ -403,7 +435,8 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
             post(&format!("/{run}/stop"), json!({})).confirmed_by(format!("Stopping run {run}"))
         }
         _ => {
-            let (run, seed) = (count("run", "the run number")?, count("seed", "the seed")?);
+            let run = count("run", "the run number")?;
+            let seed = count("seed", "the seed")?;
             post(&format!("/{run}/replays"), json!({ "seed": seed }))
                 .confirmed_by(format!("Replaying seed {seed}"))
         }
@@ -412,9 +445,11 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
 
 /// Plans a region operation, or its end if `order` is `None`.
 fn plan_region_order(form: &Form, order: Option<&str>) -> ActionPlan {
-    let (region, reason) = (form.get("region").ok_or("select a region")?, form.reason()?);
+    let region = form.get("region").ok_or("select a region")?;
+    let reason = form.reason()?;
     let path = format!("/api/v1/regions/{}/order", url_encode(region));
     let end = ApiCall::new("DELETE", &path, json!({ "reason": reason }));
+
     let Some(order) = order else {
         return end.confirmed_by(format!("Region {region} resumed"));
     };

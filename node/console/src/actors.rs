@@ -24,6 +24,9 @@ const RESTART_STORM_FAILURES: usize = 3;
 /// The time for which a failure is shown as a problem.
 const FAILURE_DISPLAY_MS: u64 = 10 * 60_000;
 
+/// The rank of a problem that is over, and no longer needs attention.
+const RECOVERED_RANK: u8 = 5;
+
 const MAX_PROBLEMS: usize = 50;
 
 const MAX_BUSIEST: usize = 100;
@@ -72,6 +75,21 @@ pub struct ActorProblem {
     pub text: String,
 }
 
+impl ActorProblem {
+    const fn needs_attention(&self) -> bool {
+        self.rank < RECOVERED_RANK
+    }
+}
+
+/// Returns the most severe problem among `actors` that needs attention.
+fn worst_problem<'a>(actors: &[NodeActor<'a>]) -> Option<(NodeActor<'a>, ActorProblem)> {
+    actors
+        .iter()
+        .filter_map(|entry| Some((*entry, diagnose(entry.actor)?)))
+        .filter(|(_, problem)| problem.needs_attention())
+        .min_by_key(|(_, problem)| problem.rank)
+}
+
 /// Returns the actor's most severe problem, if any.
 pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
     let report =
@@ -79,8 +97,14 @@ pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
     let recent = actor.failures.iter().filter(|failure| failure.ms_ago < 60_000).count();
     let last = actor.failures.first().filter(|failure| failure.ms_ago < FAILURE_DISPLAY_MS);
     let last_reason = || last.map_or_else(String::new, |last| visible(&last.reason));
-    let queued =
-        || plural(actor.mailbox.map_or(0, |m| m.depth), "message queued", "messages queued");
+    let queued = || {
+        plural(
+            actor.mailbox.map_or(0, |mailbox| mailbox.depth),
+            "message queued",
+            "messages queued",
+        )
+    };
+
     match (&actor.status, actor.mailbox) {
         (LifecycleStatus::Down, _) => report(0, "bad", "bad", "Down", last_reason()),
         (LifecycleStatus::Stopped, _) => report(1, "clock", "warn", "Stopped", "By a user".into()),
@@ -102,7 +126,8 @@ pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
         _ => {
             let last = last?;
             let ago = coarse_duration(Duration::from_millis(last.ms_ago / 10_000 * 10_000));
-            report(5, "loop", "soft", "Restarted", format!("{ago} ago: {}", last_reason()))
+            let text = format!("{ago} ago: {}", last_reason());
+            report(RECOVERED_RANK, "loop", "soft", "Restarted", text)
         }
     }
 }
@@ -116,32 +141,40 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
         let panel = error_panel("tree", cached.error.as_deref());
         return PageContent::unavailable("System health", "actors", "System health", panel);
     };
+
     // Keep the nodes of a region adjacent.
     let mut nodes: Vec<&NodeActors> = nodes.iter().collect();
     nodes.sort_by(|a, b| (&a.region, &a.node).cmp(&(&b.region, &b.node)));
     let nodes = &nodes[..];
     let all: Vec<NodeActor<'_>> = nodes.iter().flat_map(|node| NodeActor::all(node)).collect();
     let mut problems: Vec<(NodeActor<'_>, ActorProblem)> =
-        all.iter().filter_map(|at| Some((*at, diagnose(at.actor)?))).collect();
-    problems.sort_by(|(a, one), (b, other)| {
-        (one.rank, a.node, &a.actor.path).cmp(&(other.rank, b.node, &b.actor.path))
-    });
-    let on = request.param("on").split_once('/');
-    let selected = all.iter().find(|at| on == Some((at.node, &at.actor.path))).copied();
-    let missing = on.filter(|_| selected.is_none());
+        all.iter().filter_map(|entry| Some((*entry, diagnose(entry.actor)?))).collect();
+    problems.sort_by_key(|(entry, problem)| (problem.rank, entry.node, &entry.actor.path));
+
+    let requested = request.param("on").split_once('/');
+    let selected =
+        all.iter().find(|entry| requested == Some((entry.node, &entry.actor.path))).copied();
+    let missing = requested.filter(|_| selected.is_none());
+    // By default, show the worst problem, or else the actor that has handled most.
     let selected = selected
-        .or_else(|| problems.first().map(|(at, _)| *at))
-        .or_else(|| all.iter().max_by_key(|at| at.actor.mailbox.map(|m| m.handled)).copied())
+        .or_else(|| problems.first().map(|(entry, _)| *entry))
+        .or_else(|| {
+            all.iter()
+                .max_by_key(|entry| entry.actor.mailbox.map(|mailbox| mailbox.handled))
+                .copied()
+        })
         .filter(|_| missing.is_none());
+
     let fresh = freshness(cached, now);
     let details = match missing {
         Some((node, path)) => Some(unavailable(node, path)),
-        None => selected.map(|at| inspect(request, at, &all, &fresh)),
+        None => selected.map(|entry| inspect(request, entry, &all, &fresh)),
     };
     let table = match request.param("view") {
         "top" => busiest_table(request, &all, &fresh),
         _ => tree(request, nodes, &all, &fresh),
     };
+
     PageContent {
         title: "System health".into(),
         class: "actors",
@@ -153,17 +186,19 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
 
 type CachedActors = super::cluster_cache::Cached<Vec<NodeActors>>;
 
-fn head(nodes: &[&NodeActors], all: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Markup {
-    let bad = problems.iter().filter(|(_, problem)| problem.rank < 5).count() as u64;
-    let count = plural(all as u64, "component", "components");
+fn head(nodes: &[&NodeActors], total: usize, problems: &[(NodeActor<'_>, ActorProblem)]) -> Markup {
+    let bad = problems.iter().filter(|(_, problem)| problem.needs_attention()).count() as u64;
+    let count = plural(total as u64, "component", "components");
     let unreachable = nodes.iter().filter(|node| node.actors.is_err());
     let unreachable: Vec<String> = unreachable.map(|node| node.node.clone()).collect();
+
     let headline = match bad {
         _ if !unreachable.is_empty() => format!("{} cannot be reached", list(&unreachable)),
         0 => format!("All {count} healthy"),
         1 => format!("1 of {count} needs attention"),
         bad => format!("{} of {count} need attention", number(bad)),
     };
+
     html! {
         div.head #head { div {
             h1 { (headline) }
@@ -183,11 +218,15 @@ fn problem_list(
 ) -> Markup {
     html! {
         section.panel #lints aria-labelledby="lints-title" {
-            header { h2 #lints-title { "Problems" }
-                span.more { "most severe first" } (fresh) }
+            header {
+                h2 #lints-title { "Problems" }
+                span.more { "most severe first" } (fresh)
+            }
             @if problems.is_empty() && nodes.iter().all(|node| node.actors.is_ok()) {
-                p.none { "No problems with components: none is stuck, restarting or busy. The "
-                    a href="/" { "Overview" } " lists other system problems." }
+                p.none {
+                    "No problems with components: none is stuck, restarting or busy. The "
+                    a href="/" { "Overview" } " lists other system problems."
+                }
             }
             @let listed = problems.iter().take(MAX_PROBLEMS);
             ol.lints #problems data-hold {
@@ -200,12 +239,17 @@ fn problem_list(
                         }
                     }
                 }
-                @for (at, problem) in listed {
-                    @let is = selected.is_some_and(|selected| selected.key() == at.key());
-                    li id={ "lint-" (at.key()) } tabindex="-1" data-row
-                        aria-current=[is.then_some("true")] {
+
+                @for (entry, problem) in listed {
+                    @let is_selected =
+                        selected.is_some_and(|selected| selected.key() == entry.key());
+                    li id={ "lint-" (entry.key()) } tabindex="-1" data-row
+                        aria-current=[is_selected.then_some("true")]
+                    {
                         (icon(problem.icon, problem.class)) b { (problem.label) }
-                        a href=(at.url()) { (at.node) " / " (display_path(&at.actor.path)) }
+                        a href=(entry.url()) {
+                            (entry.node) " / " (display_path(&entry.actor.path))
+                        }
                         span { (problem.text) }
                     }
                 }
@@ -230,10 +274,12 @@ fn tree_toolbar(request: &PageRequest, fresh: &Markup) -> Markup {
                 input.ask type="search" name="q" data-filter value=(request.param("q"))
                     placeholder="Filter: eu-1 detectors" aria-label="Filter components";
             }
-            nav.chips aria-label="View" { @for (view, url, name) in views {
-                @let current = (request.param("view") == view).then_some("true");
-                a.chip aria-current=[current] href=(url) { (name) }
-            } }
+            nav.chips aria-label="View" {
+                @for (view, url, name) in views {
+                    @let current = (request.param("view") == view).then_some("true");
+                    a.chip aria-current=[current] href=(url) { (name) }
+                }
+            }
             (fresh)
         }
     }
@@ -248,14 +294,15 @@ fn tree(
 ) -> Markup {
     let mut roles: Vec<(String, Vec<NodeActor<'_>>)> = Vec::new();
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
-    for at in all.iter().filter(|at| matches_filter(request, at.node, &at.actor.path)) {
-        let role = role(&at.actor.path);
+    for entry in all.iter().filter(|entry| matches_filter(request, entry.node, &entry.actor.path)) {
+        let role = role(&entry.actor.path);
         let place = *places.entry(role.clone()).or_insert(roles.len());
         match roles.get_mut(place) {
-            Some((_, actors)) => actors.push(*at),
-            None => roles.push((role, vec![*at])),
+            Some((_, actors)) => actors.push(*entry),
+            None => roles.push((role, vec![*entry])),
         }
     }
+
     html! {
         section.panel #tree aria-labelledby="tree-title" {
             (tree_toolbar(request, fresh))
@@ -268,9 +315,10 @@ fn tree(
                 } }
                 tbody { @for (role, actors) in &roles { (row(role, actors, nodes)) } }
             } }
-            div.foot { ul.key { li { i.v {} "bar height: queued messages" } li { i.w {}
-                "actor unhealthy" }
-                li { i.n {} "node unreachable" } } }
+            div.foot { ul.key {
+                li { i.v {} "bar height: queued messages" } li { i.w {} "actor unhealthy" }
+                li { i.n {} "node unreachable" }
+            } }
         }
     }
 }
@@ -281,19 +329,21 @@ fn node_width(nodes: &[&NodeActors]) -> f64 {
 }
 
 fn regions(nodes: &[&NodeActors]) -> Markup {
-    let each = node_width(nodes);
-    let (mut places, mut at) = (Vec::new(), 0.0);
+    let column_width = node_width(nodes);
+    let mut places = Vec::new();
+    let mut left = 0.0;
     for region in nodes.chunk_by(|a, b| a.region == b.region) {
-        let width = region.len() as f64 * each;
-        places.push((at, width - 3.0, &region[0].region));
-        at += width;
+        let width = region.len() as f64 * column_width;
+        places.push((left, width - 3.0, &region[0].region));
+        left += width;
     }
+
     html! {
         span.sr { "By node" }
         svg.by-region width=(STRIP_WIDTH) height="18" aria-hidden="true" {
-            @for (from, wide, name) in places {
+            @for (from, width, name) in places {
                 text x=(format!("{from:.1}")) y="11" { (name) }
-                rect x=(format!("{from:.1}")) y="15" width=(format!("{wide:.1}")) height="2" {}
+                rect x=(format!("{from:.1}")) y="15" width=(format!("{width:.1}")) height="2" {}
             }
         }
     }
@@ -301,66 +351,83 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
 
 fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
     let depth = role.matches('/').count().min(5) + 1;
-    let mailboxes = || actors.iter().filter_map(|at| at.actor.mailbox);
+    let mailboxes = || actors.iter().filter_map(|entry| entry.actor.mailbox);
     let waiting: u64 = mailboxes().map(|mailbox| mailbox.depth).sum();
     let rate: f64 = mailboxes().map(|mailbox| mailbox.per_second).sum();
-    let each = mailboxes().map(|mailbox| mailbox.handling_ms).fold(0.0, f64::max);
-    let restarts: u64 = actors.iter().map(|at| at.actor.restarts).sum();
-    let worst = actors.iter().filter_map(|at| Some((at, diagnose(at.actor)?)));
-    let worst = worst.filter(|(_, p)| p.rank < 5).min_by_key(|(_, p)| p.rank);
+    let handling_ms = mailboxes().map(|mailbox| mailbox.handling_ms).fold(0.0, f64::max);
+    let restarts: u64 = actors.iter().map(|entry| entry.actor.restarts).sum();
+
+    let worst = worst_problem(actors);
     let name = role.rsplit('/').next().unwrap_or_default();
-    let link = worst.as_ref().map(|(at, _)| *at).or(actors.first()).map(NodeActor::url);
+    let link = worst.as_ref().map(|(entry, _)| entry).or(actors.first()).map(NodeActor::url);
+
     html! {
         tr id={ "role-" (role) } tabindex="-1" data-row class={ "l" (depth) } {
-            th scope="row" { span.node { a.name href=[link] { (visible(name)) }
-                @if let Some((at, problem)) = &worst {
-                    span class={ "tagline " (problem.class) } { (icon(problem.icon, "")) (at.node) }
-                } } }
+            th scope="row" { span.node {
+                a.name href=[link] { (visible(name)) }
+                @if let Some((entry, problem)) = &worst {
+                    span class={ "tagline " (problem.class) } {
+                        (icon(problem.icon, "")) (entry.node)
+                    }
+                }
+            } }
             td.r { (number(actors.len() as u64)) }
             td { (strip(actors, nodes)) }
             @if mailboxes().next().is_some() {
                 td.r { @if waiting > 0 { (number(waiting)) } @else { span.zero { "0" } } }
                 td.r { @if rate >= 0.1 { (format!("{rate:.1}")) } @else { span.zero { "0" } } }
-                td.r { @if each > 0.0 { (format!("{each:.1}")) } }
-            } @else { td {} td {} td {} }
+                td.r { @if handling_ms > 0.0 { (format!("{handling_ms:.1}")) } }
+            } @else {
+                td {} td {} td {}
+            }
             td.r { @if restarts > 0 { (number(restarts)) } @else { span.zero { "0" } } }
+        }
+    }
+}
+
+/// The bar of one node in a row of the tree.
+struct QueueBar {
+    class: &'static str,
+    height: f64,
+}
+
+impl QueueBar {
+    /// Shows the queued messages on a logarithmic scale. A problem fills at least half the height.
+    fn new(actors: &[NodeActor<'_>]) -> Self {
+        let queued: u64 = actors.iter().filter_map(|entry| Some(entry.actor.mailbox?.depth)).sum();
+        let height = (1.0 + 2.0 * (queued as f64 + 1.0).log2()).min(16.0);
+
+        match worst_problem(actors) {
+            Some((_, problem)) => Self { class: problem.class, height: height.max(8.0) },
+            None => Self { class: "v", height },
         }
     }
 }
 
 /// Renders one bar per node, whose height shows the mailbox depth.
 fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
-    let each = node_width(nodes);
+    let column_width = node_width(nodes);
     // The actors of one node are contiguous.
     let by_node = actors.chunk_by(|a, b| a.node == b.node);
     let by_node: BTreeMap<&str, &[NodeActor<'_>]> = by_node.map(|own| (own[0].node, own)).collect();
-    let bar = |node: &NodeActors| {
-        let own = || by_node.get(&*node.node).copied().unwrap_or_default().iter();
-        let waits: u64 = own().filter_map(|at| Some(at.actor.mailbox?.depth)).sum();
-        let bad =
-            own().filter_map(|at| diagnose(at.actor)).filter(|p| p.rank < 5).min_by_key(|p| p.rank);
-        // Logarithmic scale.
-        let height = (1.0 + 2.0 * (waits as f64 + 1.0).log2()).min(16.0);
-        let class = match bad.map(|problem| problem.class) {
-            Some("bad") => "bad",
-            Some(_) => "warn",
-            None => "v",
-        };
-        (class, if class == "v" { height } else { height.max(8.0) }, own().next().is_some())
-    };
+
     html! {
-        svg.strip viewBox=(format!("0 0 {STRIP_WIDTH} 18"))
-            width=(STRIP_WIDTH) height="18" aria-hidden="true" {
-            @for (n, node) in nodes.iter().enumerate() {
-                @let (class, height, is_present) = bar(node);
-                @let x = format!("{:.1}", n as f64 * each);
-                @let wide = format!("{:.1}", (each - 2.0).max(1.0));
+        svg.strip viewBox=(format!("0 0 {STRIP_WIDTH} 18")) width=(STRIP_WIDTH) height="18"
+            aria-hidden="true"
+        {
+            @for (index, node) in nodes.iter().enumerate() {
+                @let x = format!("{:.1}", index as f64 * column_width);
+                @let width = format!("{:.1}", (column_width - 2.0).max(1.0));
                 @if node.actors.is_err() {
-                    rect.off x=(x) y="1" width=(wide) height="16" {}
-                } @else if is_present {
-                    rect.t x=(x) y="1" width=(wide) height="16" {}
-                    rect class=(class) x=(x) y=(format!("{:.1}", 17.0 - height)) width=(wide)
-                        height=(format!("{height:.1}")) { title { (node.node) } }
+                    rect.off x=(x) y="1" width=(width) height="16" {}
+                } @else if let Some(own) = by_node.get(&*node.node) {
+                    @let QueueBar { class, height } = QueueBar::new(own);
+                    rect.t x=(x) y="1" width=(width) height="16" {}
+                    rect class=(class) x=(x) y=(format!("{:.1}", 17.0 - height)) width=(width)
+                        height=(format!("{height:.1}"))
+                    {
+                        title { (node.node) }
+                    }
                 }
             }
         }
@@ -371,30 +438,40 @@ fn strip(actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
 fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Markup) -> Markup {
     let mut busiest: Vec<&NodeActor<'_>> = all
         .iter()
-        .filter(|at| at.actor.mailbox.is_some() && matches_filter(request, at.node, &at.actor.path))
+        .filter(|entry| {
+            entry.actor.mailbox.is_some() && matches_filter(request, entry.node, &entry.actor.path)
+        })
         .collect();
-    let rank = |at: &&NodeActor<'_>| {
-        let mailbox = at.actor.mailbox.unwrap_or_default();
+    let rank = |entry: &&NodeActor<'_>| {
+        let mailbox = entry.actor.mailbox.unwrap_or_default();
         (mailbox.depth, (mailbox.per_second * mailbox.handling_ms) as u64)
     };
-    busiest.sort_by_key(|at| std::cmp::Reverse(rank(at)));
+    busiest.sort_by_key(|entry| std::cmp::Reverse(rank(entry)));
+
     html! {
         section.panel #tree aria-labelledby="tree-title" {
             (tree_toolbar(request, fresh))
+
             div.scroll { table.rank {
-                thead { tr { th scope="col" { "Component" } th scope="col" { "Node" }
+                thead { tr {
+                    th scope="col" { "Component" } th scope="col" { "Node" }
                     th.r scope="col" { "Queued" } th.r scope="col" { "Msgs/s" }
-                    th.r scope="col" { "ms/msg" } th.r scope="col" { "Restarts" } } }
-                tbody #busiest data-hold { @for at in busiest.into_iter().take(MAX_BUSIEST) {
-                    @let mailbox = at.actor.mailbox.unwrap_or_default();
-                    tr id={ "top-" (at.key()) } tabindex="-1" data-row {
-                        th scope="row" { a.name href=(at.url()) { (display_path(&at.actor.path)) } }
-                        td { (at.node) } td.r { (number(mailbox.depth)) }
-                        td.r { (format!("{:.1}", mailbox.per_second)) }
-                        td.r { (format!("{:.2}", mailbox.handling_ms)) }
-                        td.r { (number(at.actor.restarts)) }
-                    }
+                    th.r scope="col" { "ms/msg" } th.r scope="col" { "Restarts" }
                 } }
+                tbody #busiest data-hold {
+                    @for entry in busiest.into_iter().take(MAX_BUSIEST) {
+                        @let mailbox = entry.actor.mailbox.unwrap_or_default();
+                        tr id={ "top-" (entry.key()) } tabindex="-1" data-row {
+                            th scope="row" {
+                                a.name href=(entry.url()) { (display_path(&entry.actor.path)) }
+                            }
+                            td { (entry.node) } td.r { (number(mailbox.depth)) }
+                            td.r { (format!("{:.1}", mailbox.per_second)) }
+                            td.r { (format!("{:.2}", mailbox.handling_ms)) }
+                            td.r { (number(entry.actor.restarts)) }
+                        }
+                    }
+                }
             } }
         }
     }

@@ -7,7 +7,7 @@ use super::widgets::{
     coarse_duration, empty_state, icon, incident_url, severity_tag, short_time, waiting_time,
 };
 use admin::actor_admin::message::{HealthView, NodeActors};
-use admin::{ClusterSurvey, NodeResults};
+use admin::{ClusterSurvey, NodeResults, RegionStatus};
 use domain::{Severity, Timestamp};
 use flow::tree::LifecycleStatus;
 use incidents::targets::ResponseTargets;
@@ -29,17 +29,55 @@ pub struct WorkQueue<'a> {
     pub problems: Vec<SystemProblem>,
 }
 
+/// The gravity of a [`SystemProblem`], gravest first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Level {
+    Failure,
+    #[default]
+    Warning,
+}
+
+impl Level {
+    fn icon(self) -> Markup {
+        match self {
+            Self::Failure => icon("bad", "bad"),
+            Self::Warning => icon("warn", "warn"),
+        }
+    }
+}
+
+/// The last column of the queue, such as "5 min" above "since 14:02".
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+struct TimeNote {
+    length: String,
+    bound: String,
+}
+
+impl TimeNote {
+    fn since(from: Timestamp, now: Timestamp) -> Self {
+        let (length, bound) = waiting_time(from, now);
+        Self { length, bound }
+    }
+
+    fn until(at: Timestamp, now: Timestamp) -> Self {
+        let left = Duration::from_secs_f64(at.since(now).max(0.0));
+        Self {
+            length: format!("{} left", coarse_duration(left)),
+            bound: format!("until {}", short_time(at, now)),
+        }
+    }
+}
+
 /// A fault of Watchfire itself.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SystemProblem {
     /// A DOM ID that is stable for as long as the problem exists.
     pub id: String,
-    /// `bad` or `warn`, which is both the icon and the CSS class.
-    level: &'static str,
+    level: Level,
     title: String,
     text: String,
     /// The duration and the start time, if they are known.
-    age: (String, String),
+    age: TimeNote,
     /// The page on which to act.
     link: String,
     verb: &'static str,
@@ -50,7 +88,7 @@ impl SystemProblem {
     pub fn load_failure(section: &str, error: &str) -> Self {
         Self {
             id: format!("need-{section}"),
-            level: "bad",
+            level: Level::Failure,
             title: format!("Failed to load {section}"),
             text: visible(error),
             link: format!("/{section}"),
@@ -71,23 +109,36 @@ impl WorkQueue<'_> {
         let more_runs = self.approvals.total.saturating_sub(runs.len());
         let more_incidents = self.incidents.queue().count().saturating_sub(MAX_INCIDENTS);
         let folded = self.incidents.open().count() - self.incidents.queue().count();
+
         let more = |section: &str, count: usize| {
-            html! { @if count > 0 { li.rest id={ "more-" (section) } {
-                a href={ "/" (section) } { (number(count as u64)) " more in " (section) }
-            } } }
+            html! {
+                @if count > 0 {
+                    li.rest id={ "more-" (section) } {
+                        a href={ "/" (section) } { (number(count as u64)) " more in " (section) }
+                    }
+                }
+            }
         };
+
         html! {
             section.panel #needs aria-labelledby="needs-title" {
                 header {
                     h2 #needs-title { "Work queue" }
-                    @if self.total() > 0 { span.more {
-                        kbd { "j" } " " kbd { "k" } " to move, " kbd { "Enter" } " to open"
-                    } }
+                    @if self.total() > 0 {
+                        span.more {
+                            kbd { "j" } " " kbd { "k" } " to move, " kbd { "Enter" } " to open"
+                        }
+                    }
                 }
                 @if self.total() == 0 {
-                    (empty_state("ok", "ok", "All clear", &html! {
-                        "Approvals, open incidents and system problems appear here." }))
+                    (empty_state(
+                        "ok",
+                        "ok",
+                        "All clear",
+                        &html! { "Approvals, open incidents and system problems appear here." },
+                    ))
                 }
+
                 ol.queue #queue data-hold {
                     @for run in runs { (approval_row(run, now)) }
                     (more("responses", more_runs))
@@ -95,9 +146,11 @@ impl WorkQueue<'_> {
                         (incident_row(incident, &self.targets, now))
                     }
                     (more("incidents", more_incidents))
-                    @if folded > 0 { li.rest #folded {
-                        a href="/incidents?view=folded" { (folded) " folded as noise" }
-                    } }
+                    @if folded > 0 {
+                        li.rest #folded {
+                            a href="/incidents?view=folded" { (folded) " folded as noise" }
+                        }
+                    }
                     @for problem in &self.problems { (problem_row(problem)) }
                 }
             }
@@ -112,35 +165,42 @@ pub fn triage_state(incident: &IncidentRecord) -> Markup {
     html! {
         p.triage-state {
             b { (status_label(incident)) } " "
-            @if names.is_empty() { span.high[is_urgent] { "Unassigned" } }
-            @else { span { (names.join(", ")) } }
+            @if names.is_empty() {
+                span.high[is_urgent] { "Unassigned" }
+            } @else {
+                span { (names.join(", ")) }
+            }
         }
     }
 }
 
 /// Returns the time at which a run's first question expires.
 fn deadline(run: &RunDetail) -> Option<Timestamp> {
-    let all = run.questions.iter().filter_map(|it| it.deadline.parse::<jiff::Timestamp>().ok());
-    all.min().map(|at| Timestamp::from_micros(at.as_microsecond()))
+    let deadlines = run
+        .questions
+        .iter()
+        .filter_map(|question| question.deadline.parse::<jiff::Timestamp>().ok());
+    deadlines.min().map(|at| Timestamp::from_micros(at.as_microsecond()))
 }
 
-fn due((amount, since): &(String, String)) -> Markup {
-    html! { p.due { b { (amount) } span { (since) } } }
+fn due(note: &TimeNote) -> Markup {
+    html! { p.due { b { (note.length) } span { (note.bound) } } }
 }
 
 fn approval_row(run: &RunDetail, now: Timestamp) -> Markup {
-    let countdown = deadline(run).map(|at| {
-        let left = Duration::from_secs_f64(at.since(now).max(0.0));
-        (format!("{} left", coarse_duration(left)), format!("until {}", short_time(at, now)))
-    });
-    let (summary, link) = (&run.summary, format!("/responses?run={}", run.summary.id));
+    let countdown = deadline(run).map(|at| TimeNote::until(at, now));
+    let summary = &run.summary;
+    let link = format!("/responses?run={}", run.summary.id);
+
     html! {
         li id={ "need-run-" (summary.id) } tabindex="-1" data-row {
             span.kind { (icon("ask", "high")) "Approval" }
             div {
                 h3 { a.name href=(link) { (visible(&summary.detail)) } }
-                p { "Playbook “" (visible(&summary.playbook)) "”, started by "
-                    (visible(&summary.by)) }
+                p {
+                    "Playbook “" (visible(&summary.playbook)) "”, started by "
+                    (visible(&summary.by))
+                }
             }
             a.btn.main href=(link) { "Review" }
             (due(&countdown.unwrap_or_default()))
@@ -165,7 +225,7 @@ fn incident_row(incident: &IncidentRecord, targets: &ResponseTargets, now: Times
                 }
             }
             (triage_state(incident))
-            (due(&waiting_time(incident.opened_at, now)))
+            (due(&TimeNote::since(incident.opened_at, now)))
         }
     }
 }
@@ -173,7 +233,7 @@ fn incident_row(incident: &IncidentRecord, targets: &ResponseTargets, now: Times
 fn problem_row(problem: &SystemProblem) -> Markup {
     html! {
         li id=(problem.id) tabindex="-1" data-row {
-            span.kind { (icon(problem.level, problem.level)) "System" }
+            span.kind { (problem.level.icon()) "System" }
             div { h3 { (problem.title) } p { (problem.text) } }
             a.btn href=(problem.link) { (problem.verb) }
             (due(&problem.age))
@@ -188,54 +248,62 @@ pub fn system_problems(
     health: &Cached<NodeResults<HealthView>>,
     now: Timestamp,
 ) -> Vec<SystemProblem> {
-    let mut all = survey.value.as_ref().map_or_else(Vec::new, |survey| region_items(survey, now));
-    all.extend(actors.value.iter().filter_map(|actors| down_actors(actors)));
-    all.extend(health.value.iter().flat_map(|health| warnings(health)));
-    all.sort_by_key(|problem| problem.level != "bad");
-    all
+    let mut problems = Vec::new();
+    if let Some(survey) = &survey.value {
+        let regions = survey.regions.regions.iter();
+        problems.extend(regions.filter_map(|(name, region)| region_problem(name, region, now)));
+    }
+    if let Some(actors) = &actors.value {
+        problems.extend(down_actors(actors));
+    }
+    if let Some(health) = &health.value {
+        problems.extend(warnings(health));
+    }
+
+    problems.sort_by_key(|problem| problem.level);
+    problems
 }
 
-/// Returns items for unhealthy regions and unreachable nodes.
-fn region_items(survey: &ClusterSurvey, now: Timestamp) -> Vec<SystemProblem> {
-    let mut all = Vec::new();
-    for (name, region) in &survey.regions.regions {
-        let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
-        let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
-        let title = match (region.serving, region.durable) {
-            (false, _) => format!("Region {name} is not serving: events await analysis"),
-            (true, false) => format!("Region {name} is not durable: results may not be replicated"),
-            (true, true) => match &names[..] {
-                [] => continue,
-                [one] => format!("{one} is unreachable"),
-                names => format!("{} are unreachable", list(names)),
-            },
-        };
-        let silent = unreachable().filter_map(|(_, node)| node.heard_ms).max();
-        let silent = silent.map(|ms| now.plus_secs(-(ms as f64) / 1e3));
-        let age = silent.map(|from| waiting_time(from, now)).unwrap_or_default();
-        let unserved = region.unserved.len() as u64;
-        let impact = match unserved {
-            0 => "All of the region's workloads are still running.".to_owned(),
-            count => format!("{} not running.", plural(count, "workload is", "workloads are")),
-        };
-        let text = match names.as_slice() {
-            [] => impact,
-            names if title.contains(&names[0]) => impact,
-            [one] => format!("{one} is unreachable. {impact}"),
-            names => format!("{} are unreachable. {impact}", list(names)),
-        };
-        let level = if region.serving && region.durable { "warn" } else { "bad" };
-        all.push(SystemProblem {
-            id: format!("need-region-{name}"),
-            level,
-            title,
-            text,
-            age,
-            link: format!("/cluster?region={name}"),
-            verb: "Review plan",
-        });
-    }
-    all
+/// Returns an item if the region is unhealthy or has unreachable nodes.
+fn region_problem(name: &str, region: &RegionStatus, now: Timestamp) -> Option<SystemProblem> {
+    let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
+    let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
+    let title = match (region.serving, region.durable) {
+        (false, _) => format!("Region {name} is not serving: events await analysis"),
+        (true, false) => format!("Region {name} is not durable: results may not be replicated"),
+        (true, true) => match &names[..] {
+            [] => return None,
+            [one] => format!("{one} is unreachable"),
+            names => format!("{} are unreachable", list(names)),
+        },
+    };
+
+    let silent = unreachable().filter_map(|(_, node)| node.heard_ms).max();
+    let silent = silent.map(|ms| now.plus_secs(-(ms as f64) / 1e3));
+    let age = silent.map(|from| TimeNote::since(from, now)).unwrap_or_default();
+
+    let unserved = region.unserved.len() as u64;
+    let impact = match unserved {
+        0 => "All of the region's workloads are still running.".to_owned(),
+        count => format!("{} not running.", plural(count, "workload is", "workloads are")),
+    };
+    let text = match names.as_slice() {
+        [] => impact,
+        names if title.contains(&names[0]) => impact,
+        [one] => format!("{one} is unreachable. {impact}"),
+        names => format!("{} are unreachable. {impact}", list(names)),
+    };
+
+    let level = if region.serving && region.durable { Level::Warning } else { Level::Failure };
+    Some(SystemProblem {
+        id: format!("need-region-{name}"),
+        level,
+        title,
+        text,
+        age,
+        link: format!("/cluster?region={name}"),
+        verb: "Review plan",
+    })
 }
 
 /// Returns one item per distinct node health warning.
@@ -246,15 +314,18 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<SystemProblem> {
             nodes_by_warning.entry(warning).or_default().push(name.clone());
         }
     }
-    let item = |(n, (warning, names)): (usize, (&String, Vec<String>))| {
+
+    let item = |(index, (warning, names)): (usize, (&String, Vec<String>))| {
         // Warnings have no kind, only a text.
-        let (title, link) = match warning.starts_with("source ") || warning.ends_with("/sources") {
-            true => ("Log source warning".into(), "/sources"),
-            false => (format!("Health warning on {}", list(&names)), "/cluster"),
+        let is_about_source = warning.starts_with("source ") || warning.ends_with("/sources");
+        let (title, link) = if is_about_source {
+            ("Log source warning".into(), "/sources")
+        } else {
+            (format!("Health warning on {}", list(&names)), "/cluster")
         };
         SystemProblem {
-            id: format!("need-warning-{n}"),
-            level: "warn",
+            id: format!("need-warning-{index}"),
+            level: Level::Warning,
             title,
             text: visible(warning),
             link: link.into(),
@@ -267,11 +338,13 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<SystemProblem> {
 
 fn down_actors(nodes: &[NodeActors]) -> Option<SystemProblem> {
     let all = nodes.iter().flat_map(NodeActor::all);
-    let down = all.filter(|at| at.actor.status == LifecycleStatus::Down);
-    let all: Vec<String> = down.map(|at| format!("{} {}", at.node, at.actor.path)).collect();
+    let down = all.filter(|entry| entry.actor.status == LifecycleStatus::Down);
+    let all: Vec<String> =
+        down.map(|entry| format!("{} {}", entry.node, entry.actor.path)).collect();
+
     Some(SystemProblem {
         id: "need-actors".into(),
-        level: "bad",
+        level: Level::Failure,
         title: format!("{} down", plural(all.len() as u64, "component is", "components are")),
         text: all.first()?.clone(),
         link: "/actors".into(),

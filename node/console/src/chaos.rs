@@ -17,21 +17,25 @@ use text::{number, plural, visible};
 type ActiveRun = Option<(u32, Option<u64>)>;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let Some(all) = api.experiments() else {
+    let Some(runner) = api.experiments() else {
         let head = html! { div.head #head { h1 { "Experiments are unavailable" } } };
         return PageContent { title: "Chaos".into(), class: "", head, left: vec![], right: vec![] };
     };
-    let (runs, busy, now) = (all.runs(), all.active_run(), api.wall());
+
+    let runs = runner.runs();
+    let active = runner.active_run();
+    let now = api.wall();
     let named = request.param("run").parse().ok();
     // Default to the latest run, the one just started.
     let shown = runs.iter().find(|run| named.is_none_or(|number: u32| run.number == number));
     let can_write = request.can_write(Resource::Regions);
+
     PageContent {
         title: "Chaos".into(),
         class: "models",
         head: head(runs.first()),
-        left: vec![run_panel(shown, busy, can_write, now), run_list(&runs, shown, now)],
-        right: vec![experiments(request, &all.catalog, busy, can_write)],
+        left: vec![run_panel(shown, active, can_write, now), run_list(&runs, shown, now)],
+        right: vec![experiments(request, &runner.catalog, active, can_write)],
     }
 }
 
@@ -40,18 +44,22 @@ fn head(last: Option<&ExperimentRun>) -> Markup {
         || "No experiment runs yet".to_owned(),
         |run| format!("{}: {}", run.request.experiment, outcome(run)),
     );
+
     html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Experiments inject faults into a simulated cluster and check that its \
-                      guarantees hold. Each seed gives one repeatable simulation. Your nodes, \
-                      logs and findings are not affected." }
+            p.lede {
+                "Experiments inject faults into a simulated cluster and check that its guarantees \
+                 hold. Each seed gives one repeatable simulation. Your nodes, logs and findings \
+                 are not affected."
+            }
         } }
     }
 }
 
 fn outcome(run: &ExperimentRun) -> String {
-    let (progress, requested) = (&run.progress, run.request.seeds);
+    let progress = &run.progress;
+    let requested = run.request.seeds;
     let done = plural(progress.done(), "seed", "seeds");
     match (run.running, progress.failed, progress.verdict.as_deref()) {
         (true, 0, _) => {
@@ -82,7 +90,7 @@ fn verdict(verdict: &str) -> Markup {
 
 fn run_panel(
     run: Option<&ExperimentRun>,
-    busy: ActiveRun,
+    active: ActiveRun,
     can_write: bool,
     now: Timestamp,
 ) -> Markup {
@@ -91,28 +99,39 @@ fn run_panel(
         let placeholder = empty_state("loop", "", "No runs yet", &choose);
         return html! { section.panel #run { (placeholder) } };
     };
-    let (params, progress) = (&run.request, &run.progress);
+    let params = &run.request;
+    let progress = &run.progress;
+
     html! {
         section.panel #run aria-labelledby="run-title" {
             header {
                 h2 #run-title { "Run " (run.number) ": " (params.experiment) }
-                span.more { (params.world.map_or("", World::name)) ", by " (visible(&run.by)) ", "
-                    (render_time(&run.started_at, now)) }
+                span.more {
+                    (params.world.map_or("", World::name)) ", by " (visible(&run.by)) ", "
+                    (render_time(&run.started_at, now))
+                }
             }
+
             div.body.stack {
                 (counts(run))
                 @if let Some(reason) = &run.abort_reason {
                     p.say.warn { (icon("warn", "warn")) span { (visible(reason)) } }
                 }
-                @if run.running { form.acts method="post" action="/do/stop-experiment" {
-                    input type="hidden" name="run" value=(run.number);
-                    input type="hidden" name="back" value={ "/chaos?run=" (run.number) };
-                    button.btn.stop disabled[!can_write] { "Stop" }
-                    span.soft { "Reports are written when the run ends." }
-                } }
-                @if !progress.reports.is_empty() { ul.seeds { @for report in &progress.reports {
-                    (seed_report(run, report, busy, can_write))
-                } } }
+                @if run.running {
+                    form.acts method="post" action="/do/stop-experiment" {
+                        input type="hidden" name="run" value=(run.number);
+                        input type="hidden" name="back" value={ "/chaos?run=" (run.number) };
+                        button.btn.stop disabled[!can_write] { "Stop" }
+                        span.soft { "Reports are written when the run ends." }
+                    }
+                }
+                @if !progress.reports.is_empty() {
+                    ul.seeds {
+                        @for report in &progress.reports {
+                            (seed_report(run, report, active, can_write))
+                        }
+                    }
+                }
             }
         }
     }
@@ -123,6 +142,7 @@ fn counts(run: &ExperimentRun) -> Markup {
     let part = run.progress.done() as f64 / run.request.seeds as f64;
     let total =
         if run.running { format!("of {}", number(run.request.seeds)) } else { String::new() };
+
     html! {
         div {
             dl.figures {
@@ -141,33 +161,41 @@ fn counts(run: &ExperimentRun) -> Markup {
 fn seed_report(
     run: &ExperimentRun,
     report: &SeedReport,
-    busy: ActiveRun,
+    active: ActiveRun,
     can_write: bool,
 ) -> Markup {
     let file = format!("/api/v1/experiments/runs/{}/reports/{}", run.number, report.seed);
-    let replays = busy == Some((run.number, Some(report.seed)));
+    let is_replaying = active == Some((run.number, Some(report.seed)));
+
     html! {
         li #{ "seed-" (report.seed) } {
             h3 { "Seed " (report.seed) " " (verdict(&report.verdict)) }
-            @if let Some(broken) = &report.violation {
-                p { b.bad { (broken.invariant) " failed" } " at " (format!("{:.3}", broken.seconds))
-                    " s: " (visible(&broken.description)) }
-                p.note { "Invariant: " (broken.statement) "." }
+            @if let Some(violation) = &report.violation {
+                p {
+                    b.bad { (violation.invariant) " failed" } " at "
+                    (format!("{:.3}", violation.seconds)) " s: " (visible(&violation.description))
+                }
+                p.note { "Invariant: " (violation.statement) "." }
             }
             @for doubt in &report.doubts { p { (visible(doubt)) } }
+
             form.acts method="post" action="/do/replay" {
                 input type="hidden" name="run" value=(run.number);
                 input type="hidden" name="seed" value=(report.seed);
                 input type="hidden" name="back" value={ "/chaos?run=" (run.number) };
                 a.btn href={ (file) ".html" } { "Timeline" }
                 a.btn href={ (file) ".json" } download { "Download JSON" }
-                button.btn disabled[!can_write || busy.is_some()] {
-                    @if replays { "Replaying…" } @else { "Replay" } }
+                button.btn disabled[!can_write || active.is_some()] {
+                    @if is_replaying { "Replaying…" } @else { "Replay" }
+                }
             }
-            @if let Some(output) = &report.replay { details.deeper {
-                summary { "Replayed " (visible(output.lines().next().unwrap_or_default())) }
-                pre { (output) }
-            } }
+
+            @if let Some(output) = &report.replay {
+                details.deeper {
+                    summary { "Replayed " (visible(output.lines().next().unwrap_or_default())) }
+                    pre { (output) }
+                }
+            }
         }
     }
 }
@@ -176,21 +204,32 @@ fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestam
     html! {
         section.panel #runs aria-labelledby="runs-title" {
             header { h2 #runs-title { "Runs" } span.more { "stored on this node" } }
-            @if runs.is_empty() { p.none { "No runs yet" } } @else { div.scroll { table {
-                thead { tr { th scope="col" { "Run" } th scope="col" { "Experiment" }
-                    th scope="col" { "Outcome" } th scope="col" { "Started" } } }
-                tbody #run-rows data-hold { @for run in runs {
-                    @let is_shown = shown.is_some_and(|shown| shown.number == run.number);
-                    tr id={ "run-" (run.number) } tabindex="-1" data-row
-                        aria-current=[is_shown.then_some("true")] {
-                        td.num { (run.number) }
-                        th scope="row" { a.name href={ "/chaos?run=" (run.number) } {
-                            (run.request.experiment) } }
-                        td.bad[run.progress.failed > 0] { (outcome(run)) }
-                        td.num { (render_time(&run.started_at, now)) }
+
+            @if runs.is_empty() {
+                p.none { "No runs yet" }
+            } @else {
+                div.scroll { table {
+                    thead { tr {
+                        th scope="col" { "Run" } th scope="col" { "Experiment" }
+                        th scope="col" { "Outcome" } th scope="col" { "Started" }
+                    } }
+                    tbody #run-rows data-hold {
+                        @for run in runs {
+                            @let is_shown = shown.is_some_and(|shown| shown.number == run.number);
+                            tr id={ "run-" (run.number) } tabindex="-1" data-row
+                                aria-current=[is_shown.then_some("true")]
+                            {
+                                td.num { (run.number) }
+                                th scope="row" { a.name href={ "/chaos?run=" (run.number) } {
+                                    (run.request.experiment)
+                                } }
+                                td.bad[run.progress.failed > 0] { (outcome(run)) }
+                                td.num { (render_time(&run.started_at, now)) }
+                            }
+                        }
                     }
                 } }
-            } } }
+            }
         }
     }
 }
@@ -198,42 +237,53 @@ fn run_list(runs: &[ExperimentRun], shown: Option<&ExperimentRun>, now: Timestam
 fn experiments(
     request: &PageRequest,
     available: &[ExperimentInfo],
-    busy: ActiveRun,
+    active: ActiveRun,
     can_write: bool,
 ) -> Markup {
     html! {
         section.panel #experiments aria-labelledby="experiments-title" {
             header { h2 #experiments-title { "Experiments" } }
-            ul.experiments { @for experiment in available {
-                @let is_chosen = experiment.name == request.param("experiment");
-                li id={ "experiment-" (experiment.name) } tabindex="-1" data-row
-                    aria-current=[is_chosen.then_some("true")] {
-                    a.name href={ "/chaos?experiment=" (experiment.name) } { (experiment.name) }
-                    p { (with_code_spans(&experiment.description)) }
-                    @if is_chosen { (start_form(experiment, busy, can_write)) }
+            ul.experiments {
+                @for experiment in available {
+                    @let is_chosen = experiment.name == request.param("experiment");
+                    li id={ "experiment-" (experiment.name) } tabindex="-1" data-row
+                        aria-current=[is_chosen.then_some("true")]
+                    {
+                        a.name href={ "/chaos?experiment=" (experiment.name) } { (experiment.name) }
+                        p { (with_code_spans(&experiment.description)) }
+                        @if is_chosen { (start_form(experiment, active, can_write)) }
+                    }
                 }
-            } }
+            }
         }
     }
 }
 
-fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> Markup {
+fn start_form(experiment: &ExperimentInfo, active: ActiveRun, can_write: bool) -> Markup {
     let defaults = ExperimentRequest::with_defaults(&experiment.name);
     let field = |name: &str, label: &str, value: u64, max: Option<u64>| {
-        html! { label.field { span { (label) } input type="number" name=(name) min="1" max=[max]
-        required value=(value); } }
+        html! {
+            label.field {
+                span { (label) }
+                input type="number" name=(name) min="1" max=[max] required value=(value);
+            }
+        }
     };
     let max = u64::from(*MINUTES.end());
     let threads = plural(ExperimentRunner::threads() as u64, "thread", "threads");
+
     // `data-whole` forces a full page load, which scrolls to the run at the top.
     html! {
         form.stack method="post" action="/do/experiment" data-whole {
             input type="hidden" name="experiment" value=(experiment.name);
             input type="hidden" name="back" value="/chaos";
             div.seg role="radiogroup" aria-label="Simulation environment" {
-                @for (n, world) in experiment.worlds.iter().enumerate() { label {
-                    input type="radio" name="world" value=(world.name()) checked[n == 0];
-                    (world.name()) } }
+                @for (index, world) in experiment.worlds.iter().enumerate() {
+                    label {
+                        input type="radio" name="world" value=(world.name()) checked[index == 0];
+                        (world.name())
+                    }
+                }
             }
             div.three.cols {
                 (field("first", "First seed", defaults.first, None))
@@ -242,11 +292,13 @@ fn start_form(experiment: &ExperimentInfo, busy: ActiveRun, can_write: bool) -> 
             }
             div.plan { ul {
                 li { "Uses " (threads) " on this node. Live detection gets the CPU first." }
-                li { b { "virtual" } " uses fast, simplified nodes; " b { "in-process" }
-                    " uses real node components." }
+                li {
+                    b { "virtual" } " uses fast, simplified nodes; " b { "in-process" }
+                    " uses real node components."
+                }
             } }
-            div.acts { button.btn.main disabled[!can_write || busy.is_some()] { "Start" } }
-            @if busy.is_some() { p.soft { "Another run is in progress." } }
+            div.acts { button.btn.main disabled[!can_write || active.is_some()] { "Start" } }
+            @if active.is_some() { p.soft { "Another run is in progress." } }
             @if !can_write { p.soft { "This requires the chaos operator role." } }
         }
     }

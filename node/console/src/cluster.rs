@@ -1,7 +1,7 @@
 //! The cluster page: links between regions, nodes, Raft state, workload ownership, and region
 //! operations with their plans.
 
-use super::map::{MAX_REGIONS, RegionBox, map};
+use super::map::{LinkStates, MAX_REGIONS, RegionBox, map};
 use super::throughput::NodeRate;
 use super::widgets::{bar, error_panel, error_state, format_age, freshness, icon, reason_field};
 use super::{Console, PageContent, PageRequest};
@@ -23,12 +23,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         let panel = error_panel("links", survey.error.as_deref());
         return PageContent::unavailable("Cluster", "cluster", "Cluster unreachable", panel);
     };
+
     let rates = api.throughput.rates(&actors);
     let (region, order) = selection(request, snapshot);
     let plan = match (api.findings().cluster(), order) {
         (Some(cluster), Some(order)) => Some(cluster.plan_order(&region, Some(order)).await),
         _ => None,
     };
+
     PageContent {
         title: "Cluster".into(),
         class: "cluster",
@@ -59,13 +61,14 @@ fn unreachable_nodes(region: &RegionStatus) -> Vec<String> {
 
 fn head(snapshot: &ClusterSurvey) -> Markup {
     let regions = &snapshot.regions.regions;
-    let regions_without = |is: fn(&RegionStatus) -> bool| {
-        let all = regions.iter().filter(|(_, region)| !is(region));
+    let regions_without = |has_property: fn(&RegionStatus) -> bool| {
+        let all = regions.iter().filter(|(_, region)| !has_property(region));
         all.map(|(name, _)| name.clone()).collect::<Vec<_>>()
     };
-    let (not_serving, not_durable) =
-        (regions_without(|r| r.serving), regions_without(|r| r.durable));
+    let not_serving = regions_without(|status| status.serving);
+    let not_durable = regions_without(|status| status.durable);
     let silent: Vec<String> = regions.values().flat_map(unreachable_nodes).collect();
+
     let headline = match (not_serving.as_slice(), not_durable.as_slice(), silent.as_slice()) {
         ([], [], []) => "All nodes are reachable".to_owned(),
         ([], [], [one]) => format!("{one} is unreachable"),
@@ -75,14 +78,15 @@ fn head(snapshot: &ClusterSurvey) -> Markup {
         ([one], ..) => format!("Region {one} is not serving"),
         (all, ..) => format!("Regions {} are not serving", list(all)),
     };
+
     let nodes = snapshot.members.len() as u64;
     let orders = regions.iter().filter_map(|(name, region)| Some((name, region.order?)));
     html! {
         div.head #head { div {
             h1 { (headline) }
             p.lede {
-                (plural(nodes, "node", "nodes")) " in " (plural(regions.len() as u64, "region",
-                    "regions")) ". "
+                (plural(nodes, "node", "nodes")) " in "
+                (plural(regions.len() as u64, "region", "regions")) ". "
                 @if !silent.is_empty() { b { (list(&silent)) } " cannot be reached. " }
                 @for (name, order) in orders { "Region " b { (name) } " is " (state(order)) ". " }
                 @if silent.is_empty() && not_serving.is_empty() {
@@ -106,22 +110,27 @@ fn heartbeat_age(snapshot: &ClusterSurvey, from: &str, by: &str) -> Option<u64> 
     heartbeats.filter(|(name, _)| is_from(name)).filter_map(|(_, ms)| *ms).min()
 }
 
-fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
-    let names: Vec<&str> = snapshot.regions.regions.keys().map(String::as_str).collect();
-    let is_reachable = |region: &str| {
-        let mut all = snapshot.members.values().filter(|member| member.region == region);
-        all.any(|member| member.report.is_some())
-    };
-    let pairs = || names.iter().flat_map(|a| names.iter().map(move |b| (*a, *b)));
-    let link_states = pairs()
-        .filter(|(from, by)| from != by && is_reachable(by))
-        .map(|(from, by)| {
-            ((from, by), heartbeat_age(snapshot, from, by).is_some_and(|ms| ms < MAX_SILENCE_MS))
-        })
-        .collect();
+fn is_reachable(snapshot: &ClusterSurvey, region: &str) -> bool {
+    snapshot.members.values().any(|member| member.region == region && member.report.is_some())
+}
+
+/// Returns the links into the reachable regions. Only the receiver can tell whether one is up.
+fn link_states<'a>(snapshot: &ClusterSurvey, names: &[&'a str]) -> LinkStates<'a> {
+    let mut states = LinkStates::new();
+    for &by in names.iter().filter(|by| is_reachable(snapshot, by)) {
+        for &from in names.iter().filter(|from| **from != by) {
+            let is_up = heartbeat_age(snapshot, from, by).is_some_and(|ms| ms < MAX_SILENCE_MS);
+            states.insert((from, by), is_up);
+        }
+    }
+    states
+}
+
+fn region_boxes(snapshot: &ClusterSurvey) -> Vec<RegionBox<'_>> {
     let leader =
         snapshot.members.values().find(|member| is_leader(member)).map(|member| &member.region);
-    let mut places = Vec::new();
+
+    let mut boxes = Vec::new();
     for (name, region) in &snapshot.regions.regions {
         let all = region.nodes.len();
         let count = match unreachable_nodes(region).len() {
@@ -129,27 +138,50 @@ fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
             down => format!("{} of {all} nodes", all - down),
         };
         let note = count + if leader == Some(name) { ", leader" } else { "" };
-        places.push(RegionBox { name, note, is_unhealthy: !region.serving || !region.durable });
+        boxes.push(RegionBox { name, note, is_unhealthy: !region.serving || !region.durable });
     }
-    let cell = |from: &str, by: &str| match heartbeat_age(snapshot, from, by) {
-        _ if from == by || !is_reachable(by) => html! { td.r.soft { "–" } },
+    boxes
+}
+
+fn heartbeat_cell(snapshot: &ClusterSurvey, from: &str, by: &str) -> Markup {
+    if from == by || !is_reachable(snapshot, by) {
+        return html! { td.r.soft { "–" } };
+    }
+    match heartbeat_age(snapshot, from, by) {
         Some(ms) if ms < MAX_SILENCE_MS => html! { td.r { (format_age(ms)) } },
         Some(ms) => html! { td.r.bad { b { (format_age(ms)) } } },
         None => html! { td.r.bad { b { "never" } } },
-    };
+    }
+}
+
+fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
+    let names: Vec<&str> = snapshot.regions.regions.keys().map(String::as_str).collect();
+    let link_states = link_states(snapshot, &names);
+    let boxes = region_boxes(snapshot);
+
     html! {
         section.panel #links aria-labelledby="links-title" {
             header { h2 #links-title { "Links" } span.more { "one arrow per direction" } (fresh) }
+
             div.body.cols.links {
-                @if places.len() <= MAX_REGIONS { figure { (map(&places, &link_states)) } }
-                @if names.len() > 1 { div.scroll { table.plain.heard {
-                    caption { "Last message received" }
-                    thead { tr { th scope="col" { "From" }
-                        @for by in &names { th.r scope="col" { "to " (by) } } } }
-                    tbody { @for from in &names { tr {
-                        th scope="row" { (from) } @for by in &names { (cell(from, by)) }
-                    } } }
-                } } }
+                @if boxes.len() <= MAX_REGIONS { figure { (map(&boxes, &link_states)) } }
+                @if names.len() > 1 {
+                    div.scroll { table.plain.heard {
+                        caption { "Last message received" }
+                        thead { tr {
+                            th scope="col" { "From" }
+                            @for by in &names { th.r scope="col" { "to " (by) } }
+                        } }
+                        tbody {
+                            @for from in &names {
+                                tr {
+                                    th scope="row" { (from) }
+                                    @for by in &names { (heartbeat_cell(snapshot, from, by)) }
+                                }
+                            }
+                        }
+                    } }
+                }
             }
         }
     }
@@ -161,38 +193,64 @@ fn is_leader(member: &MemberSummary) -> bool {
 
 fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &Markup) -> Markup {
     let reachable = snapshot.members.values().filter(|member| member.report.is_some()).count();
-    let max_rate = rates.values().map(|rate| rate.events).fold(1.0, f64::max);
+
     html! {
         section.panel #nodes aria-labelledby="nodes-title" {
-            header { h2 #nodes-title { "Nodes" }
-                span.soft { (reachable) " of " (snapshot.members.len()) " reachable" } (fresh) }
+            header {
+                h2 #nodes-title { "Nodes" }
+                span.soft { (reachable) " of " (snapshot.members.len()) " reachable" } (fresh)
+            }
             div.body.cols.three {
                 @for (name, region) in &snapshot.regions.regions {
                     section aria-label={ "Region " (name) } {
-                        h3 { (name) " " span.soft {
-                            @if region.serving { "serving" } @else { b.bad { "not serving" } } ", "
-                            @if region.durable { "durable" } @else { b.bad { "not durable" } }
-                        } }
-                        table.plain.nodes-of {
-                            thead { tr { th scope="col" { "Node" } th.r scope="col" { "Workloads" }
-                                th.r scope="col" colspan="2" { "Events/s" } } }
-                            tbody { @for (node, status) in &region.nodes {
-                                @let member = snapshot.members.get(node);
-                                tr id={ "node-" (node) }
-                                    class=[(!status.reachable).then_some("gone-away")] {
-                                    th scope="row" { b { (node) } " " i { (role(member)) } }
-                                    @if status.reachable {
-                                        @let rate = rates.get(node).map_or(0.0, |rate| rate.events);
-                                        td.r { (status.leases) }
-                                        td.bar { (bar(rate / max_rate, None, "v")) }
-                                        td.r { (number(rate.round() as u64)) }
-                                    } @else {
-                                        td colspan="3" { (icon("off", "bad")) " unreachable"
-                                            @if let Some(ms) = status.heard_ms { ", last seen "
-                                                (format_age(ms)) } }
-                                    }
+                        h3 {
+                            (name) " "
+                            span.soft {
+                                @if region.serving { "serving" } @else { b.bad { "not serving" } }
+                                ", "
+                                @if region.durable { "durable" } @else { b.bad { "not durable" } }
+                            }
+                        }
+                        (node_table(snapshot, region, rates))
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// Renders a region's nodes. The bars are relative to the busiest node of the whole cluster.
+fn node_table(
+    snapshot: &ClusterSurvey,
+    region: &RegionStatus,
+    rates: &BTreeMap<String, NodeRate>,
+) -> Markup {
+    let max_rate = rates.values().map(|rate| rate.events).fold(1.0, f64::max);
+
+    html! {
+        table.plain.nodes-of {
+            thead { tr {
+                th scope="col" { "Node" } th.r scope="col" { "Workloads" }
+                th.r scope="col" colspan="2" { "Events/s" }
+            } }
+
+            tbody {
+                @for (node, status) in &region.nodes {
+                    @let member = snapshot.members.get(node);
+                    tr id={ "node-" (node) } class=[(!status.reachable).then_some("gone-away")] {
+                        th scope="row" { b { (node) } " " i { (role(member)) } }
+                        @if status.reachable {
+                            @let rate = rates.get(node).map_or(0.0, |rate| rate.events);
+                            td.r { (status.leases) }
+                            td.bar { (bar(rate / max_rate, None, "v")) }
+                            td.r { (number(rate.round() as u64)) }
+                        } @else {
+                            td colspan="3" {
+                                (icon("off", "bad")) " unreachable"
+                                @if let Some(ms) = status.heard_ms {
+                                    ", last seen " (format_age(ms))
                                 }
-                            } }
+                            }
                         }
                     }
                 }
@@ -215,84 +273,125 @@ fn raft(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     let applied = |member: &MemberSummary| member.report.as_ref().map(|report| report.applied);
     let last = voters.iter().filter_map(|(_, member)| applied(member)).max().unwrap_or(0);
     let leader = snapshot.members.iter().find(|(_, member)| is_leader(member));
+    let leader_report = leader.and_then(|(_, member)| member.report.as_ref());
     let leader_heartbeat_age =
-        |name: &String| leader?.1.report.as_ref()?.heartbeat_age_ms.get(name).copied().flatten();
+        |name: &String| leader_report?.heartbeat_age_ms.get(name).copied().flatten();
     let quorum = voters.len() / 2 + 1;
+
     html! {
         section.panel #raft aria-labelledby="raft-title" {
-            header { h2 #raft-title { "Raft consensus" }
-                span.more { "term " (snapshot.term) ", "
-                    @match leader { Some((name, _)) => { "leader " (name) } None => { b.bad {
-                        "no leader" } } } }
-                (fresh) }
+            header {
+                h2 #raft-title { "Raft consensus" }
+                span.more {
+                    "term " (snapshot.term) ", "
+                    @match leader {
+                        Some((name, _)) => { "leader " (name) }
+                        None => { b.bad {
+                            "no leader"
+                        } }
+                    }
+                }
+                (fresh)
+            }
+
             div.body {
                 table.plain.raft {
-                    thead { tr { th scope="col" { "Voter" } th scope="col" { "Log applied" }
-                        th.r scope="col" { "Lag" } th.r scope="col" { "Last heartbeat" } } }
-                    tbody { @for (name, member) in &voters { tr {
-                        th scope="row" { (name) }
-                        @match applied(member) {
-                            Some(applied) => {
-                                td.bar { (bar(applied as f64 / last.max(1) as f64, None, "v")) }
-                                td.r { (number(last - applied)) }
+                    thead { tr {
+                        th scope="col" { "Voter" } th scope="col" { "Log applied" }
+                        th.r scope="col" { "Lag" } th.r scope="col" { "Last heartbeat" }
+                    } }
+
+                    tbody {
+                        @for (name, member) in &voters {
+                            tr {
+                                th scope="row" { (name) }
+                                @match applied(member) {
+                                    Some(applied) => {
+                                        td.bar {
+                                            (bar(applied as f64 / last.max(1) as f64, None, "v"))
+                                        }
+                                        td.r { (number(last - applied)) }
+                                    }
+                                    None => { td.bad colspan="2" { "unreachable" } }
+                                }
+                                td.r {
+                                    @match leader_heartbeat_age(name) {
+                                        _ if is_leader(member) => { "–" }
+                                        Some(ms) => { (format_age(ms)) }
+                                        None => { "never" }
+                                    }
+                                }
                             }
-                            None => { td.bad colspan="2" { "unreachable" } }
                         }
-                        td.r { @match leader_heartbeat_age(name) {
-                            _ if is_leader(member) => { "–" }
-                            Some(ms) => { (format_age(ms)) }
-                            None => { "never" }
-                        } }
-                    } } }
+                    }
                 }
-                p.note { (quorum) " of " (plural(voters.len() as u64, "voter", "voters"))
-                    " required for a quorum, so " (voters.len() - quorum) " can safely fail." }
+
+                p.note {
+                    (quorum) " of " (plural(voters.len() as u64, "voter", "voters"))
+                    " required for a quorum, so " (voters.len() - quorum) " can safely fail."
+                }
             }
         }
     }
 }
 
-fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
+/// Draws one square for each workload that is based in the region `home`.
+fn workload_squares(snapshot: &ClusterSurvey, home: &str) -> Markup {
     let all = &snapshot.regions.workloads;
-    let squares = |home: &str| {
-        let own: Vec<_> = all.iter().filter(|(_, workload)| workload.home == home).collect();
-        let width = own.len() * 17;
-        html! {
-            svg.blocks viewBox=(format!("0 0 {} 15", width.max(17 * 22))) aria-hidden="true" {
-                @for (n, (number, workload)) in own.iter().enumerate() {
-                    @let class = match (workload.served, workload.region.as_deref() == Some(home)) {
-                        (false, _) => "lost-one",
-                        (true, true) => "v",
-                        (true, false) => "moved",
-                    };
-                    rect class=(class) x=(format!("{}.5", n * 17)) y=".5" width="14" height="14"
-                        rx="2.5" {
-                        title { "workload " (number) ": "
-                            (workload.owner.as_deref().unwrap_or("no owner")) }
+    let own: Vec<_> = all.iter().filter(|(_, workload)| workload.home == home).collect();
+
+    let width = own.len() * 17;
+    html! {
+        svg.blocks viewBox=(format!("0 0 {} 15", width.max(17 * 22))) aria-hidden="true" {
+            @for (index, (number, workload)) in own.iter().enumerate() {
+                @let class = match (workload.served, workload.region.as_deref() == Some(home)) {
+                    (false, _) => "lost-one",
+                    (true, true) => "v",
+                    (true, false) => "moved",
+                };
+                rect class=(class) x=(format!("{}.5", index * 17)) y=".5" width="14" height="14"
+                    rx="2.5"
+                {
+                    title {
+                        "workload " (number) ": "
+                        (workload.owner.as_deref().unwrap_or("no owner"))
                     }
                 }
             }
         }
-    };
-    let words = |home: &str| {
-        let own = || all.values().filter(|workload| workload.home == home);
-        let elsewhere = own().filter(|w| w.served && w.region.as_deref() != Some(home)).count();
-        let unserved = own().filter(|w| !w.served).count();
-        let mut text = format!("{} based here", own().count());
-        if elsewhere > 0 {
-            text += &format!(", {elsewhere} served elsewhere");
-        }
-        if unserved > 0 {
-            text += &format!(", {unserved} not running");
-        }
-        text
-    };
+    }
+}
+
+fn describe_workloads(snapshot: &ClusterSurvey, home: &str) -> String {
+    let all = &snapshot.regions.workloads;
+    let own = || all.values().filter(|workload| workload.home == home);
+    let elsewhere = own()
+        .filter(|workload| workload.served && workload.region.as_deref() != Some(home))
+        .count();
+    let unserved = own().filter(|workload| !workload.served).count();
+
+    let mut text = format!("{} based here", own().count());
+    if elsewhere > 0 {
+        text += &format!(", {elsewhere} served elsewhere");
+    }
+    if unserved > 0 {
+        text += &format!(", {unserved} not running");
+    }
+    text
+}
+
+fn workloads(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
     html! {
         section.panel #workloads aria-labelledby="work-title" {
             header { h2 #work-title { "Workloads" } span.more { "by home region" } (fresh) }
-            ul.body.works { @for home in snapshot.regions.regions.keys() {
-                li { b { (home) } (squares(home)) span { (words(home)) } }
-            } }
+            ul.body.works {
+                @for home in snapshot.regions.regions.keys() {
+                    li {
+                        b { (home) } (workload_squares(snapshot, home))
+                        span { (describe_workloads(snapshot, home)) }
+                    }
+                }
+            }
         }
     }
 }
@@ -334,36 +433,54 @@ fn orders(
 ) -> Markup {
     let current = snapshot.regions.regions.get(region).and_then(|region| region.order);
     let can_write = request.can_write(Resource::Regions);
-    let troubled = snapshot.regions.regions.get(region).is_some_and(|r| !r.serving || !r.durable);
+    let troubled = snapshot
+        .regions
+        .regions
+        .get(region)
+        .is_some_and(|status| !status.serving || !status.durable);
+
     html! {
         section.panel.urgent[troubled] #orders aria-labelledby="orders-title" {
             header { h2 #orders-title { "Region operations" } }
+
             div.body.stack {
                 form.stack method="get" action="/cluster" data-auto {
-                    label.field { span { "Region" } select name="region" {
-                        @for name in snapshot.regions.regions.keys() {
-                            option value=(name) selected[name == region] { (name) }
-                        }
-                    } }
-                    @if current.is_none() {
-                        div.seg role="radiogroup" aria-label="Operation" {
-                            @for (one, name) in ORDERS {
-                                label { input type="radio" name="order" value=(one.as_str())
-                                    checked[order == Some(one)]; (name) }
+                    label.field {
+                        span { "Region" }
+                        select name="region" {
+                            @for name in snapshot.regions.regions.keys() {
+                                option value=(name) selected[name == region] { (name) }
                             }
                         }
                     }
+
+                    @if current.is_none() {
+                        div.seg role="radiogroup" aria-label="Operation" {
+                            @for (choice, name) in ORDERS {
+                                label {
+                                    input type="radio" name="order" value=(choice.as_str())
+                                        checked[order == Some(choice)];
+                                    (name)
+                                }
+                            }
+                        }
+                    }
+
                     noscript { button.btn { "Show plan" } }
                 }
+
                 @match (current, order) {
                     (Some(current), _) => { (resume_form(region, current, can_write)) }
                     (None, Some(order)) => { (confirm_form(region, order, plan, can_write)) }
                     (None, None) => { p.soft {
-                        "Select an operation to preview its plan." } }
+                        "Select an operation to preview its plan."
+                    } }
                 }
                 @if !can_write {
-                    p.soft { "Your role " (request.role)
-                        " lacks permission; ask a platform operator." }
+                    p.soft {
+                        "Your role " (request.role)
+                        " lacks permission; ask a platform operator."
+                    }
                 }
             }
         }
@@ -372,13 +489,19 @@ fn orders(
 
 fn resume_form(region: &str, current: RegionDirective, can_write: bool) -> Markup {
     html! {
-        p { "Region " b { (region) } " is " b { (state(current)) } ". What this operation does: "
-            (describe_order(current)) }
+        p {
+            "Region " b { (region) } " is " b { (state(current)) } ". What this operation does: "
+            (describe_order(current))
+        }
         form.stack method="post" action="/do/end-order" {
             input type="hidden" name="region" value=(region);
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
-            div.plan { h3 { "Impact" } ul {
-                li { "Workloads based in " (region) " move back one at a time." } } }
+            div.plan {
+                h3 { "Impact" }
+                ul {
+                    li { "Workloads based in " (region) " move back one at a time." }
+                }
+            }
             (reason_field("maintenance complete"))
             div.acts { button.btn.main disabled[!can_write] { "Resume region" } }
         }
@@ -396,39 +519,51 @@ fn confirm_form(
         Some(Err(error)) => return error_state(Some(&error.to_string())),
         None => return error_state(None),
     };
-    let name = ORDERS.iter().find(|(one, _)| *one == order).map_or("", |(_, name)| name);
+
+    let name = ORDERS.iter().find(|(choice, _)| *choice == order).map_or("", |(_, name)| name);
     let moves = plan.steps.len().saturating_sub(1) as u64;
     html! {
         p { (describe_order(order)) }
+
         form.stack method="post" action="/do/order" {
             input type="hidden" name="region" value=(region);
             input type="hidden" name="order" value=(order.as_str());
             input type="hidden" name="back" value={ "/cluster?region=" (region) };
+
             div.plan {
                 h3 { "Plan: " (plural(moves, "move", "moves")) }
                 ol.steps {
                     li { "Record the operation in the control log" }
                     @for (to, count) in &plan.to {
-                        li { "Move " b { (plural(*count as u64, "workload", "workloads")) } " to "
-                            (to) }
+                        li {
+                            "Move " b { (plural(*count as u64, "workload", "workloads")) } " to "
+                            (to)
+                        }
                     }
                 }
                 @if moves > 0 {
-                    details { summary { "All moves" }
-                        ul { @for step in plan.steps.iter().skip(1) { li { (visible(step)) } } } }
+                    details {
+                        summary { "All moves" }
+                        ul { @for step in plan.steps.iter().skip(1) { li { (visible(step)) } } }
+                    }
                 }
                 @for step in &plan.unplaced { p.warn { (visible(step)) } }
             }
+
             dl.facts {
                 dt { "Duration" } dd { "a few seconds; events are queued meanwhile" }
-                dt { "Data loss" } dd {
+                dt { "Data loss" }
+                dd {
                     "findings are safe; if nodes are down, detection may forget the last 10 s of \
-                     each host's activity" }
+                     each host's activity"
+                }
                 dt { "Undo" } dd { "resume the region" }
             }
+
             (reason_field("kernel upgrade"))
             div.acts { button.btn.main disabled[!can_write] { (name) " " (region) } }
         }
+
         p.twin.soft { "CLI equivalent: " code { "watchfire region " (order) " " (region) } }
     }
 }

@@ -64,16 +64,29 @@ impl<T> Default for Cached<T> {
     }
 }
 
+/// The forecasts for all regions combined, and the accuracy of their totals.
+pub struct MeasuredForecasts {
+    pub forecasts: Forecasts,
+    pub skills: Skills,
+}
+
+struct PollState<T> {
+    /// The end of the latest poll, even if it failed.
+    polled_at: Option<Duration>,
+    cached: Cached<T>,
+}
+
 /// A cached value that is refreshed on demand.
 struct PollCache<T> {
-    state: Mutex<(Option<Duration>, Cached<T>)>,
+    state: Mutex<PollState<T>>,
     /// Allows only one refresh at a time.
     refresh_lock: tokio::sync::Mutex<()>,
 }
 
 impl<T> Default for PollCache<T> {
     fn default() -> Self {
-        Self { state: Mutex::default(), refresh_lock: Default::default() }
+        let state = PollState { polled_at: None, cached: Cached::default() };
+        Self { state: Mutex::new(state), refresh_lock: Default::default() }
     }
 }
 
@@ -90,27 +103,31 @@ impl<T: Send + Sync + 'static> PollCache<T> {
         F: Future<Output = Result<T, Error>> + Send + 'static,
     {
         let Some(cluster) = console.findings().cluster() else { return Cached::default() };
-        let polled_at = lock(&self.state).0;
+        let polled_at = lock(&self.state).polled_at;
         let age = polled_at.map_or(Duration::MAX, |at| console.now().saturating_sub(at));
         let is_usable = age < max_age + MAX_STALENESS;
         let is_refreshing = self.refresh_lock.try_lock().is_err();
+
         if age >= max_age && !(is_usable && is_refreshing) {
-            let (this, api, fetch) =
-                (Arc::clone(self), Arc::clone(&console.api), fetch(cluster.clone()));
+            let this = Arc::clone(self);
+            let api = Arc::clone(&console.api);
+            let fetch = fetch(cluster.clone());
             let refresh = tokio::spawn(async move {
                 let _guard = this.refresh_lock.lock().await;
-                if lock(&this.state).0 == polled_at {
+                // Another task may have polled while this one waited for the lock.
+                if lock(&this.state).polled_at == polled_at {
                     let result = fetch.await;
                     this.store(result, api.now());
                 }
             });
             let _ = timeout(if is_usable { REFRESH_TIMEOUT } else { Duration::MAX }, refresh).await;
         }
-        lock(&self.state).1.clone()
+
+        lock(&self.state).cached.clone()
     }
 
     fn store(&self, result: Result<T, Error>, now: Duration) {
-        let (polled_at, cached) = &mut *lock(&self.state);
+        let PollState { polled_at, cached } = &mut *lock(&self.state);
         *polled_at = Some(now);
         match result {
             Ok(value) => {
@@ -130,7 +147,7 @@ pub struct ClusterCache {
     actors: Arc<PollCache<Vec<NodeActors>>>,
     health: Arc<PollCache<NodeResults<HealthView>>>,
     rollouts: Arc<PollCache<Rollouts>>,
-    forecasts: Arc<PollCache<(Forecasts, Skills)>>,
+    forecasts: Arc<PollCache<MeasuredForecasts>>,
     approvals: Arc<PollCache<PendingApprovals>>,
 }
 
@@ -175,17 +192,16 @@ impl Console {
         self.sources.approvals.get(self, FAST_POLL_INTERVAL, fetch).await
     }
 
-    /// Returns the forecasts for all regions combined, and the accuracy of their totals.
-    pub(super) async fn outlooks(&self) -> Cached<(Forecasts, Skills)> {
+    pub(super) async fn outlooks(&self) -> Cached<MeasuredForecasts> {
         let fetch = async |cluster: ClusterClient| {
-            let all = cluster.node(None).await?.forecasts(&OutlookQuery::default()).await?;
+            let forecasts = cluster.node(None).await?.forecasts(&OutlookQuery::default()).await?;
             let measure = move || {
-                let skills = total_skills(&all.outlooks);
-                (all, skills)
+                let skills = total_skills(&forecasts.outlooks);
+                MeasuredForecasts { forecasts, skills }
             };
             platform::task::spawn_blocking(measure)
                 .await
-                .map_err(|it| Error::Unexpected(it.to_string()))
+                .map_err(|error| Error::Unexpected(error.to_string()))
         };
         self.sources.forecasts.get(self, SLOW_POLL_INTERVAL, fetch).await
     }

@@ -33,7 +33,8 @@ const MAX_EXPORT_EVENTS: usize = 10_000;
 
 /// Posts to the API with the user's session.
 pub async fn post<T: DeserializeOwned>(
-    (routes, headers): (&ApiRouter, &HeaderMap),
+    routes: &ApiRouter,
+    headers: &HeaderMap,
     path: &str,
     body: Value,
 ) -> Result<T, String> {
@@ -41,14 +42,21 @@ pub async fn post<T: DeserializeOwned>(
     if !response.status().is_success() {
         return Err(error_detail(response).await);
     }
+
     let body = to_bytes(response.into_body(), MAX_RESPONSE_BYTES).await.unwrap_or_default();
     serde_json::from_slice(&body).map_err(|error| error.to_string())
 }
 
 fn search_request(query: String, param: impl Fn(&'static str) -> Option<String>) -> SearchRequest {
-    let [since, until, after] =
-        ["since", "until", "after"].map(|it| param(it).filter(|it| !it.is_empty()));
-    SearchRequest { query, since, until, after, summary: true, ..SearchRequest::default() }
+    let given = |name| param(name).filter(|value| !value.is_empty());
+    SearchRequest {
+        query,
+        since: given("since"),
+        until: given("until"),
+        after: given("after"),
+        summary: true,
+        ..SearchRequest::default()
+    }
 }
 
 /// Returns the search of a page, after the change that its button or time picker has made.
@@ -71,21 +79,27 @@ fn page_search(mut query: String, request: &PageRequest) -> SearchRequest {
     SearchRequest { since, until, limit: Some(DEFAULT_EVENTS), all_fields: true, ..search }
 }
 
-/// Returns the kind, the name and the query of the entity that a page is about.
-fn entity(request: &PageRequest) -> Option<(&'static str, &str, String)> {
+/// The host, address or account that a page is about.
+struct PageEntity<'a> {
+    kind: &'static str,
+    name: &'a str,
+    query: String,
+}
+
+fn entity(request: &PageRequest) -> Option<PageEntity<'_>> {
     match (request.param("host"), request.param("account")) {
         ("", "") => None,
-        ("", name) => Some(("Account", name, view::account_query(name))),
-        (name, _) if name.parse::<std::net::IpAddr>().is_ok() => {
-            Some(("Address", name, host_query(name)))
+        ("", name) => Some(PageEntity { kind: "Account", name, query: view::account_query(name) }),
+        (name, _) => {
+            let kind = if name.parse::<std::net::IpAddr>().is_ok() { "Address" } else { "Host" };
+            Some(PageEntity { kind, name, query: host_query(name) })
         }
-        (name, _) => Some(("Host", name, host_query(name))),
     }
 }
 
 /// Returns the page without its content, which is what live updates may change.
 pub async fn frame(_: &Console, request: &PageRequest) -> PageContent {
-    let title = entity(request).map_or("Events".into(), |(_, name, _)| visible(name));
+    let title = entity(request).map_or("Events".into(), |entity| visible(entity.name));
     PageContent::single_column(&title, html! {}, Vec::new())
 }
 
@@ -99,19 +113,27 @@ pub async fn page(
     let Some(request) = PageRequest::from_uri(&uri, &caller, &headers) else {
         return layout::not_found(&headers);
     };
-    let (entity, mut content) = (entity(&request), frame(&api, &request).await);
-    let query = entity.as_ref().map(|it| it.2.clone()).or(request.query.get("q").cloned());
+
+    let entity = entity(&request);
+    let mut content = frame(&api, &request).await;
+    let query = match &entity {
+        Some(entity) => Some(entity.query.clone()),
+        None => request.query.get("q").cloned(),
+    };
     let search = page_search(query.clone().unwrap_or_default(), &request);
     let result: Option<Result<SearchResponse, _>> = match query {
-        Some(_) => Some(post((&routes, &headers), "/api/v1/search", json!(search)).await),
+        Some(_) => Some(post(&routes, &headers, "/api/v1/search", json!(search)).await),
         None => None,
     };
 
-    content.head = html! { div.head #head {
-        div { h1 { @if let Some((kind, ..)) = &entity { (kind) " " } (content.title) } }
-        (view::form(&search, result.iter().flatten().next(), api.wall()))
-    } };
-    if let Some((_, name, _)) = entity {
+    content.head = html! {
+        div.head #head {
+            div { h1 { @if let Some(entity) = &entity { (entity.kind) " " } (content.title) } }
+            (view::form(&search, result.iter().flatten().next(), api.wall()))
+        }
+    };
+
+    if let Some(PageEntity { name, .. }) = entity {
         content.left.push(incidents(&api, name).await);
         content.left.extend(super::risk::details(&api, &request, None).await);
     }
@@ -121,17 +143,7 @@ pub async fn page(
         }
         Some(Ok(found)) => {
             content.left.extend(view::results(&search, &found));
-            content.right.push(saved_searches::panel(&api, &request, Some(&search)));
-            if request.can_write(Resource::Threats) && !found.events.is_empty() {
-                content.right.extend(pin_form(&api, &caller, &search).await);
-            }
-            if request.can_write(Resource::Threats) && found.matched > 0 {
-                content.right.push(view::incident_form(&search));
-            }
-            content.right.extend(view::summaries(&search, &found));
-            let may_save = request.can_write(Resource::Playbooks)
-                && search::Query::parse(&search.query).is_ok_and(|it| !it.matches_all());
-            content.right.extend(may_save.then(|| view::save_form(&search.query)));
+            content.right.extend(side_panels(&api, &request, &caller, &search, &found).await);
         }
         Some(Err(error)) => {
             content.left.push(html! { p.say.bad #event-error role="alert" { (visible(&error)) } });
@@ -141,6 +153,31 @@ pub async fn page(
     content.class = if content.right.is_empty() { "whole" } else { "search" };
     let indicators = overview::status_indicators(&api).await;
     layout::page(&api, &request, &caller, &headers, &uri, &indicators, &content)
+}
+
+/// Renders the summaries of a result, and the actions on it that the user's role allows.
+async fn side_panels(
+    api: &Console,
+    request: &PageRequest,
+    caller: &AuthenticatedCaller,
+    search: &SearchRequest,
+    found: &SearchResponse,
+) -> Vec<Markup> {
+    let mut panels = vec![saved_searches::panel(api, request, Some(search))];
+    if request.can_write(Resource::Threats) && !found.events.is_empty() {
+        panels.extend(pin_form(api, caller, search).await);
+    }
+    if request.can_write(Resource::Threats) && found.matched > 0 {
+        panels.push(view::incident_form(search));
+    }
+    panels.extend(view::summaries(search, found));
+
+    let may_save = request.can_write(Resource::Playbooks)
+        && search::Query::parse(&search.query).is_ok_and(|query| !query.matches_all());
+    if may_save {
+        panels.push(view::save_form(&search.query));
+    }
+    panels
 }
 
 /// Offers the user's own incidents first, and then the head of the queue.
@@ -157,21 +194,43 @@ async fn pin_form(
 }
 
 async fn incidents(api: &Console, name: &str) -> Markup {
-    let (snapshot, key) = (api.finding_snapshot().await, name.to_lowercase());
-    let all: Vec<_> = snapshot.iter().flat_map(|it| it.incidents_naming(&key)).collect();
-    html! { section.panel #entity-incidents {
-        header { h2 { "Incidents" }
-            a.more href={ "/threats?q=" (url_encode(&admin::query::quote("", name))) }
-                { "All findings" } }
-        @if all.is_empty() {
-            p.none { @if snapshot.is_ok() { "No incident involves it." }
-                @else { "Failed to load them." } }
-        } @else { ul.body.examples { @for it in all.iter().take(MAX_INCIDENTS) { li {
-            (severity_tag(it.summary.severity)) " "
-            a href=(incident_url(&it.summary)) { (visible(&it.summary.title)) }
-            @if it.is_closed() { span.soft { " (closed)" } }
-        } } } }
-    } }
+    let snapshot = api.finding_snapshot().await;
+    let key = name.to_lowercase();
+    let all: Vec<_> =
+        snapshot.iter().flat_map(|snapshot| snapshot.incidents_naming(&key)).collect();
+
+    html! {
+        section.panel #entity-incidents {
+            header {
+                h2 { "Incidents" }
+                a.more href={ "/threats?q=" (url_encode(&admin::query::quote("", name))) } {
+                    "All findings"
+                }
+            }
+
+            @if all.is_empty() {
+                p.none {
+                    @if snapshot.is_ok() {
+                        "No incident involves it."
+                    } @else {
+                        "Failed to load them."
+                    }
+                }
+            } @else {
+                ul.body.examples {
+                    @for incident in all.iter().take(MAX_INCIDENTS) {
+                        li {
+                            (severity_tag(incident.summary.severity)) " "
+                            a href=(incident_url(&incident.summary)) {
+                                (visible(&incident.summary.title))
+                            }
+                            @if incident.is_closed() { span.soft { " (closed)" } }
+                        }
+                    }
+                }
+            }
+        }
+    }
 }
 
 /// Returns the results as a file. Its name says if they are incomplete.
@@ -181,21 +240,27 @@ pub async fn export(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let form = Form(fields);
-    let mut search =
-        search_request(form.get("q").unwrap_or_default().into(), |it| form.get(it).map(Into::into));
+    let mut search = search_request(form.get("q").unwrap_or_default().into(), |name| {
+        form.get(name).map(Into::into)
+    });
+    search.summary = false;
+
     let mut all = SearchResponse::default();
     loop {
-        (search.limit, search.summary) = (Some(MAX_EXPORT_EVENTS - all.events.len()), false);
-        let page = post((&routes, &headers), "/api/v1/search", json!(search)).await;
+        search.limit = Some(MAX_EXPORT_EVENTS - all.events.len());
+        let page = post(&routes, &headers, "/api/v1/search", json!(search)).await;
         all.append(page.map_err(Problem::invalid)?);
         search.after.clone_from(&all.next);
         if all.next.is_none() || all.events.len() == MAX_EXPORT_EVENTS {
             break;
         }
     }
-    let selected = search::Query::parse(&search.query).map_or(0, |it| it.selected(all.matched));
+
+    let selected =
+        search::Query::parse(&search.query).map_or(0, |query| query.selected(all.matched));
     let has_more = all.next.is_some() || (all.events.len() as u64) < selected;
     let is_partial = has_more || all.approximate || !all.missing.is_empty();
+
     let (kind, extension, body) = match form.get("format") {
         Some("json") => ("application/json", "json", json!(all).to_string()),
         _ => ("text/csv", "csv", all.to_csv(true)),
@@ -212,11 +277,13 @@ pub async fn save_rule(
     axum::Form(fields): axum::Form<Vec<(String, String)>>,
 ) -> Result<Redirect, Problem> {
     let form = Form(fields);
-    let [query, title, level] = ["q", "title", "level"].map(|it| form.get(it).unwrap_or_default());
-    let level = domain::Severity::parse(level).map_or("medium", text::severity_key);
-    let yaml = search::Query::parse(query).and_then(|it| it.to_rule(title.trim(), level));
+    let field = |name| form.get(name).unwrap_or_default();
+    let title = field("title").trim();
+    let level = domain::Severity::parse(field("level")).map_or("medium", text::severity_key);
+    let yaml = search::Query::parse(field("q")).and_then(|query| query.to_rule(title, level));
+
     let rule = json!({ "yaml": yaml.map_err(Problem::invalid)?, "enabled": false });
     let saved: Value =
-        post((&routes, &headers), "/api/v1/rules", rule).await.map_err(Problem::invalid)?;
+        post(&routes, &headers, "/api/v1/rules", rule).await.map_err(Problem::invalid)?;
     Ok(Redirect::to(&rules::rule_url(saved["id"].as_str().unwrap_or_default())))
 }

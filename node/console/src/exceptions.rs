@@ -28,17 +28,20 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     // Without the findings, the preview would claim that an exception hides none.
     let failure = snapshot.as_ref().err().map(|error| error_panel("add", Some(&error.to_string())));
     let snapshot = snapshot.unwrap_or_default();
+
     let finding =
         request.param("finding").parse::<FindingId>().ok().and_then(|id| snapshot.record(id));
     // Preview the exception with the default lifetime.
     let until = now.plus_secs(f64::from(DEFAULT_EXCEPTION_DAYS) * 86_400.0);
-    let draft = draft_exception(request, finding).map(|one| Exception { until, ..one });
+    let draft = draft_exception(request, finding).map(|draft| Exception { until, ..draft });
+
     let records = || snapshot.rows.iter().flat_map(|row| row.records()).take(MAX_SCANNED);
     let hidden: Vec<&ReplicatedFinding> = match &draft {
-        Some(one) => records().filter(|record| suppresses(one, &record.to_finding())).collect(),
+        Some(draft) => records().filter(|record| suppresses(draft, &record.to_finding())).collect(),
         None => Vec::new(),
     };
     let scanned = records().count();
+
     PageContent {
         title: "Exceptions".into(),
         class: "incident",
@@ -57,6 +60,7 @@ fn draft_exception(
     if !request.query.contains_key("host") {
         return finding.map(|record| propose(&record.to_finding()));
     }
+
     let text = |name: &str| field(name).map(Text::from);
     let exception = Exception {
         host: text("host"),
@@ -81,8 +85,10 @@ fn head(count: usize) -> Markup {
     html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Exceptions suppress known activity. Matching events are counted, but \
-                      neither reported nor used for training." }
+            p.lede {
+                "Exceptions suppress known activity. Matching events are counted, but neither \
+                 reported nor used for training."
+            }
         } }
     }
 }
@@ -95,34 +101,76 @@ fn list(request: &PageRequest, listed: ExceptionListing, now: Timestamp) -> Mark
         Ok(listed) => listed,
         Err(error) => return error_panel("exceptions", Some(&error.to_string())),
     };
-    all.sort_by_key(|one| (one.is_over, one.exception.until));
+    all.sort_by_key(|status| (status.is_over, status.exception.until));
+
     html! {
         section.panel #exceptions aria-label="Exceptions" {
-            @if all.is_empty() { (empty_state("ask", "", "No activity is suppressed", &html! {
-                "Add an exception for an internal scanner, a backup or a planned test." })) }
-            @else { div.scroll { table.cards.labelled {
-                thead { tr { th scope="col" { "Scope" } th scope="col" { "Reason" }
-                    th.r scope="col" { "Suppressed" } th scope="col" { "Expires" } th {} } }
-                tbody #exception-rows data-hold { @for one in &all {
-                    tr id={ "exception-" (one.id) } tabindex="-1" data-row {
-                        th scope="row" { (visible(&one.scope)) }
-                        td data-label="Reason" { (visible(&one.exception.reason)) " "
-                            span.soft { (visible(&one.exception.by)) } }
-                        td.r data-label="Suppressed" { (number(one.hidden.verdicts)) }
-                        td data-label="Expires" { @if one.is_over { "expired" }
-                            @else { (time_tag(one.exception.until, now)) } }
-                        td { form method="post" action="/do/unexcept" {
-                            input type="hidden" name="back" value="/exceptions";
-                            input type="hidden" name="id" value=(one.id);
-                            button.btn.small disabled[!can_write]
-                                aria-label={ "Remove the exception for "
-                                (visible(&one.scope)) } { "Remove" }
-                        } }
+            @if all.is_empty() {
+                (empty_state("ask", "", "No activity is suppressed", &html! {
+                    "Add an exception for an internal scanner, a backup or a planned test." }))
+            } @else {
+                div.scroll { table.cards.labelled {
+                    thead { tr {
+                        th scope="col" { "Scope" } th scope="col" { "Reason" }
+                        th.r scope="col" { "Suppressed" } th scope="col" { "Expires" } th {}
+                    } }
+                    tbody #exception-rows data-hold {
+                        @for status in &all {
+                            (exception_row(status, can_write, now))
+                        }
                     }
                 } }
-            } } }
-            @if !missing.is_empty() { p.none { "Suppression counts are unavailable from "
-                (missing.keys().cloned().collect::<Vec<_>>().join(", ")) "." } }
+            }
+
+            @if !missing.is_empty() {
+                p.none {
+                    "Suppression counts are unavailable from "
+                    (missing.keys().cloned().collect::<Vec<_>>().join(", ")) "."
+                }
+            }
+        }
+    }
+}
+
+fn exception_row(status: &ExceptionStatus, can_write: bool, now: Timestamp) -> Markup {
+    html! {
+        tr id={ "exception-" (status.id) } tabindex="-1" data-row {
+            th scope="row" { (visible(&status.scope)) }
+            td data-label="Reason" {
+                (visible(&status.exception.reason)) " "
+                span.soft { (visible(&status.exception.by)) }
+            }
+            td.r data-label="Suppressed" { (number(status.hidden.verdicts)) }
+            td data-label="Expires" {
+                @if status.is_over { "expired" } @else { (time_tag(status.exception.until, now)) }
+            }
+            td { form method="post" action="/do/unexcept" {
+                input type="hidden" name="back" value="/exceptions";
+                input type="hidden" name="id" value=(status.id);
+                button.btn.small disabled[!can_write]
+                    aria-label={ "Remove the exception for " (visible(&status.scope)) }
+                {
+                    "Remove"
+                }
+            } }
+        }
+    }
+}
+
+/// Renders the fields for an exception's reason and lifetime.
+fn justification_fields() -> Markup {
+    html! {
+        label.field {
+            span { "Reason" }
+            input name="reason" required maxlength="500" placeholder="e.g. internal scanner";
+        }
+        label.field {
+            span { "Duration" }
+            select name="days" {
+                @for (days, name) in LIFETIMES {
+                    option value=(days) selected[days == DEFAULT_EXCEPTION_DAYS] { (name) }
+                }
+            }
         }
     }
 }
@@ -144,38 +192,49 @@ fn add_form(
         ("address", "Source or destination address or network", text(&values.address)),
         ("filter", "Filter on any field, as in a search of events", text(&values.filter)),
     ];
+
     html! {
-        section.panel #add data-of=(finding.map_or(String::new(), |r| r.id.to_string()))
-            aria-labelledby="add-title" {
-            header { h2 #add-title { "Add an exception" }
-                span.more { "All conditions must match" } }
+        section.panel #add data-of=(finding.map_or(String::new(), |finding| finding.id.to_string()))
+            aria-labelledby="add-title"
+        {
+            header {
+                h2 #add-title { "Add an exception" }
+                span.more { "All conditions must match" }
+            }
+
             div.body.stack {
                 form.stack method="get" action="/exceptions" data-auto {
-                    @for (name, title, value) in &fields { label.field { span { (title) }
-                        input name=(name) value=(value) autocomplete="off" spellcheck="false"; } }
-                    label.field { span { "Rules, one per line; enter " code { (MODELS) }
-                        " for anomaly detections" }
-                        textarea name="rules" rows="3" spellcheck="false" { (rules) } }
+                    @for (name, title, value) in &fields {
+                        label.field {
+                            span { (title) }
+                            input name=(name) value=(value) autocomplete="off" spellcheck="false";
+                        }
+                    }
+                    label.field {
+                        span {
+                            "Rules, one per line; enter " code { (MODELS) }
+                            " for anomaly detections"
+                        }
+                        textarea name="rules" rows="3" spellcheck="false" { (rules) }
+                    }
                     div.acts { button.btn { "Preview" } }
                 }
+
                 @if let Some(Err(error)) = draft.as_ref().map(check_conditions) {
                     p.say.bad role="alert" { span { (visible(&error.to_string())) } }
-                } @else if let Some(draft) = &draft { form.stack method="post" action="/do/except" {
-                    input type="hidden" name="back" value="/exceptions";
-                    @for (name, _, value) in &fields {
-                        input type="hidden" name=(name) value=(value);
-                    }
-                    textarea name="rules" hidden { (rules) }
-                    (preview(draft, hidden, scanned))
-                    label.field { span { "Reason" } input name="reason" required maxlength="500"
-                        placeholder="e.g. internal scanner"; }
-                    label.field { span { "Duration" } select name="days" {
-                        @for (days, name) in LIFETIMES {
-                            option value=(days) selected[days == DEFAULT_EXCEPTION_DAYS] { (name) }
+                } @else if let Some(draft) = &draft {
+                    form.stack method="post" action="/do/except" {
+                        input type="hidden" name="back" value="/exceptions";
+                        @for (name, _, value) in &fields {
+                            input type="hidden" name=(name) value=(value);
                         }
-                    } }
-                    div.acts { button.btn.main disabled[!can_write] { "Add exception" } }
-                } }
+                        textarea name="rules" hidden { (rules) }
+                        (preview(draft, hidden, scanned))
+                        (justification_fields())
+                        div.acts { button.btn.main disabled[!can_write] { "Add exception" } }
+                    }
+                }
+
                 @if !can_write { (not_allowed(request)) }
             }
         }
@@ -192,20 +251,29 @@ fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> 
     if draft.uses_context() {
         return html! { p.soft { "Conditions on context have no preview." } };
     }
+
     html! {
         div.plan {
-            h3 { "Would have suppressed " (number(hidden.len() as u64)) " of "
-                (plural(scanned as u64, "finding", "findings")) }
+            h3 {
+                "Would have suppressed " (number(hidden.len() as u64)) " of "
+                (plural(scanned as u64, "finding", "findings"))
+            }
+
             ul {
-                @for record in hidden.iter().take(MAX_LISTED) { li {
-                    a href={ "/threats/" (record.id) } { (record.name()) " · "
-                        (visible(&record.entity.to_string())) }
-                } }
+                @for record in hidden.iter().take(MAX_LISTED) {
+                    li {
+                        a href={ "/threats/" (record.id) } {
+                            (record.name()) " · "
+                            (visible(&record.entity.to_string()))
+                        }
+                    }
+                }
                 @if hidden.len() > MAX_LISTED {
                     li { (number((hidden.len() - MAX_LISTED) as u64)) " more" }
                 }
-                @if hidden.is_empty() { li { "No stored finding fully matches "
-                    (visible(&draft.scope())) "." } }
+                @if hidden.is_empty() {
+                    li { "No stored finding fully matches " (visible(&draft.scope())) "." }
+                }
             }
         }
     }

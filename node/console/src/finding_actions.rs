@@ -21,22 +21,37 @@ pub fn triage_call(ids: &[String], change: &Value) -> ApiCall {
 
 /// Returns the triage update that restores a finding's current state.
 fn previous_state(record: &ReplicatedFinding) -> Value {
-    let (status, label) = (status_name(record.status()), label_of(record));
+    let status = status_name(record.status());
+    let label = label_of(record);
     json!({ "status": status, "assignee": assignee(record), "classification": label })
+}
+
+/// Returns the calls that restore the findings' current state, one for each distinct state.
+fn undo_calls(records: &BTreeMap<String, &ReplicatedFinding>) -> Vec<ApiCall> {
+    let mut by_previous: BTreeMap<String, (Value, Vec<String>)> = BTreeMap::new();
+    for (id, record) in records {
+        let previous = previous_state(record);
+        let (_, ids) = by_previous.entry(previous.to_string()).or_insert((previous, Vec::new()));
+        ids.push(id.clone());
+    }
+    by_previous.into_values().map(|(previous, ids)| triage_call(&ids, &previous)).collect()
 }
 
 /// Plans a triage update of the findings that the `findings` fields list.
 pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> ActionPlan {
     let snapshot = api.finding_snapshot().await.map_err(|error| error.to_string())?;
     let ids = form.all("findings").flat_map(str::split_whitespace).filter_map(|id| id.parse().ok());
-    let records = ids.filter_map(|id| snapshot.record(id)).map(|it| (it.id.to_string(), it));
-    let mut records: BTreeMap<String, &ReplicatedFinding> = records.collect();
+    let records =
+        ids.filter_map(|id| snapshot.record(id)).map(|record| (record.id.to_string(), record));
+    let records: BTreeMap<String, &ReplicatedFinding> = records.collect();
     if records.is_empty() {
         return Err("select at least one finding that still exists".into());
     }
+
     let closed = |label: &str| json!({ "classification": label, "status": "closed" });
     let is_taken = |record: &&ReplicatedFinding| {
-        let owners = snapshot.incident_of(record.id).into_iter().flat_map(|it| &it.assignees);
+        let owners =
+            snapshot.incident_of(record.id).into_iter().flat_map(|incident| &incident.assignees);
         owners.chain(assignee(record)).any(|name| *name != caller.name)
     };
     let choice = form.get("say").unwrap_or_default();
@@ -53,28 +68,25 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
         "unlabel" => (json!({ "classification": null }), "unlabelled"),
         _ => return Err("unknown triage action".into()),
     };
-    // Findings with the same previous state are restored in one call.
-    let mut by_previous: BTreeMap<String, (Value, Vec<String>)> = BTreeMap::new();
-    for (id, record) in &records {
-        let previous = previous_state(record);
-        let (_, ids) = by_previous.entry(previous.to_string()).or_insert((previous, Vec::new()));
-        ids.push(id.clone());
-    }
-    let undo: Vec<ApiCall> =
-        by_previous.into_values().map(|(previous, ids)| triage_call(&ids, &previous)).collect();
+
+    let undo = undo_calls(&records);
     let ids: Vec<String> = records.keys().cloned().collect();
     let mut calls = vec![triage_call(&ids, &update)];
-    // This label would keep a finding closed.
-    records
-        .retain(|_, it| choice != "reopen" || label_of(it) == Some(Classification::FalsePositive));
-    if choice == "reopen" && !records.is_empty() {
-        let ids: Vec<String> = records.keys().cloned().collect();
-        calls.push(triage_call(&ids, &json!({ "classification": null })));
+    if choice == "reopen" {
+        // This label would keep a finding closed.
+        let labelled = records
+            .iter()
+            .filter(|(_, record)| label_of(record) == Some(Classification::FalsePositive));
+        let ids: Vec<String> = labelled.map(|(id, _)| id.clone()).collect();
+        if !ids.is_empty() {
+            calls.push(triage_call(&ids, &json!({ "classification": null })));
+        }
     }
     if choice == "expected" {
         let records: Vec<_> = records.into_values().collect();
         calls.splice(..0, exception_calls(api, &records, EXPECTED_REASON).await?);
     }
+
     let message = format!("{} {message}", plural(ids.len() as u64, "finding", "findings"));
     Ok((calls, message, undo))
 }
@@ -85,18 +97,18 @@ pub fn proposed_exceptions<'a>(
     api: &Console,
     records: impl Iterator<Item = &'a ReplicatedFinding>,
 ) -> Result<Vec<(Exception, FindingId)>, String> {
-    let mut all = BTreeMap::new();
+    let mut proposed = BTreeMap::new();
     for record in records {
         let exception = api.findings().exception_for(record).map_err(|error| error.to_string())?;
-        all.insert(exception.id(), (exception, record.id));
-        if all.len() > MAX_NEW_EXCEPTIONS {
+        proposed.insert(exception.id(), (exception, record.id));
+        if proposed.len() > MAX_NEW_EXCEPTIONS {
             return Err(format!(
                 "these findings need more than {MAX_NEW_EXCEPTIONS} exceptions; write one for \
                  their network or rule instead"
             ));
         }
     }
-    Ok(all.into_values().collect())
+    Ok(proposed.into_values().collect())
 }
 
 /// Returns the calls that suppress `records`. They leave out the exceptions that are already
@@ -106,11 +118,14 @@ pub async fn exception_calls(
     records: &[&ReplicatedFinding],
     reason: &str,
 ) -> Result<Vec<ApiCall>, String> {
-    let mut all = proposed_exceptions(api, records.iter().copied())?;
+    let mut proposed = proposed_exceptions(api, records.iter().copied())?;
     let (existing, _) = api.findings().exceptions().await.map_err(|error| error.to_string())?;
-    all.retain(|(new, _)| existing.iter().all(|it| it.is_over || it.exception.id() != new.id()));
+    proposed.retain(|(new, _)| {
+        existing.iter().all(|old| old.is_over || old.exception.id() != new.id())
+    });
+
     let body = |finding: FindingId| json!({ "finding": finding.to_string(), "reason": reason });
-    Ok(all
+    Ok(proposed
         .into_iter()
         .map(|(_, id)| ApiCall::new("POST", "/api/v1/exceptions", body(id)))
         .collect())

@@ -77,8 +77,8 @@ impl FindingRow {
     }
 
     pub fn time_range(&self) -> (Timestamp, Timestamp) {
-        let first = self.records().map(|r| r.first_seen).min();
-        let last = self.records().map(|r| r.last_seen).max();
+        let first = self.records().map(|record| record.first_seen).min();
+        let last = self.records().map(|record| record.last_seen).max();
         (first.unwrap_or_default(), last.unwrap_or_default())
     }
 
@@ -112,36 +112,54 @@ pub enum NameKind {
 /// Returns the names that a finding involves, its own entity first. A name can occur twice.
 pub fn finding_names(record: &ReplicatedFinding, filings: &Filings) -> Vec<(NameKind, String)> {
     let filing = filings.get(&record.id);
-    let mut all = match &record.entity {
+    let mut names = match &record.entity {
         Entity::Host(host) => vec![(NameKind::Host, host.to_string())],
         Entity::User(name) => vec![(NameKind::Account, name.to_string())],
         Entity::Source(_) => Vec::new(),
     };
-    let host_name = filing.and_then(|it| it.host_name.as_ref());
-    all.extend(host_name.map(|(_, name)| (NameKind::Host, name.to_string())));
-    let terms = || filing.iter().flat_map(|it| it.terms.iter());
-    all.extend(terms().filter_map(|(kind, name)| {
+    if let Some((_, name)) = filing.and_then(|filing| filing.host_name.as_ref()) {
+        names.push((NameKind::Host, name.to_string()));
+    }
+
+    let terms = || filing.iter().flat_map(|filing| filing.terms.iter());
+    for (kind, name) in terms() {
         let kind = match kind {
             TermKind::User => NameKind::Account,
             TermKind::Alias | TermKind::Peer => NameKind::Host,
             TermKind::Domain => NameKind::Domain,
             TermKind::File => NameKind::File,
             TermKind::Process => NameKind::Process,
-            _ => return None,
+            _ => continue,
         };
-        Some((kind, name.to_owned()))
-    }));
-    all.extend(record.targets.iter().filter(|it| target_call(it).is_none()).map(|target| {
+        names.push((kind, name.to_owned()));
+    }
+
+    for target in record.targets.iter().filter(|target| target_call(target).is_none()) {
         let is_parent =
             |(kind, name): (_, &str)| kind == TermKind::Domain && name.ends_with(&**target);
-        match (target_account(target), target_host(target)) {
+        names.push(match (target_account(target), target_host(target)) {
             (Some(account), _) => (NameKind::Account, account.to_owned()),
             (_, Some((host, _))) => (NameKind::Host, host.to_string()),
             _ if terms().any(is_parent) => (NameKind::Domain, target.to_string()),
             _ => (NameKind::Host, target.to_string()),
+        });
+    }
+    names
+}
+
+/// Groups findings by entity and class, the open ones apart from the closed, keeping their order.
+fn group_into_rows(sorted: &[Arc<ReplicatedFinding>]) -> Vec<FindingRow> {
+    let mut rows = Vec::<FindingRow>::new();
+    let mut row_by_key = HashMap::new();
+    for record in sorted {
+        let key = (&record.entity, record.class, is_open(record));
+        let index = *row_by_key.entry(key).or_insert(rows.len());
+        match rows.get_mut(index) {
+            Some(row) => row.records.push(Arc::clone(record)),
+            None => rows.push(FindingRow { records: vec![Arc::clone(record)] }),
         }
-    }));
-    all
+    }
+    rows
 }
 
 /// A sorted snapshot of all findings and incidents.
@@ -168,28 +186,21 @@ impl FindingSnapshot {
         filings: Arc<Filings>,
     ) -> Self {
         all.sort_by_cached_key(|record| FindingRank::from_record(record));
-        let (mut rows, mut row_by_key) = (Vec::<FindingRow>::new(), HashMap::new());
-        for record in &all {
-            let key = (&record.entity, record.class, is_open(record));
-            let index = *row_by_key.entry(key).or_insert(rows.len());
-            match rows.get_mut(index) {
-                Some(row) => row.records.push(Arc::clone(record)),
-                None => rows.push(FindingRow { records: vec![Arc::clone(record)] }),
-            }
-        }
-        let row_index = rows.iter().enumerate();
-        let row_index = row_index.flat_map(|(n, row)| {
-            row.records.iter().enumerate().map(move |(at, it)| (it.id, (n, at)))
+        let total = all.len();
+        let rows = group_into_rows(&all);
+        let positions = rows.iter().enumerate().flat_map(|(index, row)| {
+            row.records().enumerate().map(move |(position, record)| (record.id, (index, position)))
         });
-        let (row_index, total) = (row_index.collect(), all.len());
-        let mut this = Self { rows, row_index, filings, total, ..Self::default() };
+        let row_index = positions.collect();
+
+        let mut snapshot = Self { rows, row_index, filings, total, ..Self::default() };
         for (index, incident) in records.incidents.iter().enumerate() {
-            this.incident_index.extend(incident.findings().map(|id| (id, index)));
-            for name in this.names(incident) {
-                this.name_index.entry(name).or_default().push(index);
+            snapshot.incident_index.extend(incident.findings().map(|id| (id, index)));
+            for name in snapshot.names(incident) {
+                snapshot.name_index.entry(name).or_default().push(index);
             }
         }
-        Self { records, ..this }
+        Self { records, ..snapshot }
     }
 
     /// Returns the accounts, hosts and domains that relate an incident to others, in lower case.
@@ -215,16 +226,16 @@ impl FindingSnapshot {
 
     /// Returns a finding's own assignee, or else those of its incident.
     pub fn assignees<'a>(&'a self, record: &'a ReplicatedFinding) -> &'a [Text] {
-        let inherited = || self.incident_of(record.id).map_or(&[][..], |it| &it.assignees);
+        let inherited =
+            || self.incident_of(record.id).map_or(&[][..], |incident| &incident.assignees);
         assignee(record).map_or_else(inherited, std::slice::from_ref)
     }
 
     /// Returns the findings whose IDs begin with these hexadecimal digits.
     pub fn with_prefix(&self, digits: &str) -> Vec<FindingId> {
-        let (from, to) = (format!("{digits:0<32}").parse(), format!("{digits:f<32}").parse());
-        let range = from.ok().zip(to.ok()).into_iter();
-        let ids = range.flat_map(|(from, to): (FindingId, _)| self.row_index.range(from..=to));
-        ids.map(|(id, _)| *id).collect()
+        let Ok(lowest) = format!("{digits:0<32}").parse::<FindingId>() else { return Vec::new() };
+        let Ok(highest) = format!("{digits:f<32}").parse() else { return Vec::new() };
+        self.row_index.range(lowest..=highest).map(|(id, _)| *id).collect()
     }
 
     pub fn record(&self, id: FindingId) -> Option<&ReplicatedFinding> {
@@ -245,19 +256,65 @@ struct CacheState {
     published: Option<(Duration, Arc<FindingSnapshot>)>,
 }
 
+/// A full load of the findings.
+#[derive(Clone, Copy)]
+struct Reload {
+    at: Duration,
+    /// The value of [`unnotified_changes`] at that time.
+    unnotified_changes: u64,
+}
+
+/// Returns a counter that rises with the changes for which no notification arrives.
+fn unnotified_changes(api: &ApiState) -> u64 {
+    // A standalone store sends no change notifications, but every change adds an audit entry.
+    // A cluster sends none for an erasure.
+    match api.findings().cluster() {
+        Some(_) => api.erased(),
+        None => api.control.read(|log| log.audit().count()).unwrap_or_default(),
+    }
+}
+
 /// The latest snapshot, with its version, creation time and cost.
 #[derive(Default)]
 struct SortState {
     snapshot: Arc<FindingSnapshot>,
     version: Option<u64>,
     generation: u64,
-    loaded: Option<(Duration, u64)>,
-    /// The latest filings, and the time at which they are due to be fetched again.
-    filings: (Arc<Filings>, Duration),
-    /// The same for the incidents.
-    incidents: (Option<Arc<IncidentList>>, Duration),
+    loaded: Option<Reload>,
+    filings: Arc<Filings>,
+    next_filings_fetch: Duration,
+    incidents: Option<Arc<IncidentList>>,
+    next_incidents_fetch: Duration,
     sorted_at: Duration,
     sort_time: Duration,
+}
+
+impl SortState {
+    /// Fetches the incidents, and schedules the next fetch by the time that this one took.
+    async fn fetch_incidents(&mut self, api: &ApiState, now: Duration) -> Result<(), Error> {
+        let source = api.findings();
+        self.incidents = Some(source.incident_list(self.incidents.as_ref()).await?);
+
+        let cost = api.now().saturating_sub(now);
+        // A cluster limits the cost of grouping by itself.
+        let divisor = if source.cluster().is_some() { 1 } else { SORT_BUDGET_DIVISOR };
+        self.next_incidents_fetch = api.now() + INCIDENTS_INTERVAL.max(cost * divisor);
+        Ok(())
+    }
+
+    /// Does the same for the filings. Unchanged filings keep their `Arc`, which avoids a sort.
+    async fn fetch_filings(&mut self, api: &ApiState, now: Duration) {
+        let start = api.now();
+        // After an error, the previous filings still name almost all hosts correctly.
+        if let Ok(filings) = api.findings().filings().await
+            && filings != *self.filings
+        {
+            self.filings = Arc::new(filings);
+        }
+
+        let cost = api.now().saturating_sub(start);
+        self.next_filings_fetch = now + FILINGS_INTERVAL.max(cost * SORT_BUDGET_DIVISOR);
+    }
 }
 
 /// Caches all findings while the console is in use.
@@ -277,6 +334,7 @@ impl FindingCache {
             *state = CacheState { last_used, generation, ..CacheState::default() };
             return;
         }
+
         for record in records {
             let record = Arc::new(record.clone());
             if let Some(all) = &mut state.all {
@@ -295,7 +353,8 @@ impl FindingCache {
     /// Makes the next snapshot show every change that has been acknowledged so far.
     pub fn invalidate(&self) {
         let mut state = lock(&self.state);
-        (state.generation, state.published) = (state.generation + 1, None);
+        state.generation += 1;
+        state.published = None;
     }
 
     /// Returns the number of invalidations so far.
@@ -303,83 +362,97 @@ impl FindingCache {
         lock(&self.state).generation
     }
 
+    /// Updates the snapshot, and publishes it unless the cache was invalidated meanwhile.
     async fn refresh(&self, api: &ApiState) -> Result<Arc<FindingSnapshot>, Error> {
         let mut last = self.last.lock().await;
         let generation = lock(&self.state).generation;
         let result = self.update(api, &mut last, generation).await;
+
         let mut state = lock(&self.state);
         if state.generation == generation {
-            state.published = result.as_ref().ok().map(|it| (api.now(), Arc::clone(it)));
+            state.published =
+                result.as_ref().ok().map(|snapshot| (api.now(), Arc::clone(snapshot)));
         }
         result
     }
 
+    /// Fetches whatever is due, and sorts a new snapshot if anything has changed.
     async fn update(
         &self,
         api: &ApiState,
         last: &mut SortState,
         generation: u64,
     ) -> Result<Arc<FindingSnapshot>, Error> {
-        let (now, source, version) = (api.now(), api.findings(), *self.version.borrow());
+        let now = api.now();
+        let version = *self.version.borrow();
         let is_forced = last.generation != generation || lock(&self.state).all.is_none();
         if !is_forced && now < last.sorted_at + last.sort_time * SORT_BUDGET_DIVISOR {
             return Ok(Arc::clone(&last.snapshot));
         }
-        // A standalone store sends no change notifications, but every change adds an audit entry.
-        // A cluster sends none for an erasure.
-        let audited = match source.cluster() {
-            Some(_) => api.erased(),
-            None => api.control.read(|log| log.audit().count()).unwrap_or_default(),
-        };
-        let is_stale =
-            last.loaded.is_none_or(|(at, known)| now - at > RELOAD_INTERVAL || known != audited);
-        if is_forced || is_stale || last.version != Some(version) || now >= last.incidents.1 {
-            let list = source.incident_list(last.incidents.0.as_ref()).await?;
-            let cost = api.now().saturating_sub(now);
-            // A cluster limits the cost of grouping by itself.
-            let divisor = if source.cluster().is_some() { 1 } else { SORT_BUDGET_DIVISOR };
-            last.incidents = (Some(list), api.now() + INCIDENTS_INTERVAL.max(cost * divisor));
+
+        let changes = unnotified_changes(api);
+        let is_stale = last.loaded.is_none_or(|reload| {
+            now - reload.at > RELOAD_INTERVAL || reload.unnotified_changes != changes
+        });
+        let has_new_findings = last.version != Some(version);
+        if is_forced || is_stale || has_new_findings || now >= last.next_incidents_fetch {
+            last.fetch_incidents(api, now).await?;
         }
-        let records = last.incidents.0.clone().unwrap_or_default();
-        let has_records = Arc::ptr_eq(&records, &last.snapshot.records);
-        let is_outdated = source.cluster().is_none() && (is_forced || !has_records);
+
+        let records = last.incidents.clone().unwrap_or_default();
+        let has_same_incidents = Arc::ptr_eq(&records, &last.snapshot.records);
+        let is_outdated = api.findings().cluster().is_none() && (is_forced || !has_same_incidents);
         if is_stale || is_outdated || lock(&self.state).all.is_none() {
             self.reload(api).await?;
-            (last.loaded, last.version) = (Some((now, audited)), None);
+            last.loaded = Some(Reload { at: now, unnotified_changes: changes });
+            last.version = None;
         }
-        if now >= last.filings.1 {
-            // After an error, the previous filings still name almost all hosts correctly.
-            let (start, filings) = (api.now(), source.filings().await.ok());
-            if let Some(filings) = filings.filter(|filings| *filings != *last.filings.0) {
-                last.filings.0 = Arc::new(filings);
-            }
-            let cost = api.now().saturating_sub(start);
-            last.filings.1 = now + FILINGS_INTERVAL.max(cost * SORT_BUDGET_DIVISOR);
+        if now >= last.next_filings_fetch {
+            last.fetch_filings(api, now).await;
         }
+
         last.generation = generation;
-        let has_filings = Arc::ptr_eq(&last.filings.0, &last.snapshot.filings);
-        if last.version == Some(version) && has_filings && has_records {
+        let has_same_filings = Arc::ptr_eq(&last.filings, &last.snapshot.filings);
+        if last.version == Some(version) && has_same_filings && has_same_incidents {
             return Ok(Arc::clone(&last.snapshot));
         }
+        self.sort(api, last, records, version).await
+    }
+
+    /// Builds the snapshot of `version` from the cached findings, and records its cost.
+    async fn sort(
+        &self,
+        api: &ApiState,
+        last: &mut SortState,
+        records: Arc<IncidentList>,
+        version: u64,
+    ) -> Result<Arc<FindingSnapshot>, Error> {
         let all: Vec<Arc<ReplicatedFinding>> = {
             let mut state = lock(&self.state);
             state.pending.clear();
             state.all.iter().flat_map(|all| all.values().cloned()).collect()
         };
-        let (start, filings) = (api.now(), Arc::clone(&last.filings.0));
+
+        let start = api.now();
+        let filings = Arc::clone(&last.filings);
         // Sorting 100,000 findings is too slow for an async worker.
         let sort = platform::task::spawn_blocking(|| FindingSnapshot::new(all, records, filings));
         let sorted = Arc::new(sort.await.map_err(|error| Error::Unexpected(error.to_string()))?);
-        (last.snapshot, last.version) = (Arc::clone(&sorted), Some(version));
-        (last.sorted_at, last.sort_time) = (api.now(), api.now().saturating_sub(start));
+
+        last.snapshot = Arc::clone(&sorted);
+        last.version = Some(version);
+        last.sorted_at = api.now();
+        last.sort_time = api.now().saturating_sub(start);
         Ok(sorted)
     }
 
+    /// Reads all findings again, and applies the changes that arrived meanwhile.
     async fn reload(&self, api: &ApiState) -> Result<(), Error> {
         lock(&self.state).pending.clear();
         let read = api.findings().list_all().await?;
         let mut all: BTreeMap<FindingId, Arc<ReplicatedFinding>> =
             read.into_iter().map(|record| (record.id, Arc::new(record))).collect();
+
         let mut state = lock(&self.state);
         all.extend(std::mem::take(&mut state.pending));
         state.all = Some(all);
@@ -389,12 +462,15 @@ impl FindingCache {
 
 impl Console {
     pub(super) async fn finding_snapshot(&self) -> Result<Arc<FindingSnapshot>, Error> {
-        let (cache, api, now) = (Arc::clone(&self.findings), Arc::clone(&self.api), self.now());
+        let cache = Arc::clone(&self.findings);
+        let api = Arc::clone(&self.api);
+        let now = self.now();
         let previous = {
             let mut state = lock(&cache.state);
             state.last_used = now;
             state.published.clone().filter(|(at, _)| now < *at + MAX_SNAPSHOT_AGE)
         };
+
         // The task continues after the page stops waiting for it.
         let refresh = tokio::spawn(async move { cache.refresh(&api).await });
         let refreshed = match previous {

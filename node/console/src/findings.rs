@@ -52,11 +52,13 @@ impl Matches {
         if query.is_empty() {
             return Ok(Self { snapshot, query, ids: HashSet::new() });
         }
+
         // Searching 100,000 findings is too slow for an async worker.
         let search = platform::task::spawn_blocking(move || {
             query.resolve(&snapshot.records);
             let all = snapshot.rows.iter().flat_map(FindingRow::records);
-            let matching = all.filter(|it| query.matches(it, snapshot.filings.get(&it.id)));
+            let matching =
+                all.filter(|record| query.matches(record, snapshot.filings.get(&record.id)));
             let ids = matching.map(|record| record.id).collect();
             Self { snapshot, query, ids }
         });
@@ -70,13 +72,15 @@ impl Matches {
     /// Returns the matching rows, most severe first. If only some findings of a row match, each
     /// gets its own row, so that an action does not change the others.
     pub fn rows(&self) -> Vec<Row<'_>> {
-        let (mut rows, snapshot) = (Vec::new(), &*self.snapshot);
+        let mut rows = Vec::new();
+        let snapshot = &*self.snapshot;
         let row = |all, only| Row { snapshot, all, only };
         for all in &self.snapshot.rows {
             let matching = all.records().filter(|record| self.contains(record.id));
-            match all.records().all(|record| self.contains(record.id)) {
-                true => rows.push(row(all, None)),
-                false => rows.extend(matching.map(|record| row(all, Some(record)))),
+            if all.records().all(|record| self.contains(record.id)) {
+                rows.push(row(all, None));
+            } else {
+                rows.extend(matching.map(|record| row(all, Some(record))));
             }
         }
         rows.sort_by_key(|row| Reverse(row.severity()));
@@ -121,7 +125,8 @@ impl<'a> Row<'a> {
     }
 
     fn time_range(self) -> (Timestamp, Timestamp) {
-        self.only.map_or_else(|| self.all.time_range(), |it| (it.first_seen, it.last_seen))
+        self.only
+            .map_or_else(|| self.all.time_range(), |record| (record.first_seen, record.last_seen))
     }
 
     fn assignees(self) -> impl Iterator<Item = &'a Text> {
@@ -157,7 +162,7 @@ impl ListFilter<'_> {
         let is_open = row.all.is_open() && !(self.is_standalone && row.label().is_some());
         let user = self.request.user.as_ref();
         match view {
-            "mine" => is_open && user.is_some_and(|user| row.assignees().any(|it| it == user)),
+            "mine" => is_open && user.is_some_and(|user| row.assignees().any(|name| name == user)),
             "nobody" => is_open && row.assignee().is_none(),
             "closed" => !is_open,
             _ => is_open,
@@ -165,7 +170,8 @@ impl ListFilter<'_> {
     }
 
     fn is_listed(&self, row: Row<'_>) -> bool {
-        self.is_in_view(self.view, row) && self.severity.is_none_or(|it| row.severity() == it)
+        self.is_in_view(self.view, row)
+            && self.severity.is_none_or(|wanted| row.severity() == wanted)
     }
 
     fn is_filtered(&self) -> bool {
@@ -184,6 +190,7 @@ impl ListFilter<'_> {
         let amount = if count == 0 { "No".to_owned() } else { number(count) };
         let (noun, verb) = if count == 1 { ("finding", "matches") } else { ("findings", "match") };
         let findings = format!("{amount} {before}{noun}{after}");
+
         match count_findings(listed, |row| row.assignee().is_none()) {
             _ if self.is_filtered() => format!("{findings} {verb} the filter"),
             unassigned @ 1.. if self.view == "open" && !self.is_standalone => {
@@ -201,9 +208,9 @@ fn count_findings(rows: &[Row<'_>], is_counted: impl Fn(Row<'_>) -> bool) -> u64
 /// Returns this page's URL with one parameter replaced, and with paging and selection reset.
 fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
     let others =
-        request.query.iter().filter(|(n, _)| *n != name && !matches!(&***n, "from" | "on"));
+        request.query.iter().filter(|(key, _)| *key != name && !matches!(&***key, "from" | "on"));
     let mut all: Vec<String> =
-        others.map(|(n, v)| format!("{}={}", url_encode(n), url_encode(v))).collect();
+        others.map(|(key, value)| format!("{}={}", url_encode(key), url_encode(value))).collect();
     if !value.is_empty() {
         all.push(format!("{name}={}", url_encode(value)));
     }
@@ -219,6 +226,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         now: api.wall(),
         is_standalone: api.findings().cluster().is_none(),
     };
+
     let content = |head, list, preview| PageContent {
         title: "Findings".into(),
         class: "threats",
@@ -226,6 +234,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         left: vec![list],
         right: vec![preview],
     };
+
     let query = match Query::parse(request.param("q"), filter.now) {
         Ok(query) => query,
         Err(error) => {
@@ -234,6 +243,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             return content(head(&filter, "Invalid search", None), panel, html! { div #peek {} });
         }
     };
+
     let matches = match api.finding_snapshot().await {
         Ok(snapshot) => Matches::new(snapshot, query).await,
         Err(error) => Err(error.to_string()),
@@ -245,11 +255,14 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             return PageContent::unavailable("Findings", "threats", "Findings", panel);
         }
     };
+
     let rows = matches.rows();
     let listed: Vec<Row<'_>> = rows.iter().copied().filter(|row| filter.is_listed(*row)).collect();
-    let on: Option<FindingId> = request.param("on").parse().ok();
-    let selected = on.and_then(|id| rows.iter().find(|row| row.records().any(|it| it.id == id)));
+    let requested: Option<FindingId> = request.param("on").parse().ok();
+    let selected = requested
+        .and_then(|id| rows.iter().find(|row| row.records().any(|record| record.id == id)));
     let selected = selected.or(listed.first()).copied();
+
     content(
         head(&filter, &filter.headline(&listed), Some(&rows)),
         table(&filter, &matches, &listed, selected),
@@ -262,7 +275,7 @@ pub fn query_error(error: &QueryError) -> Markup {
     html! {
         div.query-error role="alert" {
             p { (icon("warn", "warn")) " " (with_code_spans(&error.problem)) "." }
-            p.soft { "Fields: " (FIELDS.map(|field| field.0).join(", ")) "." }
+            p.soft { "Fields: " (FIELDS.map(|(name, ..)| name).join(", ")) "." }
         }
     }
 }
@@ -271,12 +284,16 @@ pub fn query_help() -> Markup {
     html! {
         details.query-help {
             summary { "Search syntax" }
-            p { "A finding must match every word. Use " code { "a OR b" } " for either, "
+            p {
+                "A finding must match every word. Use " code { "a OR b" } " for either, "
                 code { "NOT a" } " to exclude, " code { "\"a b\"" } " for a phrase, parentheses "
-                "to group, and " code { "*" } " as a wildcard." }
-            dl { @for (name, example, meaning) in FIELDS {
-                div { dt { code { (name) ":" (example) } } dd { (meaning) } }
-            } }
+                "to group, and " code { "*" } " as a wildcard."
+            }
+            dl {
+                @for (name, example, meaning) in FIELDS {
+                    div { dt { code { (name) ":" (example) } } dd { (meaning) } }
+                }
+            }
         }
     }
 }
@@ -284,34 +301,16 @@ pub fn query_help() -> Markup {
 /// Renders the heading and the filters. An invalid search has no `rows`, and so no counts.
 fn head(filter: &ListFilter<'_>, headline: &str, rows: Option<&[Row<'_>]>) -> Markup {
     let request = filter.request;
-    let views = VIEWS
-        .iter()
-        .filter(|(view, _)| !filter.is_standalone || matches!(*view, "open" | "closed"));
+    let kept = request.query.iter().filter(|(key, _)| matches!(key.as_str(), "view" | "severity"));
+
     html! {
         div #head {
             div.head.slim {
                 div { h1 { (headline) } }
-                nav.acts.views aria-label="Views" {
-                    @for (view, name) in views {
-                        @let current = (*view == filter.view).then_some("true");
-                        @let value = if *view == "open" { "" } else { view };
-                        a.chip aria-current=[current] href=(url_with(request, "view", value)) {
-                            @if filter.is_standalone && *view == "closed" { "Labelled" }
-                            @else { (name) }
-                            // Only a per-user rendering knows the count for "Mine".
-                            @let is_known = *view != "mine" || request.user.is_some();
-                            @if let Some(rows) = rows.filter(|_| is_known) { " " i {
-                                (number(count_findings(rows, |row| filter.is_in_view(view, row))))
-                            } }
-                        }
-                    }
-                    a.chip href="/exceptions" { "Exceptions" }
-                    @if !filter.is_standalone { a.chip href="/notify" { "Notifications" } }
-                }
+                (view_chips(filter, rows))
             }
             form.filter role="search" action="/threats" {
-                @for (name, value) in request.query.iter().filter(|(n, _)|
-                    matches!(&***n, "view" | "severity")) {
+                @for (name, value) in kept {
                     input type="hidden" name=(name) value=(value);
                 }
                 label.query {
@@ -320,23 +319,60 @@ fn head(filter: &ListFilter<'_>, headline: &str, rows: Option<&[Row<'_>]>) -> Ma
                         aria-invalid=[rows.is_none().then_some("true")]
                         placeholder="user:nadia.d  10.20.32.0/24  T1003  -class:scan  last:24h";
                 }
-                nav.chips aria-label="Severity" {
-                    @for severity in Severity::ALL.into_iter().rev() {
-                        @let count = count_findings(rows.unwrap_or_default(), |row| {
-                            row.severity() == severity && filter.is_in_view(filter.view, row)
-                        });
-                        @let is = filter.severity == Some(severity);
-                        @let name = severity_name(severity);
-                        @if count > 0 || is {
-                            a.chip aria-current=[is.then_some("true")]
-                                href=(url_with(request, "severity", if is { "" } else { &name })) {
-                                (severity.name()) " " i { (number(count)) }
-                            }
+                (severity_chips(filter, rows))
+            }
+            (query_help())
+        }
+    }
+}
+
+fn view_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Markup {
+    let request = filter.request;
+    let views = VIEWS
+        .iter()
+        .filter(|(view, _)| !filter.is_standalone || matches!(*view, "open" | "closed"));
+
+    html! {
+        nav.acts.views aria-label="Views" {
+            @for (view, name) in views {
+                @let current = (*view == filter.view).then_some("true");
+                @let value = if *view == "open" { "" } else { view };
+                a.chip aria-current=[current] href=(url_with(request, "view", value)) {
+                    @if filter.is_standalone && *view == "closed" { "Labelled" } @else { (name) }
+                    // Only a per-user rendering knows the count for "Mine".
+                    @let is_known = *view != "mine" || request.user.is_some();
+                    @if let Some(rows) = rows.filter(|_| is_known) {
+                        " "
+                        i {
+                            (number(count_findings(rows, |row| filter.is_in_view(view, row))))
                         }
                     }
                 }
             }
-            (query_help())
+            a.chip href="/exceptions" { "Exceptions" }
+            @if !filter.is_standalone { a.chip href="/notify" { "Notifications" } }
+        }
+    }
+}
+
+fn severity_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Markup {
+    let request = filter.request;
+    html! {
+        nav.chips aria-label="Severity" {
+            @for severity in Severity::ALL.into_iter().rev() {
+                @let count = count_findings(rows.unwrap_or_default(), |row| {
+                    row.severity() == severity && filter.is_in_view(filter.view, row)
+                });
+                @let is_current = filter.severity == Some(severity);
+                @let name = severity_name(severity);
+                @if count > 0 || is_current {
+                    a.chip aria-current=[is_current.then_some("true")]
+                        href=(url_with(request, "severity", if is_current { "" } else { &name }))
+                    {
+                        (severity.name()) " " i { (number(count)) }
+                    }
+                }
+            }
         }
     }
 }
@@ -352,6 +388,7 @@ fn table(
     let page = &listed[from..listed.len().min(from + PAGE_SIZE)];
     let lanes = Lanes::covering(page.iter().map(|row| row.time_range()), now);
     let back = url_with(request, "", "");
+
     html! {
         section.panel.list #list aria-label="Findings" {
             form method="post" action="/do/triage" {
@@ -359,11 +396,15 @@ fn table(
                 header {
                     span.soft { "By entity and class, most severe first" }
                     button.chip.new type="button" data-show="rows" hidden {
-                        span {} " " i { "show" } }
+                        span {} " " i { "show" }
+                    }
                     span.more { kbd { "j" } " " kbd { "k" } " move, " kbd { "x" } " select" }
                     (age_indicator(Some(Duration::ZERO)))
                 }
-                @if page.is_empty() { (empty_list(filter, &matches.snapshot)) } @else {
+
+                @if page.is_empty() {
+                    (empty_list(filter, &matches.snapshot))
+                } @else {
                     div.scroll { table.cards {
                         thead { tr {
                             th scope="col" { span.sr { "Select" } } th scope="col" { "Severity" }
@@ -374,14 +415,17 @@ fn table(
                         } }
                         tbody #rows data-hold="steady" {
                             @for row in page {
-                                @let is = selected.is_some_and(|c| c.first().id == row.first().id);
-                                (table_row(filter, matches, *row, is, &lanes))
+                                @let is_selected = selected
+                                    .is_some_and(|selected| selected.first().id == row.first().id);
+                                (table_row(filter, matches, *row, is_selected, &lanes))
                             }
                         }
                     } }
                 }
+
                 (bulk_actions(request, is_standalone))
             }
+
             (pagination(&back, from, PAGE_SIZE, listed.len()))
         }
     }
@@ -414,15 +458,17 @@ fn table_row(
     lanes: &Lanes,
 ) -> Markup {
     let &ListFilter { request, now, is_standalone, .. } = filter;
-    let (first, (_, last)) = (row.first(), row.time_range());
+    let first = row.first();
+    let (_, last) = row.time_range();
     let id = first.id.to_string();
     let peek = url_with(request, "on", &id);
+
     html! {
         tr id={ "t-" (id) } tabindex="-1" data-row data-peek=(peek)
-            aria-current=[is_selected.then_some("true")] {
+            aria-current=[is_selected.then_some("true")]
+        {
             td.c-tick { label.tick {
-                input type="checkbox" name="findings" value=(row.ids()) data-key="x"
-                    tabindex="-1";
+                input type="checkbox" name="findings" value=(row.ids()) data-key="x" tabindex="-1";
                 span.sr { "Select " (&id[..12]) }
             } }
             td.c-sev { (severity_tag(row.severity())) }
@@ -432,44 +478,61 @@ fn table_row(
             }
             td.c-who.mono { (visible(&first.entity.to_string())) }
             td class={ "c-lane " (severity_key(row.severity())) } {
-                (lanes.lane(row.records().map(|r| (r.first_seen, r.last_seen))))
+                (lanes.lane(row.records().map(|record| (record.first_seen, record.last_seen))))
             }
             td.c-n.r { (number(row.verdicts())) }
             td.c-last.num.soft { (short_time(last, now)) }
+
             td.c-own {
-                @if let Some(label) = row.label() { (classification_label(label)) }
-                @else if is_standalone { span.soft { "none" } }
-                @else { (assignee_tag(row.assignee(), row.severity())) }
+                @if let Some(label) = row.label() {
+                    (classification_label(label))
+                } @else if is_standalone {
+                    span.soft { "none" }
+                } @else {
+                    (assignee_tag(row.assignee(), row.severity()))
+                }
             }
         }
     }
 }
 
-/// Returns the available triage actions, as (form value, label, shortcut key).
-pub fn triage_actions(
-    is_standalone: bool,
-    is_closed: bool,
-) -> &'static [(&'static str, &'static str, &'static str)] {
-    match (is_standalone, is_closed) {
-        (true, false) => &[("tp", "True positive", "t"), ("fp", "False positive", "f")],
-        (true, true) => &[("unlabel", "Remove label", "r")],
-        (false, false) => &[
-            ("take", "Acknowledge", "a"),
-            ("tp", "True positive", "t"),
-            ("fp", "False positive", "f"),
-            ("close", "Close", "c"),
-        ],
-        (false, true) => &[("reopen", "Reopen", "r")],
+/// A button that triages findings.
+struct TriageAction {
+    /// The form value.
+    choice: &'static str,
+    name: &'static str,
+    /// The shortcut key.
+    key: &'static str,
+}
+
+impl TriageAction {
+    const ACKNOWLEDGE: Self = Self { choice: "take", name: "Acknowledge", key: "a" };
+    const TRUE_POSITIVE: Self = Self { choice: "tp", name: "True positive", key: "t" };
+    const FALSE_POSITIVE: Self = Self { choice: "fp", name: "False positive", key: "f" };
+    const CLOSE: Self = Self { choice: "close", name: "Close", key: "c" };
+    const REOPEN: Self = Self { choice: "reopen", name: "Reopen", key: "r" };
+    const UNLABEL: Self = Self { choice: "unlabel", name: "Remove label", key: "r" };
+
+    fn available(is_standalone: bool, is_closed: bool) -> &'static [Self] {
+        match (is_standalone, is_closed) {
+            (true, false) => &[Self::TRUE_POSITIVE, Self::FALSE_POSITIVE],
+            (true, true) => &[Self::UNLABEL],
+            (false, false) => {
+                &[Self::ACKNOWLEDGE, Self::TRUE_POSITIVE, Self::FALSE_POSITIVE, Self::CLOSE]
+            }
+            (false, true) => &[Self::REOPEN],
+        }
     }
 }
 
 fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
     let can_write = request.can_write(Resource::Threats);
+    let actions = TriageAction::available(is_standalone, request.param("view") == "closed");
+
     html! {
         div.bulk {
             b { span data-picked { "Selected" } }
-            @let is_closed = request.param("view") == "closed";
-            @for (choice, name, _) in triage_actions(is_standalone, is_closed) {
+            @for TriageAction { choice, name, .. } in actions {
                 button.btn name="say" value=(choice) disabled[!can_write] { (name) }
             }
             @if !can_write { (not_allowed(request)) }
@@ -479,9 +542,10 @@ fn bulk_actions(request: &PageRequest, is_standalone: bool) -> Markup {
 
 /// Formats the first few distinct values as a list.
 fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
-    let mut names: Vec<String> = all.map(|one| visible(one)).collect();
+    let mut names: Vec<String> = all.map(|name| visible(name)).collect();
     names.sort();
     names.dedup();
+
     let more = names.len().saturating_sub(MAX_LISTED);
     names.truncate(MAX_LISTED);
     if more > 0 {
@@ -492,66 +556,98 @@ fn short_list<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
 
 /// Renders the names in the events of a row's findings. Each links to a search for it.
 fn term_facts(snapshot: &FindingSnapshot, row: Row<'_>) -> Markup {
-    let filings: Vec<_> = row.records().filter_map(|it| snapshot.filings.get(&it.id)).collect();
-    let facts = PREVIEW_TERMS.map(|(kind, label, field)| {
-        let (mut seen, all) = (BTreeSet::new(), filings.iter().flat_map(|it| it.terms.of(kind)));
-        (label, field, all.filter(|term| seen.insert(*term)).collect::<Vec<&str>>())
-    });
-    html! { @for (label, field, terms) in facts.iter().filter(|fact| !fact.2.is_empty()) {
-        dt { (label) }
-        dd.terms {
-            @for term in terms.iter().take(MAX_LISTED) {
-                a href={ "/threats?q=" (url_encode(&quote(field, term))) } { (visible(term)) }
+    let filings: Vec<_> =
+        row.records().filter_map(|record| snapshot.filings.get(&record.id)).collect();
+    let distinct_terms = |kind| -> Vec<&str> {
+        let mut seen = BTreeSet::new();
+        let terms = filings.iter().flat_map(|filing| filing.terms.of(kind));
+        terms.filter(|term| seen.insert(*term)).collect()
+    };
+
+    html! {
+        @for (kind, label, field) in PREVIEW_TERMS {
+            @let terms = distinct_terms(kind);
+            @if !terms.is_empty() {
+                dt { (label) }
+                dd.terms {
+                    @for term in terms.iter().take(MAX_LISTED) {
+                        a href={ "/threats?q=" (url_encode(&quote(field, term))) } {
+                            (visible(term))
+                        }
+                    }
+                    @if terms.len() > MAX_LISTED {
+                        span.soft { (terms.len() - MAX_LISTED) " more" }
+                    }
+                }
             }
-            @if terms.len() > MAX_LISTED { span.soft { (terms.len() - MAX_LISTED) " more" } }
         }
-    } }
+    }
 }
 
-fn preview_pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Markup {
-    let &ListFilter { request, now, is_standalone, .. } = filter;
-    let (first, (from, to)) = (row.first(), row.time_range());
-    let id = first.id.to_string();
-    let (subject, name) = (visible(&first.entity.to_string()), matches.name(first));
+fn preview_facts(matches: &Matches, row: Row<'_>, now: Timestamp) -> Markup {
+    let first = row.first();
+    let (from, to) = row.time_range();
+
     let mut models: Vec<&str> = row.records().flat_map(voters).collect();
     models.sort_unstable();
     models.dedup();
     let rules = short_list(row.records().flat_map(|record| record.rules.iter()));
     let targets = short_list(row.records().flat_map(|record| record.targets.iter()));
+
+    html! {
+        dl.facts {
+            dt { "Time" }
+            dd title=(span(from, to)) {
+                (short_time(from, now)) @if to > from { " to " (short_time(to, now)) }
+            }
+            @if let Some(targets) = targets { dt { "Target" } dd { (targets) } }
+            (term_facts(&matches.snapshot, row))
+            @if !models.is_empty() { dt { "Detectors" } dd { (models.join(", ")) } }
+            @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
+            @if let Some(technique) = &first.technique {
+                dt { "Technique" }
+                dd {
+                    (visible(&technique::label(technique)))
+                }
+            }
+            @if let Some(incident) = matches.snapshot.incident_of(first.id) {
+                dt { "Incident" }
+                dd { a href={ "/incidents/" (incident.id) } { (incident.id) } }
+            }
+            @if let Some(assignee) = row.assignee() {
+                dt { "Assignee" } dd { (visible(assignee)) }
+            }
+            @if let Some(label) = row.label() {
+                dt { "Label" } dd { (classification_label(label)) }
+            }
+        }
+    }
+}
+
+fn preview_pane(filter: &ListFilter<'_>, matches: &Matches, row: Row<'_>) -> Markup {
+    let &ListFilter { request, now, is_standalone, .. } = filter;
+    let first = row.first();
+    let id = first.id.to_string();
+    let subject = visible(&first.entity.to_string());
+    let name = matches.name(first);
     let can_write = request.can_write(Resource::Threats);
-    let is_closed = filter.is_in_view("closed", row);
+    let actions = TriageAction::available(is_standalone, filter.is_in_view("closed", row));
+
     html! {
         aside.panel.pane #peek data-of=(id) aria-labelledby="peek-title" {
             div.body.stack {
                 p.path.mono { (&id[..12]) }
                 h2 #peek-title { (name) " by " (subject) }
-                p.tagline { (badge(row.severity()))
-                    span.soft { (plural(row.verdicts(), "matching event", "matching events")) } }
-                dl.facts {
-                    dt { "Time" } dd title=(span(from, to)) {
-                        (short_time(from, now)) @if to > from { " to " (short_time(to, now)) } }
-                    @if let Some(targets) = targets { dt { "Target" } dd { (targets) } }
-                    (term_facts(&matches.snapshot, row))
-                    @if !models.is_empty() { dt { "Detectors" } dd { (models.join(", ")) } }
-                    @if let Some(rules) = rules { dt { "Rules" } dd { (rules) } }
-                    @if let Some(technique) = &first.technique { dt { "Technique" } dd {
-                        (visible(&technique::label(technique))) } }
-                    @if let Some(incident) = matches.snapshot.incident_of(first.id) {
-                        dt { "Incident" }
-                        dd { a href={ "/incidents/" (incident.id) } { (incident.id) } }
-                    }
-                    @if let Some(subject) = row.assignee() {
-                        dt { "Assignee" } dd { (visible(subject)) }
-                    }
-                    @if let Some(label) = row.label() {
-                        dt { "Label" } dd { (classification_label(label)) }
-                    }
+                p.tagline {
+                    (badge(row.severity()))
+                    span.soft { (plural(row.verdicts(), "matching event", "matching events")) }
                 }
+                (preview_facts(matches, row, now))
                 form.acts method="post" action="/do/triage" {
                     input type="hidden" name="back" value=(url_with(request, "", ""));
                     input type="hidden" name="findings" value=(row.ids());
                     a.btn.main href={ "/threats/" (id) } { "Open" }
-                    @for (choice, name, key) in triage_actions(is_standalone, is_closed) {
+                    @for TriageAction { choice, name, key } in actions {
                         button.btn name="say" value=(choice) data-key=(key) disabled[!can_write] {
                             (name) " " kbd { (key) }
                         }

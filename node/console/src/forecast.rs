@@ -28,35 +28,33 @@ struct SeriesView<'a> {
 }
 
 pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
-    let (cached, now, wall) = (api.outlooks().await, api.now(), api.wall());
+    let cached = api.outlooks().await;
+    let now = api.now();
+    let wall = api.wall();
     let hours = ForecastConfig::default().horizon;
-    let outlooks = reconciled(cached.value.as_ref().map_or(&[], |cached| &cached.0.outlooks));
+    let measured = cached.value.as_deref();
+    let outlooks = reconciled(measured.map_or(&[], |measured| &measured.forecasts.outlooks));
     let all: Vec<SeriesView<'_>> = outlooks
         .iter()
         .filter(|outlook| !outlook.series.is_empty())
         .map(|outlook| SeriesView {
             outlook,
-            skill: cached.value.as_ref().and_then(|it| it.1.get(&outlook.subject).copied()),
+            skill: measured.and_then(|measured| measured.skills.get(&outlook.subject).copied()),
             analysis: SeriesForecast::from_outlook(outlook.clone(), hours, &WindowRule::default())
                 .ok(),
         })
         .collect();
+
     let (totals, mut classes): (Vec<&SeriesView<'_>>, Vec<&SeriesView<'_>>) =
         all.iter().partition(|view| view.outlook.subject.measure.class().is_none());
     classes.sort_by_key(|view| std::cmp::Reverse(last_day_total(view.outlook)));
+
     let mut left: Vec<Markup> =
         totals.iter().map(|view| large_chart(view, wall, slow_freshness(&cached, now))).collect();
     if left.is_empty() {
         let placeholder = match (&cached.value, &cached.error) {
             (None, Some(error)) => error_state(Some(error)),
-            _ => {
-                let hint = html! {
-                    "Forecasts count the events of the last 13 weeks by their timestamps, \
-                     including logs that you send later. To forecast from a CSV file of counts, \
-                     use " code { "watchfire forecast" } "."
-                };
-                empty_state("clock", "", "Not enough data yet", &hint)
-            }
+            _ => not_enough_data(),
         };
         left.push(html! { section.panel #forecast-none { (placeholder) } });
     }
@@ -65,8 +63,18 @@ pub async fn page(api: &Console, _: &PageRequest) -> PageContent {
     } else {
         vec![critical_windows(&all, wall), by_class(&classes, wall)]
     };
+
     let head = head(&all, wall);
     PageContent { title: "Forecast".into(), class: "cluster forecast", head, left, right }
+}
+
+fn not_enough_data() -> Markup {
+    let hint = html! {
+        "Forecasts count the events of the last 13 weeks by their timestamps, including logs that \
+         you send later. To forecast from a CSV file of counts, use "
+        code { "watchfire forecast" } "."
+    };
+    empty_state("clock", "", "Not enough data yet", &hint)
 }
 
 /// Returns the outlooks with each total raised to cover its classes, which have their own models.
@@ -99,11 +107,14 @@ fn next_update(now: Timestamp) -> Timestamp {
 /// Returns the expected count of the next 24 hours and its upper bound, which covers the critical
 /// windows of all classes.
 fn day_total(all: &[SeriesView<'_>], measure: Measure) -> Option<(f64, f64)> {
-    let (mut total, mut classes, mut high) = (None, 0.0, 0.0_f64);
+    let mut total = None;
+    let mut classes = 0.0;
+    let mut high = 0.0_f64;
     for view in all {
         let own = view.outlook.subject.measure;
         let is_related = discriminant(&own) == discriminant(&measure);
         let Some(analysis) = view.analysis.as_ref().filter(|_| is_related) else { continue };
+
         let sum = analysis.forecast.sum(0..24, 0.8);
         match own.class() {
             None => total = Some(sum.expected),
@@ -112,6 +123,7 @@ fn day_total(all: &[SeriesView<'_>], measure: Measure) -> Option<(f64, f64)> {
         let windows = analysis.critical.iter().filter(|window| window.last < 24);
         high = windows.map(|window| window.upper).fold(high.max(sum.high), f64::max);
     }
+
     let expected = total?.max(classes);
     Some((expected, high.max(expected)))
 }
@@ -121,23 +133,35 @@ fn head(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
         all.iter().filter_map(|view| view.analysis.as_ref()).flat_map(|analysis| &analysis.critical)
     };
     let next = windows().min_by_key(|window| window.start);
+
     let day = |measure: Measure| {
         let (expected, high) = day_total(all, measure)?;
-        let (expected, high) = (format_count(expected), format_count(high));
+        let expected = format_count(expected);
+        let high = format_count(high);
         Some(format!("{expected} {} (up to {high})", measure_label(measure).to_lowercase()))
     };
     let summaries: Vec<String> =
         [Measure::Events(None), Measure::Findings(None)].into_iter().filter_map(day).collect();
+
     html! {
         div.head #head { div {
-            h1 { @match next {
-                Some(window) => { "High activity expected from " (short_time(window.start, now)) }
-                None if summaries.is_empty() => { "No forecast yet" }
-                None => { "No unusual activity expected" }
-            } }
-            p.lede { @if summaries.is_empty() { "Forecasting needs 48 hours of events." }
-                @else { "In the next 24 hours: " (list(&summaries)) "." }
-                " Next update at " (short_time(next_update(now), now)) " UTC." }
+            h1 {
+                @match next {
+                    Some(window) => {
+                        "High activity expected from " (short_time(window.start, now))
+                    }
+                    None if summaries.is_empty() => { "No forecast yet" }
+                    None => { "No unusual activity expected" }
+                }
+            }
+            p.lede {
+                @if summaries.is_empty() {
+                    "Forecasting needs 48 hours of events."
+                } @else {
+                    "In the next 24 hours: " (list(&summaries)) "."
+                }
+                " Next update at " (short_time(next_update(now), now)) " UTC."
+            }
         } }
     }
 }
@@ -146,6 +170,7 @@ fn large_chart(view: &SeriesView<'_>, now: Timestamp, fresh: Markup) -> Markup {
     let subject = &view.outlook.subject;
     let id = format!("forecast-{}", subject.to_string().replace(' ', "-"));
     let critical = view.analysis.as_ref().map_or(&[][..], |analysis| &analysis.critical[..]);
+
     html! {
         section.panel id=(id) {
             header { h2 { (measure_label(subject.measure)) } (fresh) }
@@ -177,26 +202,40 @@ fn critical_windows(all: &[SeriesView<'_>], now: Timestamp) -> Markup {
         })
         .collect();
     windows.sort_by_key(|(_, window)| window.start);
+
     html! {
         section.panel #critical aria-labelledby="critical-title" {
             header { h2 #critical-title { "Critical windows" } }
-            @if all.iter().all(|view| view.analysis.is_none()) { p.none { "No forecast yet." } }
-            @else if windows.is_empty() { p.none {
-                "No unusually high counts are expected in the next few days." } }
-            @else { table {
-                thead { tr { th scope="col" { "Series and time" }
-                    th.r scope="col" { "Chance" } th.r scope="col" { "Count, up to" } } }
-                tbody { @for (outlook, window) in windows.iter().take(MAX_WINDOWS) { tr {
-                    th scope="row" {
-                        (visible(&series_label(outlook)))
-                        p.soft {
-                            (short_time(window.start, now)) " to " (short_time(window.end, now))
+
+            @if all.iter().all(|view| view.analysis.is_none()) {
+                p.none { "No forecast yet." }
+            } @else if windows.is_empty() {
+                p.none {
+                    "No unusually high counts are expected in the next few days."
+                }
+            } @else {
+                table {
+                    thead { tr {
+                        th scope="col" { "Series and time" }
+                        th.r scope="col" { "Chance" } th.r scope="col" { "Count, up to" }
+                    } }
+                    tbody {
+                        @for (outlook, window) in windows.iter().take(MAX_WINDOWS) {
+                            tr {
+                                th scope="row" {
+                                    (visible(&series_label(outlook)))
+                                    p.soft {
+                                        (short_time(window.start, now)) " to "
+                                        (short_time(window.end, now))
+                                    }
+                                }
+                                td.r { (format!("{:.0}%", window.probability * 100.0)) }
+                                td.r { (format_count(window.upper)) }
+                            }
                         }
                     }
-                    td.r { (format!("{:.0}%", window.probability * 100.0)) }
-                    td.r { (format_count(window.upper)) }
-                } } }
-            } }
+                }
+            }
         }
     }
 }
@@ -205,10 +244,14 @@ fn by_class(classes: &[&SeriesView<'_>], now: Timestamp) -> Markup {
     html! {
         section.panel #classes aria-labelledby="classes-title" {
             header { h2 #classes-title { "By class" } span.more { "most active first" } }
-            div.body.stack { @for view in classes.iter().take(MAX_CLASS_CHARTS) {
-                div { h3 { (visible(&series_label(view.outlook))) }
-                    (plot::hourly_chart(view.outlook, SMALL_CHART, &[], now)) }
-            } }
+            div.body.stack {
+                @for view in classes.iter().take(MAX_CLASS_CHARTS) {
+                    div {
+                        h3 { (visible(&series_label(view.outlook))) }
+                        (plot::hourly_chart(view.outlook, SMALL_CHART, &[], now))
+                    }
+                }
+            }
         }
     }
 }

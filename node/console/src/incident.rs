@@ -20,6 +20,7 @@ use domain::{Example, FindingId, Timestamp};
 use futures_util::future::join_all;
 use incidents::targets::ResponseTargets;
 use incidents::{ClosingReason, IncidentRecord, TriageStatus};
+use loading::{Examples, Loaded};
 use maud::{Markup, html};
 use std::collections::{BTreeSet, HashSet};
 use std::time::Duration;
@@ -64,14 +65,18 @@ impl<'a> Case<'a> {
             let [id] = snapshot.with_prefix(&request.id)[..] else { return None };
             (snapshot.incident_of(id)?, snapshot.record(id))
         };
-        let is_closed_part = opened.is_some_and(|it| incident.closed_findings.contains(&it.id));
+
+        let is_closed_part =
+            opened.is_some_and(|opened| incident.closed_findings.contains(&opened.id));
         let part =
             if is_closed_part { &incident.closed_findings } else { &incident.summary.findings };
         let is_in_row = |record: &&ReplicatedFinding| {
-            opened.is_none_or(|it| it.class == record.class && it.entity == record.entity)
+            opened
+                .is_none_or(|opened| opened.class == record.class && opened.entity == record.entity)
         };
         let selected = part.iter().filter_map(|id| snapshot.record(*id)).filter(is_in_row);
         let findings = incident.findings().filter_map(|id| snapshot.record(id));
+
         Some(Self {
             request,
             snapshot,
@@ -90,18 +95,24 @@ impl<'a> Case<'a> {
     /// Returns the findings to load evidence of. Repetitions in other hours come last, so that they
     /// cannot crowd out a step of the attack.
     fn detailed(&self) -> Vec<&'a ReplicatedFinding> {
-        let others = self.findings.iter().filter(|it| Some(it.id) != self.opened.map(|it| it.id));
+        let opened_id = self.opened.map(|opened| opened.id);
+        let others = self.findings.iter().filter(|finding| Some(finding.id) != opened_id);
         let mut all: Vec<_> = self.opened.into_iter().chain(others.copied()).collect();
-        let (mut classes, mut rows) = (HashSet::new(), HashSet::new());
-        all.sort_by_cached_key(|&it| {
-            (!classes.insert(it.class), !rows.insert((&it.entity, it.class)))
+
+        let mut classes = HashSet::new();
+        let mut rows = HashSet::new();
+        all.sort_by_cached_key(|&finding| {
+            let repeats_class = !classes.insert(finding.class);
+            let repeats_row = !rows.insert((&finding.entity, finding.class));
+            (repeats_class, repeats_row)
         });
         all.truncate(MAX_PICTURED_FINDINGS);
         all
     }
 
     fn url(&self) -> String {
-        self.opened.map_or_else(|| incident_url(&self.incident.summary), |it| finding_url(it.id))
+        self.opened
+            .map_or_else(|| incident_url(&self.incident.summary), |opened| finding_url(opened.id))
     }
 }
 
@@ -113,7 +124,33 @@ struct Evidence<'a> {
 }
 
 /// Another incident, and what connects it to this one.
-type Related<'a> = (&'a IncidentRecord, String);
+struct Related<'a> {
+    other: &'a IncidentRecord,
+    connection: String,
+}
+
+/// Pairs the loaded examples with their findings. Also returns the reasons why some are missing.
+fn collect_evidence<'a>(
+    findings: &[&'a ReplicatedFinding],
+    loaded: &'a [Loaded<Examples>],
+) -> (Vec<Evidence<'a>>, BTreeSet<String>) {
+    let mut evidence = Vec::new();
+    let mut problems = BTreeSet::new();
+    for (&finding, loaded) in findings.iter().zip(loaded) {
+        match loaded.as_deref() {
+            Ok((all, missing)) => {
+                evidence.extend(all.iter().map(|example| Evidence { finding, example }));
+                if !missing.is_empty() {
+                    problems.insert(format!("No response from {}.", list(missing)));
+                }
+            }
+            Err(error) => {
+                problems.insert(error.clone());
+            }
+        }
+    }
+    (evidence, problems)
+}
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let snapshot = match api.finding_snapshot().await {
@@ -126,6 +163,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let Some(case) = Case::new(api, request, &snapshot) else {
         return not_found(request, &snapshot);
     };
+
     let detailed = case.detailed();
     let (loaded, steps, history, respond) = tokio::join!(
         join_all(detailed.iter().take(MAX_DETAILED_FINDINGS).map(|record| api.examples(record))),
@@ -133,23 +171,15 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         api.incident_history(case.incident.id, snapshot.records.version),
         respond_panel(api, &case, detailed.first().copied()),
     );
-    let (mut evidence, mut problems) = (Vec::new(), BTreeSet::new());
-    for (&finding, loaded) in detailed.iter().zip(&loaded) {
-        match loaded.as_deref() {
-            Ok((all, missing)) => {
-                evidence.extend(all.iter().map(|example| Evidence { finding, example }));
-                let describe = || format!("No response from {}.", list(missing));
-                problems.extend((!missing.is_empty()).then(describe));
-            }
-            Err(error) => _ = problems.insert(error.clone()),
-        }
-    }
+
+    let (mut evidence, problems) = collect_evidence(&detailed, &loaded);
     story::sort(&mut evidence, case.opened);
-    let explained = match evidence.first().filter(|it| it.example.verdict.is_supported_by_models())
-    {
-        Some(lead) => api.explanations(lead.finding).await.ok(),
-        None => None,
-    };
+    let explained =
+        match evidence.first().filter(|lead| lead.example.verdict.is_supported_by_models()) {
+            Some(lead) => api.explanations(lead.finding).await.ok(),
+            None => None,
+        };
+
     let related = context::related_incidents(&case);
     // An incident that an analyst opened has no detections to show.
     let left = if case.findings.iter().all(|finding| finding.verdicts() == 0) {
@@ -167,6 +197,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             context::findings(&case),
         ]
     };
+
     let mut right = vec![triage::actions(api, &case, &related), triage::next_steps(&case)];
     right.extend(respond);
     right.extend(context::first_seen(&evidence));
@@ -176,6 +207,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         context::related(&case, &related),
         context::details(&case),
     ]);
+
     let title = visible(&case.incident.summary.title);
     PageContent {
         title,
@@ -193,7 +225,8 @@ async fn respond_panel(
     lead: Option<&ReplicatedFinding>,
 ) -> Option<Markup> {
     let (cluster, lead) = api.findings().cluster().zip(lead)?;
-    let (id, entity) = (lead.id.to_string(), lead.entity.to_string());
+    let id = lead.id.to_string();
+    let entity = lead.entity.to_string();
     let load = async { tokio::try_join!(cluster.proposals(&id), cluster.runs()) };
     Some(match timeout(PLAYBOOKS_TIMEOUT, load).await {
         Ok(Ok((proposals, mut runs))) => {
@@ -216,13 +249,17 @@ fn not_found(request: &PageRequest, snapshot: &FindingSnapshot) -> PageContent {
         1 => "This finding is not part of an incident yet",
         _ => "Several findings have this ID prefix",
     };
+
     let head = html! {
         div.head #head { div {
             p.path { a href="/incidents" { "Incidents" } " / " span.mono { (request.id) } }
             h1 { (heading) }
             p.lede {
-                @if matches.is_empty() { "The ID is unknown or has expired." }
-                @else if matches.len() == 1 { "Open it again in a few seconds: " }
+                @if matches.is_empty() {
+                    "The ID is unknown or has expired."
+                } @else if matches.len() == 1 {
+                    "Open it again in a few seconds: "
+                }
                 @for id in &matches { a.mono href=(finding_url(*id)) { (id) } " " }
             }
         } }
@@ -231,16 +268,21 @@ fn not_found(request: &PageRequest, snapshot: &FindingSnapshot) -> PageContent {
 }
 
 fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
-    let (summary, now) = (&case.incident.summary, case.now);
+    let summary = &case.incident.summary;
+    let now = case.now;
     let length = summary.last_seen.since(summary.first_seen);
+
     html! {
         div.head #head { div {
             p.path {
                 a href="/incidents" { "Incidents" } " / "
                 a.mono href=(incident_url(summary)) { (case.incident.id) }
-                @if let Some(it) = case.opened { " / finding " span.mono { (short_id(it.id)) } }
+                @if let Some(opened) = case.opened {
+                    " / finding " span.mono { (short_id(opened.id)) }
+                }
             }
             h1 { (badge(summary.severity)) " " (visible(&summary.title)) }
+
             p.lede {
                 b { (status_label(case.incident)) } ". "
                 @if summary.count == 0 {
@@ -254,29 +296,46 @@ fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
                     a href=(::widgets::risk::risk_url(&summary.entity)) { "Risk" }
                 }
             }
-            @if let Some(detected) = case.incident.annotations.detected_severity {
-                p.lede {
-                    "An analyst chose this severity. The detected one is " (detected.name()) "."
+
+            (priority_notes(case, targets))
+        } }
+    }
+}
+
+/// Explains the incident's place in the queue: its severity, escalations, folding and next target.
+fn priority_notes(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
+    let summary = &case.incident.summary;
+    let now = case.now;
+
+    html! {
+        @if let Some(detected) = case.incident.annotations.detected_severity {
+            p.lede {
+                "An analyst chose this severity. The detected one is " (detected.name()) "."
+            }
+        }
+
+        @if let Some((first, others)) = summary.escalations.split_first() {
+            p.lede { (visible(first)) }
+            @if !others.is_empty() {
+                details.lede {
+                    summary { (plural(others.len() as u64, "more reason", "more reasons")) }
+                    @for reason in others { p { (visible(reason)) } }
                 }
             }
-            @if let Some((first, others)) = summary.escalations.split_first() {
-                p.lede { (visible(first)) }
-                @if !others.is_empty() {
-                    details.lede {
-                        summary { (plural(others.len() as u64, "more reason", "more reasons")) }
-                        @for reason in others { p { (visible(reason)) } }
-                    }
-                }
-            }
-            @if case.incident.is_folded() { p.lede {
+        }
+
+        @if case.incident.is_folded() {
+            p.lede {
                 "Folded as noise: its findings resemble labelled false positives."
-            } }
-            @if let Some(next) = targets.deadlines(case.incident).next() { p.lede {
+            }
+        }
+        @if let Some(next) = targets.deadlines(case.incident).next() {
+            p.lede {
                 "The target to " (next.milestone.name()) " it "
                 @if now > next.due_at { b { "was missed" } " at " } @else { "is " }
                 (time_tag(next.due_at, now)) "."
-            } }
-        } }
+            }
+        }
     }
 }
 
@@ -290,7 +349,7 @@ fn short_id(id: FindingId) -> String {
 
 /// Returns whether `text` is a finding's ID, or at least the 12 digits of it that pages show.
 pub fn is_finding_prefix(text: &str) -> bool {
-    (12..=32).contains(&text.len()) && text.bytes().all(|it| it.is_ascii_hexdigit())
+    (12..=32).contains(&text.len()) && text.bytes().all(|byte| byte.is_ascii_hexdigit())
 }
 
 pub fn reason_label(reason: ClosingReason) -> String {

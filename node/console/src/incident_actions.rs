@@ -96,37 +96,41 @@ fn page_form(form: &Form, incident: &IncidentRecord) -> Form {
     Form(fields)
 }
 
-async fn plan_one(this: &Submission<'_>) -> ActionPlan {
-    let form = this.form;
+async fn plan_one(submission: &Submission<'_>) -> ActionPlan {
+    let form = submission.form;
     match form.get("act").unwrap_or_default() {
-        "acknowledge" => this.acknowledge(),
-        "assign" => this
-            .assign(Some(form.get("assignee").filter(|it| !it.is_empty()).ok_or("select a user")?)),
-        "unassign" => this.assign(None),
-        "contain" => this.contain(true),
-        "uncontain" => this.contain(false),
+        "acknowledge" => submission.acknowledge(),
+        "assign" => {
+            let assignee = form.get("assignee").filter(|name| !name.is_empty());
+            submission.assign(Some(assignee.ok_or("select a user")?))
+        }
+        "unassign" => submission.assign(None),
+        "contain" => submission.contain(true),
+        "uncontain" => submission.contain(false),
         "close" => {
             let reason = form.get("reason").and_then(ClosingReason::parse);
-            this.close(reason.ok_or("select a reason for closing")?)
+            submission.close(reason.ok_or("select a reason for closing")?)
         }
-        "suppress" => this.suppress().await,
-        "reopen" => this.set_status(json!({ "status": "open" }), "reopened"),
-        "comment" => this
+        "suppress" => submission.suppress().await,
+        "reopen" => submission.set_status(json!({ "status": "open" }), "reopened"),
+        "comment" => submission
             .call("POST", "/comments", json!({ "text": form.get("text") }))
             .confirmed_by("Comment added"),
-        "edit" => this.change_comment(Some(form.get("text").unwrap_or_default())).await,
-        "erase" => this.change_comment(None).await,
-        "severity" => this.set_severity(),
-        "tag" => this.change_tags(true),
-        "untag" => this.change_tags(false),
-        "pin" => this.pin(),
+        "edit" => submission.change_comment(Some(form.get("text").unwrap_or_default())).await,
+        "erase" => submission.change_comment(None).await,
+        "severity" => submission.set_severity(),
+        "tag" => submission.change_tags(true),
+        "untag" => submission.change_tags(false),
+        "pin" => submission.pin(),
         "unpin" => {
             let id: CommentId = form.get("pin").unwrap_or_default().parse()?;
-            this.call("DELETE", &format!("/pins/{id}"), Value::Null).confirmed_by("Event unpinned")
+            submission
+                .call("DELETE", &format!("/pins/{id}"), Value::Null)
+                .confirmed_by("Event unpinned")
         }
-        "merge" => this.merge(),
-        "separate" => this.separate(),
-        "split" => this.split(),
+        "merge" => submission.merge(),
+        "separate" => submission.separate(),
+        "split" => submission.split(),
         _ => Err("select an action".into()),
     }
 }
@@ -172,34 +176,47 @@ impl Submission<'_> {
     /// Plans an update of the findings that were shown. Its undo restores each status and label.
     fn set_status(&self, mut update: Value, outcome: &str) -> ActionPlan {
         let shown = self.shown()?;
-        let closed: HashSet<_> = self.incident.closed_findings.iter().collect();
-        let (mut by_status, mut by_label) = (BTreeMap::new(), BTreeMap::new());
-        for record in &shown {
-            let is_closed = self.incident.is_closed() || closed.contains(&record.id);
-            let status = if is_closed { "closed" } else { status_name(record.status()) };
-            by_status.entry(status).or_insert_with(Vec::new).push(record.id.to_string());
-            let label = label_of(record).map(|it| it == Classification::TruePositive);
-            let (_, ids) = by_label.entry(label).or_insert((label_of(record), Vec::new()));
-            ids.push(record.id.to_string());
-        }
         // Closing as a true or false positive sets labels, and reopening can remove them.
-        let may_label = update["reason"].as_str().is_some_and(|it| it.ends_with("_positive"));
-        by_label.retain(|label, _| may_label || label.is_some());
-        let statuses = by_status.into_iter().map(|(status, ids)| {
-            let reason = self.incident.closing_reason.filter(|_| status == "closed");
-            self.patch(json!({ "status": status, "reason": reason, "findings": ids }))
-        });
-        let labels = by_label.into_values();
-        let labels = labels.map(|(it, ids)| triage_call(&ids, &json!({ "classification": it })));
-        let undo = statuses.chain(labels).collect();
+        let may_label =
+            update["reason"].as_str().is_some_and(|reason| reason.ends_with("_positive"));
+        let undo = self.restoring_calls(&shown, may_label);
+
         update["findings"] = shown.iter().map(|record| record.id.to_string()).collect();
         let message = format!("{} {outcome}", plural(shown.len() as u64, "finding", "findings"));
         Ok((vec![self.patch(update)], message, undo))
     }
 
+    /// Returns the calls that restore the findings' statuses and labels. A missing label is
+    /// restored only if the action `may_label` them.
+    fn restoring_calls(&self, shown: &[&ReplicatedFinding], may_label: bool) -> Vec<ApiCall> {
+        let closed: HashSet<_> = self.incident.closed_findings.iter().collect();
+        let mut by_status = BTreeMap::new();
+        let mut by_label = BTreeMap::new();
+        for record in shown {
+            let is_closed = self.incident.is_closed() || closed.contains(&record.id);
+            let status = if is_closed { "closed" } else { status_name(record.status()) };
+            by_status.entry(status).or_insert_with(Vec::new).push(record.id.to_string());
+
+            let label = label_of(record).map(|label| label == Classification::TruePositive);
+            let (_, ids) = by_label.entry(label).or_insert((label_of(record), Vec::new()));
+            ids.push(record.id.to_string());
+        }
+        by_label.retain(|label, _| may_label || label.is_some());
+
+        let statuses = by_status.into_iter().map(|(status, ids)| {
+            let reason = self.incident.closing_reason.filter(|_| status == "closed");
+            self.patch(json!({ "status": status, "reason": reason, "findings": ids }))
+        });
+        let labels = by_label.into_values();
+        let labels =
+            labels.map(|(label, ids)| triage_call(&ids, &json!({ "classification": label })));
+        statuses.chain(labels).collect()
+    }
+
     /// Also assigns the incident to the caller, unless it has an assignee.
     fn acknowledge(&self) -> ActionPlan {
-        let (assignees, update) = (&self.incident.assignees, json!({ "status": "in-progress" }));
+        let assignees = &self.incident.assignees;
+        let update = json!({ "status": "in-progress" });
         if self.incident.is_closed() {
             return Err("the incident has just been closed; reopen it to work on it".into());
         }
@@ -207,6 +224,7 @@ impl Submission<'_> {
             let names = visible(&assignees.join(", "));
             return self.set_status(update, &format!("acknowledged; still assigned to {names}"));
         }
+
         let update = json!({ "status": "in-progress", "assignee": self.caller.name });
         let (calls, message, mut undo) =
             self.set_status(update, "acknowledged and assigned to you")?;
@@ -216,13 +234,15 @@ impl Submission<'_> {
 
     fn assign(&self, name: Option<&str>) -> ActionPlan {
         let current = &self.incident.assignees;
-        if !current.iter().all(|it| self.form.all("was").any(|seen| *it == seen)) {
+        if !current.iter().all(|assignee| self.form.all("was").any(|seen| *assignee == seen)) {
             let names = visible(&current.join(", "));
             return Err(format!(
                 "the incident has just been assigned to {names}; review it and retry"
             ));
         }
-        let message = name.map_or("Unassigned".into(), |it| format!("Assigned to {}", visible(it)));
+
+        let message =
+            name.map_or("Unassigned".into(), |name| format!("Assigned to {}", visible(name)));
         let undo = self.patch(json!({ "assignee": current.first() }));
         Ok((vec![self.patch(json!({ "assignee": name }))], message, vec![undo]))
     }
@@ -251,7 +271,7 @@ impl Submission<'_> {
         // The undo must not remove a tag that the incident had before.
         tags.retain(|tag| self.incident.annotations.tags.contains(*tag) != is_adding);
         let calls = |key: &str| {
-            Vec::from_iter((!tags.is_empty()).then(|| self.patch(json!({ key: tags }))))
+            if tags.is_empty() { Vec::new() } else { vec![self.patch(json!({ key: tags }))] }
         };
         if is_adding {
             Ok((calls("add_tags"), "Tagged".into(), calls("remove_tags")))
@@ -272,7 +292,7 @@ impl Submission<'_> {
     }
 
     async fn suppress(&self) -> ActionPlan {
-        let note = self.form.get("note").map(str::trim).filter(|it| !it.is_empty());
+        let note = self.form.get("note").map(str::trim).filter(|note| !note.is_empty());
         let reason = format!("{} ({})", note.unwrap_or("expected activity"), self.incident.id);
         let mut calls = exception_calls(self.api, &self.shown()?, &reason).await?;
         let added = plural(calls.len() as u64, "exception", "exceptions");
@@ -286,14 +306,16 @@ impl Submission<'_> {
         let id: CommentId = self.form.get("comment").unwrap_or_default().parse()?;
         let history = self.api.findings().incident_history(self.incident.id).await;
         let history = history.map_err(|error| error.to_string())?;
+
         // Restoring a colleague's comment would put it under the caller's name.
-        let mut own = history.iter().filter(|it| it.author.as_ref() == Some(&self.caller.name));
+        let mut own = history.iter().filter(|item| item.author.as_ref() == Some(&self.caller.name));
         let previous = own.find_map(|item| match &item.activity {
             Activity::Comment { id: own, text: Some(text), .. } if *own == id => {
                 Some(json!({ "text": text }))
             }
             _ => None,
         });
+
         let path = format!("/comments/{id}");
         let (call, message, undo) = match text {
             Some(text) => {

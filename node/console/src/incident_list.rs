@@ -136,6 +136,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             error_panel("list", Some(&error)),
         )
     };
+
     let snapshot = match api.finding_snapshot().await {
         Ok(snapshot) => snapshot,
         Err(error) => return unavailable(error.to_string()),
@@ -143,10 +144,12 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let query = match Query::parse(request.param("q"), api.wall()) {
         Ok(query) => query,
         Err(error) => {
-            let head = html! { div #head {
-                div.head.slim { div { h1 { "Invalid search" } } }
-                (filters(request, &[]))
-            } };
+            let head = html! {
+                div #head {
+                    div.head.slim { div { h1 { "Invalid search" } } }
+                    (filters(request, &[]))
+                }
+            };
             let panel = html! { section.panel #list { (query_error(&error)) } };
             return PageContent::single_column("Incidents", head, vec![panel]);
         }
@@ -201,25 +204,28 @@ fn results(api: &Console, request: &PageRequest, found: &[&IncidentRecord]) -> P
         count => plural(count, noun, &format!("{noun}s")),
     };
     let is_filtered = severity.is_some() || !request.param("q").trim().is_empty();
-    let head = html! { div #head {
-        div.head.slim {
-            div { h1 {
-                (heading)
-                @if view == "mine" { " assigned to you" }
-                @if is_filtered { " with this filter" }
-            } }
-            nav.acts.views aria-label="Views" {
-                @for (name, label, _) in VIEWS {
-                    @let count = in_view(name).filter(has_severity).count();
-                    a.chip href=(url_with(request, "view", name))
-                        aria-current=[(name == view).then_some("true")] {
-                        (label) " " i { (number(count as u64)) }
+    let head = html! {
+        div #head {
+            div.head.slim {
+                div { h1 {
+                    (heading)
+                    @if view == "mine" { " assigned to you" }
+                    @if is_filtered { " with this filter" }
+                } }
+                nav.acts.views aria-label="Views" {
+                    @for (name, label, _) in VIEWS {
+                        @let count = in_view(name).filter(has_severity).count();
+                        a.chip href=(url_with(request, "view", name))
+                            aria-current=[(name == view).then_some("true")]
+                        {
+                            (label) " " i { (number(count as u64)) }
+                        }
                     }
                 }
             }
+            (filters(request, &in_view(view).collect::<Vec<_>>()))
         }
-        (filters(request, &in_view(view).collect::<Vec<_>>()))
-    } };
+    };
     PageContent::single_column("Incidents", head, vec![table::render(api, request, &listed)])
 }
 
@@ -239,6 +245,7 @@ fn filters(request: &PageRequest, incidents: &[&IncidentRecord]) -> Markup {
             }
         }
     };
+
     html! {
         form.filter role="search" action="/incidents" {
             label.query {

@@ -33,12 +33,16 @@ pub struct NavItem {
     menu: Option<Menu>,
 }
 
-/// The name and icon of a menu.
-type Menu = (&'static str, &'static str);
+/// A drop-down menu of the navigation bar.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Menu {
+    name: &'static str,
+    icon: &'static str,
+}
 
-const MANAGE: Menu = ("Manage", "tune");
-const REPORTS: Menu = ("Reports", "page");
-const SYSTEM: Menu = ("System", "host");
+const MANAGE: Menu = Menu { name: "Manage", icon: "tune" };
+const REPORTS: Menu = Menu { name: "Reports", icon: "page" };
+const SYSTEM: Menu = Menu { name: "System", icon: "host" };
 
 const fn item(
     path: &'static str,
@@ -81,12 +85,15 @@ const STANDALONE_PATHS: [&str; 7] =
     ["/", "/incidents", "/threats", "/exceptions", "/risk", "/summary", "/audit"];
 
 pub fn nav_items(api: &Console) -> impl Iterator<Item = &'static NavItem> + Clone {
-    let (in_cluster, has_experiments) =
-        (api.findings().cluster().is_some(), api.experiments().is_some());
-    let available =
-        NAV_ITEMS.iter().filter(move |item| in_cluster || STANDALONE_PATHS.contains(&item.path));
-    let hidden = [(!has_experiments).then_some("/chaos"), (!api.has_tenants()).then_some("/queue")];
-    available.filter(move |item| !hidden.contains(&Some(item.path)))
+    let in_cluster = api.findings().cluster().is_some();
+    let has_experiments = api.experiments().is_some();
+    let has_tenants = api.has_tenants();
+
+    NAV_ITEMS.iter().filter(move |item| match item.path {
+        "/chaos" => in_cluster && has_experiments,
+        "/queue" => in_cluster && has_tenants,
+        path => in_cluster || STANDALONE_PATHS.contains(&path),
+    })
 }
 
 /// Returns the pages in a role's menus. The others stay reachable by links and by the search.
@@ -127,21 +134,24 @@ impl Indicators {
 fn navigation(api: &Console, request: &PageRequest, indicators: &Indicators) -> Markup {
     let items = || menu_items(api, request.role);
     let links = |menu: Option<Menu>| {
-        html! { @for item in items().filter(|item| item.menu == menu) {
-            @let current = (request.section == item.path).then_some("page");
-            a href=(item.path) aria-current=[current] data-go=(item.key) {
-                (icon(item.icon, "")) (item.name)
-                @if let Some(badge) = indicators.badge(item.path) { " " (badge) }
+        html! {
+            @for item in items().filter(|item| item.menu == menu) {
+                @let current = (request.section == item.path).then_some("page");
+                a href=(item.path) aria-current=[current] data-go=(item.key) {
+                    (icon(item.icon, "")) (item.name)
+                    @if let Some(badge) = indicators.badge(item.path) { " " (badge) }
+                }
             }
-        } }
+        }
     };
+
     html! {
         nav.nav #nav aria-label="Pages" {
             (links(None))
             @for menu in [MANAGE, REPORTS, SYSTEM] {
                 @if items().any(|item| item.menu == Some(menu)) {
                     details name="menu" {
-                        summary { (icon(menu.1, "")) (menu.0) }
+                        summary { (icon(menu.icon, "")) (menu.name) }
                         div.menu { (links(Some(menu))) }
                     }
                 }
@@ -159,7 +169,7 @@ pub(super) fn brand(api: &Console) -> Markup {
 fn theme(headers: &HeaderMap) -> Option<&'static str> {
     let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut all = cookies.flat_map(|value| value.split(';')).map(str::trim);
-    all.find_map(|one| match one {
+    all.find_map(|cookie| match cookie {
         "watchfire-theme=dark" => Some("dark"),
         "watchfire-theme=light" => Some("light"),
         _ => None,
@@ -227,12 +237,14 @@ pub async fn handle_errors(uri: Uri, request: Request, next: Next) -> Response {
     if !is_problem {
         return response;
     }
+
     if response.status() == StatusCode::UNAUTHORIZED {
         let to = uri.path_and_query().map_or("/", |to| to.as_str());
         return Redirect::to(&sign_in_url(to)).into_response();
     }
-    let (status, bytes) =
-        (response.status(), to_bytes(response.into_body(), MAX_ERROR_BYTES).await);
+
+    let status = response.status();
+    let bytes = to_bytes(response.into_body(), MAX_ERROR_BYTES).await;
     let body: serde_json::Value =
         serde_json::from_slice(&bytes.unwrap_or_default()).unwrap_or_default();
     render_error(status, body["detail"].as_str().unwrap_or_default())
@@ -255,8 +267,8 @@ pub(super) fn page(
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'{origins}; \
          img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
     );
-    let is_guest = api.tenant.is_some() && caller.name.ends_with(GUEST_SUFFIX);
     let extra = html! { script src=(*super::SCRIPT_URL) defer {} };
+
     let page = html! {
         (DOCTYPE)
         html lang="en" data-theme=[theme(headers)] {
@@ -264,22 +276,7 @@ pub(super) fn page(
             body {
                 a.skip href="#main" { "Skip to content" }
                 (ICONS)
-                header.top {
-                    @let title = api.brand().title;
-                    a.brand href="/" aria-label=(title.as_deref().unwrap_or("Watchfire")) {
-                        (brand(api))
-                    }
-                    (navigation(api, request, indicators))
-                    (indicators.lights)
-                    span.fresh #link role="status" { "live" }
-                    a.icon href="/search" data-dialog="find" aria-label="Search"
-                        title="Search (Ctrl K)" { (icon("find", "")) }
-                    button.icon #theme aria-label="Toggle theme" { (icon("theme", "")) }
-                    @if is_guest { a.btn.small href="/t/default/queue" { "All tenants" } }
-                    a.icon href=(if is_guest { "/t/default/me" } else { "/me" })
-                        aria-label={ "Signed in as " (caller.name) }
-                        title={ (caller.name) ", " (caller.role) } { (icon("user", "")) }
-                }
+                (top_bar(api, request, caller, indicators))
                 (connection_lost_banner(&others))
                 (detached_banner(api))
                 (main(content))
@@ -289,8 +286,41 @@ pub(super) fn page(
             }
         }
     };
+
     let policy = [(CONTENT_SECURITY_POLICY, policy)];
     ([REFERRER], policy, Html(page.into_string())).into_response()
+}
+
+fn top_bar(
+    api: &Console,
+    request: &PageRequest,
+    caller: &AuthenticatedCaller,
+    indicators: &Indicators,
+) -> Markup {
+    let is_guest = api.tenant.is_some() && caller.name.ends_with(GUEST_SUFFIX);
+    let title = api.brand().title;
+
+    html! {
+        header.top {
+            a.brand href="/" aria-label=(title.as_deref().unwrap_or("Watchfire")) {
+                (brand(api))
+            }
+            (navigation(api, request, indicators))
+            (indicators.lights)
+            span.fresh #link role="status" { "live" }
+            a.icon href="/search" data-dialog="find" aria-label="Search" title="Search (Ctrl K)" {
+                (icon("find", ""))
+            }
+            button.icon #theme aria-label="Toggle theme" { (icon("theme", "")) }
+            @if is_guest { a.btn.small href="/t/default/queue" { "All tenants" } }
+            a.icon href=(if is_guest { "/t/default/me" } else { "/me" })
+                aria-label={ "Signed in as " (caller.name) }
+                title={ (caller.name) ", " (caller.role) }
+            {
+                (icon("user", ""))
+            }
+        }
+    }
 }
 
 fn main(content: &PageContent) -> Markup {
@@ -312,6 +342,7 @@ fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Markup {
     let address = uri.path_and_query().map_or("/", |all| all.as_str());
     let (back, token) = address.split_once("done=").unwrap_or((address, ""));
     let done = api.history.confirmation(&caller.name, token);
+
     html! {
         div.toast #told role="status" hidden[done.is_none()] {
             @if let Some((message, can_undo)) = done {
@@ -332,9 +363,11 @@ pub(super) fn detached_banner(api: &Console) -> Markup {
     html! {
         div.lost #detached hidden[!api.control.is_detached()] role="status" {
             (icon("warn", ""))
-            p { b { "This region is detached." } " It shows only its own new findings. Triage and \
-                comments continue. Responses and other changes wait until it reaches the other \
-                regions." }
+            p {
+                b { "This region is detached." }
+                " It shows only its own new findings. Triage and comments continue. Responses and \
+                 other changes wait until it reaches the other regions."
+            }
         }
     }
 }

@@ -11,8 +11,9 @@ use models::retraining::message::LearningStatus;
 /// Renders the panels. There are none in standalone mode.
 pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
-    let (status, insights, new) =
+    let (status, insights, devices) =
         tokio::join!(cluster.retraining_status(), cluster.insights(), cluster.new_devices());
+
     let learning = html! {
         section.panel #learning aria-labelledby="learning-title" {
             header { h2 #learning-title { "Retraining" } }
@@ -22,60 +23,77 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
             }
         }
     };
+
     let drift = html! {
         section.panel #drift aria-labelledby="drift-title" {
             header { h2 #drift-title { "Drift and features" } }
             @match &insights {
                 Ok(insights) => div.body.stack {
                     p { (display::quality(insights)) }
-                    @for class in &insights.classes { (render_summary(display::drift(class))) }
+                    @for class in &insights.classes {
+                        @let (headline, details) = display::drift(class);
+                        (render_summary(&headline, &details))
+                    }
                 },
                 Err(error) => (error_state(Some(&error.to_string()))),
             }
         }
     };
-    let new = html! {
+
+    let devices = html! {
         section.panel #new-devices aria-labelledby="new-devices-title" {
-            header { h2 #new-devices-title { "New devices" }
-                span.more { "for information; not reported as findings" } }
-            @match &new {
-                Ok(new) => div.body.stack {
-                    @if new.devices.is_empty() { p.soft { "No new devices in the last day." } }
-                    @for device in display::new_devices(new) { (render_summary(device)) }
+            header {
+                h2 #new-devices-title { "New devices" }
+                span.more { "for information; not reported as findings" }
+            }
+            @match &devices {
+                Ok(devices) => div.body.stack {
+                    @if devices.devices.is_empty() { p.soft { "No new devices in the last day." } }
+                    @for (headline, details) in display::new_devices(devices) {
+                        (render_summary(&headline, &details))
+                    }
                 },
                 Err(error) => (error_state(Some(&error.to_string()))),
             }
         }
     };
-    vec![learning, drift, new]
+
+    vec![learning, drift, devices]
 }
 
 fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
-    let (can_write, state) = (request.can_write(Resource::Bundles), &status.state);
+    let can_write = request.can_write(Resource::Bundles);
+    let state = &status.state;
     let modes = [
         (LearningMode::On, "on", "Resume retraining"),
         (LearningMode::Pinned, "pinned", "Pin models (retrain, but do not roll out)"),
         (LearningMode::Paused, "paused", "Pause retraining"),
     ];
+
     html! {
         div.body.stack {
             div { @for line in display::status_lines(status) { p { (line) } } }
             form.acts method="post" action="/do/learning" {
                 input type="hidden" name="back" value="/models";
                 button.btn name="act" value="run" disabled[!can_write] { "Retrain now" }
-                @for (mode, value, title) in modes { @if mode != state.mode {
-                    button.btn name="act" value=(value) disabled[!can_write] { (title) }
-                } }
+                @for (mode, value, title) in modes {
+                    @if mode != state.mode {
+                        button.btn name="act" value=(value) disabled[!can_write] { (title) }
+                    }
+                }
             }
             @if let [last, earlier @ ..] = &state.cycles[..] {
                 h3 { (display::cycle_line(last)) }
-                @for class in &state.tried { (render_summary(display::class_result(class))) }
+                @for class in &state.tried {
+                    @let (headline, details) = display::class_result(class);
+                    (render_summary(&headline, &details))
+                }
                 @for cycle in earlier { p.soft { (display::cycle_line(cycle)) } }
             }
         }
     }
 }
 
-fn render_summary((line, details): (String, Vec<String>)) -> Markup {
-    html! { div { p { (line) } @for line in details { p.soft { (line) } } } }
+fn render_summary(headline: &str, details: &[String]) -> Markup {
+    html! { div { p { (headline) } @for line in details { p.soft { (line) } } } }
 }

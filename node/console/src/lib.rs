@@ -88,8 +88,15 @@ pub struct Console {
 impl Console {
     /// Creates the console for an API; pass this to `Api::with_frontend`.
     pub fn new(api: Arc<ApiState>) -> Self {
-        let (findings, sources, throughput, incidents, live, history) = Default::default();
-        Self { api, findings, sources, throughput, incidents, live, history }
+        Self {
+            api,
+            findings: Default::default(),
+            sources: Default::default(),
+            throughput: Default::default(),
+            incidents: Default::default(),
+            live: Default::default(),
+            history: Default::default(),
+        }
     }
 }
 
@@ -127,10 +134,12 @@ impl PageRequest {
             _ => (uri.path(), ""),
         };
         let &pages::Page { path: page, section, .. } = pages::find(path)?;
+
         let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(uri);
         let mut query = query.ok()?.0;
         // `done` selects a one-time toast and is not part of the page's content.
         query.remove("done");
+
         let is_personal =
             matches!(page, "/" | "/me" | "/incidents" | "/incidents/{id}" | "/threats/{id}")
                 || query.values().any(|value| value == "mine");
@@ -227,11 +236,13 @@ async fn serve_page(
     let Some(request) = PageRequest::from_uri(&uri, &caller, &headers) else {
         return layout::not_found(&headers);
     };
+
     // The page that confirms an action must show its result.
     let token = uri.query().and_then(|query| query.split_once("done="));
     if token.is_some_and(|(_, token)| api.history.confirmation(&caller.name, token).is_some()) {
         api.findings.invalidate();
     }
+
     let (indicators, content) =
         tokio::join!(overview::status_indicators(&api), pages::render(&api, &request));
     layout::page(&api, &request, &caller, &headers, &uri, &indicators, &content)

@@ -43,14 +43,15 @@ pub struct LivePages(Mutex<BTreeMap<PageRequest, Weak<LivePage>>>);
 impl LivePages {
     /// Joins the viewers of a page. The first viewer starts its render loop.
     fn join(&self, api: &Arc<Console>, request: PageRequest) -> Arc<LivePage> {
-        let mut all = lock(&self.0);
-        if let Some(live_page) = all.get(&request).and_then(Weak::upgrade) {
+        let mut pages = lock(&self.0);
+        if let Some(live_page) = pages.get(&request).and_then(Weak::upgrade) {
             return live_page;
         }
-        all.retain(|_, live_page| live_page.strong_count() > 0);
+
+        pages.retain(|_, live_page| live_page.strong_count() > 0);
         let live_page = Arc::new(LivePage(watch::Sender::default()));
         tokio::spawn(render_loop(Arc::downgrade(api), Arc::downgrade(&live_page), request.clone()));
-        all.insert(request, Arc::downgrade(&live_page));
+        pages.insert(request, Arc::downgrade(&live_page));
         live_page
     }
 }
@@ -73,6 +74,7 @@ fn collect_fragments(
 async fn render_loop(api: Weak<Console>, live_page: Weak<LivePage>, request: PageRequest) {
     let Some(mut changes) = api.upgrade().map(|api| api.findings.subscribe()) else { return };
     loop {
+        // The block drops the strong references before the wait, so that the page can go away.
         {
             let (Some(api), Some(live_page)) = (api.upgrade(), live_page.upgrade()) else { return };
             changes.mark_unchanged();
@@ -85,6 +87,7 @@ async fn render_loop(api: Weak<Console>, live_page: Weak<LivePage>, request: Pag
                 differs
             });
         }
+
         sleep(MIN_RENDER_INTERVAL).await;
         // Render again on either a change or a timeout.
         let _changed = timeout(POLL_INTERVAL, changes.changed()).await.is_ok();
@@ -122,6 +125,7 @@ pub async fn stream_page(
     if request.page == "/threats" {
         request.query.remove("on");
     }
+
     let Ok(permit) = api.acquire_stream_permit() else {
         return StatusCode::SERVICE_UNAVAILABLE.into_response();
     };
@@ -143,6 +147,7 @@ async fn next_event(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
         if !tab.api.can_read(&tab.credentials) {
             return None;
         }
+
         let fragments = Arc::clone(&tab.updates.borrow_and_update());
         let new = fragments.iter().filter(|fragment| !tab.sent.contains(fragment));
         // SSE treats a carriage return as a line break.
@@ -151,6 +156,7 @@ async fn next_event(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
         if !text.is_empty() {
             return Some((Ok(Event::default().event("patch").data(text)), tab));
         }
+
         tokio::select! {
             changed = tab.updates.changed() => changed.ok()?,
             () = tab.api.hub.closed() => return None,

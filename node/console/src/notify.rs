@@ -24,21 +24,28 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         Some(cluster) => tokio::join!(cluster.channels(), cluster.deliveries()),
         None => (Ok(Default::default()), Ok(Default::default())),
     };
+
     let count = channels.as_ref().map_or(0, |(all, _)| all.len() as u64);
-    let failing =
-        channels.iter().flat_map(|(all, _)| all).filter(|one| delivery_error(one).is_some());
+    let failing = channels
+        .iter()
+        .flat_map(|(all, _)| all)
+        .filter(|channel| delivery_error(channel).is_some());
     let headline = match (count, failing.count() as u64) {
         (0, _) => "No notification channels".to_owned(),
         (count, 0) => plural(count, "notification channel", "notification channels"),
         (_, bad) => plural(bad, "channel is failing", "channels are failing"),
     };
+
     let head = html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Chat and paging channels get one notification per incident; webhooks and \
-                      SIEMs get every change to a finding. Failed deliveries are retried." }
+            p.lede {
+                "Chat and paging channels get one notification per incident; webhooks and SIEMs \
+                 get every change to a finding. Failed deliveries are retried."
+            }
         } }
     };
+
     PageContent {
         title: "Notifications".into(),
         class: "incident",
@@ -61,41 +68,63 @@ fn list(
         Ok((all, _)) => all,
         Err(error) => return error_panel("targets", Some(&error.to_string())),
     };
+
     html! {
         section.panel #targets aria-label="Notification channels" {
-            @if all.is_empty() { (empty_state("user", "", "No notification channels", &html! {
-                "Add one here, or see " code { "watchfire notify add --help" } })) }
-            @else { div.scroll { table.cards.labelled {
-                thead { tr { th scope="col" { "Channel" } th scope="col" { "Severity" }
-                    th scope="col" { "Status" } th scope="col" { "Last delivery" } th {} } }
-                tbody #target-rows data-hold { @for one in &all { (row(request, one)) } }
-            } } }
+            @if all.is_empty() {
+                (empty_state(
+                    "user",
+                    "",
+                    "No notification channels",
+                    &html! { "Add one here, or see " code { "watchfire notify add --help" } },
+                ))
+            } @else {
+                div.scroll { table.cards.labelled {
+                    thead { tr {
+                        th scope="col" { "Channel" } th scope="col" { "Severity" }
+                        th scope="col" { "Status" } th scope="col" { "Last delivery" } th {}
+                    } }
+                    tbody #target-rows data-hold {
+                        @for channel in &all { (row(request, channel)) }
+                    }
+                } }
+            }
         }
     }
 }
 
-fn row(request: &PageRequest, one: &ChannelView) -> Markup {
+fn row(request: &PageRequest, channel: &ChannelView) -> Markup {
     let can_write = request.can_write(Resource::Playbooks);
-    let status = one.status.clone().unwrap_or_default();
-    let min_severity = one.filter.severity.map_or_else(|| "all".into(), severity_name);
+    let status = channel.status.clone().unwrap_or_default();
+    let min_severity = channel.filter.severity.map_or_else(|| "all".into(), severity_name);
+
     html! {
-        tr id={ "target-" (one.name) } tabindex="-1" data-row {
-            th scope="row" { b { (one.name) } " "
-                span.soft { (one.kind) ", " (visible(&one.destination)) } }
-            td data-label="Severity" { (min_severity)
-                @if one.filter.severity.is_some_and(|s| s < Severity::Critical) { " and above" } }
-            td data-label="Status" { @match &status.problem {
-                _ if one.paused => "Paused",
-                Some(error) => { (icon("bad", "bad")) " " (visible(error)) }
-                None if status.waiting > 0 => { (status.waiting) " queued" }
-                None => { (icon("ok", "ok")) span.sr { "healthy" } }
-            } }
+        tr id={ "target-" (channel.name) } tabindex="-1" data-row {
+            th scope="row" {
+                b { (channel.name) } " "
+                span.soft { (channel.kind) ", " (visible(&channel.destination)) }
+            }
+            td data-label="Severity" {
+                (min_severity)
+                @if channel.filter.severity.is_some_and(|level| level < Severity::Critical) {
+                    " and above"
+                }
+            }
+            td data-label="Status" {
+                @match &status.problem {
+                    _ if channel.paused => "Paused",
+                    Some(error) => { (icon("bad", "bad")) " " (visible(error)) }
+                    None if status.waiting > 0 => { (status.waiting) " queued" }
+                    None => { (icon("ok", "ok")) span.sr { "healthy" } }
+                }
+            }
             td data-label="Last delivery" { (status.last.unwrap_or_else(|| "–".into())) }
+
             td { form.acts method="post" action="/do/notify" {
                 input type="hidden" name="back" value="/notify";
-                input type="hidden" name="name" value=(one.name);
+                input type="hidden" name="name" value=(channel.name);
                 button.btn.small name="act" value="test" disabled[!can_write] { "Test" }
-                @let label = if one.paused { "Resume" } else { "Pause" };
+                @let label = if channel.paused { "Resume" } else { "Pause" };
                 @let act = label.to_lowercase();
                 button.btn.small name="act" value=(act) disabled[!can_write] { (label) }
                 button.btn.small name="act" value="remove" disabled[!can_write] { "Remove" }
@@ -109,20 +138,29 @@ fn delivery_log(messages: Result<(Vec<DeliveryLogEntry>, UnreachableNodes), Erro
     html! {
         section.panel #sent aria-labelledby="sent-title" {
             header { h2 #sent-title { "Deliveries" } span.more { "newest first" } }
-            @if all.is_empty() { p.none { "No deliveries yet." } }
-            @else { div.scroll { table.cards.labelled { tbody #sent-rows data-hold {
-                @for one in all.iter().rev().take(MAX_DELIVERIES) {
-                    tr id={ "m-" (one.channel) (one.id) (one.at) } {
-                    td.num { (one.at) } td data-label="Channel" { (one.channel) }
-                    td { (visible(&one.summary)) }
-                    td data-label="Outcome" { @match one.outcome {
-                        DeliveryOutcome::Sent => "sent",
-                        DeliveryOutcome::Refused => b.bad { "rejected" },
-                        DeliveryOutcome::Failed => b.warn { "retried" },
-                    } @if let Some(error) = &one.reason { " " span.soft { (visible(error)) } } }
+
+            @if all.is_empty() {
+                p.none { "No deliveries yet." }
+            } @else {
+                div.scroll { table.cards.labelled { tbody #sent-rows data-hold {
+                    @for delivery in all.iter().rev().take(MAX_DELIVERIES) {
+                        tr id={ "m-" (delivery.channel) (delivery.id) (delivery.at) } {
+                            td.num { (delivery.at) } td data-label="Channel" { (delivery.channel) }
+                            td { (visible(&delivery.summary)) }
+                            td data-label="Outcome" {
+                                @match delivery.outcome {
+                                    DeliveryOutcome::Sent => "sent",
+                                    DeliveryOutcome::Refused => b.bad { "rejected" },
+                                    DeliveryOutcome::Failed => b.warn { "retried" },
+                                }
+                                @if let Some(error) = &delivery.reason {
+                                    " " span.soft { (visible(error)) }
+                                }
+                            }
+                        }
                     }
-                }
-            } } } }
+                } } }
+            }
         }
     }
 }
@@ -132,26 +170,45 @@ fn add_form(request: &PageRequest) -> Markup {
     html! {
         section.panel #add aria-labelledby="add-title" {
             header { h2 #add-title { "Add a channel" } }
+
             form.body.stack method="post" action="/do/notify" {
                 input type="hidden" name="back" value="/notify";
-                div.seg role="radiogroup" aria-label="Type" { @for (kind, name) in KINDS {
-                    label { input type="radio" name="kind" value=(kind) required; (name) }
-                } }
-                label.field { span { "Name (for example, soc)" }
-                    input name="name" required pattern="[a-z0-9_\\-]{1,64}" autocomplete="off"; }
-                label.field { span { "Webhook URL or PagerDuty integration key" }
-                    input name="secret" type="password" required autocomplete="off"; }
-                label.field { span { "Minimum severity" } select name="severity" {
-                    @for one in [Severity::Medium, Severity::High, Severity::Critical] {
-                        option value=(severity_name(one)) { (one.name()) } }
-                } }
-                label { input type="checkbox" name="internal" value="true";
-                    " Allow private network addresses" }
-                p.soft { "For mail, Jira, signed webhooks and SIEMs, see "
-                    code { "watchfire notify add --help" } }
+                div.seg role="radiogroup" aria-label="Type" {
+                    @for (kind, name) in KINDS {
+                        label { input type="radio" name="kind" value=(kind) required; (name) }
+                    }
+                }
+                label.field {
+                    span { "Name (for example, soc)" }
+                    input name="name" required pattern="[a-z0-9_\\-]{1,64}" autocomplete="off";
+                }
+                label.field {
+                    span { "Webhook URL or PagerDuty integration key" }
+                    input name="secret" type="password" required autocomplete="off";
+                }
+                label.field {
+                    span { "Minimum severity" }
+                    select name="severity" {
+                        @for severity in [Severity::Medium, Severity::High, Severity::Critical] {
+                            option value=(severity_name(severity)) { (severity.name()) }
+                        }
+                    }
+                }
+                label {
+                    input type="checkbox" name="internal" value="true";
+                    " Allow private network addresses"
+                }
+                p.soft {
+                    "For mail, Jira, signed webhooks and SIEMs, see "
+                    code { "watchfire notify add --help" }
+                }
                 div.acts { button.btn.main name="act" value="add" disabled[!can_write] { "Add" } }
-                @if !can_write { p.soft { "Your role " (request.role)
-                    " lacks permission; ask a detection engineer." } }
+                @if !can_write {
+                    p.soft {
+                        "Your role " (request.role)
+                        " lacks permission; ask a detection engineer."
+                    }
+                }
             }
         }
     }

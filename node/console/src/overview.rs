@@ -1,7 +1,7 @@
 //! The overview page: the work queue and overall health.
 
 use super::attention::{SystemProblem, WorkQueue, system_problems};
-use super::cluster_cache::Cached;
+use super::cluster_cache::{Cached, MeasuredForecasts};
 use super::forecast::last_day_total;
 use super::layout::Indicators;
 use super::plot::{self, ChartSize};
@@ -10,9 +10,7 @@ use super::widgets::{age_indicator, error_state, freshness, icon, time_tag, yes_
 use super::{Console, PageContent, PageRequest, changes};
 use admin::actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, RegionsStatus};
-use datapath::forecast_client::ForecastResponse as Forecasts;
 use domain::Timestamp;
-use forecast::skill::Skills;
 use forecast::{Measure, Outlook};
 use maud::{Markup, html};
 use report::summary::describe_open;
@@ -33,13 +31,18 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         api.health(),
         api.outlooks()
     );
-    let (now, wall) = (api.now(), api.wall());
+    let now = api.now();
+    let wall = api.wall();
+
     let mut problems = system_problems(&survey, &actors, &health, wall);
-    problems.extend(approvals.error.map(|error| SystemProblem::load_failure("responses", &error)));
+    if let Some(error) = &approvals.error {
+        problems.push(SystemProblem::load_failure("responses", error));
+    }
     let snapshot = snapshot.unwrap_or_else(|error| {
         problems.push(SystemProblem::load_failure("incidents", &error.to_string()));
         Default::default()
     });
+
     let approvals = approvals.value.unwrap_or_default();
     let queue = WorkQueue {
         approvals: &approvals,
@@ -47,13 +50,15 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         targets: api.response_targets,
         problems,
     };
+
     let rates = api.throughput.rates(&actors);
     let mut right = Vec::new();
     if api.findings().cluster().is_some() {
-        right.push(events(&rates, &api.throughput.recent(now), &actors, &outlooks, (now, wall)));
+        right.push(events(&rates, &api.throughput.recent(now), &actors, &outlooks, now, wall));
         right.push(regions(&survey, &rates, now));
     }
     right.push(recent_changes(api, wall));
+
     PageContent {
         title: match queue.total() {
             0 => "Overview".into(),
@@ -76,27 +81,35 @@ fn head(
         0 => "Nothing needs attention".to_owned(),
         count => format!("{} attention", plural(count, "item needs", "items need")),
     };
-    let (approvals, problems) = (queue.approvals.total as u64, queue.problems.len() as u64);
+
+    let approvals = queue.approvals.total as u64;
+    let problems = queue.problems.len() as u64;
     let assignees = queue.incidents.queue().flat_map(|incident| &incident.assignees);
     let own = assignees.filter(|name| request.user.as_ref() == Some(name)).count() as u64;
+
     html! {
         div.head #head {
             div {
                 h1 { (headline) }
+
                 p.lede {
                     @if queue.total() > 0 {
                         @if approvals > 0 {
                             (plural(approvals, "pending approval", "pending approvals")) ", "
-                        } @else if queue.incidents.open().next().is_none() { "There are " }
+                        } @else if queue.incidents.open().next().is_none() {
+                            "There are "
+                        }
                         (describe_open(queue.incidents))
                         // Problems come last in the queue, which can be off the screen.
                         @if let Some(first) = queue.problems.first() {
-                            " and " a href={ "#" (first.id) } {
+                            " and "
+                            a href={ "#" (first.id) } {
                                 b { (plural(problems, "system problem", "system problems")) }
                             }
                         }
                         ". "
                     }
+
                     @if own > 0 {
                         a #mine href="/incidents?view=mine" {
                             b { (plural(own, "incident is", "incidents are")) " assigned to you" }
@@ -104,12 +117,14 @@ fn head(
                         ". "
                     }
                     @if let Some(survey) = &survey.value { (summary(&survey.regions)) }
-                    @if is_standalone { "Showing the results of a standalone run." }
-                    @else if queue.incidents.incidents.is_empty() {
+                    @if is_standalone {
+                        "Showing the results of a standalone run."
+                    } @else if queue.incidents.incidents.is_empty() {
                         "To analyze logs, run " code { "watchfire send PATH" } "."
                     }
                 }
             }
+
             @if let Some(survey) = &survey.value { (health_summary(&survey.regions)) }
         }
     }
@@ -118,8 +133,11 @@ fn head(
 fn summary(regions: &RegionsStatus) -> Markup {
     let not_serving = failing_regions(regions, |region| region.serving);
     html! {
-        @if not_serving.is_empty() { "Detection is running in every region. " }
-        @else { "Events are waiting: workloads are down in " b { (not_serving) } ". " }
+        @if not_serving.is_empty() {
+            "Detection is running in every region. "
+        } @else {
+            "Events are waiting: workloads are down in " b { (not_serving) } ". "
+        }
     }
 }
 
@@ -133,12 +151,13 @@ fn failing_regions(
 }
 
 fn health_summary(regions: &RegionsStatus) -> Markup {
-    let (serving, durable) =
-        (failing_regions(regions, |r| r.serving), failing_regions(regions, |r| r.durable));
+    let not_serving = failing_regions(regions, |region| region.serving);
+    let not_durable = failing_regions(regions, |region| region.durable);
     let unserved = regions.workloads.values().filter(|workload| !workload.served).count() as u64;
     let workloads = regions.workloads.len() as u64;
     let has_peers = regions.regions.values().flat_map(|region| &region.nodes).count() > 1;
     let stored = if has_peers { "Results are replicated" } else { "Results are on one node only" };
+
     let light = |name: &str, failing: &str, healthy: String, unhealthy: String| {
         let class = if failing.is_empty() { "light ok" } else { "light bad" };
         html! {
@@ -149,13 +168,16 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
             }
         }
     };
+
     html! {
         div.health {
-            (light("Serving", &serving,
+            (light(
+                "Serving",
+                &not_serving,
                 format!("All {} are running", plural(workloads, "workload", "workloads")),
-                format!("{} not running on any node", plural(unserved, "workload", "workloads"))))
-            (light("Durable", &durable, stored.into(),
-                "Too few nodes are reachable".into()))
+                format!("{} not running on any node", plural(unserved, "workload", "workloads")),
+            ))
+            (light("Durable", &not_durable, stored.into(), "Too few nodes are reachable".into()))
         }
     }
 }
@@ -164,17 +186,22 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
 pub async fn status_indicators(api: &Console) -> Indicators {
     let (survey, snapshot, approvals) =
         tokio::join!(api.survey(), api.finding_snapshot(), api.pending_approvals());
-    let (serving, durable) = match &survey.value {
+    let (not_serving, not_durable) = match &survey.value {
         Some(survey) => {
             let regions = &survey.regions;
-            (failing_regions(regions, |r| r.serving), failing_regions(regions, |r| r.durable))
+            (
+                failing_regions(regions, |region| region.serving),
+                failing_regions(regions, |region| region.durable),
+            )
         }
         None => {
             let (serving, durable) = api.control.health();
-            let word = |is: bool| if is { String::new() } else { "this node".to_owned() };
+            let word =
+                |is_healthy: bool| if is_healthy { String::new() } else { "this node".to_owned() };
             (word(serving), word(durable))
         }
     };
+
     let light = |name: &str, failing: &str| {
         let level = if failing.is_empty() { "ok" } else { "bad" };
         html! {
@@ -186,8 +213,11 @@ pub async fn status_indicators(api: &Console) -> Indicators {
     };
     let place = api.findings().cluster().map(|_| "/cluster");
     let lights = html! {
-        a.lights #lights href=[place] { (light("Serving", &serving)) (light("Durable", &durable)) }
+        a.lights #lights href=[place] {
+            (light("Serving", &not_serving)) (light("Durable", &not_durable))
+        }
     };
+
     Indicators {
         lights,
         open_incidents: snapshot.map_or(0, |snapshot| snapshot.records.queue().count()),
@@ -196,38 +226,39 @@ pub async fn status_indicators(api: &Console) -> Indicators {
 }
 
 /// Returns the forecast of total event volume.
-fn event_outlook(outlooks: &Cached<(Forecasts, Skills)>) -> Option<&Outlook> {
-    outlooks
-        .value
-        .as_ref()?
-        .0
-        .outlooks
-        .iter()
-        .find(|it| it.subject.measure == Measure::Events(None))
+fn event_outlook(outlooks: &Cached<MeasuredForecasts>) -> Option<&Outlook> {
+    let forecasts = &outlooks.value.as_ref()?.forecasts;
+    forecasts.outlooks.iter().find(|outlook| outlook.subject.measure == Measure::Events(None))
 }
 
 fn events(
     rates: &BTreeMap<String, NodeRate>,
     recent: &[(f64, f64)],
     actors: &Cached<Vec<NodeActors>>,
-    outlooks: &Cached<(Forecasts, Skills)>,
-    (now, wall): (Duration, Timestamp),
+    outlooks: &Cached<MeasuredForecasts>,
+    now: Duration,
+    wall: Timestamp,
 ) -> Markup {
     let sum = |field: fn(&NodeRate) -> f64| rates.values().map(field).sum::<f64>().round() as u64;
     let format_rate = |value: u64| if rates.is_empty() { "–".to_owned() } else { number(value) };
-    let all =
-        actors.value.iter().flat_map(|nodes| nodes.iter().filter_map(|n| n.actors.as_ref().ok()));
+    let all = actors
+        .value
+        .iter()
+        .flat_map(|nodes| nodes.iter().filter_map(|node| node.actors.as_ref().ok()));
     let waiting = all.flatten().filter_map(|actor| Some(actor.mailbox?.depth)).sum::<u64>();
     let load = event_outlook(outlooks).filter(|load| !load.series.is_empty());
     let day = load.map(last_day_total);
+
     html! {
         section.panel #events aria-labelledby="events-title" {
             header { h2 #events-title { "Event volume" } (freshness(actors, now)) }
             div.body {
                 dl.figures {
                     div { dt { "Events/s" } dd { (format_rate(sum(|rate| rate.events))) } }
-                    div { dt { "Flagged/min" }
-                        dd { (format_rate(sum(|rate| rate.flagged))) } }
+                    div {
+                        dt { "Flagged/min" }
+                        dd { (format_rate(sum(|rate| rate.flagged))) }
+                    }
                     div { dt { "Queued messages" } dd { (number(waiting)) } }
                     div { dt { "Last 24 h" } dd { (day.map_or("–".into(), number)) } }
                 }
@@ -248,9 +279,9 @@ fn squares(region: &admin::RegionStatus) -> Markup {
     let healthy = region.nodes.values().filter(|node| node.reachable).count();
     html! {
         svg.nodes width=(width) height="9" aria-hidden="true" {
-            @for (n, node) in region.nodes.values().enumerate() {
-                rect class=(if node.reachable { "v" } else { "off" }) x=(format!("{}.5", n * 11))
-                    y=".5" width="8" height="8" rx="1.5" {}
+            @for (index, node) in region.nodes.values().enumerate() {
+                rect class=(if node.reachable { "v" } else { "off" })
+                    x=(format!("{}.5", index * 11)) y=".5" width="8" height="8" rx="1.5" {}
             }
         }
         span.sr { (healthy) " of " (region.nodes.len()) " reachable" }
@@ -266,12 +297,14 @@ fn regions(
         let all = region.nodes.keys().filter_map(|name| Some(rates.get(name)?.events));
         all.sum::<f64>().round() as u64
     };
+
     html! {
         section.panel #regions aria-labelledby="regions-title" {
             header {
                 h2 #regions-title { "Regions" } (freshness(survey, now))
                 a.more href="/cluster" { "Cluster" }
             }
+
             @match &survey.value {
                 None => { (error_state(survey.error.as_deref())) }
                 Some(survey) => {
@@ -281,13 +314,17 @@ fn regions(
                             th scope="col" { "Serving" } th scope="col" { "Durable" }
                             th.r scope="col" { "Events/s" }
                         } }
-                        tbody { @for (name, region) in &survey.regions.regions { tr {
-                            th scope="row" { b { (name) } }
-                            td { (squares(region)) }
-                            td { (yes_no(region.serving)) }
-                            td { (yes_no(region.durable)) }
-                            td.r { (number(rate(region))) }
-                        } } }
+                        tbody {
+                            @for (name, region) in &survey.regions.regions {
+                                tr {
+                                    th scope="row" { b { (name) } }
+                                    td { (squares(region)) }
+                                    td { (yes_no(region.serving)) }
+                                    td { (yes_no(region.durable)) }
+                                    td.r { (number(rate(region))) }
+                                }
+                            }
+                        }
                     }
                 }
             }
@@ -301,10 +338,11 @@ fn recent_changes(api: &Console, now: Timestamp) -> Markup {
             log.audit().after(log.audit().count().saturating_sub(MAX_CHANGES as u64));
         changes::outcomes(entries.collect(), |(_, entry, _)| entry)
             .into_iter()
-            .map(|(number, it, _)| (number, it.at, it.actor.clone(), changes::describe(it)))
+            .map(|(number, entry, _)| (number, entry.clone()))
             .collect::<Vec<_>>()
     });
     let last = last.unwrap_or_default();
+
     html! {
         section.panel #changes aria-labelledby="changes-title" {
             header {
@@ -314,10 +352,10 @@ fn recent_changes(api: &Console, now: Timestamp) -> Markup {
             }
             @if last.is_empty() { p.none { "No changes yet." } }
             ol.log {
-                @for (number, at, user, description) in last.iter().rev() {
+                @for (number, entry) in last.iter().rev() {
                     li id={ "change-" (number) } {
-                        (time_tag(*at, now))
-                        p { b { (visible(user)) } " " (visible(description)) }
+                        (time_tag(entry.at, now))
+                        p { b { (visible(&entry.actor)) } " " (visible(&changes::describe(entry))) }
                     }
                 }
             }

@@ -47,6 +47,7 @@ fn list(store: &ParserStore) -> PageContent {
             }
         } }
     };
+
     let table = html! {
         section.panel #parsers aria-label="Parsers" {
             div.scroll { table.cards.labelled {
@@ -77,6 +78,7 @@ fn definition(store: &ParserStore, name: &str) -> PageContent {
         (None, Some((_, yaml))) => ("Built in. Add a parser of this name to replace it.", *yaml),
         (None, None) => ("There is no parser of this name.", ""),
     };
+
     let head = html! {
         div.head #head { div {
             p.path { a href="/parsers" { "Parsers" } }

@@ -16,11 +16,13 @@ pub fn peer_consoles(api: &Console, headers: &HeaderMap) -> Vec<(String, String)
         Some((name, port)) if !port.ends_with(']') => (name, port),
         _ => (own_host, if api.is_secure() { "443" } else { "80" }),
     };
+
     // The host ends up in the page's CSP, so reject anything unusual.
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-.[]:".contains(c);
     if !own_host.chars().all(is_plain) {
         return Vec::new();
     }
+
     let members = api.control.read(|log| {
         let present = log.nodes().members().values().filter(|node| node.admitted);
         present.map(|node| (node.name.to_string(), node.address.to_string())).collect::<Vec<_>>()
@@ -34,6 +36,7 @@ pub fn peer_consoles(api: &Console, headers: &HeaderMap) -> Vec<(String, String)
         let default_address = ApiConfig::default().address(address).ok()??;
         is_loopback.then(|| format!("http://{name}:{}", default_address.port()))
     };
+
     let all = members.unwrap_or_default().into_iter();
     all.filter_map(|(node, address)| Some((node, origin(&address)?)))
         .filter(|(_, origin)| origin.split_once("://").is_none_or(|(_, host)| host != own_host))

@@ -16,10 +16,11 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
     let cached = api.rollouts().await;
     let list = match &cached.value {
-        Some(all) => list(request, all, &freshness(&cached, api.now())),
+        Some(rollouts) => list(request, rollouts, &freshness(&cached, api.now())),
         None => error_panel("playbooks", cached.error.as_deref()),
     };
-    let count = cached.value.as_ref().map_or(0, |all| all.latest.playbooks.len() as u64);
+
+    let count = cached.value.as_ref().map_or(0, |rollouts| rollouts.latest.playbooks.len() as u64);
     let headline = match count {
         0 => "No playbooks".to_owned(),
         count => plural(count, "playbook", "playbooks"),
@@ -27,54 +28,84 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let head = html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "Response playbooks in CACAO 2.0 format, versioned and stored on all nodes. "
-                a href="/responses" { "View runs" } }
+            p.lede {
+                "Response playbooks in CACAO 2.0 format, versioned and stored on all nodes. "
+                a href="/responses" { "View runs" }
+            }
         } }
     };
     PageContent::single_column("Playbooks", head, vec![list])
 }
 
-fn list(request: &PageRequest, all: &Rollouts, fresh: &Markup) -> Markup {
-    let known = &all.latest.playbooks;
+fn list(request: &PageRequest, rollouts: &Rollouts, fresh: &Markup) -> Markup {
+    let known = &rollouts.latest.playbooks;
     html! {
         section.panel #playbooks aria-labelledby="playbooks-title" {
             header { h2 #playbooks-title { "By name" } (fresh) }
-            @if known.is_empty() { (empty_state("act", "", "No published playbooks", &html! {
-                "Publish one: " code { "watchfire playbook publish FILE" } })) }
-            @else { div.scroll { table.cards {
-                thead { tr { th scope="col" { "Playbook" } th scope="col" { "Active" }
-                    th scope="col" { "Versions" } th scope="col" { span.sr { "Actions" } } } }
-                tbody #playbook-rows data-hold { @for (name, playbook) in known {
-                    (row(request, name, playbook))
+
+            @if known.is_empty() {
+                (empty_state(
+                    "act",
+                    "",
+                    "No published playbooks",
+                    &html! { "Publish one: " code { "watchfire playbook publish FILE" } },
+                ))
+            } @else {
+                div.scroll { table.cards {
+                    thead { tr {
+                        th scope="col" { "Playbook" } th scope="col" { "Active" }
+                        th scope="col" { "Versions" } th scope="col" { span.sr { "Actions" } }
+                    } }
+                    tbody #playbook-rows data-hold {
+                        @for (name, playbook) in known {
+                            (row(request, name, playbook))
+                        }
+                    }
                 } }
-            } } }
+            }
         }
     }
 }
 
 fn row(request: &PageRequest, name: &str, playbook: &PlaybookView) -> Markup {
     let can_write = request.can_write(Resource::Playbooks);
-    let others = || playbook.versions.keys().rev().filter(|one| playbook.active != Some(**one));
+    let others =
+        || playbook.versions.keys().rev().filter(|version| playbook.active != Some(**version));
+
     html! {
         tr id={ "playbook-" (name) } tabindex="-1" data-row {
             th scope="row" { a href={ "/playbooks?name=" (url_encode(name)) } { (visible(name)) } }
-            td { @match playbook.active {
-                Some(version) => { "version " (version) }
-                None => { span.soft { "none" } }
-            } }
-            td { @for (version, hash) in playbook.versions.iter().rev() {
-                span title=(hash) { (version) } " "
-            } }
-            td { @if others().next().is_some() { details { summary { "Activate" }
-                form.stack method="post" action="/do/playbook" {
-                    input type="hidden" name="back" value="/playbooks";
-                    input type="hidden" name="name" value=(name);
-                    label.field { span { "Version" } select name="version" {
-                        @for version in others() { option { (version) } } } }
-                    (reason_field("tested last week"))
-                    div.acts { button.btn.main disabled[!can_write] { "Activate" } }
+            td {
+                @match playbook.active {
+                    Some(version) => { "version " (version) }
+                    None => { span.soft { "none" } }
                 }
-            } } }
+            }
+            td {
+                @for (version, hash) in playbook.versions.iter().rev() {
+                    span title=(hash) { (version) } " "
+                }
+            }
+
+            td {
+                @if others().next().is_some() {
+                    details {
+                        summary { "Activate" }
+                        form.stack method="post" action="/do/playbook" {
+                            input type="hidden" name="back" value="/playbooks";
+                            input type="hidden" name="name" value=(name);
+                            label.field {
+                                span { "Version" }
+                                select name="version" {
+                                    @for version in others() { option { (version) } }
+                                }
+                            }
+                            (reason_field("tested last week"))
+                            div.acts { button.btn.main disabled[!can_write] { "Activate" } }
+                        }
+                    }
+                }
+            }
         }
     }
 }
@@ -90,6 +121,7 @@ fn content(name: &str, outline: Result<PlaybookOutline, admin::Error>) -> PageCo
             }
         } }
     };
+
     let steps = match &outline {
         Err(error) => error_panel("steps", Some(&error.to_string())),
         Ok(PlaybookOutline { steps, .. }) => html! {

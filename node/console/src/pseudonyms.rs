@@ -15,22 +15,28 @@ use std::sync::Arc;
 
 pub async fn page(
     State(api): State<Arc<Console>>,
-    (Extension(caller), Extension(routes)): (Extension<AuthenticatedCaller>, Extension<ApiRouter>),
-    (method, headers, Query(query)): (Method, HeaderMap, Query<PseudonymQuery>),
+    Extension(caller): Extension<AuthenticatedCaller>,
+    Extension(routes): Extension<ApiRouter>,
+    method: Method,
+    headers: HeaderMap,
+    Query(query): Query<PseudonymQuery>,
     axum::Form(fields): axum::Form<Vec<(String, String)>>,
 ) -> Result<Html<String>, Problem> {
-    let (form, mut revealed) = (Form(fields), None);
+    let form = Form(fields);
+    let mut revealed = None;
     if let Some(pseudonym) = form.get("pseudonym").filter(|_| method == Method::POST) {
         let path = format!("/api/v1/pseudonyms/{}/reveal", url_encode(pseudonym));
         let call = ApiCall::new("POST", path, serde_json::json!({ "reason": form.get("reason") }));
         let response = call_api(&routes, &headers, call).await;
-        revealed = Some(match response.status().is_success() {
-            true => Ok(format!("{pseudonym} is {}", json_body(response).await["name"])),
-            false => Err(error_detail(response).await),
+        revealed = Some(if response.status().is_success() {
+            Ok(format!("{pseudonym} is {}", json_body(response).await["name"]))
+        } else {
+            Err(error_detail(response).await)
         });
     }
-    let (incidents, PseudonymQuery { closed, offset }) =
-        (api.pseudonymous_incidents(&query).await?, query);
+
+    let incidents = api.pseudonymous_incidents(&query).await?;
+    let PseudonymQuery { closed, offset } = query;
     let may_reveal = caller.role.writes().contains(&Resource::Threats);
     let page = PseudonymPage { incidents, closed, offset, may_reveal, revealed };
     Ok(Html(layout::bare_page("Incidents", &headers, &page.render()).into_string()))

@@ -9,6 +9,7 @@ pub fn plan(form: &Form) -> ActionPlan {
     let call =
         |method, path: &str, body| ApiCall::new(method, format!("/api/v1/responses{path}"), body);
     let run = || form.get("run").map(url_encode).ok_or("select a run");
+
     match form.get("act").unwrap_or_default() {
         "run" => {
             let playbook = form.get("playbook").ok_or("select a playbook")?;
@@ -24,8 +25,8 @@ pub fn plan(form: &Form) -> ActionPlan {
             call("POST", &format!("/{}/undo", run()?), Value::Null).confirmed_by("Undo started")
         }
         answer => {
-            let (question, reason) =
-                (form.get("question"), form.get("reason").map_or("", str::trim));
+            let question = form.get("question");
+            let reason = form.get("reason").map_or("", str::trim);
             let body = json!({ "question": question, "answer": answer, "reason": reason });
             call("POST", &format!("/{}/answers", run()?), body).confirmed_by("Decision recorded")
         }

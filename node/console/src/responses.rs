@@ -36,32 +36,32 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         let list = list(request, Some(&error), &[], &[], now);
         return PageContent::single_column("Responses", head(request, NONE_ACTIVE), vec![list]);
     };
+
     let runs = cluster.runs().await.map_err(|error| error.to_string());
     let mut all: Vec<&RunSummary> = runs.iter().flatten().collect();
     all.sort_by_key(|run| (run.status != "waiting", !is_open(run)));
     let open = all.iter().filter(|run| is_open(run)).count();
     let waiting = all.iter().filter(|run| run.status == "waiting").count();
     let in_effect = count_in_effect(api, now);
+
     // The URL may select a single run.
     let selected = request.param("run");
     all.retain(|run| selected.is_empty() || run.id == selected);
     let details = all.iter().take(MAX_DETAILED_RUNS).map(|run| cluster.get_run(&run.id));
     let details: Vec<RunDetail> = join_all(details).await.into_iter().flatten().collect();
     all.retain(|run| details.iter().all(|shown| shown.summary.id != run.id));
+
     let stopped = cluster.are_responses_stopped().await.unwrap_or(false);
-    let headline = match (open, waiting) {
-        _ if stopped => "All responses are stopped".to_owned(),
-        (0, _) if in_effect > 0 => {
-            format!("{} in effect", plural(in_effect, "response", "responses"))
-        }
-        (0, _) => NONE_ACTIVE.to_owned(),
-        (open, 0) => format!("{} in progress", plural(open as u64, "response", "responses")),
-        (_, waiting) => {
-            format!("{} approval", plural(waiting as u64, "response awaits", "responses await"))
-        }
+    let headline = if stopped {
+        "All responses are stopped".to_owned()
+    } else {
+        headline(open, waiting, in_effect)
     };
-    let mut pending: Vec<_> =
-        details.iter().flat_map(|run| run.questions.iter().map(move |it| (run, it))).collect();
+
+    let mut pending: Vec<_> = details
+        .iter()
+        .flat_map(|run| run.questions.iter().map(move |question| (run, question)))
+        .collect();
     pending.sort_by_key(|(_, question)| &question.deadline);
     let findings = if pending.is_empty() { None } else { api.finding_snapshot().await.ok() };
     let approvals = html! {
@@ -71,8 +71,23 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             }
         }
     };
+
     let list = list(request, runs.as_ref().err(), &details, &all, now);
     PageContent::single_column("Responses", head(request, &headline), vec![approvals, list])
+}
+
+/// Describes the most urgent of the counts. The `open` runs include the `waiting` ones.
+fn headline(open: usize, waiting: usize, in_effect: u64) -> String {
+    match (open, waiting) {
+        (0, _) if in_effect > 0 => {
+            format!("{} in effect", plural(in_effect, "response", "responses"))
+        }
+        (0, _) => NONE_ACTIVE.to_owned(),
+        (open, 0) => format!("{} in progress", plural(open as u64, "response", "responses")),
+        (_, waiting) => {
+            format!("{} approval", plural(waiting as u64, "response awaits", "responses await"))
+        }
+    }
 }
 
 /// Counts the finished runs with an action, such as a block, that has not expired or been undone.
@@ -89,10 +104,14 @@ fn head(request: &PageRequest, headline: &str) -> Markup {
         div.head #head {
             div {
                 h1 { (headline) }
-                p.lede { "Playbook runs for findings. "
-                    a href="/playbooks" { "All playbooks" } }
+                p.lede {
+                    "Playbook runs for findings. "
+                    a href="/playbooks" { "All playbooks" }
+                }
             }
-            details { summary { "Stop all responses" }
+
+            details {
+                summary { "Stop all responses" }
                 form.stack method="post" action="/do/respond" {
                     input type="hidden" name="back" value="/responses";
                     p { "No further actions run on any node. Completed actions stay until undone." }
@@ -113,10 +132,15 @@ fn head(request: &PageRequest, headline: &str) -> Markup {
 
 /// Names the roles that may do what the viewer's role cannot.
 fn role_hint(request: &PageRequest, task: &str) -> Markup {
-    let able = Role::ALL.iter().filter(|it| it.0.allows(Permission::Write(Resource::Approvals)));
+    let able =
+        Role::ALL.iter().filter(|(role, ..)| role.allows(Permission::Write(Resource::Approvals)));
     let names: Vec<&str> = able.map(|(_, name, _)| *name).collect();
-    html! { p.what { "Your role " (request.role) " cannot " (task) ". Ask a user with the role "
-    (names.join(" or ")) "." } }
+    html! {
+        p.what {
+            "Your role " (request.role) " cannot " (task) ". Ask a user with the role "
+            (names.join(" or ")) "."
+        }
+    }
 }
 
 fn parse_time(text: &str) -> Option<Timestamp> {
@@ -136,7 +160,8 @@ fn approval(
     findings: Option<&FindingSnapshot>,
     now: Timestamp,
 ) -> Markup {
-    let (id, can_write) = (&run.summary.id, request.can_write(Resource::Approvals));
+    let id = &run.summary.id;
+    let can_write = request.can_write(Resource::Approvals);
     let left = parse_time(&question.deadline).map_or(0.0, |at| at.since(now).max(0.0));
     let name = |choice: &AnswerKind| match choice {
         AnswerKind::Approve => "Approve",
@@ -144,30 +169,42 @@ fn approval(
         AnswerKind::Done => "Mark as done",
         AnswerKind::Again => "Retry",
     };
+
     html! {
         // A changed plan has a new key, and so replaces the card instead of changing it in place.
         article.panel.urgent.approval id={ "approval-" (question.key) } {
             header {
                 h2 { (visible(&question.text)) }
-                span.more.due { b { (coarse_duration(Duration::from_secs_f64(left))) }
-                    " left, until " (clock(&question.deadline, now)) " UTC" }
+                span.more.due {
+                    b { (coarse_duration(Duration::from_secs_f64(left))) }
+                    " left, until " (clock(&question.deadline, now)) " UTC"
+                }
             }
+
             div.body.stack {
                 (evidence(&run.summary, findings, now))
                 (consequences(run, question))
                 (history(run, now))
+
                 form.acts.decide method="post" action="/do/respond" {
                     input type="hidden" name="back" value=(link(id));
                     input type="hidden" name="run" value=(id);
                     input type="hidden" name="question" value=(question.key);
                     @if can_write { (reason_field("confirmed attack")) }
-                    @for (at, choice) in question.answers.iter().enumerate() {
-                        button.btn.main[at == 0] name="act" value=(choice.name())
-                            disabled[!can_write] { (name(choice)) }
+                    @for (index, choice) in question.answers.iter().enumerate() {
+                        button.btn.main[index == 0] name="act" value=(choice.name())
+                            disabled[!can_write]
+                        {
+                            (name(choice))
+                        }
                     }
                 }
-                @if can_write { p.what { "No answer by the deadline counts as a rejection." } }
-                @else { (role_hint(request, "approve or reject responses")) }
+
+                @if can_write {
+                    p.what { "No answer by the deadline counts as a rejection." }
+                } @else {
+                    (role_hint(request, "approve or reject responses"))
+                }
             }
         }
     }
@@ -179,24 +216,38 @@ fn evidence(run: &RunSummary, findings: Option<&FindingSnapshot>, now: Timestamp
         return html! { p { (visible(&run.by)) " started this run without a finding." } };
     };
     let found = findings.zip(id.parse().ok());
-    let Some(record) = found.and_then(|(all, id)| all.record(id)) else {
-        return html! { p { "The evidence could not be loaded. " a href={ "/threats/" (id) } {
-        "Open the incident of " (visible(&run.entity)) } } };
+    let Some(record) = found.and_then(|(snapshot, id)| snapshot.record(id)) else {
+        return html! {
+            p {
+                "The evidence could not be loaded. "
+                a href={ "/threats/" (id) } {
+                    "Open the incident of " (visible(&run.entity))
+                }
+            }
+        };
     };
-    let incident = found.and_then(|(all, id)| all.incident_of(id)).map(|it| &it.summary);
+
+    let incident =
+        found.and_then(|(snapshot, id)| snapshot.incident_of(id)).map(|incident| &incident.summary);
     let (severity, title) = incident
-        .map_or((record.effective_severity(), record.name()), |it| (it.severity, &*it.title));
+        .map_or((record.effective_severity(), record.name()), |summary| {
+            (summary.severity, &*summary.title)
+        });
     let samples = [("Rules", &record.rules), ("Targets", &record.targets)];
+
     html! {
         p { (badge(severity)) a href={ "/threats/" (id) } { b { (visible(title)) } } }
         dl.facts {
             dt { "Finding" }
-            dd { (record.name()) ", " (visible(&run.entity)) ": "
+            dd {
+                (record.name()) ", " (visible(&run.entity)) ": "
                 (plural(record.verdicts(), "matching event", "matching events")) ", last seen "
-                (time_tag(record.last_seen, now)) }
-            @for (label, sample) in samples.into_iter().filter(|(_, it)| it.distinct() > 0) {
+                (time_tag(record.last_seen, now))
+            }
+            @for (label, sample) in samples.into_iter().filter(|(_, sample)| sample.distinct() > 0)
+            {
                 @let names: Vec<_> =
-                    sample.iter().take(MAX_EVIDENCE_NAMES).map(|it| visible(it)).collect();
+                    sample.iter().take(MAX_EVIDENCE_NAMES).map(|name| visible(name)).collect();
                 @let more = sample.distinct().saturating_sub(names.len() as u64);
                 dt { (label) } dd { (names.join("; ")) @if more > 0 { " and " (more) " more" } }
             }
@@ -210,40 +261,58 @@ fn consequences(run: &RunDetail, question: &RunQuestion) -> Markup {
     html! {
         div.cols.blast {
             @if !question.plan.is_empty() { div { h3 { "What will run" } (lines(&question.plan)) } }
+
             div {
                 h3 { "Impact" }
-                p { "Playbook " a href=(link(id)) { (visible(playbook)) } ", version " (version)
-                    ", started by " (visible(by)) "." }
+                p {
+                    "Playbook " a href=(link(id)) { (visible(playbook)) } ", version " (version)
+                    ", started by " (visible(by)) "."
+                }
                 @match run.impact {
-                    Some(impact) => p { "Its author rates the business impact " b { (impact) }
-                        " out of 100." },
+                    Some(impact) => p {
+                        "Its author rates the business impact " b { (impact) }
+                        " out of 100."
+                    },
                     None => p { "Its author has not rated the business impact." },
                 }
                 @if let Some(level) = &run.criticality {
                     p { "Criticality of the assets involved: " b { (level) } "." }
                 }
             }
-            @if !question.undo.is_empty() { div {
-                h3 { "Undo" } (lines(&question.undo))
-                p.soft { "Use the run's Undo button on this page, or "
-                    code { "watchfire respond undo " (id) } "." }
-            } }
+
+            @if !question.undo.is_empty() {
+                div {
+                    h3 { "Undo" } (lines(&question.undo))
+                    p.soft {
+                        "Use the run's Undo button on this page, or "
+                        code { "watchfire respond undo " (id) } "."
+                    }
+                }
+            }
         }
     }
 }
 
 /// Renders who answered the run's questions and who undid it.
 fn history(run: &RunDetail, now: Timestamp) -> Markup {
-    html! { @if !run.decisions.is_empty() || run.summary.undo.is_some() { ul.decisions {
-        @for decision in &run.decisions { li {
-            b { (visible(&decision.to_string())) } " at " (clock(&decision.at, now))
-            @if !decision.reason.is_empty() { ": " (visible(&decision.reason)) }
-        } }
-        @if let Some(undo) = &run.summary.undo { li {
-            b { (visible(&undo.to_string())) }
-            @if let Some(at) = &undo.at { " at " (clock(at, now)) }
-        } }
-    } } }
+    html! {
+        @if !run.decisions.is_empty() || run.summary.undo.is_some() {
+            ul.decisions {
+                @for decision in &run.decisions {
+                    li {
+                        b { (visible(&decision.to_string())) } " at " (clock(&decision.at, now))
+                        @if !decision.reason.is_empty() { ": " (visible(&decision.reason)) }
+                    }
+                }
+                @if let Some(undo) = &run.summary.undo {
+                    li {
+                        b { (visible(&undo.to_string())) }
+                        @if let Some(at) = &undo.at { " at " (clock(at, now)) }
+                    }
+                }
+            }
+        }
+    }
 }
 
 fn list(
@@ -256,17 +325,31 @@ fn list(
     let is_selected = !request.param("run").is_empty();
     html! {
         section.panel #runs aria-labelledby="runs-title" {
-            header { h2 #runs-title { "Runs" }
-                @if is_selected { a.more href="/responses" { "All runs" } } }
-            @if let Some(error) = error { (error_state(Some(error))) }
-            @else if !details.is_empty() || !others.is_empty() {
+            header {
+                h2 #runs-title { "Runs" }
+                @if is_selected { a.more href="/responses" { "All runs" } }
+            }
+
+            @if let Some(error) = error {
+                (error_state(Some(error)))
+            } @else if !details.is_empty() || !others.is_empty() {
                 @for run in details { (run_details(request, run, now)) }
                 @for run in others { p.run { (title(run)) } }
+            } @else if is_selected {
+                (empty_state(
+                    "act",
+                    "",
+                    "Run not found",
+                    &html! { "The cluster deletes old runs to make room for new ones." },
+                ))
+            } @else {
+                (empty_state(
+                    "act",
+                    "",
+                    "No runs yet",
+                    &html! { "Open an incident to see recommended playbooks." },
+                ))
             }
-            @else if is_selected { (empty_state("act", "", "Run not found", &html! {
-                "The cluster deletes old runs to make room for new ones." })) }
-            @else { (empty_state("act", "", "No runs yet", &html! {
-                "Open an incident to see recommended playbooks." })) }
         }
     }
 }
@@ -300,53 +383,73 @@ fn title(run: &RunSummary) -> Markup {
 }
 
 fn status_line(run: &RunSummary) -> Markup {
-    html! { "· " (visible(&status(run))) " "
-    span.soft { "· started " (run.started) " by " (visible(&run.by)) } }
+    html! {
+        "· " (visible(&status(run))) " "
+        span.soft { "· started " (run.started) " by " (visible(&run.by)) }
+    }
 }
 
 fn effect(effect: &RunEffectSummary, now: Timestamp) -> Markup {
     let description = visible(&effect.description);
     let has_expired = |until: &str| parse_time(until).is_some_and(|at| at <= now);
-    html! { li { @match (&effect.undone_at, &effect.until) {
-        (Some(at), _) => { s.soft { (description) } " undone at " (clock(at, now)) }
-        (None, Some(at)) if has_expired(at) => {
-            s.soft { (description) } " expired at " (clock(at, now))
+    html! {
+        li {
+            @match (&effect.undone_at, &effect.until) {
+                (Some(at), _) => { s.soft { (description) } " undone at " (clock(at, now)) }
+                (None, Some(at)) if has_expired(at) => {
+                    s.soft { (description) } " expired at " (clock(at, now))
+                }
+                (None, Some(at)) => { (description) ", active until " (clock(at, now)) }
+                (None, None) => { (description) }
+            }
         }
-        (None, Some(at)) => { (description) ", active until " (clock(at, now)) }
-        (None, None) => { (description) }
-    } } }
+    }
 }
 
 fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Markup {
-    let (summary, can_write) = (&run.summary, request.can_write(Resource::Approvals));
+    let summary = &run.summary;
+    let can_write = request.can_write(Resource::Approvals);
+
     html! {
         details.run id={ "run-" (summary.id) }
-            open[summary.status == "running" || request.param("run") == summary.id] {
+            open[summary.status == "running" || request.param("run") == summary.id]
+        {
             // Links inside a summary would be nested controls, so they follow it.
-            summary { b { (visible(&summary.playbook)) }
+            summary {
+                b { (visible(&summary.playbook)) }
                 @if summary.finding.is_some() { " for " (visible(&summary.entity)) }
-                " " (status_line(summary)) }
+                " " (status_line(summary))
+            }
+
             div.stack {
                 (history(run, now))
                 @if summary.status == "failed" { p { "Outcome: " (visible(&summary.detail)) } }
                 @if summary.has_remaining_effects { p.bad { "Some actions were not undone." } }
                 @if !run.effects.is_empty() {
-                    ul.effects { @for one in &run.effects { (effect(one, now)) } }
+                    ul.effects { @for done in &run.effects { (effect(done, now)) } }
                 }
                 (graph(&run.graph))
+
                 form.acts method="post" action="/do/respond" {
                     input type="hidden" name="back" value=(link(&summary.id));
                     input type="hidden" name="run" value=(summary.id);
-                    @if summary.can_undo { button.btn name="act" value="undo" disabled[!can_write] {
-                        @if is_open(summary) { "Stop and undo" }
-                        @else if summary.has_remaining_effects { "Retry undo" }
-                        @else { "Undo" }
-                    } }
+                    @if summary.can_undo {
+                        button.btn name="act" value="undo" disabled[!can_write] {
+                            @if is_open(summary) {
+                                "Stop and undo"
+                            } @else if summary.has_remaining_effects {
+                                "Retry undo"
+                            } @else {
+                                "Undo"
+                            }
+                        }
+                    }
                     @if let Some(finding) = &summary.finding {
                         a.btn.quiet href={ "/threats/" (finding) } { "Open the incident" }
                     }
                     a.btn.quiet href=(link(&summary.id)) { "Link to this run" }
                 }
+
                 @if summary.can_undo && !can_write { (role_hint(request, "undo responses")) }
             }
         }
@@ -364,43 +467,80 @@ pub fn proposals(
     let can_write = request.can_write(Resource::Approvals);
     let is_pending = |name: &str| runs.iter().any(|run| is_open(run) && run.playbook == name);
     let offered = all.iter().filter(|proposal| !is_pending(&proposal.playbook));
-    let (fits, others): (Vec<_>, Vec<_>) = offered.partition(|proposal| proposal.is_eligible);
+    let (eligible, others): (Vec<_>, Vec<_>) = offered.partition(|proposal| proposal.is_eligible);
     let (open, finished): (Vec<_>, Vec<_>) = runs.iter().partition(|run| is_open(run));
+
     html! {
         section.panel #respond aria-labelledby="respond-title" {
             header { h2 #respond-title { "Respond" } }
+
             div.body.stack {
                 @for run in open.iter().chain(&finished).take(MAX_DETAILED_RUNS) {
                     p { (title(run)) }
                 }
-                @if fits.is_empty() && open.is_empty() { p.soft { "No active playbook applies. "
-                    a href="/playbooks" { "Playbooks" } } }
-                @for (at, proposal) in fits.iter().enumerate() {
-                    details open[at == 0] {
-                        summary { b { (visible(&proposal.playbook)) } " "
-                            span.soft { (visible(&proposal.rationale)) } }
-                        @if !proposal.description.is_empty() {
-                            p { (visible(&proposal.description)) }
-                        }
-                        ul { @for step in &proposal.plan.steps { li { (visible(step)) } } }
-                        @if let Some(minutes) = proposal.minutes { p.soft {
-                            "Takes about " (plural(minutes as u64, "minute", "minutes"))
-                            ". You can undo it under Responses." } }
-                        form.acts method="post" action="/do/respond" {
-                            input type="hidden" name="back" value="/responses";
-                            input type="hidden" name="finding" value=(finding);
-                            input type="hidden" name="playbook" value=(proposal.playbook);
-                            button.btn.main[at == 0] name="act" value="run" disabled[!can_write] {
-                                "Run" }
+                @if eligible.is_empty() && open.is_empty() {
+                    p.soft {
+                        "No active playbook applies. "
+                        a href="/playbooks" { "Playbooks" }
+                    }
+                }
+                @for (index, proposal) in eligible.iter().enumerate() {
+                    (proposal_details(proposal, finding, index == 0, can_write))
+                }
+                @if !can_write && !eligible.is_empty() { (role_hint(request, "run playbooks")) }
+
+                @if !others.is_empty() {
+                    details {
+                        summary { "Not applicable" }
+                        ul {
+                            @for proposal in others {
+                                li {
+                                    (visible(&proposal.playbook)) ": "
+                                    (visible(
+                                        proposal
+                                            .plan
+                                            .problems
+                                            .first()
+                                            .unwrap_or(&proposal.rationale),
+                                    ))
+                                }
+                            }
                         }
                     }
                 }
-                @if !can_write && !fits.is_empty() { (role_hint(request, "run playbooks")) }
-                @if !others.is_empty() { details { summary { "Not applicable" }
-                    ul { @for proposal in others { li { (visible(&proposal.playbook)) ": "
-                        (visible(proposal.plan.problems.first().unwrap_or(&proposal.rationale)))
-                    } } }
-                } }
+            }
+        }
+    }
+}
+
+/// Renders a playbook with its plan and the button that runs it. The best one is expanded.
+fn proposal_details(
+    proposal: &PlaybookProposal,
+    finding: &str,
+    is_best: bool,
+    can_write: bool,
+) -> Markup {
+    html! {
+        details open[is_best] {
+            summary {
+                b { (visible(&proposal.playbook)) } " "
+                span.soft { (visible(&proposal.rationale)) }
+            }
+            @if !proposal.description.is_empty() {
+                p { (visible(&proposal.description)) }
+            }
+            ul { @for step in &proposal.plan.steps { li { (visible(step)) } } }
+            @if let Some(minutes) = proposal.minutes {
+                p.soft {
+                    "Takes about " (plural(minutes as u64, "minute", "minutes"))
+                    ". You can undo it under Responses."
+                }
+            }
+            form.acts method="post" action="/do/respond" {
+                input type="hidden" name="back" value="/responses";
+                input type="hidden" name="finding" value=(finding);
+                input type="hidden" name="playbook" value=(proposal.playbook);
+                button.btn.main[is_best] name="act" value="run" disabled[!can_write] { "Run" }
             }
         }
     }

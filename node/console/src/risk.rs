@@ -18,6 +18,7 @@ pub async fn details(
         ("", name) => (name.into(), Some(true)),
         (name, _) => (name.into(), Some(false)),
     };
+
     let query = RiskQuery::Entity { name, is_account, has_history: true, at: minute(api) };
     match api.findings().risk(query).await {
         Ok(all) => all.first().map(view::details),
@@ -32,12 +33,13 @@ fn minute(api: &Console) -> domain::Timestamp {
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let ranked = api.findings().risk(RiskQuery::Top { limit: MAX_RANKED, at: minute(api) }).await;
-    let first = ranked.iter().flatten().next().map(|it| it.entity.to_string());
+    let first = ranked.iter().flatten().next().map(|risk| risk.entity.to_string());
     let mut panels: Vec<_> = details(api, request, first).await.into_iter().collect();
     panels.push(match ranked {
         Ok(all) => view::ranking(&all),
         Err(error) => error_panel("ranking", Some(&error.to_string())),
     });
+
     PageContent::single_column(
         "Risk",
         html! { div.head.slim #head { div { h1 { "Risk" } } } },

@@ -44,12 +44,14 @@ impl Frontend for Console {
     }
 
     fn routes(self: Arc<Self>, guard: Arc<guard::Guard>, api: Router, openapi: &Value) -> Router {
-        let (docs, openapi) = (render_docs(openapi, &api::openapi::TAGS), openapi.to_string());
+        let docs = render_docs(openapi, &api::openapi::TAGS);
+        let openapi = openapi.to_string();
         let page = move |headers: HeaderMap| {
             let page = layout::bare_page("API", &headers, &docs).into_string();
             async move { Html(page) }
         };
         let api = Extension(ApiRouter(api));
+
         // These routes hold no data, or take a form that becomes a request to the API.
         let public = Router::new()
             .route("/api/docs", get(page))
@@ -58,12 +60,17 @@ impl Frontend for Console {
                 get(|| async { ([(CONTENT_TYPE, "application/json")], openapi) }),
             )
             .route("/do/{deed}", post(submit_form).layer(api.clone()));
-        let pages = pages::PAGES.iter().filter(|page| page.is_served(&self));
-        pages
-            .fold(Router::new(), |all, page| match page.section {
-                "/events" => all.route(page.path, get(events::page)),
-                _ => all.route(page.path, get(super::serve_page)),
-            })
+
+        let mut signed_in = Router::new();
+        for page in pages::PAGES.iter().filter(|page| page.is_served(&self)) {
+            let handler = match page.section {
+                "/events" => get(events::page),
+                _ => get(super::serve_page),
+            };
+            signed_in = signed_in.route(page.path, handler);
+        }
+
+        signed_in
             .route(LIVE, get(live::stream_page))
             .route(EXPORT, get(events::export))
             .route("/events", post(events::save_rule))
@@ -103,7 +110,9 @@ async fn submit_form(
     let (parts, body) = request.into_parts();
     let is_signed_in = api.authenticate(&parts.headers).is_ok();
     let limit = if is_signed_in { MAX_BODY_BYTES } else { MAX_UNAUTHENTICATED_BYTES };
-    let (headers, body) = (parts.headers.clone(), read_body(body, limit).await?);
+    let headers = parts.headers.clone();
+    let body = read_body(body, limit).await?;
+
     let form =
         match axum::Form::from_request(Request::from_parts(parts, Body::from(body)), &()).await {
             Ok(axum::Form(fields)) => Form(fields),

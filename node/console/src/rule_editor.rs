@@ -29,6 +29,7 @@ pub async fn submit(
     let Some(request) = PageRequest::from_uri(&uri, &caller, &headers) else {
         return layout::not_found(&headers);
     };
+
     let (status, outcome) = if form.get("act") == Some("save") {
         match save(&api, &routes, &caller, &headers, &form).await {
             Ok(token) => {
@@ -38,7 +39,7 @@ pub async fn submit(
             Err((status, detail)) => (status, Err(detail)),
         }
     } else {
-        match test(&api, (&routes, &headers), &request, &form).await {
+        match test(&api, &routes, &headers, &request, &form).await {
             Ok(result) => (StatusCode::OK, Ok(result)),
             Err(problem) => {
                 let detail = problem.detail().to_owned();
@@ -46,6 +47,7 @@ pub async fn submit(
             }
         }
     };
+
     let content =
         rules::rule_page(&api, &request, Some(&Submission { form: &form, outcome })).await;
     let indicators = overview::status_indicators(&api).await;
@@ -62,7 +64,8 @@ async fn save(
     form: &Form,
 ) -> Result<String, (StatusCode, String)> {
     let planned = rules::plan(api, form).await;
-    let (calls, message, undo) = planned.map_err(|it| (StatusCode::UNPROCESSABLE_ENTITY, it))?;
+    let (calls, message, undo) =
+        planned.map_err(|reason| (StatusCode::UNPROCESSABLE_ENTITY, reason))?;
     for call in calls {
         let response = call_api(routes, headers, call).await;
         if !response.status().is_success() {
@@ -74,25 +77,27 @@ async fn save(
 
 async fn test(
     api: &Console,
-    session: (&ApiRouter, &HeaderMap),
+    routes: &ApiRouter,
+    headers: &HeaderMap,
     request: &PageRequest,
     form: &Form,
 ) -> Result<Trial, Problem> {
-    let (catalog, name) = (api.rule_catalog().await?, request.param("rule"));
+    let catalog = api.rule_catalog().await?;
+    let name = request.param("rule");
     let stored = &catalog.find(name)?.revision;
     // As in the API, only those who may save a rule can have their own text compiled.
     let draft = form.get("yaml").filter(|yaml| revision(yaml) != *stored);
     let draft = draft.filter(|_| request.can_write(Resource::Playbooks)).map(str::to_owned);
+
     if form.get("act") == Some("backtest") {
         let path = format!("/api/v1/rules/{}/backtests", url_encode(name));
-        let body = json!({ "yaml": draft, "since": form.get("since").filter(|it| !it.is_empty()) });
-        return events::post(session, &path, body)
-            .await
-            .map(Trial::Backtest)
-            .map_err(Problem::invalid);
+        let body =
+            json!({ "yaml": draft, "since": form.get("since").filter(|since| !since.is_empty()) });
+        let report = events::post(routes, headers, &path, body).await.map_err(Problem::invalid)?;
+        return Ok(Trial::Backtest(report));
     }
+
     let records = form.get("records").unwrap_or_default().to_owned();
-    Ok(Trial::Test(
-        catalog.test(name.to_owned(), draft, records, api.parsers().await?).await?.into(),
-    ))
+    let result = catalog.test(name.to_owned(), draft, records, api.parsers().await?).await?;
+    Ok(Trial::Test(result.into()))
 }

@@ -47,18 +47,22 @@ impl Hits {
 /// Returns the hits of each rule, in the order of `rules`.
 async fn count_hits(api: &Console, rules: &[&Rule]) -> Result<Vec<Hits>, admin::Error> {
     let mut by_title = HashMap::<&str, Vec<usize>>::new();
-    for (at, rule) in rules.iter().enumerate() {
-        rule.titles.iter().for_each(|title| by_title.entry(title).or_default().push(at));
+    for (index, rule) in rules.iter().enumerate() {
+        for title in &rule.titles {
+            by_title.entry(title).or_default().push(index);
+        }
     }
-    let (snapshot, mut hits) = (api.finding_snapshot().await?, vec![Hits::default(); rules.len()]);
+
+    let snapshot = api.finding_snapshot().await?;
+    let mut hits = vec![Hits::default(); rules.len()];
     for record in snapshot.rows.iter().flat_map(|row| row.records()) {
         let named = record.rules.iter().filter_map(|title| by_title.get(title.as_str()));
         // A finding that has two titles of one rule counts once.
-        for &at in named.flatten().collect::<BTreeSet<_>>() {
+        for &index in named.flatten().collect::<BTreeSet<_>>() {
             let label = label_of(record);
-            hits[at].findings += 1;
-            hits[at].labelled += u64::from(label.is_some());
-            hits[at].false_positives += u64::from(label == Some(Classification::FalsePositive));
+            hits[index].findings += 1;
+            hits[index].labelled += u64::from(label.is_some());
+            hits[index].false_positives += u64::from(label == Some(Classification::FalsePositive));
         }
     }
     Ok(hits)
@@ -75,6 +79,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     if request.param("view") == "matrix" {
         return matrix::page(api, &catalog).await;
     }
+
     let count = |is_counted: fn(&&Rule) -> bool| catalog.rules.iter().filter(is_counted).count();
     let title = plural(count(|rule| rule.enabled) as u64, "rule", "rules") + " enabled";
     let lede = match api.findings().cluster() {
@@ -88,6 +93,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
                  changes the rules in use."
             .into(),
     };
+
     let panels = vec![filter_form(request, &catalog), list(api, request, &catalog).await];
     PageContent::single_column("Rules", head(&title, &lede, false), panels)
 }
@@ -112,12 +118,20 @@ fn head(title: &str, lede: &str, is_matrix: bool) -> Markup {
 
 fn filter_form(request: &PageRequest, catalog: &RuleCatalog) -> Markup {
     let select = |name: &str, label: &str, options: &[(&str, &str)]| {
-        html! { label.field { span { (label) } select name=(name) {
-            @for (value, text) in options {
-                option value=(value) selected[request.param(name) == *value] { (visible(text)) }
+        html! {
+            label.field {
+                span { (label) }
+                select name=(name) {
+                    @for (value, text) in options {
+                        option value=(value) selected[request.param(name) == *value] {
+                            (visible(text))
+                        }
+                    }
+                }
             }
-        } } }
+        }
     };
+
     let levels = Severity::ALL[1..].iter().map(|level| (severity_key(*level), level.name()));
     let levels: Vec<_> = [("", "Any")].into_iter().chain(levels).collect();
     let states =
@@ -127,6 +141,7 @@ fn filter_form(request: &PageRequest, catalog: &RuleCatalog) -> Markup {
     let sources: Vec<_> = [("", "Any")].into_iter().chain(sources).collect();
     let orders = [("", "Findings"), ("false-positives", "False positives"), ("title", "Title")];
     let technique = request.param("technique");
+
     html! {
         form.rule-filter #rule-filter role="search" method="get" action="/rules" data-auto {
             label.query {
@@ -152,13 +167,15 @@ fn source_name(source: &str) -> &str {
 }
 
 fn is_selected(rule: &Rule, request: &PageRequest) -> bool {
-    let level = Severity::ALL.into_iter().find(|it| severity_key(*it) == request.param("level"));
+    let level =
+        Severity::ALL.into_iter().find(|level| severity_key(*level) == request.param("level"));
     let has_state = match request.param("state") {
         "enabled" => rule.enabled,
         "disabled" => !rule.enabled,
         "edited" => rule.edited,
         _ => true,
     };
+
     has_state
         && level.is_none_or(|level| rule.level >= level)
         && ["", rule.source.as_str()].contains(&request.param("source"))
@@ -167,7 +184,8 @@ fn is_selected(rule: &Rule, request: &PageRequest) -> bool {
 }
 
 async fn list(api: &Console, request: &PageRequest, catalog: &RuleCatalog) -> Markup {
-    let rules: Vec<&Rule> = catalog.rules.iter().filter(|it| is_selected(it, request)).collect();
+    let rules: Vec<&Rule> =
+        catalog.rules.iter().filter(|rule| is_selected(rule, request)).collect();
     let mut rows: Vec<(&Rule, Hits)> = match count_hits(api, &rules).await {
         Ok(hits) => rules.into_iter().zip(hits).collect(),
         Err(error) => return error_panel("rule-list", Some(&error.to_string())),
@@ -182,16 +200,22 @@ async fn list(api: &Console, request: &PageRequest, catalog: &RuleCatalog) -> Ma
         };
         (Reverse(rank), rule.title.to_lowercase())
     });
+
     let last_page = rows.len().saturating_sub(1) / PAGE_ROWS * PAGE_ROWS;
     let from = request.param("from").parse().unwrap_or(0).min(last_page);
     let set = FILTERS.iter().filter(|name| !request.param(name).is_empty());
     let query = set.map(|name| format!("{name}={}", url_encode(request.param(name))));
     let base = format!("/rules?{}", query.collect::<Vec<_>>().join("&"));
+
     html! {
         section.panel #rule-list aria-label="Rules" {
             @if rows.is_empty() {
-                (empty_state("find", "", "No rules match", &html! {
-                    "Use fewer words, or " a href="/rules" { "clear the filters" } "." }))
+                (empty_state(
+                    "find",
+                    "",
+                    "No rules match",
+                    &html! { "Use fewer words, or " a href="/rules" { "clear the filters" } "." },
+                ))
             } @else {
                 div.scroll { table.cards.rule-table {
                     thead { tr {
@@ -245,7 +269,9 @@ pub fn rule_url(id: &str) -> String {
 /// Plans disabling, enabling, saving or reverting a rule.
 pub async fn plan(api: &Console, form: &Form) -> ActionPlan {
     let catalog = api.rule_catalog().await.map_err(|problem| problem.detail().to_owned())?;
-    let rule = catalog.find(form.get("id").ok_or("select a rule")?).map_err(|it| it.to_string())?;
+    let rule =
+        catalog.find(form.get("id").ok_or("select a rule")?).map_err(|error| error.to_string())?;
+
     let switch = |enabled: bool| (json!({ "enabled": enabled }), json!({ "enabled": !enabled }));
     // The revision makes both the edit and its undo fail if somebody else has changed the rule.
     let edit = |yaml: &str| {
@@ -259,6 +285,7 @@ pub async fn plan(api: &Console, form: &Form) -> ActionPlan {
         Some("revert") => (edit(&rule.original), "Reverted"),
         _ => return Err("select an action".into()),
     };
+
     let path = format!("/api/v1/rules/{}", url_encode(&rule.id));
     let call = |body| vec![ApiCall::new("PATCH", &path, body)];
     Ok((call(change), format!("{verb} \"{}\"", visible(&rule.title)), call(undo)))

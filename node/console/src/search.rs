@@ -6,6 +6,7 @@ use super::findings::{Matches, query_error, query_help};
 use super::layout::nav_items;
 use super::widgets::{error_state, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
+use admin::actor_admin::message::NodeActors;
 use admin::query::Query;
 use coordination::directives::RegionDirective;
 use maud::{Markup, html};
@@ -41,7 +42,9 @@ impl SearchTerms {
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let query = request.param("q").trim();
     let terms = SearchTerms(query.to_lowercase().split_whitespace().map(str::to_owned).collect());
-    let (mut found, mut problem) = (pages(api, &terms), None);
+
+    let mut found = pages(api, &terms);
+    let mut problem = None;
     if !terms.0.is_empty() {
         let (snapshot, survey, actors, rollouts) =
             tokio::join!(api.finding_snapshot(), api.survey(), api.actors(), api.rollouts());
@@ -62,32 +65,29 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
             }
             Err(markup) => problem = Some(markup),
         }
+
         if let Some(survey) = &survey.value {
             found.extend(nodes(survey, &terms));
         }
         if let Some(all) = &rollouts.value {
             found.extend(documents(&all.latest, &terms));
         }
-        let all = actors.value.iter().flat_map(|nodes| nodes.iter()).flat_map(NodeActor::all);
-        let matching = all.map(|at| (at, display_path(&at.actor.path))).filter(|(at, path)| {
-            // A query that names only a node should not list all its actors.
-            terms.0.iter().any(|word| path.contains(&**word))
-                && terms.all_in(&format!("{} {path}", at.node))
-        });
-        for (at, path) in matching.take(MAX_PER_KIND) {
-            let description = format!("component on {}", at.node);
-            found.push(SearchResult::new("tree", &path, description, at.url()));
+        if let Some(nodes) = &actors.value {
+            found.extend(components(nodes, &terms));
         }
     }
     found.truncate(MAX_RESULTS);
+
     let head = html! {
-        div #head { div.head { div { h1 { "Search" } } }
+        div #head {
+            div.head { div { h1 { "Search" } } }
             form.filter role="search" action="/search" { label.query {
                 (icon("find", "")) span.sr { "Search" }
                 input type="search" name="q" data-filter value=(query)
                     placeholder="Account, address, domain, file, ID, node or page";
             } }
-            (query_help()) }
+            (query_help())
+        }
     };
     PageContent::single_column("Search", head, vec![results(&found, query, problem)])
 }
@@ -96,11 +96,19 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 fn results(found: &[SearchResult], query: &str, problem: Option<Markup>) -> Markup {
     html! {
         section.panel #results aria-label="Results" {
-            ul.found { @for one in found { li { a href=(one.link) {
-                (icon(one.icon, "")) b { (one.name) } span.soft { (one.description) }
-            } } } }
-            @if let Some(problem) = problem { (problem) }
-            @else if found.is_empty() { p.none { "No results for " b { (visible(query)) } "." } }
+            ul.found {
+                @for result in found {
+                    li { a href=(result.link) {
+                        (icon(result.icon, "")) b { (result.name) }
+                        span.soft { (result.description) }
+                    } }
+                }
+            }
+            @if let Some(problem) = problem {
+                (problem)
+            } @else if found.is_empty() {
+                p.none { "No results for " b { (visible(query)) } "." }
+            }
         }
     }
 }
@@ -113,7 +121,8 @@ fn pages(api: &Console, terms: &SearchTerms) -> Vec<SearchResult> {
         ("up", "Notifications", "/notify"),
         ("user", "Account", "/me"),
     ];
-    let more = more.into_iter().filter(|it| nav_items(api).all(|item| item.path != it.2));
+    let more = more.into_iter().filter(|(.., path)| nav_items(api).all(|item| item.path != *path));
+
     let matching = all.chain(more).filter(|(_, name, _)| terms.all_in(name));
     matching
         .map(|(icon, name, path)| SearchResult::new(icon, name, "page", path.to_owned()))
@@ -125,7 +134,8 @@ fn incidents(matches: &Matches) -> Vec<SearchResult> {
     let all = matches.snapshot.records.incidents.iter();
     let matching = all.filter(|incident| incident.findings().any(|id| matches.contains(id)));
     let results = matching.take(MAX_PER_KIND).map(|incident| {
-        let (id, summary) = (incident.id, &incident.summary);
+        let id = incident.id;
+        let summary = &incident.summary;
         let state = if incident.is_closed() { ", closed" } else { "" };
         let description = format!("{} incident{state}", summary.severity.name());
         SearchResult::new("warn", &summary.title, description, format!("/incidents/{id}"))
@@ -139,11 +149,13 @@ fn findings(matches: &Matches, query: &str) -> Vec<SearchResult> {
         matches.rows().into_iter().partition(|row| row.all.is_open());
     let mut found = Vec::new();
     for row in open.iter().chain(&closed).take(MAX_PER_KIND) {
-        let (first, state) = (row.first(), if row.all.is_open() { "" } else { ", closed" });
+        let first = row.first();
+        let state = if row.all.is_open() { "" } else { ", closed" };
         let description = format!("{}, {}{state}", matches.name(first), row.severity().name());
         let link = format!("/threats/{}", first.id);
         found.push(SearchResult::new("eye", &first.entity.to_string(), description, link));
     }
+
     let has_more = open.len() + closed.len() > MAX_PER_KIND;
     for (view, rows) in [("open", open), ("closed", closed)] {
         if has_more && !rows.is_empty() {
@@ -176,6 +188,7 @@ fn nodes(survey: &admin::ClusterSurvey, terms: &SearchTerms) -> Vec<SearchResult
             }
         }
     }
+
     let matching = survey.members.iter().filter(|(name, _)| terms.all_in(name));
     found.extend(matching.map(|(name, member)| {
         let link = format!("/actors?q={}", url_encode(name));
@@ -183,6 +196,22 @@ fn nodes(survey: &admin::ClusterSurvey, terms: &SearchTerms) -> Vec<SearchResult
     }));
     found.truncate(2 * MAX_PER_KIND);
     found
+}
+
+fn components(nodes: &[NodeActors], terms: &SearchTerms) -> Vec<SearchResult> {
+    let all = nodes.iter().flat_map(NodeActor::all);
+    let matching =
+        all.map(|entry| (entry, display_path(&entry.actor.path))).filter(|(entry, path)| {
+            // A query that names only a node should not list all its actors.
+            terms.0.iter().any(|word| path.contains(&**word))
+                && terms.all_in(&format!("{} {path}", entry.node))
+        });
+
+    let results = matching.take(MAX_PER_KIND).map(|(entry, path)| {
+        let description = format!("component on {}", entry.node);
+        SearchResult::new("tree", &path, description, entry.url())
+    });
+    results.collect()
 }
 
 fn documents(
@@ -196,6 +225,6 @@ fn documents(
     let playbooks = status.playbooks.keys();
     let playbooks =
         playbooks.map(|name| SearchResult::new("act", name, "playbook", "/playbooks".to_owned()));
-    let matching = bundles.chain(playbooks).filter(|one| terms.all_in(&one.name));
+    let matching = bundles.chain(playbooks).filter(|result| terms.all_in(&result.name));
     matching.take(MAX_PER_KIND).collect()
 }

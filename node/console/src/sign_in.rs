@@ -26,6 +26,7 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
     if let (Some(code), Some(state)) = (query.get("code"), query.get("state")) {
         return oidc_callback(&api, to, code, state, &headers);
     }
+
     // An attacker can craft this URL, so show `error` only if it looks like an OAuth error code.
     let is_error_code = |error: &&String| error.chars().all(|c| c.is_ascii_lowercase() || c == '_');
     let error = query.get("error").map(|error| {
@@ -44,7 +45,12 @@ fn oidc_callback(
     state: &str,
     headers: &HeaderMap,
 ) -> Response {
-    let tenant = state.split_once('.').map(|it| it.1).filter(|it| check_tenant_name(it).is_ok());
+    // All tenants share this page, so the state names the one at which the sign-in began.
+    let tenant = state
+        .split_once('.')
+        .map(|(_, tenant)| tenant)
+        .filter(|tenant| check_tenant_name(tenant).is_ok());
+
     let body = html! {
         main.narrow {
             h1.brand { (brand(api)) }
@@ -64,25 +70,32 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
     let body = html! {
         main.narrow {
             h1.brand { (brand(api)) }
+
             form.panel.stack method="post" action="/do/sign-in" {
                 input type="hidden" name="to" value=(to);
-                label.field { span { "User name" }
-                    input name="name" autocomplete="username" required autofocus; }
-                label.field { span { "Password" }
-                    input name="password" type="password" autocomplete="current-password"
-                        required; }
+                label.field {
+                    span { "User name" }
+                    input name="name" autocomplete="username" required autofocus;
+                }
+                label.field {
+                    span { "Password" }
+                    input name="password" type="password" autocomplete="current-password" required;
+                }
                 @if let Some(error) = error { p.bad #told role="alert" { (error) } }
                 button.btn.main { "Sign in" }
                 @if api.oidc_client().is_ok() {
                     a.btn #openid href="/api/v1/openid" { "Sign in with SSO" }
                 }
             }
+
             form #link method="post" action="/do/sign-in" hidden {
                 input type="hidden" name="to" value=(to);
                 input type="hidden" name="link";
             }
-            noscript { p.note { "Sign-in links require JavaScript, because browsers do not send \
-                                 the part after # to the server." } }
+            noscript { p.note {
+                "Sign-in links require JavaScript, because browsers do not send the part after # \
+                 to the server."
+            } }
             @if let Some(tenant) = &api.tenant {
                 @let back = url_encode(&(api::tenant_path(Some(tenant)) + to));
                 p.note { a href={ "/t/default/sign-in?to=" (back) } { "Sign in as the provider" } }
@@ -92,6 +105,7 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
                 code { "watchfire access invite NAME" }
             }
         }
+
         script src="/sign-in.js" data-to=(to) {}
     };
     bare_response("Sign in", headers, &body)

@@ -14,6 +14,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         let panel = error_panel("sites", cached.error.as_deref());
         return PageContent::unavailable("Sites", "cluster", "Cluster unreachable", panel);
     };
+
     let fresh = freshness(&cached, api.now());
     let selected = status.sites.get_key_value(request.param("site"));
     let edit = selected.map(|(name, site)| edit_forms(request, status, name, site));
@@ -27,20 +28,35 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 }
 
 fn head(status: &SitesStatus) -> Markup {
-    let names = |is: fn(&SiteStatus) -> bool| -> Vec<String> {
-        status.sites.iter().filter(|(_, it)| is(it)).map(|(name, _)| name.to_string()).collect()
+    let names = |is_selected: fn(&SiteStatus) -> bool| -> Vec<String> {
+        status
+            .sites
+            .iter()
+            .filter(|(_, site)| is_selected(site))
+            .map(|(name, _)| name.to_string())
+            .collect()
     };
-    let (detached, waiting) = (names(|it| !it.detached.is_empty()), names(|it| !it.served));
+    let detached = names(|site| !site.detached.is_empty());
+    let waiting = names(|site| !site.served);
+
     html! {
         div.head #head { div {
             h1 {
-                @if !status.enabled { "Sites are available once every node is upgraded" }
-                @else if !detached.is_empty() { "Cut off from the quorum: " (list(&detached)) }
-                @else if !waiting.is_empty() { "Waiting for an owner: " (list(&waiting)) }
-                @else { "All sites are active" }
+                @if !status.enabled {
+                    "Sites are available once every node is upgraded"
+                } @else if !detached.is_empty() {
+                    "Cut off from the quorum: " (list(&detached))
+                } @else if !waiting.is_empty() {
+                    "Waiting for an owner: " (list(&waiting))
+                } @else {
+                    "All sites are active"
+                }
             }
-            p.lede { "A site is a set of logs that are analyzed together, on one node of \
-                their home region. " a href="/cluster" { "Nodes and regions" } }
+            p.lede {
+                "A site is a set of logs that are analyzed together, on one node of their home \
+                 region. "
+                a href="/cluster" { "Nodes and regions" }
+            }
         } }
     }
 }
@@ -52,29 +68,44 @@ fn networks(site: &SiteStatus) -> String {
 fn sites(status: &SitesStatus, fresh: &Markup) -> Markup {
     html! {
         section.panel #sites aria-labelledby="sites-title" {
-            header { h2 #sites-title { "Sites" }
-                span.soft { (plural(status.sites.len() as u64, "site", "sites")) } (fresh) }
+            header {
+                h2 #sites-title { "Sites" }
+                span.soft { (plural(status.sites.len() as u64, "site", "sites")) } (fresh)
+            }
+
             div.body { table.plain {
                 thead { tr {
                     @for title in ["Site", "Home", "Failover", "Owner", "State"] {
-                        th scope="col" { (title) } }
+                        th scope="col" { (title) }
+                    }
                     th.r scope="col" { "Events/s" }
                 } }
-                tbody { @for (name, site) in &status.sites { tr id={ "site-" (name) } {
-                    th scope="row" {
-                        a href={ "/sites?site=" (name) } { b { (visible(name)) } }
-                        @if let Some(parent) = &site.parent {
-                            " " span.soft { (networks(site)) " of " (visible(parent)) } }
-                        @if name == IDENTITY_SITE { " " span.soft { "accounts of all sites" } }
+
+                tbody {
+                    @for (name, site) in &status.sites {
+                        tr id={ "site-" (name) } {
+                            th scope="row" {
+                                a href={ "/sites?site=" (name) } { b { (visible(name)) } }
+                                @if let Some(parent) = &site.parent {
+                                    " " span.soft { (networks(site)) " of " (visible(parent)) }
+                                }
+                                @if name == IDENTITY_SITE {
+                                    " " span.soft { "accounts of all sites" }
+                                }
+                            }
+                            td { (site.home) }
+                            td {
+                                (site.failover)
+                                @if let Some(standby) = &site.standby {
+                                    span.soft { ", first " (standby) }
+                                }
+                            }
+                            td { (site.owner.as_deref().unwrap_or("none")) }
+                            td.bad[!site.served || !site.detached.is_empty()] { (site.state()) }
+                            td.r { (number(site.events_per_second)) }
+                        }
                     }
-                    td { (site.home) }
-                    td { (site.failover)
-                        @if let Some(standby) = &site.standby {
-                            span.soft { ", first " (standby) } } }
-                    td { (site.owner.as_deref().unwrap_or("none")) }
-                    td.bad[!site.served || !site.detached.is_empty()] { (site.state()) }
-                    td.r { (number(site.events_per_second)) }
-                } } }
+                }
             } }
         }
     }
@@ -84,24 +115,40 @@ fn nodes(status: &SitesStatus, fresh: &Markup) -> Markup {
     html! {
         section.panel #load aria-labelledby="load-title" {
             header { h2 #load-title { "Load" } span.more { "over the last minute" } (fresh) }
+
             div.body {
                 table.plain {
-                    thead { tr { th scope="col" { "Node" }
+                    thead { tr {
+                        th scope="col" { "Node" }
                         th scope="col" colspan="2" { "Utilization" }
                         th.r scope="col" { "Events/s" } th.r scope="col" { "Capacity" }
-                        th.r scope="col" { "Round trips" } } }
-                    tbody { @for (name, node) in &status.nodes { tr id={ "load-" (name) } {
-                        th scope="row" { b { (name) } }
-                        td.bar { (bar(node.utilization() as f64 / 100.0, None, "v")) }
-                        td.r { (node.utilization()) "%" }
-                        td.r { (number(node.events_per_second)) }
-                        td.r { @if node.estimated { "about " } (number(node.capacity)) }
-                        td.r { @if status.unreachable.contains_key(name) { b.bad { "unreachable" } }
-                            @else { (node.round_trips()) } }
-                    } } }
+                        th.r scope="col" { "Round trips" }
+                    } }
+
+                    tbody {
+                        @for (name, node) in &status.nodes {
+                            tr id={ "load-" (name) } {
+                                th scope="row" { b { (name) } }
+                                td.bar { (bar(node.utilization() as f64 / 100.0, None, "v")) }
+                                td.r { (node.utilization()) "%" }
+                                td.r { (number(node.events_per_second)) }
+                                td.r { @if node.estimated { "about " } (number(node.capacity)) }
+                                td.r {
+                                    @if status.unreachable.contains_key(name) {
+                                        b.bad { "unreachable" }
+                                    } @else {
+                                        (node.round_trips())
+                                    }
+                                }
+                            }
+                        }
+                    }
                 }
-                p.note { "The leader moves a site within its region if that relieves a busy node. \
-                    Round-trip times choose the first failover region." }
+
+                p.note {
+                    "The leader moves a site within its region if that relieves a busy node. \
+                     Round-trip times choose the first failover region."
+                }
             }
         }
     }
@@ -118,27 +165,39 @@ const FAILOVER_LABEL: &str = "Failover regions: any, none or a list";
 fn add_form(request: &PageRequest, status: &SitesStatus) -> Markup {
     let regions: BTreeSet<_> = status.nodes.values().map(|node| &node.region).collect();
     let parents =
-        status.sites.iter().filter(|(name, it)| it.parent.is_none() && *name != IDENTITY_SITE);
+        status.sites.iter().filter(|(name, site)| site.parent.is_none() && *name != IDENTITY_SITE);
     let can_write = request.can_write(Resource::Members);
+
     html! {
         section.panel #add-site aria-labelledby="add-site-title" {
             header { h2 #add-site-title { "Add a site" } }
+
             form.body.stack method="post" action="/do/site" {
                 input type="hidden" name="act" value="add";
                 input type="hidden" name="back" value="/sites";
                 label.field { span { "Name" } input name="name" required maxlength="64"; }
-                label.field { span { "Home region" } select name="home" {
-                    option value="" { "same as the divided site" }
-                    @for region in regions { option { (region) } } } }
+                label.field {
+                    span { "Home region" }
+                    select name="home" {
+                        option value="" { "same as the divided site" }
+                        @for region in regions { option { (region) } }
+                    }
+                }
                 (text_field(FAILOVER_LABEL, "failover", "", "any, or same as the divided site"))
-                label.field { span { "Site to divide" } select name="parent" {
-                    option value="" { "none" }
-                    @for (name, _) in parents { option { (name) } } } }
+                label.field {
+                    span { "Site to divide" }
+                    select name="parent" {
+                        option value="" { "none" }
+                        @for (name, _) in parents { option { (name) } }
+                    }
+                }
                 (text_field("Networks to take from it", "networks", "", "e.g. 10.2.0.0/16"))
                 div.acts { button.btn.main disabled[!can_write] { "Add site" } }
                 @if !can_write {
-                    p.soft { "Your role " (request.role)
-                        " lacks permission; ask a platform operator." }
+                    p.soft {
+                        "Your role " (request.role)
+                        " lacks permission; ask a platform operator."
+                    }
                 }
             }
         }
@@ -160,25 +219,33 @@ fn edit_forms(
             input type="hidden" name="back" value={ "/sites?site=" (name) };
         }
     };
+
     html! {
         section.panel #edit-site aria-labelledby="edit-site-title" {
             header { h2 #edit-site-title { "Site " (visible(name)) } }
+
             div.body.stack {
                 @if !site.keys.is_empty() { p { "API keys: " (visible(&site.keys.join(", "))) } }
+
                 form.stack method="post" action="/do/site" {
                     (hidden("move"))
-                    label.field { span { "Owner; its region becomes the home region" }
+                    label.field {
+                        span { "Owner; its region becomes the home region" }
                         select name="node" {
-                        @for node in status.nodes.keys() {
-                            option selected[site.owner.as_ref() == Some(node)] { (node) }
-                        } } }
+                            @for node in status.nodes.keys() {
+                                option selected[site.owner.as_ref() == Some(node)] { (node) }
+                            }
+                        }
+                    }
                     div.acts { button.btn disabled[!can_move] { "Move site" } }
                 }
+
                 form.stack method="post" action="/do/site" {
                     (hidden("set"))
                     (text_field(FAILOVER_LABEL, "failover", &site.failover, "any"))
                     @if site.parent.is_some() {
-                        (text_field("Networks", "networks", &networks(site), "")) }
+                        (text_field("Networks", "networks", &networks(site), ""))
+                    }
                     div.acts { button.btn disabled[!can_change] { "Save" } }
                 }
                 form method="post" action="/do/site" {

@@ -19,10 +19,14 @@ const COLUMNS: [&str; 5] = ["Last event", "Records/s", "Lag", "Parse failures", 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     if api.findings().cluster().is_none() {
         let hint = html! { "Start one with " code { "watchfire up" } "." };
-        let panel = html! { section.panel #sources {
-        (empty_state("net", "", "Only a cluster watches its sources", &hint)) } };
+        let panel = html! {
+            section.panel #sources {
+                (empty_state("net", "", "Only a cluster watches its sources", &hint))
+            }
+        };
         return PageContent::unavailable("Sources", "whole", "Sources", panel);
     }
+
     let cached = api.log_sources().await;
     let Some(all) = &cached.value else {
         let panel = error_panel("sources", cached.error.as_deref());
@@ -40,7 +44,7 @@ pub fn plan(form: &Form) -> ActionPlan {
 }
 
 fn head(all: &SourceList) -> Markup {
-    let count = |state| all.sources.iter().filter(|it| it.state == state).count() as u64;
+    let count = |state| all.sources.iter().filter(|source| source.state == state).count() as u64;
     let sources = |count| plural(count, "source is", "sources are");
     let headline = match [SourceState::Silent, SourceState::Degraded].map(count) {
         [0, 0] if count(SourceState::Active) == 0 => "No source is sending logs".to_owned(),
@@ -49,29 +53,42 @@ fn head(all: &SourceList) -> Markup {
         [silent, _] => format!("{} silent", sources(silent)),
     };
     let missing: Vec<String> = all.missing.keys().cloned().collect();
+
     html! {
         div.head #head { div {
             h1 { (headline) }
-            p.lede { "A source that pauses for much longer than usual is silent, and is reported \
-                to the " a href="/notify" { "notification channels" } "." }
-            @if !missing.is_empty() { p.lede.source-note { (icon("warn", "warn"))
-                " Records received by unreachable nodes are not counted: " (list(&missing)) "." } }
-            @for sender in &all.over_limit { p.lede.source-note {
-                (icon("warn", "warn")) " " (visible(sender))
-                " has more files or hosts than can be listed. Use several keys or listeners." } }
+            p.lede {
+                "A source that pauses for much longer than usual is silent, and is reported to \
+                 the "
+                a href="/notify" { "notification channels" } "."
+            }
+            @if !missing.is_empty() {
+                p.lede.source-note {
+                    (icon("warn", "warn"))
+                    " Records received by unreachable nodes are not counted: " (list(&missing)) "."
+                }
+            }
+            @for sender in &all.over_limit {
+                p.lede.source-note {
+                    (icon("warn", "warn")) " " (visible(sender))
+                    " has more files or hosts than can be listed. Use several keys or listeners."
+                }
+            }
         } }
     }
 }
 
 fn table(request: &PageRequest, all: &SourceList, fresh: &Markup) -> Markup {
     let wanted = request.param("q").trim().to_lowercase();
-    let is_wanted = |it: &&SourceStatus| {
-        [&it.name, &it.sender].iter().any(|name| name.to_lowercase().contains(&wanted))
+    let is_wanted = |source: &&SourceStatus| {
+        [&source.name, &source.sender].iter().any(|name| name.to_lowercase().contains(&wanted))
     };
     let found: Vec<&SourceStatus> = all.sources.iter().filter(is_wanted).collect();
+
     let from = request.param("from").parse().ok().filter(|from| *from < found.len()).unwrap_or(0);
     let base = format!("/sources?q={}", url_encode(&wanted));
     let back = format!("{base}&from={from}");
+
     html! {
         section.panel #sources aria-labelledby="sources-title" {
             header {
@@ -82,24 +99,36 @@ fn table(request: &PageRequest, all: &SourceList, fresh: &Markup) -> Markup {
                 }
                 span.more { "counts cover the last hour" } (fresh)
             }
+
             @if all.sources.is_empty() {
-                (empty_state("net", "", "No logs received yet", &html! {
-                    "Send some with " code { "watchfire send --follow FILE" } "." }))
+                (empty_state(
+                    "net",
+                    "",
+                    "No logs received yet",
+                    &html! { "Send some with " code { "watchfire send --follow FILE" } "." },
+                ))
             } @else if found.is_empty() {
-                (empty_state("find", "", "No source matches", &html! {
-                    a href="/sources" { "Show all sources" } }))
-            } @else { div.scroll { table.cards.sources {
-                thead { tr {
-                    th scope="col" { "Source" } th scope="col" { "State" }
-                    @for title in COLUMNS { th.r scope="col" { (title) } }
-                    th scope="col" { span.sr { "Actions" } }
-                } }
-                tbody #source-rows data-hold {
-                    @for source in found.iter().skip(from).take(PAGE_ROWS) {
-                        (row(request, source, &back))
+                (empty_state(
+                    "find",
+                    "",
+                    "No source matches",
+                    &html! { a href="/sources" { "Show all sources" } },
+                ))
+            } @else {
+                div.scroll { table.cards.sources {
+                    thead { tr {
+                        th scope="col" { "Source" } th scope="col" { "State" }
+                        @for title in COLUMNS { th.r scope="col" { (title) } }
+                        th scope="col" { span.sr { "Actions" } }
+                    } }
+                    tbody #source-rows data-hold {
+                        @for source in found.iter().skip(from).take(PAGE_ROWS) {
+                            (row(request, source, &back))
+                        }
                     }
-                }
-            } } }
+                } }
+            }
+
             (pagination(&base, from, PAGE_ROWS, found.len()))
             @if !request.can_write(Resource::Threats) {
                 footer.foot { span { "Dismissing a source: " (not_allowed(request)) } }
@@ -119,14 +148,17 @@ fn state(source: &SourceStatus) -> Markup {
         SourceState::Active => ("ok", "ok", "Active"),
         SourceState::Idle => ("off", "soft", "Idle"),
     };
+
     html! {
         (icon(mark, class)) " " b { (word) }
-        small.soft { @match (source.silent_after_secs, source.state) {
-            (Some(secs), SourceState::Silent) => { "expected within " (seconds(secs)) }
-            (Some(secs), _) => { "silent after " (seconds(secs)) }
-            (None, SourceState::Active) => "learning its rhythm",
-            (None, _) => "not watched for silence",
-        } }
+        small.soft {
+            @match (source.silent_after_secs, source.state) {
+                (Some(secs), SourceState::Silent) => { "expected within " (seconds(secs)) }
+                (Some(secs), _) => { "silent after " (seconds(secs)) }
+                (None, SourceState::Active) => "learning its rhythm",
+                (None, _) => "not watched for silence",
+            }
+        }
     }
 }
 
@@ -140,30 +172,45 @@ fn row(request: &PageRequest, source: &SourceStatus, back: &str) -> Markup {
         Some(secs) if secs <= -1.0 => format!("{} ahead", seconds(-secs as u64)),
         Some(secs) => seconds(secs as u64),
     };
+
     let cells = [
-        html! { time datetime=(source.last_received) title=(source.last_received) {
-        (seconds(source.quiet_secs)) " ago" } },
+        html! {
+            time datetime=(source.last_received) title=(source.last_received) {
+                (seconds(source.quiet_secs)) " ago"
+            }
+        },
         html! { (rate) },
         html! { (lag) },
         html! { (number(source.parse_failures)) },
         html! { (percent(source.unanalyzed, source.received)) },
     ];
     let name = visible(&source.name);
+
     html! {
         tr id={ "source-" (source.id) } tabindex="-1" data-row {
-            th scope="row" { b { (name) } small.soft {
-                @if source.sender != source.name { "from " (visible(&source.sender)) " " }
-                "at " (source.node)
-            } }
+            th scope="row" {
+                b { (name) }
+                small.soft {
+                    @if source.sender != source.name { "from " (visible(&source.sender)) " " }
+                    "at " (source.node)
+                }
+            }
             td.source-state { (state(source)) }
             @for (label, cell) in COLUMNS.iter().zip(cells) { td.r data-label=(label) { (cell) } }
-            td.source-action { @if source.state == SourceState::Silent {
-                form method="post" action="/do/source" {
-                    input type="hidden" name="back" value=(back);
-                    button.btn.small name="id" value=(source.id) aria-label={ "Dismiss " (name) }
-                        disabled[!request.can_write(Resource::Threats)] { "Dismiss" }
+
+            td.source-action {
+                @if source.state == SourceState::Silent {
+                    form method="post" action="/do/source" {
+                        input type="hidden" name="back" value=(back);
+                        button.btn.small name="id" value=(source.id)
+                            aria-label={ "Dismiss " (name) }
+                            disabled[!request.can_write(Resource::Threats)]
+                        {
+                            "Dismiss"
+                        }
+                    }
                 }
-            } }
+            }
         }
     }
 }

@@ -15,8 +15,9 @@ const DEFAULT_DAYS: u16 = 7;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let days = request.param("days").parse().ok();
-    let days =
-        days.filter(|days| PERIODS.iter().any(|(one, _)| one == days)).unwrap_or(DEFAULT_DAYS);
+    let days = days
+        .filter(|days| PERIODS.iter().any(|(length, _)| length == days))
+        .unwrap_or(DEFAULT_DAYS);
     let now = api.wall();
     let snapshot = match api.finding_snapshot().await {
         Ok(snapshot) => snapshot,
@@ -51,7 +52,10 @@ fn head(summary: &Summary, days: u16) -> Markup {
             nav.acts aria-label="Period" {
                 @for (length, name) in PERIODS {
                     a.chip aria-current=[(length == days).then_some("true")]
-                        href={ "/summary?days=" (length) } { (name) }
+                        href={ "/summary?days=" (length) }
+                    {
+                        (name)
+                    }
                 }
                 a.chip href={ "/api/v1/report?format=pdf&days=" (days) } download { "PDF" }
             }

@@ -44,10 +44,10 @@ impl ThroughputTracker {
     /// sample are omitted.
     pub fn rates(&self, poll: &Cached<Vec<NodeActors>>) -> BTreeMap<String, NodeRate> {
         let age = |at: Duration| poll.fetched_at.saturating_sub(at);
-        let mut all = lock(&self.counts);
+        let mut by_node = lock(&self.counts);
         for node in poll.value.iter().flat_map(|nodes| nodes.iter()) {
             let Some((events, flagged)) = event_counts(node) else { continue };
-            let counts = all.entry(node.node.clone()).or_default();
+            let counts = by_node.entry(node.node.clone()).or_default();
             match counts.back() {
                 Some(last) if last.at == poll.fetched_at => continue,
                 // The node has restarted and its counters were reset.
@@ -59,17 +59,25 @@ impl ThroughputTracker {
                 counts.pop_front();
             }
         }
-        all.retain(|_, counts| counts.back().is_some_and(|last| last.at == poll.fetched_at));
-        let rates: BTreeMap<String, NodeRate> =
-            all.iter().filter_map(|(name, counts)| Some((name.clone(), rate(counts)?))).collect();
+
+        by_node.retain(|_, counts| counts.back().is_some_and(|last| last.at == poll.fetched_at));
+        let rates: BTreeMap<String, NodeRate> = by_node
+            .iter()
+            .filter_map(|(name, counts)| Some((name.clone(), rate(counts)?)))
+            .collect();
+        self.record_total(&rates, poll.fetched_at);
+        rates
+    }
+
+    /// Adds the sum of `rates` to the history, once per poll, and drops what is too old.
+    fn record_total(&self, rates: &BTreeMap<String, NodeRate>, polled_at: Duration) {
         let mut recent = lock(&self.recent);
-        if !rates.is_empty() && recent.back().is_none_or(|(at, _)| *at < poll.fetched_at) {
-            recent.push_back((poll.fetched_at, rates.values().map(|rate| rate.events).sum()));
+        if !rates.is_empty() && recent.back().is_none_or(|(at, _)| *at < polled_at) {
+            recent.push_back((polled_at, rates.values().map(|rate| rate.events).sum()));
         }
-        while recent.front().is_some_and(|(at, _)| age(*at) > HISTORY_LENGTH) {
+        while recent.front().is_some_and(|(at, _)| polled_at.saturating_sub(*at) > HISTORY_LENGTH) {
             recent.pop_front();
         }
-        rates
     }
 
     /// Returns the rate history as (age in seconds, events per second). It only covers the time
@@ -81,12 +89,14 @@ impl ThroughputTracker {
 }
 
 fn rate(counts: &VecDeque<CounterSample>) -> Option<NodeRate> {
-    let (last, first) = (counts.back()?, counts.front()?);
+    let last = counts.back()?;
+    let first = counts.front()?;
     let recent = counts.iter().find(|count| last.at.saturating_sub(count.at) <= EVENT_WINDOW)?;
     let secs = |from: &CounterSample| last.at.saturating_sub(from.at).as_secs_f64();
     if secs(recent) <= 0.0 {
         return None;
     }
+
     Some(NodeRate {
         events: (last.events - recent.events) as f64 / secs(recent),
         flagged: (last.flagged - first.flagged) as f64 / secs(first) * 60.0,

@@ -16,7 +16,9 @@ fn name(form: &Form) -> &str {
 }
 
 pub fn plan(api: &Console, form: &Form) -> ActionPlan {
-    let (act, name, role) = (form.get("act").unwrap_or_default(), name(form), form.get("role"));
+    let act = form.get("act").unwrap_or_default();
+    let name = name(form);
+    let role = form.get("role");
     if act == "revoke" {
         let id = form.get("id").filter(|id| !id.is_empty()).ok_or("select a key or invitation")?;
         let path = format!("/api/v1/keys/{}", url_encode(id));
@@ -25,11 +27,14 @@ pub fn plan(api: &Console, form: &Form) -> ActionPlan {
     if name.is_empty() {
         return Err("a name is required".into());
     }
-    let (shown, regions) = (visible(name), form.all("region").collect::<Vec<_>>());
+
+    let shown = visible(name);
+    let regions = form.all("region").collect::<Vec<_>>();
     let path = format!("/api/v1/people/{}", url_encode(name));
     // The API takes the role and the lock together. Read the one that is not being changed now,
     // because a stale page must not revert it.
     let user = api.control.read(|log| log.access().users().get(name).cloned()).ok().flatten();
+
     match (act, user) {
         ("invite", Some(_)) if form.get("user").is_none() => Err(format!(
             "the user {shown} already exists; edit that user to create a new sign-in link"
@@ -70,18 +75,22 @@ pub fn secret_page(api: &Console, headers: &HeaderMap, title: &str, created: &Va
     // The API has checked `Origin`, which is also right behind a proxy that terminates TLS.
     let origin = header(ORIGIN)
         .map_or_else(|| format!("{scheme}://{}", header(HOST).unwrap_or_default()), str::to_owned);
+
     let (secret, usage) = match created["link"].as_str() {
         Some(path) => (
             format!("{origin}{path}"),
             html! {
-            "Send it privately. Anyone who has it can sign in once as this user." },
+                "Send it privately. Anyone who has it can sign in once as this user."
+            },
         ),
         None => (
             created["key"].as_str().unwrap_or_default().to_owned(),
             html! {
-            "Send it in the header " code { "Authorization: Bearer KEY" } "." },
+                "Send it in the header " code { "Authorization: Bearer KEY" } "."
+            },
         ),
     };
+
     let body = html! {
         main.narrow {
             p.brand { (brand(api)) }

@@ -20,7 +20,8 @@ struct UsersView<'a> {
 }
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
-    let (now, can_manage) = (api.wall(), request.can_write(Resource::People));
+    let now = api.wall();
+    let can_manage = request.can_write(Resource::People);
     let content = api.control.read(|log| UsersView { log, now, can_manage }.render(request));
     content.unwrap_or_else(|_| {
         let error = error_panel("users", Some("This node is shutting down. Use another one."));
@@ -30,17 +31,28 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
 impl UsersView<'_> {
     fn render(&self, request: &PageRequest) -> PageContent {
-        let (users, keys) = (self.log.access().users(), self.tokens(TokenKind::Key));
+        let users = self.log.access().users();
+        let keys = self.tokens(TokenKind::Key);
         let head = html! {
             div.head #head { div {
-                h1 { (plural(users.len() as u64, "user", "users")) ", "
-                    (plural(keys.len() as u64, "API key", "API keys")) }
-                p.lede { @if self.can_manage { "Changes apply at once on all nodes." }
-                    @else { "Your role " b { (request.role) } " cannot change users or API keys. \
-                        Ask a user with the role " b { "admin" } "." } }
+                h1 {
+                    (plural(users.len() as u64, "user", "users")) ", "
+                    (plural(keys.len() as u64, "API key", "API keys"))
+                }
+                p.lede {
+                    @if self.can_manage {
+                        "Changes apply at once on all nodes."
+                    } @else {
+                        "Your role " b { (request.role) }
+                        " cannot change users or API keys. Ask a user with the role "
+                        b { "admin" } "."
+                    }
+                }
             } }
         };
-        let (mut left, mut right) = (vec![self.user_list()], Vec::new());
+
+        let mut left = vec![self.user_list()];
+        let mut right = Vec::new();
         if self.can_manage {
             left.push(self.token_list(TokenKind::Link, &self.tokens(TokenKind::Link)));
             right = vec![self.edit_panel(request.param("user")), self.invite(), self.new_key()];
@@ -54,7 +66,7 @@ impl UsersView<'_> {
     fn tokens(&self, kind: TokenKind) -> Vec<(&TokenId, &AccessToken)> {
         let all = self.log.access().tokens().iter();
         let mut all: Vec<_> =
-            all.filter(|(_, it)| it.kind == kind && self.now < it.until).collect();
+            all.filter(|(_, token)| token.kind == kind && self.now < token.until).collect();
         all.sort_by_key(|(_, token)| (&token.name, token.since));
         all
     }
@@ -64,21 +76,31 @@ impl UsersView<'_> {
         html! {
             section.panel #users aria-labelledby="users-title" {
                 header { h2 #users-title { "Users" } }
+
                 table.cards {
                     (columns(&["Name", "Role", "Regions", "State", "Added"]))
-                    tbody #user-rows data-hold { @for (name, user) in users {
-                        tr id={ "user-" (url_encode(name)) } tabindex="-1" data-row {
-                            th scope="row" { b { (visible(name)) } }
-                            td { (user.role) }
-                            td { (region_list(&self.log.region_scopes().for_user(name))) }
-                            td { (state(name, user)) }
-                            td data-label="added" { (time_tag(user.since, self.now)) }
-                            td.r { @if self.can_manage {
-                                a.btn.small href={ "/users?user=" (url_encode(name)) "#edit-user" }
-                                    aria-label={ "Edit " (visible(name)) } { "Edit" }
-                            } }
+
+                    tbody #user-rows data-hold {
+                        @for (name, user) in users {
+                            tr id={ "user-" (url_encode(name)) } tabindex="-1" data-row {
+                                th scope="row" { b { (visible(name)) } }
+                                td { (user.role) }
+                                td { (region_list(&self.log.region_scopes().for_user(name))) }
+                                td { (state(name, user)) }
+                                td data-label="added" { (time_tag(user.since, self.now)) }
+                                td.r {
+                                    @if self.can_manage {
+                                        a.btn.small
+                                            href={ "/users?user=" (url_encode(name)) "#edit-user" }
+                                            aria-label={ "Edit " (visible(name)) }
+                                        {
+                                            "Edit"
+                                        }
+                                    }
+                                }
+                            }
                         }
-                    } }
+                    }
                 }
             }
         }
@@ -89,22 +111,27 @@ impl UsersView<'_> {
             TokenKind::Key => ("keys", "API keys"),
             _ => ("invitations", "Pending invitations"),
         };
+
         html! {
             section.panel id=(id) aria-labelledby={ (id) "-title" } {
                 header { h2 id={ (id) "-title" } { (title) } }
-                @if tokens.is_empty() { p.none { "None." } }
-                @else { table.cards {
-                    (columns(&["Name", "Role", "Regions", "Created by", "Expires"]))
-                    tbody id={ (id) "-rows" } data-hold {
-                        @for (id, token) in tokens { (self.token_row(id, token)) }
+                @if tokens.is_empty() {
+                    p.none { "None." }
+                } @else {
+                    table.cards {
+                        (columns(&["Name", "Role", "Regions", "Created by", "Expires"]))
+                        tbody id={ (id) "-rows" } data-hold {
+                            @for (id, token) in tokens { (self.token_row(id, token)) }
+                        }
                     }
-                } }
+                }
             }
         }
     }
 
     fn token_row(&self, id: &TokenId, token: &AccessToken) -> Markup {
-        let (scopes, name) = (self.log.region_scopes(), visible(&token.name));
+        let scopes = self.log.region_scopes();
+        let name = visible(&token.name);
         // A link for an existing user grants that user's access, whatever the link says.
         let (role, regions) = match self.log.access().users().get(&token.name) {
             Some(user) if token.kind == TokenKind::Link => {
@@ -112,21 +139,27 @@ impl UsersView<'_> {
             }
             _ => (token.role, scopes.for_token(id)),
         };
+
         html! {
             tr id={ "token-" (id) } {
                 th scope="row" { b { (name) } " " code.soft { (id) } }
                 td { (role) }
                 td { (region_list(&regions)) }
                 td data-label="by" {
-                    @if token.by.is_empty() { "command line" } @else { (visible(&token.by)) } }
+                    @if token.by.is_empty() { "command line" } @else { (visible(&token.by)) }
+                }
                 td data-label="expires" { (time_tag(token.until, self.now)) }
-                td.r { @if self.can_manage { details {
-                    summary.btn.small aria-label={ "Revoke " (name) } { "Revoke" }
-                    form method="post" action="/do/user" {
-                        (hidden_fields("revoke", None))
-                        button.btn.small.stop name="id" value=(id) { "Revoke permanently" }
+                td.r {
+                    @if self.can_manage {
+                        details {
+                            summary.btn.small aria-label={ "Revoke " (name) } { "Revoke" }
+                            form method="post" action="/do/user" {
+                                (hidden_fields("revoke", None))
+                                button.btn.small.stop name="id" value=(id) { "Revoke permanently" }
+                            }
+                        }
                     }
-                } } }
+                }
             }
         }
     }
@@ -139,17 +172,23 @@ impl UsersView<'_> {
         let (lock, label) = if user.locked { ("unlock", "Unlock") } else { ("lock", "Lock") };
         // Live updates keep the values of fields, so a change of access must replace the form.
         let form_id = url_encode(&format!("access-{name}-{}-{regions:?}", user.role));
+
         html! {
             section.panel #edit-user aria-labelledby="edit-user-title" {
                 header { h2 #edit-user-title { "Edit " (visible(name)) } }
+
                 div.body.stack {
                     form.stack id=(form_id) method="post" action="/do/user" {
                         (hidden_fields("set", Some(name)))
                         (self.access_fields(user.role, &regions, user.role == Role::Shipper))
-                        @if is_oidc_user(name) { p.what { "Single sign-on sets the role and \
-                            regions again at each sign-in." } }
+                        @if is_oidc_user(name) {
+                            p.what {
+                                "Single sign-on sets the role and regions again at each sign-in."
+                            }
+                        }
                         div.acts { button.btn.main { "Save" } }
                     }
+
                     div.acts {
                         form method="post" action="/do/user" {
                             (hidden_fields(lock, Some(name))) button.btn { (label) }
@@ -161,11 +200,15 @@ impl UsersView<'_> {
                             }
                         }
                     }
-                    details { summary { "Remove" }
+
+                    details {
+                        summary { "Remove" }
                         form.stack method="post" action="/do/user" {
                             (hidden_fields("remove", Some(name)))
-                            p.what { "Deletes the account, its sessions and its sign-in links. API \
-                                keys that the user created stay valid." }
+                            p.what {
+                                "Deletes the account, its sessions and its sign-in links. API keys \
+                                 that the user created stay valid."
+                            }
                             div.acts { button.btn.stop { "Remove " (visible(name)) } }
                         }
                     }
@@ -196,9 +239,11 @@ impl UsersView<'_> {
                     (hidden_fields("key", None))
                     (name_field("Name of the program that uses it"))
                     (self.access_fields(Role::Viewer, &BTreeSet::new(), true))
-                    label.field { span { "Days until it expires" }
-                        input name="days" type="number" value="90" required
-                            min=(KEY_DAYS.start()) max=(KEY_DAYS.end()); }
+                    label.field {
+                        span { "Days until it expires" }
+                        input name="days" type="number" value="90" required min=(KEY_DAYS.start())
+                            max=(KEY_DAYS.end());
+                    }
                     div.acts { button.btn.main { "Create key" } }
                 }
             }
@@ -208,31 +253,41 @@ impl UsersView<'_> {
     /// Renders the role and region fields. A shipper cannot use the console, so that role is
     /// offered only on request.
     fn access_fields(&self, role: Role, regions: &BTreeSet<Text>, with_shipper: bool) -> Markup {
-        let roles = Role::ALL
-            .iter()
-            .filter(|(it, ..)| it.is_for_users() || with_shipper && *it == Role::Shipper);
+        let roles = Role::ALL.iter().filter(|(choice, ..)| {
+            choice.is_for_users() || with_shipper && *choice == Role::Shipper
+        });
         let known = self.log.nodes().regions() | regions;
+
         html! {
-            label.field { span { "Role" } select name="role" {
-                @for (one, name, _) in roles { option selected[*one == role] { (name) } }
-            } }
-            @if !known.is_empty() { fieldset.scope {
-                legend { "Limit changes to regions (select none for all)" }
-                @for region in &known { label {
-                    input type="checkbox" name="region" value=(region)
-                        checked[regions.contains(region)];
-                    (visible(region))
-                } }
-            } }
+            label.field {
+                span { "Role" }
+                select name="role" {
+                    @for (choice, name, _) in roles { option selected[*choice == role] { (name) } }
+                }
+            }
+            @if !known.is_empty() {
+                fieldset.scope {
+                    legend { "Limit changes to regions (select none for all)" }
+                    @for region in &known {
+                        label {
+                            input type="checkbox" name="region" value=(region)
+                                checked[regions.contains(region)];
+                            (visible(region))
+                        }
+                    }
+                }
+            }
         }
     }
 }
 
 fn columns(titles: &[&str]) -> Markup {
-    html! { thead { tr {
-        @for title in titles { th scope="col" { (title) } }
-        th scope="col" { span.sr { "Actions" } }
-    } } }
+    html! {
+        thead { tr {
+            @for title in titles { th scope="col" { (title) } }
+            th scope="col" { span.sr { "Actions" } }
+        } }
+    }
 }
 
 fn hidden_fields(act: &str, name: Option<&str>) -> Markup {
@@ -245,8 +300,10 @@ fn hidden_fields(act: &str, name: Option<&str>) -> Markup {
 
 fn name_field(label: &str) -> Markup {
     html! {
-        label.field { span { (label) }
-            input name="name" required maxlength="64" autocomplete="off"; }
+        label.field {
+            span { (label) }
+            input name="name" required maxlength="64" autocomplete="off";
+        }
     }
 }
 
@@ -257,10 +314,16 @@ fn region_list(regions: &BTreeSet<Text>) -> String {
 
 fn state(name: &str, user: &User) -> Markup {
     html! {
-        @if user.locked { b.bad { "Locked" } } @else {
-            "Active" span.soft {
-                @if is_oidc_user(name) { ", single sign-on" }
-                @else if user.password.is_none() { ", no password yet" }
+        @if user.locked {
+            b.bad { "Locked" }
+        } @else {
+            "Active"
+            span.soft {
+                @if is_oidc_user(name) {
+                    ", single sign-on"
+                } @else if user.password.is_none() {
+                    ", no password yet"
+                }
             }
         }
     }

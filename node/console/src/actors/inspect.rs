@@ -3,6 +3,7 @@
 use super::{NodeActor, diagnose, display_path};
 use crate::PageRequest;
 use crate::widgets::{coarse_duration, icon, reason_field, url_encode};
+use admin::actor_admin::message::ActorView;
 use coordination::roles::Resource;
 use flow::supervision::Strategy;
 use flow::tree::LifecycleStatus;
@@ -26,68 +27,105 @@ const fn describe_strategy(strategy: Strategy) -> &'static str {
 
 pub fn inspect(
     request: &PageRequest,
-    at: NodeActor<'_>,
+    selected: NodeActor<'_>,
     all: &[NodeActor<'_>],
     fresh: &Markup,
 ) -> Markup {
-    let actor = at.actor;
+    let actor = selected.actor;
     let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
-    let policy = supervisor_policy(&actor.path);
-    let mailbox = actor.mailbox;
-    let others = all.iter().filter(|other| other.actor.path == actor.path && other.node != at.node);
+    let others =
+        all.iter().filter(|other| other.actor.path == actor.path && other.node != selected.node);
     let view = if request.param("view") == "top" { "&view=top" } else { "" };
     let actor_url = |node: &str, path: &str| {
         format!("/actors?on={}{view}", url_encode(&format!("{node}/{path}")))
     };
+
     html! {
-        aside.panel.inspect #inspect data-of=(at.key()) aria-labelledby="inspect-title" {
+        aside.panel.inspect #inspect data-of=(selected.key()) aria-labelledby="inspect-title" {
             div.body.stack {
                 header.inspected {
                     div {
-                        p.path { (at.node) " / "
+                        p.path {
+                            (selected.node) " / "
                             @if parent.contains('/') {
-                                a href=(actor_url(at.node, parent)) { (display_path(parent)) } " /"
-                            } }
+                                a href=(actor_url(selected.node, parent)) { (display_path(parent)) }
+                                " /"
+                            }
+                        }
                         h2 #inspect-title { (visible(name)) }
                     }
                     (fresh)
                 }
+
                 @if let Some(problem) = diagnose(actor) {
-                    p class={ "say " (problem.class) } { (icon(problem.icon, problem.class))
-                        span { b { (problem.label) ". " } (problem.text) } }
-                }
-                dl.facts {
-                    dt { "Status" } dd { (actor.status.name()) }
-                    @if let Some(mailbox) = mailbox {
-                        dt { "Queued" } dd { b { (number(mailbox.depth)) } ", peak "
-                            (number(mailbox.max_depth)) }
-                        dt { "Throughput" } dd { (format!("{:.1} messages/s, {:.2} ms each",
-                            mailbox.per_second, mailbox.handling_ms)) }
-                        dt { "Handled" } dd {
-                            (number(mailbox.handled))
-                            @if mailbox.lost > 0 { ", " b.warn { (number(mailbox.lost)) " lost" } }
-                        }
-                    }
-                    dt { "Restarts" } dd { (number(actor.restarts)) }
-                    @if let Some(policy) = policy {
-                        dt { "On failure" } dd { @if policy.intensity.restarts == 0 {
-                            "The node exits and must be restarted" } @else {
-                            (describe_strategy(policy.strategy))
-                            "; escalates to its supervisor after " (policy.intensity.restarts)
-                            " restarts in " (coarse_duration(policy.intensity.window)) } }
+                    p class={ "say " (problem.class) } {
+                        (icon(problem.icon, problem.class))
+                        span { b { (problem.label) ". " } (problem.text) }
                     }
                 }
-                (command_forms(request, at))
+                (facts(actor))
+                (command_forms(request, selected))
                 (render_state(actor.state.as_deref(), actor.state_age_ms))
-                @if !actor.failures.is_empty() {
-                    h3 { "Recent failures" }
-                    ul.failures { @for failure in actor.failures.iter().take(MAX_FAILURES) { li {
-                        @let age = Duration::from_millis(failure.ms_ago / 10_000 * 10_000);
-                        span.soft { (coarse_duration(age)) " ago" }
-                        " " (visible(&truncate(&failure.reason, 300))) } } }
+                @if !actor.failures.is_empty() { (recent_failures(actor)) }
+                p.note {
+                    "On other nodes: "
+                    @for other in others {
+                        a href=(actor_url(other.node, &actor.path)) { (other.node) } " "
+                    }
                 }
-                p.note { "On other nodes: " @for other in others {
-                    a href=(actor_url(other.node, &actor.path)) { (other.node) } " " } }
+            }
+        }
+    }
+}
+
+fn facts(actor: &ActorView) -> Markup {
+    html! {
+        dl.facts {
+            dt { "Status" } dd { (actor.status.name()) }
+            @if let Some(mailbox) = actor.mailbox {
+                dt { "Queued" }
+                dd { b { (number(mailbox.depth)) } ", peak " (number(mailbox.max_depth)) }
+                dt { "Throughput" }
+                dd {
+                    (format!(
+                        "{:.1} messages/s, {:.2} ms each",
+                        mailbox.per_second, mailbox.handling_ms
+                    ))
+                }
+                dt { "Handled" }
+                dd {
+                    (number(mailbox.handled))
+                    @if mailbox.lost > 0 { ", " b.warn { (number(mailbox.lost)) " lost" } }
+                }
+            }
+
+            dt { "Restarts" } dd { (number(actor.restarts)) }
+            @if let Some(policy) = supervisor_policy(&actor.path) {
+                dt { "On failure" }
+                dd {
+                    @if policy.intensity.restarts == 0 {
+                        "The node exits and must be restarted"
+                    } @else {
+                        (describe_strategy(policy.strategy))
+                        "; escalates to its supervisor after " (policy.intensity.restarts)
+                        " restarts in " (coarse_duration(policy.intensity.window))
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn recent_failures(actor: &ActorView) -> Markup {
+    html! {
+        h3 { "Recent failures" }
+        ul.failures {
+            @for failure in actor.failures.iter().take(MAX_FAILURES) {
+                li {
+                    @let age = Duration::from_millis(failure.ms_ago / 10_000 * 10_000);
+                    span.soft { (coarse_duration(age)) " ago" }
+                    " " (visible(&truncate(&failure.reason, 300)))
+                }
             }
         }
     }
@@ -103,18 +141,30 @@ pub fn unavailable(node: &str, path: &str) -> Markup {
                     p.path { (visible(node)) " /" }
                     h2 #inspect-title { (visible(path.rsplit('/').next().unwrap_or(path))) }
                 } }
-                p.say.bad { (icon("bad", "bad")) span {
-                    b { "Status unknown. " }
-                    "The node cannot be reached, or no longer runs this component."
-                } }
+                p.say.bad {
+                    (icon("bad", "bad"))
+                    span {
+                        b { "Status unknown. " }
+                        "The node cannot be reached, or no longer runs this component."
+                    }
+                }
             }
         }
     }
 }
 
-/// Renders the available commands, each with its consequences.
-fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
-    let path = &at.actor.path;
+/// A command that the panel offers.
+struct OfferedCommand {
+    /// The command's name in the API.
+    act: &'static str,
+    name: &'static str,
+    /// The first sentence also serves as the summary.
+    effects: Vec<&'static str>,
+}
+
+fn offered_commands(actor: &ActorView) -> Vec<OfferedCommand> {
+    let path = &actor.path;
+    let is_stopped = actor.status == LifecycleStatus::Stopped;
     let is_detector = path.contains("/detectors/");
     let suspended = "Pauses message handling. Messages are queued and none is lost.";
     let impact = match (is_detector, is_restartable(path)) {
@@ -122,55 +172,80 @@ fn command_forms(request: &PageRequest, at: NodeActor<'_>) -> Markup {
         (false, true) => "Dependent components wait until it resumes.",
         (false, false) => "The node analyzes no events until it resumes; senders wait.",
     };
-    let mut all: Vec<(&str, &str, Vec<&str>)> = Vec::new();
-    if at.actor.status == LifecycleStatus::Stopped {
-        all.push(("start", "Start", vec!["Starts the component within a second."]));
-    } else if at.actor.status == LifecycleStatus::Suspended {
-        all.push(("resume", "Resume", vec!["Handles the queued messages in order."]));
+
+    let mut commands = Vec::new();
+    let mut offer = |act, name, effects| commands.push(OfferedCommand { act, name, effects });
+    if is_stopped {
+        offer("start", "Start", vec!["Starts the component within a second."]);
+    } else if actor.status == LifecycleStatus::Suspended {
+        offer("resume", "Resume", vec!["Handles the queued messages in order."]);
     } else {
-        all.push(("suspend", "Suspend", vec![suspended, impact]));
+        offer("suspend", "Suspend", vec![suspended, impact]);
     }
-    if is_restartable(path) && at.actor.status != LifecycleStatus::Stopped {
+
+    if is_restartable(path) && !is_stopped {
         let effect = "Restarts only this component, within a second.";
-        all.push(("restart", "Restart", vec![effect, "Its queued messages are dropped."]));
+        offer("restart", "Restart", vec![effect, "Its queued messages are dropped."]);
     }
     if !is_restartable(path) {
         let exits = "Makes the node exit. Other nodes take over its workloads.";
         let recovers =
             "No acknowledged event is lost. You or a service manager must restart the node.";
-        all.push(("kill", "Kill", vec![exits, recovers]));
+        offer("kill", "Kill", vec![exits, recovers]);
     }
-    if is_stoppable(path) && at.actor.status != LifecycleStatus::Stopped {
+
+    if is_stoppable(path) && !is_stopped {
         let until = "Stops the component until you start it or the node restarts.";
         let without = if is_detector {
             "Events are scored without this detector; if fewer than two remain, only rules apply."
         } else {
             "This node produces no new forecasts."
         };
-        all.push(("stop", "Stop", vec![until, without]));
+        offer("stop", "Stop", vec![until, without]);
     }
+    commands
+}
+
+/// Renders the available commands, each with its consequences.
+fn command_forms(request: &PageRequest, selected: NodeActor<'_>) -> Markup {
+    let commands = offered_commands(selected.actor);
     let can_write = request.can_write(Resource::Members);
+
     html! {
-        @if !all.is_empty() { div.do {
-            h3 { "Actions" }
-            @for (act, name, plan) in &all { details name="act" {
-                summary { span { (name) } i { (plan[0].split('.').next().unwrap_or_default()) } }
-                form.stack method="post" action="/do/act" {
-                    input type="hidden" name="node" value=(at.node);
-                    input type="hidden" name="path" value=(path);
-                    input type="hidden" name="act" value=(act);
-                    input type="hidden" name="back" value=(at.url());
-                    div.plan {
-                        h3 { "Impact" } ul { @for step in plan { li { (step) } } }
+        @if !commands.is_empty() {
+            div.do {
+                h3 { "Actions" }
+
+                @for OfferedCommand { act, name, effects } in &commands {
+                    details name="act" {
+                        summary {
+                            span { (name) } i { (effects[0].split('.').next().unwrap_or_default()) }
+                        }
+                        form.stack method="post" action="/do/act" {
+                            input type="hidden" name="node" value=(selected.node);
+                            input type="hidden" name="path" value=(selected.actor.path);
+                            input type="hidden" name="act" value=(act);
+                            input type="hidden" name="back" value=(selected.url());
+                            div.plan {
+                                h3 { "Impact" } ul { @for effect in effects { li { (effect) } } }
+                            }
+                            (reason_field("unresponsive since noon"))
+                            div.acts {
+                                button.btn.main disabled[!can_write] {
+                                    (name) " on " (selected.node)
+                                }
+                            }
+                        }
                     }
-                    (reason_field("unresponsive since noon"))
-                    div.acts { button.btn.main disabled[!can_write] { (name) " on " (at.node) } }
                 }
-            } }
-            @if !can_write {
-                p.soft { "Your role " (request.role) " lacks permission; ask a platform operator." }
+
+                @if !can_write {
+                    p.soft {
+                        "Your role " (request.role) " lacks permission; ask a platform operator."
+                    }
+                }
             }
-        } }
+        }
     }
 }
 
@@ -180,27 +255,37 @@ fn render_state(state: Option<&str>, age_ms: u64) -> Markup {
     else {
         return html! {};
     };
+
     let text = |value: &Value| match value {
-        Value::Number(n) => n.as_u64().map_or_else(|| n.to_string(), number),
+        Value::Number(numeric) => numeric.as_u64().map_or_else(|| numeric.to_string(), number),
         Value::String(text) => visible(text),
         Value::Null => "–".into(),
-        Value::Object(all) if all.is_empty() => "none".into(),
-        Value::Array(all) if all.is_empty() => "none".into(),
+        Value::Object(entries) if entries.is_empty() => "none".into(),
+        Value::Array(entries) if entries.is_empty() => "none".into(),
         other => visible(&truncate(&other.to_string(), 200)),
     };
     let shown = |value: &Value| match value {
-        Value::Object(all) if !all.is_empty() => html! {
-            details { summary { (plural(all.len() as u64, "entry", "entries")) }
-                @for (name, value) in all { p { b { (visible(name)) } " " (text(value)) } } }
+        Value::Object(entries) if !entries.is_empty() => html! {
+            details {
+                summary { (plural(entries.len() as u64, "entry", "entries")) }
+                @for (name, value) in entries { p { b { (visible(name)) } " " (text(value)) } }
+            }
         },
         other => html! { (text(other)) },
     };
+
     html! {
-        h3 { "State" @if age_ms > 5_000 {
-            " " span.soft { (coarse_duration(Duration::from_millis(age_ms))) " ago" } } }
-        dl.facts { @for (name, value) in fields.iter().take(MAX_FIELDS) {
-            dt { (visible(&name.replace('_', " "))) } dd { (shown(value)) }
-        } }
+        h3 {
+            "State"
+            @if age_ms > 5_000 {
+                " " span.soft { (coarse_duration(Duration::from_millis(age_ms))) " ago" }
+            }
+        }
+        dl.facts {
+            @for (name, value) in fields.iter().take(MAX_FIELDS) {
+                dt { (visible(&name.replace('_', " "))) } dd { (shown(value)) }
+            }
+        }
         @if fields.len() > MAX_FIELDS {
             p.note { (plural((fields.len() - MAX_FIELDS) as u64, "more field", "more fields")) }
         }

@@ -7,6 +7,7 @@ use crate::widgets::{
     url_encode,
 };
 use admin::query::quote;
+use cluster::replication::ReplicatedFinding;
 use detection::features::first_seen::facts::FirstSeen;
 use domain::context::Attribute;
 use domain::technique;
@@ -53,7 +54,8 @@ fn events_url(kind: NameKind, name: &str) -> String {
 
 /// Renders the accounts, hosts, domains and files, those of the most severe findings first.
 pub(super) fn involved(case: &Case<'_>) -> Markup {
-    let (mut by_kind, mut seen) = (BTreeMap::<NameKind, Vec<String>>::new(), HashSet::new());
+    let mut by_kind = BTreeMap::<NameKind, Vec<String>>::new();
+    let mut seen = HashSet::new();
     for record in case.findings.iter().take(MAX_NAMED_FINDINGS) {
         for (kind, name) in finding_names(record, &case.snapshot.filings) {
             if seen.insert((kind, name.to_lowercase())) {
@@ -61,36 +63,56 @@ pub(super) fn involved(case: &Case<'_>) -> Markup {
             }
         }
     }
-    let body = html! { dl.body.facts.names { @for (kind, all) in &by_kind {
-        @let (title, field) = match kind {
-            NameKind::Account => ("Accounts", "user"),
-            // `host:` would find only the subject of a finding, and not its peers.
-            NameKind::Host => ("Hosts", ""),
-            NameKind::Domain => ("Domains", "domain"),
-            NameKind::File => ("Files", "file"),
-            NameKind::Process => ("Processes", "process"),
-        };
-        @let links = |names: &[String]| html! {
+
+    let body = html! {
+        dl.body.facts.names {
+            @for (kind, names) in &by_kind { (name_facts(case, *kind, names)) }
+            (context_facts(case))
+        }
+    };
+    panel("involved", "Involved", "", &body)
+}
+
+/// Renders the names of one kind. Each links to its events, or else to its findings.
+fn name_facts(case: &Case<'_>, kind: NameKind, names: &[String]) -> Markup {
+    let (title, field) = match kind {
+        NameKind::Account => ("Accounts", "user"),
+        // `host:` would find only the subject of a finding, and not its peers.
+        NameKind::Host => ("Hosts", ""),
+        NameKind::Domain => ("Domains", "domain"),
+        NameKind::File => ("Files", "file"),
+        NameKind::Process => ("Processes", "process"),
+    };
+    let links = |names: &[String]| {
+        html! {
             @for name in names {
-                @let is_address = *kind == NameKind::Host && name.parse::<IpAddr>().is_ok();
-                @if case.can_search { a href=(events_url(*kind, name)) {
-                    (visible(&truncate(name, 80))) } }
-                @else { (search_link(if is_address { "ip" } else { field }, name, name)) }
+                @let is_address = kind == NameKind::Host && name.parse::<IpAddr>().is_ok();
+                @if case.can_search {
+                    a href=(events_url(kind, name)) {
+                        (visible(&truncate(name, 80)))
+                    }
+                } @else {
+                    (search_link(if is_address { "ip" } else { field }, name, name))
+                }
                 " "
             }
-        };
-        @let (first, rest) = all.split_at(all.len().min(MAX_NAMES));
-        @let more = &rest[..rest.len().min(2 * MAX_NAMES)];
+        }
+    };
+
+    let (first, rest) = names.split_at(names.len().min(MAX_NAMES));
+    let more = &rest[..rest.len().min(2 * MAX_NAMES)];
+    html! {
         dt { (title) }
         dd {
             (links(first))
-            @if !rest.is_empty() { details {
-                summary.soft { (number(rest.len() as u64)) " more" }
-                (links(more)) @if more.len() < rest.len() { "…" }
-            } }
+            @if !rest.is_empty() {
+                details {
+                    summary.soft { (number(rest.len() as u64)) " more" }
+                    (links(more)) @if more.len() < rest.len() { "…" }
+                }
+            }
         }
-    } (context_facts(case)) } };
-    panel("involved", "Involved", "", &body)
+    }
 }
 
 /// Renders the values that were new, if there were any.
@@ -104,72 +126,113 @@ pub(super) fn first_seen(evidence: &[Evidence<'_>]) -> Option<Markup> {
 fn context_facts(case: &Case<'_>) -> Markup {
     let titles = ["Assets", "Networks", "Owners", "Zones", "Criticality", "Countries", "ASNs"];
     let findings = case.findings.iter().take(MAX_NAMED_FINDINGS);
-    let filings: Vec<_> = findings.filter_map(|it| case.snapshot.filings.get(&it.id)).collect();
-    html! { @for ((_, field, kind), title) in Attribute::SEARCHABLE.into_iter().zip(titles) {
-        @let all: BTreeSet<&str> = filings.iter().flat_map(|it| it.terms.of(kind)).collect();
-        @if !all.is_empty() { dt { (title) } dd {
-            @for value in all.iter().take(MAX_NAMES) { (search_link(field, value, value)) " " }
-            @if all.len() > MAX_NAMES { span.soft { (all.len() - MAX_NAMES) " more" } }
-        } }
-    } }
+    let filings: Vec<_> =
+        findings.filter_map(|finding| case.snapshot.filings.get(&finding.id)).collect();
+
+    html! {
+        @for ((_, field, kind), title) in Attribute::SEARCHABLE.into_iter().zip(titles) {
+            @let all: BTreeSet<&str> =
+                filings.iter().flat_map(|filing| filing.terms.of(kind)).collect();
+            @if !all.is_empty() {
+                dt { (title) }
+                dd {
+                    @for value in all.iter().take(MAX_NAMES) {
+                        (search_link(field, value, value)) " "
+                    }
+                    @if all.len() > MAX_NAMES { span.soft { (all.len() - MAX_NAMES) " more" } }
+                }
+            }
+        }
+    }
 }
 
 /// Renders the ATT&CK techniques by tactic.
 pub(super) fn techniques(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
-    let hits = evidence.iter().flat_map(|it| &it.example.verdict.rules);
-    let own = case.findings.iter().flat_map(|it| &it.technique);
-    let filings = case.findings.iter().filter_map(|it| case.snapshot.filings.get(&it.id));
-    let mut ids: BTreeSet<&str> = filings.flat_map(|it| it.terms.of(TermKind::Technique)).collect();
+    let hits = evidence.iter().flat_map(|event| &event.example.verdict.rules);
+    let own = case.findings.iter().flat_map(|finding| &finding.technique);
+    let filings = case.findings.iter().filter_map(|finding| case.snapshot.filings.get(&finding.id));
+    let mut ids: BTreeSet<&str> =
+        filings.flat_map(|filing| filing.terms.of(TermKind::Technique)).collect();
     ids.extend(hits.flat_map(|hit| &hit.technique).chain(own).map(|id| id.as_str()));
+
     let mut by_tactic = BTreeMap::<usize, Vec<&str>>::new();
-    ids.into_iter().for_each(|id| by_tactic.entry(technique::tactic(id)).or_default().push(id));
+    for id in ids {
+        by_tactic.entry(technique::tactic(id)).or_default().push(id);
+    }
+
     let body = html! {
-        @if by_tactic.is_empty() { p.none { "No rule or finding names a technique." } }
-        @else { dl.body.tactics { @for (tactic, ids) in &by_tactic {
-            dt { (technique::TACTICS[*tactic].0) }
-            @for id in ids { dd { (search_link("technique", id, &technique::label(id))) } }
-        } } }
+        @if by_tactic.is_empty() {
+            p.none { "No rule or finding names a technique." }
+        } @else {
+            dl.body.tactics {
+                @for (tactic, ids) in &by_tactic {
+                    dt { (technique::TACTICS[*tactic].0) }
+                    @for id in ids { dd { (search_link("technique", id, &technique::label(id))) } }
+                }
+            }
+        }
     };
     panel("techniques", "MITRE ATT&CK", "", &body)
 }
 
+/// Another incident, with the names that it shares with this one.
+struct Overlap<'a> {
+    other: &'a IncidentRecord,
+    names: Vec<String>,
+    /// The number of incidents that involve the rarest of these names.
+    frequency: usize,
+}
+
 /// Returns the previous incident, and then those that share the rarest names.
 pub(super) fn related_incidents<'a>(case: &Case<'a>) -> Vec<Related<'a>> {
-    let (snapshot, own) = (case.snapshot, case.incident);
-    let mut shared = BTreeMap::<IncidentId, (&IncidentRecord, usize, Vec<String>)>::new();
+    let snapshot = case.snapshot;
+    let own = case.incident;
+
+    let mut shared = BTreeMap::<IncidentId, Overlap<'_>>::new();
     for name in snapshot.names(own) {
         let all = snapshot.incidents_naming(&name);
         let frequency = all.len();
         for other in all.take(MAX_CANDIDATES).filter(|other| other.id != own.id) {
-            let entry = shared.entry(other.id).or_insert((other, frequency, Vec::new()));
-            entry.1 = entry.1.min(frequency);
-            entry.2.push(name.clone());
+            let overlap =
+                shared.entry(other.id).or_insert(Overlap { other, names: Vec::new(), frequency });
+            overlap.frequency = overlap.frequency.min(frequency);
+            overlap.names.push(name.clone());
         }
     }
-    let previous = own.previous.and_then(|id| snapshot.records.resolve(id));
-    previous.iter().for_each(|it| _ = shared.remove(&it.id));
-    let mut all: Vec<_> = shared.into_values().collect();
-    all.sort_by_key(|(it, frequency, _)| {
-        (it.is_closed(), Reverse(it.summary.severity), *frequency)
+
+    let mut related = Vec::new();
+    if let Some(other) = own.previous.and_then(|id| snapshot.records.resolve(id)) {
+        shared.remove(&other.id);
+        related.push(Related { other, connection: "Previous incident".to_owned() });
+    }
+
+    let mut overlaps: Vec<_> = shared.into_values().collect();
+    overlaps.sort_by_key(|Overlap { other, frequency, .. }| {
+        (other.is_closed(), Reverse(other.summary.severity), *frequency)
     });
-    let describe = |(other, _, mut names): (&'a IncidentRecord, _, Vec<String>)| {
+    overlaps.truncate(MAX_RELATED - related.len());
+    for Overlap { other, mut names, .. } in overlaps {
         names.truncate(3);
-        (other, format!("Also involves {}", visible(&list(&names))))
-    };
-    let previous = previous.map(|it| (it, "Previous incident".to_owned()));
-    previous.into_iter().chain(all.into_iter().map(describe)).take(MAX_RELATED).collect()
+        let connection = format!("Also involves {}", visible(&list(&names)));
+        related.push(Related { other, connection });
+    }
+    related
 }
 
 pub(super) fn related(case: &Case<'_>, all: &[Related<'_>]) -> Markup {
     let body = html! {
         @if all.is_empty() { p.none { "No other incident involves these accounts or hosts." } }
-        ul.others { @for (other, connection) in all { li {
-            a href=(incident_url(&other.summary)) { (visible(&other.summary.title)) }
-            p {
-                (severity_tag(other.summary.severity)) " · " (status_label(other)) " · "
-                (time_tag(other.summary.first_seen, case.now)) br; (connection)
+        ul.others {
+            @for Related { other, connection } in all {
+                li {
+                    a href=(incident_url(&other.summary)) { (visible(&other.summary.title)) }
+                    p {
+                        (severity_tag(other.summary.severity)) " · " (status_label(other)) " · "
+                        (time_tag(other.summary.first_seen, case.now)) br; (connection)
+                    }
+                }
             }
-        } } }
+        }
     };
     panel("related", "Related incidents", "", &body)
 }
@@ -182,19 +245,27 @@ pub(super) fn details(case: &Case<'_>) -> Markup {
         ("Contained", incident.contained_at),
         ("Closed", incident.closed_at),
     ];
-    let body = html! { dl.body.facts {
-        dt { "Opened" } dd { (time(incident.opened_at)) }
-        @for (title, at) in times {
-            dt { (title) }
-            dd { @if let Some(at) = at {
-                (time(at)) span.soft { " after " (duration(at.since(incident.opened_at).max(0.0))) }
-            } @else { span.soft { "not yet" } } }
+
+    let body = html! {
+        dl.body.facts {
+            dt { "Opened" } dd { (time(incident.opened_at)) }
+            @for (title, at) in times {
+                dt { (title) }
+                dd {
+                    @if let Some(at) = at {
+                        (time(at))
+                        span.soft { " after " (duration(at.since(incident.opened_at).max(0.0))) }
+                    } @else {
+                        span.soft { "not yet" }
+                    }
+                }
+            }
+            @if !incident.aliases.is_empty() {
+                dt { "Aliases" }
+                @for alias in &incident.aliases { dd.alias { (triage::alias(case, *alias)) } }
+            }
         }
-        @if !incident.aliases.is_empty() {
-            dt { "Aliases" }
-            @for alias in &incident.aliases { dd.alias { (triage::alias(case, *alias)) } }
-        }
-    } };
+    };
     panel("details", "Details", "", &body)
 }
 
@@ -203,6 +274,7 @@ pub(super) fn findings(case: &Case<'_>) -> Markup {
     let from = case.request.param("from").parse().unwrap_or(0).min(all.len());
     let closed: HashSet<_> = case.incident.closed_findings.iter().collect();
     let total = case.incident.findings().count();
+
     let body = html! {
         div.scroll { table.cards {
             thead { tr {
@@ -210,29 +282,51 @@ pub(super) fn findings(case: &Case<'_>) -> Markup {
                     th.r[title == "Events"] scope="col" { (title) }
                 }
             } }
-            tbody { @for record in all.iter().skip(from).take(FINDINGS_PER_PAGE) { tr {
-                td.c-sev { (severity_tag(record.effective_severity())) }
-                th.c-what scope="row" {
-                    a.name href=(finding_url(record.id)) { (record.name()) } " "
-                    span.soft.mono { (short_id(record.id)) }
-                }
-                td.c-who.mono { (visible(&record.entity.to_string())) @if case.can_search {
-                    " " a.around href=(events::surroundings_url(&record.entity, record.first_seen,
-                        record.last_seen)) { "Events around this" }
-                } }
-                td.c-n.r { (number(record.verdicts())) }
-                td.c-last.num.soft { (short_time(record.first_seen, case.now)) }
-                td.c-own {
+            tbody {
+                @for record in all.iter().skip(from).take(FINDINGS_PER_PAGE) {
                     @let is_closed = case.incident.is_closed() || closed.contains(&record.id);
-                    (if is_closed { "Closed" } else { "Open" })
-                    @if let Some(it) = admin::label_of(record) { " · " (classification_label(it)) }
+                    (finding_row(case, record, is_closed))
                 }
-            } } }
+            }
         } }
         (pagination(&case.url(), from, FINDINGS_PER_PAGE, all.len()))
     };
+
     let count = plural(total as u64, "finding", "findings");
     let part =
         if all.len() < total { format!("{} of ", number(all.len() as u64)) } else { "".into() };
     panel("findings", "Findings", &(part + &count), &body)
+}
+
+fn finding_row(case: &Case<'_>, record: &ReplicatedFinding, is_closed: bool) -> Markup {
+    html! {
+        tr {
+            td.c-sev { (severity_tag(record.effective_severity())) }
+            th.c-what scope="row" {
+                a.name href=(finding_url(record.id)) { (record.name()) } " "
+                span.soft.mono { (short_id(record.id)) }
+            }
+
+            td.c-who.mono {
+                (visible(&record.entity.to_string()))
+                @if case.can_search {
+                    @let url = events::surroundings_url(
+                        &record.entity,
+                        record.first_seen,
+                        record.last_seen,
+                    );
+                    " " a.around href=(url) { "Events around this" }
+                }
+            }
+
+            td.c-n.r { (number(record.verdicts())) }
+            td.c-last.num.soft { (short_time(record.first_seen, case.now)) }
+            td.c-own {
+                (if is_closed { "Closed" } else { "Open" })
+                @if let Some(label) = admin::label_of(record) {
+                    " · " (classification_label(label))
+                }
+            }
+        }
+    }
 }

@@ -67,33 +67,48 @@ impl<K: Ord + Copy, T: Send + Sync + 'static> Cache<K, T> {
         policy: Policy<T>,
         load: impl Future<Output = Result<T, admin::Error>> + Send + 'static,
     ) -> Loaded<T> {
-        let mut value = {
-            let mut all = lock(&self.0);
-            let previous = all.get(&key).and_then(|entry| entry.value.borrow().clone());
-            let is_complete = matches!(&previous, Some(Ok(it)) if (policy.is_complete)(it));
-            let current = all.get(&key).filter(|entry| {
-                let is_loading = entry.value.has_changed().is_ok();
-                let is_recent = now < entry.started + policy.min_interval;
-                is_loading || is_recent || (is_complete && entry.version == policy.version)
-            });
-            current.map(|entry| entry.value.clone()).unwrap_or_else(|| {
-                let (sender, value) = watch::channel(previous);
-                tokio::spawn(async move {
-                    sender.send_replace(Some(load.await.map(Arc::new).map_err(|e| e.to_string())));
-                });
-                if all.len() >= MAX_ENTRIES {
-                    let oldest = all.iter().min_by_key(|(_, it)| it.started).map(|(key, _)| *key);
-                    oldest.and_then(|key| all.remove(&key));
-                }
-                let entry = Entry { started: now, version: policy.version, value: value.clone() };
-                all.insert(key, entry);
-                value
-            })
-        };
+        let mut value = self.subscribe(key, now, &policy, load);
+
         let wait = if value.borrow().is_some() { SHORT_WAIT } else { policy.first_wait };
         let _is_loaded = timeout(wait, value.changed()).await.is_ok();
         let value = value.borrow().clone();
         value.unwrap_or_else(|| Err("This is still loading.".into()))
+    }
+
+    /// Returns the receiver of a key's value, and starts `load` unless that value is current.
+    fn subscribe(
+        &self,
+        key: K,
+        now: Duration,
+        policy: &Policy<T>,
+        load: impl Future<Output = Result<T, admin::Error>> + Send + 'static,
+    ) -> watch::Receiver<Option<Loaded<T>>> {
+        let mut entries = lock(&self.0);
+        let previous = entries.get(&key).and_then(|entry| entry.value.borrow().clone());
+        let is_complete = matches!(&previous, Some(Ok(value)) if (policy.is_complete)(value));
+        if let Some(entry) = entries.get(&key) {
+            // The loading task holds the sender until it ends.
+            let is_loading = entry.value.has_changed().is_ok();
+            let is_recent = now < entry.started + policy.min_interval;
+            if is_loading || is_recent || (is_complete && entry.version == policy.version) {
+                return entry.value.clone();
+            }
+        }
+
+        let (sender, value) = watch::channel(previous);
+        tokio::spawn(async move {
+            let loaded = load.await.map(Arc::new).map_err(|error| error.to_string());
+            sender.send_replace(Some(loaded));
+        });
+
+        if entries.len() >= MAX_ENTRIES
+            && let Some((&oldest, _)) = entries.iter().min_by_key(|(_, entry)| entry.started)
+        {
+            entries.remove(&oldest);
+        }
+        let entry = Entry { started: now, version: policy.version, value: value.clone() };
+        entries.insert(key, entry);
+        value
     }
 }
 
@@ -113,7 +128,8 @@ impl Console {
     }
 
     pub(super) async fn examples(&self, record: &ReplicatedFinding) -> Loaded<Examples> {
-        let (api, id) = (self.shared_api(), record.id);
+        let api = self.shared_api();
+        let id = record.id;
         let policy = Policy::<Examples> {
             version: record.verdicts(),
             is_complete: |(all, missing)| !all.is_empty() && missing.is_empty(),
@@ -145,7 +161,8 @@ impl Console {
         &self,
         record: &ReplicatedFinding,
     ) -> Loaded<Vec<ExplainedVerdict>> {
-        let (api, id) = (self.shared_api(), record.id);
+        let api = self.shared_api();
+        let id = record.id;
         let policy = Policy::<Vec<_>> {
             version: record.verdicts(),
             is_complete: |all| !all.is_empty(),
@@ -153,7 +170,10 @@ impl Console {
             first_wait: SHORT_WAIT,
         };
         let options = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
-        let load = async move { api.findings().explain(id, &options).await.map(|it| it.0) };
+        let load = async move {
+            let (explained, _) = api.findings().explain(id, &options).await?;
+            Ok(explained)
+        };
         self.incidents.explanations.get(id, self.now(), policy, load).await
     }
 
@@ -163,9 +183,14 @@ impl Console {
         id: IncidentId,
         version: u64,
     ) -> Loaded<Vec<HistoryItem>> {
-        let (api, key) = (self.shared_api(), (id, self.findings.generation()));
-        let (min_interval, first_wait) = (Duration::ZERO, LONG_WAIT);
-        let policy = Policy { version, is_complete: |_| true, min_interval, first_wait };
+        let api = self.shared_api();
+        let key = (id, self.findings.generation());
+        let policy = Policy {
+            version,
+            is_complete: |_| true,
+            min_interval: Duration::ZERO,
+            first_wait: LONG_WAIT,
+        };
         let load = async move { api.findings().incident_history(id).await };
         self.incidents.histories.get(key, self.now(), policy, load).await
     }

@@ -46,55 +46,78 @@ pub(super) fn form(case: &Case<'_>, id: &str, fields: &Markup) -> Markup {
     }
 }
 
-pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -> Markup {
-    let (incident, selected) = (case.incident, case.selected.len() as u64);
-    let total = incident.findings().count() as u64;
-    let ids: Vec<String> = case.selected.iter().map(|it| it.id.to_string()).collect();
-    let count = plural(selected, "finding", "findings");
-    let is_contained = incident.contained_at.is_some();
-    let is_new = case.selected.iter().any(|it| it.status() == TriageStatus::Open);
-    let status = html! {
+/// Renders the buttons that change the status of the selected findings.
+fn status_fields(api: &Console, case: &Case<'_>) -> Markup {
+    let ids: Vec<String> = case.selected.iter().map(|finding| finding.id.to_string()).collect();
+    let count = plural(case.selected.len() as u64, "finding", "findings");
+    let is_contained = case.incident.contained_at.is_some();
+    let is_new = case.selected.iter().any(|finding| finding.status() == TriageStatus::Open);
+
+    html! {
         input type="hidden" name="findings" value=(ids.join(" "));
         div.acts {
             @if case.is_selection_closed {
                 button.btn name="act" value="reopen" data-key="r" {
-                    "Reopen " (count) " " kbd { "r" } }
+                    "Reopen " (count) " " kbd { "r" }
+                }
             } @else if is_new {
                 button.btn.main name="act" value="acknowledge" data-key="a" formnovalidate {
-                    "Acknowledge " kbd { "a" } }
+                    "Acknowledge " kbd { "a" }
+                }
             }
             button.btn name="act" value=(if is_contained { "uncontain" } else { "contain" })
-                formnovalidate { "Mark as " @if is_contained { "not " } "contained" }
+                formnovalidate
+            {
+                "Mark as " @if is_contained { "not " } "contained"
+            }
         }
         @if !case.is_selection_closed { (closing(&count)) (suppression(api, case, &count)) }
-    };
-    let merge = html! {
-        label.field { span { "ID of the other incident" }
-            input name="other" list="mergeable" required autocomplete="off" placeholder="inc-…"; }
-        datalist #mergeable { @for (other, _) in related {
-            option value=(other.id) { (visible(&other.summary.title)) }
-        } }
+    }
+}
+
+fn merge_fields(related: &[Related<'_>]) -> Markup {
+    html! {
+        label.field {
+            span { "ID of the other incident" }
+            input name="other" list="mergeable" required autocomplete="off" placeholder="inc-…";
+        }
+        datalist #mergeable {
+            @for Related { other, .. } in related {
+                option value=(other.id) { (visible(&other.summary.title)) }
+            }
+        }
         p.note { "The newer ID becomes an alias. You can separate the two again." }
         div.acts { button.btn name="act" value="merge" { "Merge" } }
-    };
-    let body = html! { div.body.fields.do {
-        @if selected < total && (case.opened.is_some() || incident.closed_findings.is_empty()) {
-            p.say #scope { span {
-                "Acknowledging and closing apply to " (number(selected)) " of the incident's "
-                (number(total)) " findings. "
-                @if case.opened.is_some() {
-                    a href=(incident_url(&incident.summary)) { "Open the incident" }
-                }
-            } }
+    }
+}
+
+pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -> Markup {
+    let incident = case.incident;
+    let selected = case.selected.len() as u64;
+    let total = incident.findings().count() as u64;
+
+    let body = html! {
+        div.body.fields.do {
+            @if selected < total && (case.opened.is_some() || incident.closed_findings.is_empty()) {
+                p.say #scope { span {
+                    "Acknowledging and closing apply to " (number(selected)) " of the incident's "
+                    (number(total)) " findings. "
+                    @if case.opened.is_some() {
+                        a href=(incident_url(&incident.summary)) { "Open the incident" }
+                    }
+                } }
+            }
+            (form(case, "assign", &assignment(api, case)))
+            (form(case, "status", &status_fields(api, case)))
+            (super::annotations::forms(case))
+            details #merging {
+                summary { span { "Merge with another incident" } }
+                (form(case, "merge", &merge_fields(related)))
+            }
+            @if total > 1 { (splitting(case)) }
+            @if !case.request.can_write(Resource::Threats) { (not_allowed(case.request)) }
         }
-        (form(case, "assign", &assignment(api, case)))
-        (form(case, "status", &status))
-        (super::annotations::forms(case))
-        details #merging { summary { span { "Merge with another incident" } }
-            (form(case, "merge", &merge)) }
-        @if total > 1 { (splitting(case)) }
-        @if !case.request.can_write(Resource::Threats) { (not_allowed(case.request)) }
-    } };
+    };
     panel("next", "Triage", &status_label(incident), &body)
 }
 
@@ -104,36 +127,44 @@ fn splitting(case: &Case<'_>) -> Markup {
     let fields = html! {
         fieldset.reasons {
             legend.sr { "Findings to split off" }
-            @for finding in offered.iter().take(MAX_SPLIT_CHOICES) { label {
-                input type="checkbox" name="finding" value=(finding.id);
-                span {
-                    b { (finding.name()) } br;
-                    span.soft {
-                        (visible(&finding.entity.to_string())) ", "
-                        (time_tag(finding.first_seen, case.now))
+            @for finding in offered.iter().take(MAX_SPLIT_CHOICES) {
+                label {
+                    input type="checkbox" name="finding" value=(finding.id);
+                    span {
+                        b { (finding.name()) } br;
+                        span.soft {
+                            (visible(&finding.entity.to_string())) ", "
+                            (time_tag(finding.first_seen, case.now))
+                        }
                     }
                 }
-            } }
+            }
         }
+
         p.note {
             "They form a new incident. To undo that, merge the two."
             @if offered.len() > MAX_SPLIT_CHOICES { " Open another finding to split it off." }
         }
         div.acts { button.btn name="act" value="split" { "Split off" } }
     };
-    html! { details #splitting {
-        summary { span { "Split findings off" } }
-        (form(case, "split", &fields))
-    } }
+
+    html! {
+        details #splitting {
+            summary { span { "Split findings off" } }
+            (form(case, "split", &fields))
+        }
+    }
 }
 
 /// Returns the users that may work on incidents.
 pub fn assignable_users(api: &Console, request: &PageRequest) -> BTreeSet<Text> {
     let users = api.control.read(|log| {
         let all = log.access().users().iter().filter(|(_, user)| !user.locked);
-        let analysts = all.filter(|(_, it)| it.role.allows(Permission::Write(Resource::Threats)));
+        let analysts =
+            all.filter(|(_, user)| user.role.allows(Permission::Write(Resource::Threats)));
         analysts.map(|(name, _)| name.clone()).collect::<BTreeSet<Text>>()
     });
+
     let mut users = users.unwrap_or_default();
     users.extend(request.user.clone().filter(|_| request.can_write(Resource::Threats)));
     users
@@ -143,6 +174,7 @@ fn assignment(api: &Console, case: &Case<'_>) -> Markup {
     let users = assignable_users(api, case.request);
     let assignees = &case.incident.assignees;
     let names: Vec<String> = assignees.iter().map(|name| visible(name)).collect();
+
     html! {
         @for name in assignees { input type="hidden" name="was" value=(name); }
         p #assignee {
@@ -150,10 +182,13 @@ fn assignment(api: &Console, case: &Case<'_>) -> Markup {
             @if names.len() > 1 { " at the same time; select one" }
         }
         div.inline {
-            label.field { span.sr { "Assign to" } select name="assignee" required {
-                option value="" { "Select a user" }
-                @for name in &users { option value=(name) { (visible(name)) } }
-            } }
+            label.field {
+                span.sr { "Assign to" }
+                select name="assignee" required {
+                    option value="" { "Select a user" }
+                    @for name in &users { option value=(name) { (visible(name)) } }
+                }
+            }
             button.btn name="act" value="assign" { "Assign" }
             @if !names.is_empty() {
                 button.btn name="act" value="unassign" formnovalidate { "Unassign" }
@@ -163,51 +198,71 @@ fn assignment(api: &Console, case: &Case<'_>) -> Markup {
 }
 
 fn closing(count: &str) -> Markup {
-    html! { details #closing {
-        summary data-key="c" { span { "Close" } i { kbd { "c" } } }
-        div.fields {
-            fieldset.reasons {
-                legend.sr { "Reason" }
-                @for (reason, label, key, effect) in REASONS { label {
-                    input type="radio" name="reason" value=(reason.name()) required data-key=[key];
-                    span { b { (label) } @if let Some(key) = key { " " kbd { (key) } }
-                        br; span.soft { (effect) } }
-                } }
+    html! {
+        details #closing {
+            summary data-key="c" { span { "Close" } i { kbd { "c" } } }
+            div.fields {
+                fieldset.reasons {
+                    legend.sr { "Reason" }
+                    @for (reason, label, key, effect) in REASONS {
+                        label {
+                            input type="radio" name="reason" value=(reason.name()) required
+                                data-key=[key];
+                            span {
+                                b { (label) } @if let Some(key) = key { " " kbd { (key) } }
+                                br; span.soft { (effect) }
+                            }
+                        }
+                    }
+                }
+                div.acts { button.btn name="act" value="close" { "Close " (count) } }
             }
-            div.acts { button.btn name="act" value="close" { "Close " (count) } }
         }
-    } }
+    }
 }
 
 fn suppression(api: &Console, case: &Case<'_>, count: &str) -> Markup {
     let proposed = proposed_exceptions(api, case.selected.iter().copied());
-    html! { details #suppressing {
-        summary data-key="s" { span { "Suppress and close" } i { kbd { "s" } } }
-        @match proposed {
-            Ok(all) => div.fields {
-                div.plan {
-                    h3 { "Closes " (count) " as expected, and suppresses for "
-                        (DEFAULT_EXCEPTION_DAYS) " days:" }
-                    ul {
-                        @for (exception, _) in all.iter().take(MAX_LISTED_EXCEPTIONS) {
-                            li { (visible(&exception.scope())) }
+    html! {
+        details #suppressing {
+            summary data-key="s" { span { "Suppress and close" } i { kbd { "s" } } }
+
+            @match proposed {
+                Ok(all) => div.fields {
+                    div.plan {
+                        h3 {
+                            "Closes " (count) " as expected, and suppresses for "
+                            (DEFAULT_EXCEPTION_DAYS) " days:"
                         }
-                        @if all.len() > MAX_LISTED_EXCEPTIONS {
-                            li { (all.len() - MAX_LISTED_EXCEPTIONS) " more" }
+                        ul {
+                            @for (exception, _) in all.iter().take(MAX_LISTED_EXCEPTIONS) {
+                                li { (visible(&exception.scope())) }
+                            }
+                            @if all.len() > MAX_LISTED_EXCEPTIONS {
+                                li { (all.len() - MAX_LISTED_EXCEPTIONS) " more" }
+                            }
                         }
                     }
+
+                    label.field {
+                        span { "Reason (optional)" }
+                        textarea name="note" rows="1" maxlength="500"
+                            placeholder="e.g. internal scanner" {}
+                    }
+                    div.acts { button.btn name="act" value="suppress" formnovalidate {
+                        "Suppress and close"
+                    } }
+                },
+                Err(error) => p { "Not possible: " (error) "." },
+            }
+
+            @if let Some(first) = case.selected.first() {
+                p.note {
+                    a href={ "/exceptions?finding=" (first.id) } { "Write your own exception" }
                 }
-                label.field { span { "Reason (optional)" } textarea name="note" rows="1"
-                    maxlength="500" placeholder="e.g. internal scanner" {} }
-                div.acts { button.btn name="act" value="suppress" formnovalidate {
-                    "Suppress and close" } }
-            },
-            Err(error) => p { "Not possible: " (error) "." },
+            }
         }
-        @if let Some(first) = case.selected.first() {
-            p.note { a href={ "/exceptions?finding=" (first.id) } { "Write your own exception" } }
-        }
-    } }
+    }
 }
 
 pub(super) fn next_steps(case: &Case<'_>) -> Markup {
@@ -218,20 +273,26 @@ pub(super) fn next_steps(case: &Case<'_>) -> Markup {
 
 /// Renders an alias with the button that undoes its merge.
 pub(super) fn alias(case: &Case<'_>, alias: IncidentId) -> Markup {
-    let fields = html! { div.inline {
-        span.mono { (alias) }
-        input type="hidden" name="other" value=(alias);
-        button.btn.small name="act" value="separate" aria-label={ "Separate " (alias) } {
-            "Separate" }
-    } };
+    let fields = html! {
+        div.inline {
+            span.mono { (alias) }
+            input type="hidden" name="other" value=(alias);
+            button.btn.small name="act" value="separate" aria-label={ "Separate " (alias) } {
+                "Separate"
+            }
+        }
+    };
     form(case, &format!("alias-{alias}"), &fields)
 }
 
 /// Renders the comment form, and below it the history from the latest entry.
 pub(super) fn history(case: &Case<'_>, history: &Loaded<Vec<HistoryItem>>) -> Markup {
     let write = html! {
-        label.field { span.sr { "Comment" } textarea name="text" rows="2" required
-            maxlength=(MAX_COMMENT_BYTES) placeholder="Add a comment for your colleagues" {} }
+        label.field {
+            span.sr { "Comment" }
+            textarea name="text" rows="2" required maxlength=(MAX_COMMENT_BYTES)
+                placeholder="Add a comment for your colleagues" {}
+        }
         div.acts { button.btn name="act" value="comment" { "Comment" } }
     };
     let body = html! {
@@ -251,6 +312,7 @@ fn entry(case: &Case<'_>, item: &HistoryItem) -> Markup {
         Activity::Comment { id, text: Some(text), .. } => Some((*id, text)),
         _ => None,
     };
+
     html! {
         li id=[comment.map(|(id, _)| format!("comment-{id}"))] {
             (time_tag(item.at, case.now))
@@ -270,16 +332,26 @@ fn entry(case: &Case<'_>, item: &HistoryItem) -> Markup {
 fn comment_form(case: &Case<'_>, id: CommentId, text: &str, is_own: bool) -> Markup {
     let fields = html! {
         input type="hidden" name="comment" value=(id);
-        @if is_own { label.field { span.sr { "Comment" }
-            textarea name="text" rows="3" required maxlength=(MAX_COMMENT_BYTES) { (text) } } }
-        @else { p.note { "The text is erased on all nodes. This cannot be undone." } }
+        @if is_own {
+            label.field {
+                span.sr { "Comment" }
+                textarea name="text" rows="3" required maxlength=(MAX_COMMENT_BYTES) { (text) }
+            }
+        } @else {
+            p.note { "The text is erased on all nodes. This cannot be undone." }
+        }
         div.acts {
             @if is_own { button.btn.small name="act" value="edit" { "Save" } }
             button.btn.small.stop name="act" value="erase" formnovalidate { "Erase" }
         }
     };
-    html! { @if is_own || case.request.can_write(Resource::People) { details.change {
-        summary { (if is_own { "Edit or erase" } else { "Erase" }) }
-        (form(case, &format!("change-{id}"), &fields))
-    } } }
+
+    html! {
+        @if is_own || case.request.can_write(Resource::People) {
+            details.change {
+                summary { (if is_own { "Edit or erase" } else { "Erase" }) }
+                (form(case, &format!("change-{id}"), &fields))
+            }
+        }
+    }
 }

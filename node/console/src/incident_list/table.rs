@@ -33,6 +33,7 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
                     span {} " " i { "show" }
                 }
             }
+
             @if all.is_empty() {
                 (empty_state("ok", "ok", "No incidents in this view", &html! {
                     "Related findings become an incident as soon as they are detected."
@@ -53,6 +54,7 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
                     (bulk_actions(api, request))
                 }
             }
+
             (pagination(&url_with(request, "from", ""), from, PAGE_SIZE, all.len()))
         }
     }
@@ -74,6 +76,7 @@ fn headings(request: &PageRequest) -> Markup {
             }
         }
     };
+
     html! {
         thead { tr {
             td.c-tick {
@@ -88,14 +91,16 @@ fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Marku
     let summary = &incident.summary;
     let now = api.wall();
     let next = api.response_targets.deadlines(incident).min_by_key(|deadline| deadline.due_at);
+
     html! {
         tr id=(incident.id) tabindex="-1" data-row {
             td.c-tick { label.tick {
-                input type="checkbox" name="incident" value=(selection_value(incident))
-                    data-key="x" tabindex="-1";
+                input type="checkbox" name="incident" value=(selection_value(incident)) data-key="x"
+                    tabindex="-1";
                 span.sr { "Select this incident" }
             } }
             td.c-sev { (severity_tag(summary.severity)) }
+
             th.c-what scope="row" {
                 a.name href=(incident_url(summary)) { (visible(&summary.title)) } " "
                 span.soft {
@@ -111,6 +116,7 @@ fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Marku
                     " " a.tag href=(url_with(request, "q", &quote("tag", tag))) { (visible(tag)) }
                 }
             }
+
             td.c-n.r { (number(summary.findings.len() as u64)) }
             td.c-last.num.soft { (short_time(summary.last_seen, now)) }
             td.c-status { (status_label(incident)) }
@@ -122,8 +128,11 @@ fn row(api: &Console, request: &PageRequest, incident: &IncidentRecord) -> Marku
                 }
             }
             td.c-own {
-                @if !incident.assignees.is_empty() { (visible(&incident.assignees.join(", "))) }
-                @else if !incident.is_closed() { (assignee_tag(None, summary.severity)) }
+                @if !incident.assignees.is_empty() {
+                    (visible(&incident.assignees.join(", ")))
+                } @else if !incident.is_closed() {
+                    (assignee_tag(None, summary.severity))
+                }
             }
         }
     }
@@ -133,9 +142,11 @@ fn bulk_actions(api: &Console, request: &PageRequest) -> Markup {
     if !request.can_write(Resource::Threats) {
         return html! { div.bulk { (not_allowed(request)) } };
     }
+
     html! {
         div.bulk {
             b { "Selected" }
+
             @if request.param("view") == "closed" {
                 button.btn name="act" value="reopen" { "Reopen" }
             } @else {
@@ -159,6 +170,7 @@ fn bulk_actions(api: &Console, request: &PageRequest) -> Markup {
                     button.btn name="act" value="close" { "Close" }
                 }
             }
+
             span.field {
                 input name="tags" aria-label="Tags" placeholder="Tag" size="10" autocomplete="off";
                 button.btn name="act" value="tag" { "Add tag" }

@@ -30,14 +30,17 @@ pub async fn rule_page(
 ) -> PageContent {
     let catalog = api.rule_catalog().await;
     let name = request.param("rule");
-    let found = catalog.as_ref().ok().and_then(|it| Some((it, it.find(name).ok()?)));
+    let found = catalog.as_ref().ok().and_then(|catalog| Some((catalog, catalog.find(name).ok()?)));
     let Some((catalog, rule)) = found else {
-        let mut page = catalog.map_or_else(|it| unavailable(it.detail()), |_| not_found(name));
-        page.left.extend(submitted.and_then(|it| it.form.get("yaml")).map(|yaml| {
-            html! { section.panel #rule-draft { (listing("Your unsaved text", yaml)) } }
-        }));
+        let mut page =
+            catalog.map_or_else(|problem| unavailable(problem.detail()), |_| not_found(name));
+        if let Some(yaml) = submitted.and_then(|submitted| submitted.form.get("yaml")) {
+            let draft = listing("Your unsaved text", yaml);
+            page.left.push(html! { section.panel #rule-draft { (draft) } });
+        }
         return page;
     };
+
     let denial = match (api.findings().cluster(), request.can_write(Resource::Playbooks)) {
         (None, _) => Some("Changing rules here requires a cluster.".to_owned()),
         (_, false) => Some(format!(
@@ -46,6 +49,7 @@ pub async fn rule_page(
         )),
         _ => None,
     };
+
     let panels =
         vec![summary(api, catalog, rule).await, editor(rule, denial.as_deref(), submitted)];
     PageContent::single_column(&visible(&rule.title), head(rule, denial.is_none()), panels)
@@ -53,8 +57,8 @@ pub async fn rule_page(
 
 fn not_found(name: &str) -> PageContent {
     let advice = html! {
-        "No rule has the ID or title \"" (visible(name)) "\". It may be an indicator list, or a \
-        rule that was removed or that only one node has. "
+        "No rule has the ID or title \"" (visible(name))
+        "\". It may be an indicator list, or a rule that was removed or that only one node has. "
         a href={ "/rules?q=" (url_encode(name)) } { "Search the rules" } "."
     };
     let panel =
@@ -93,13 +97,15 @@ fn identity(rule: &Rule, revision: &str) -> Markup {
 
 async fn summary(api: &Console, catalog: &RuleCatalog, rule: &Rule) -> Markup {
     let hits = count_hits(api, &[rule]).await.map(|hits| hits[0]);
-    let counts_rule = |other: &&Rule| catalog.counted_by(other).any(|it| it.id == rule.id);
+    let counts_rule =
+        |other: &&Rule| catalog.counted_by(other).any(|counted| counted.id == rule.id);
     let related: [(&str, Vec<&Rule>); 2] = [
         ("Counts matches of", catalog.counted_by(rule).collect()),
         ("Counted, even if disabled, by", catalog.rules.iter().filter(counts_rule).collect()),
     ];
     let technique = rule.technique.as_deref().map_or("None".into(), technique::label);
     let findings = format!("/threats?q={}", url_encode(&quote("rule", &rule.title)));
+
     html! {
         section.panel.rule-summary #rule-summary aria-label="Summary" {
             dl {
@@ -107,84 +113,133 @@ async fn summary(api: &Console, catalog: &RuleCatalog, rule: &Rule) -> Markup {
                 div { dt { "Source" } dd { (visible(source_name(&rule.source))) } }
                 div { dt { "Log source" } dd { (visible(&rule.log_source_name())) } }
                 div { dt { "Technique" } dd { (visible(&technique)) } }
+
                 @match &hits {
                     Ok(hits) => {
-                        div { dt { "Findings" } dd { a href=(findings) {
-                            (number(hits.findings))
-                        } } }
+                        div {
+                            dt { "Findings" }
+                            dd { a href=(findings) {
+                                (number(hits.findings))
+                            } }
+                        }
                         div { dt { "False positives" } dd { (hits.false_positive_share()) } }
                     }
                     Err(error) => { div { dt { "Findings" } dd { (error) } } }
                 }
+
                 @for (label, rules) in related.iter().filter(|(_, rules)| !rules.is_empty()) {
-                    div { dt { (label) } @for other in rules {
-                        dd { a href=(rule_url(&other.id)) { (visible(&other.title)) } }
-                    } }
+                    div {
+                        dt { (label) }
+                        @for other in rules {
+                            dd { a href=(rule_url(&other.id)) { (visible(&other.title)) } }
+                        }
+                    }
                 }
             }
+
             p.note { (COUNTING_NOTE) }
         }
     }
 }
 
 fn editor(rule: &Rule, denial: Option<&str>, submitted: Option<&Submission<'_>>) -> Markup {
-    let field = |name| submitted.and_then(|it| it.form.get(name));
+    let field = |name| submitted.and_then(|submitted| submitted.form.get(name));
     let can_edit = denial.is_none() && rule.is_editable();
-    let error = submitted.and_then(|it| it.outcome.as_ref().err());
+    let save_note = match denial {
+        Some(denial) => denial,
+        None if can_edit => "Saving overrides the original on every node. You can revert.",
+        None => "This rule shares its YAML with others; edit its source.",
+    };
+    let error = submitted.and_then(|submitted| submitted.outcome.as_ref().err());
+
     // Once the other version has been shown, saving again replaces it knowingly.
     let is_conflict = field("act") == Some("save") && field("revision") != Some(&rule.revision);
     let revision = field("revision").filter(|_| !is_conflict).unwrap_or(&rule.revision);
     // A live update skips a fragment whose `data-of` differs. It would otherwise give the text
     // being edited the revision of somebody else's change, or remove a test result.
     let shown = if submitted.is_some() { "submission" } else { &rule.revision };
+
     html! {
         form.cols.rule-editor #rule-editor method="post" action=(rule_url(&rule.id)) data-whole
-            data-of=(shown) {
+            data-of=(shown)
+        {
             (identity(rule, revision))
+
             @if let Some(error) = error {
-                div.say.bad #rule-error role="alert" { (icon("bad", "bad")) div {
-                    b { @if field("act") == Some("save") { "Not saved" } @else { "Not tested" } }
-                    pre { @for line in error.lines() { (visible(line)) "\n" } }
-                } }
-            }
-            section.panel aria-labelledby="rule-definition" {
-                header { h2 #rule-definition { "Definition" } }
-                div.body.stack {
-                    label.field { span { "Sigma rule (YAML)" }
-                        textarea #rule-yaml name="yaml" rows="26" spellcheck="false" wrap="off"
-                            readonly[!can_edit] { (field("yaml").unwrap_or(&rule.yaml)) } }
-                    div.acts {
-                        button.btn.main name="act" value="save" disabled[!can_edit] { "Save" }
-                        p.note { (denial.unwrap_or(match can_edit {
-                            true => "Saving overrides the original on every node. You can revert.",
-                            false => "This rule shares its YAML with others; edit its source.",
-                        })) }
+                div.say.bad #rule-error role="alert" {
+                    (icon("bad", "bad"))
+                    div {
+                        b {
+                            @if field("act") == Some("save") { "Not saved" } @else { "Not tested" }
+                        }
+                        pre { @for line in error.lines() { (visible(line)) "\n" } }
                     }
                 }
-                @if is_conflict { (listing("Current version, which Save replaces", &rule.yaml)) }
-                @if rule.edited { details.rule-original {
-                    summary { "Original version" } pre tabindex="0" { (rule.original) }
-                } }
             }
-            section.panel aria-labelledby="rule-test" {
-                header { h2 #rule-test { "Test" } }
+
+            section.panel aria-labelledby="rule-definition" {
+                header { h2 #rule-definition { "Definition" } }
+
                 div.body.stack {
-                    label.field { span { "Log records, in any supported format" }
-                        textarea #rule-records name="records" rows="7" spellcheck="false"
-                            maxlength=(MAX_TEXT_BYTES) { (field("records").unwrap_or("")) } }
+                    label.field {
+                        span { "Sigma rule (YAML)" }
+                        textarea #rule-yaml name="yaml" rows="26" spellcheck="false" wrap="off"
+                            readonly[!can_edit]
+                        {
+                            (field("yaml").unwrap_or(&rule.yaml))
+                        }
+                    }
                     div.acts {
-                        button.btn name="act" value="test" { "Test" }
-                        p.note { "Uses the definition as shown. Nothing is stored." }
+                        button.btn.main name="act" value="save" disabled[!can_edit] { "Save" }
+                        p.note { (save_note) }
                     }
-                    @if let Some(Submission { outcome: Ok(Trial::Test(test)), .. }) = submitted {
-                        (test_result::render(rule, test))
+                }
+
+                @if is_conflict { (listing("Current version, which Save replaces", &rule.yaml)) }
+                @if rule.edited {
+                    details.rule-original {
+                        summary { "Original version" } pre tabindex="0" { (rule.original) }
                     }
-                    label.field { span { "Archived events since, such as 7d; empty for all" }
-                        input #rule-since name="since" value=(field("since").unwrap_or_default()); }
-                    div.acts { button.btn name="act" value="backtest" { "Backtest" } }
-                    @if let Some(Submission { outcome: Ok(Trial::Backtest(it)), .. }) = submitted {
-                        (crate::widgets::events::backtest(it))
+                }
+            }
+
+            (test_panel(rule, submitted))
+        }
+    }
+}
+
+/// Renders the fields that try the rule on pasted records or on the archive, and the last result.
+fn test_panel(rule: &Rule, submitted: Option<&Submission<'_>>) -> Markup {
+    let field = |name| submitted.and_then(|submitted| submitted.form.get(name));
+    let trial = submitted.and_then(|submitted| submitted.outcome.as_ref().ok());
+
+    html! {
+        section.panel aria-labelledby="rule-test" {
+            header { h2 #rule-test { "Test" } }
+
+            div.body.stack {
+                label.field {
+                    span { "Log records, in any supported format" }
+                    textarea #rule-records name="records" rows="7" spellcheck="false"
+                        maxlength=(MAX_TEXT_BYTES)
+                    {
+                        (field("records").unwrap_or(""))
                     }
+                }
+                div.acts {
+                    button.btn name="act" value="test" { "Test" }
+                    p.note { "Uses the definition as shown. Nothing is stored." }
+                }
+                @if let Some(Trial::Test(test)) = trial {
+                    (test_result::render(rule, test))
+                }
+                label.field {
+                    span { "Archived events since, such as 7d; empty for all" }
+                    input #rule-since name="since" value=(field("since").unwrap_or_default());
+                }
+                div.acts { button.btn name="act" value="backtest" { "Backtest" } }
+                @if let Some(Trial::Backtest(report)) = trial {
+                    (crate::widgets::events::backtest(report))
                 }
             }
         }

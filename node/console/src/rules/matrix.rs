@@ -21,11 +21,17 @@ pub async fn page(api: &Console, catalog: &RuleCatalog) -> PageContent {
         None => Err("this requires a cluster".to_owned()),
     };
     let tactics = catalog.coverage(seen.as_deref().unwrap_or_default());
+
     let count = |is_counted: fn(&TechniqueCoverage) -> bool| {
         let all = tactics.iter().flat_map(|(_, techniques)| techniques);
-        all.filter(|(_, it)| is_counted(it)).map(|(id, _)| id).collect::<BTreeSet<_>>().len()
+        all.filter(|(_, coverage)| is_counted(coverage))
+            .map(|(id, _)| id)
+            .collect::<BTreeSet<_>>()
+            .len()
     };
-    let (covered, enabled) = (count(is_covered), count(|it| it.enabled > 0));
+    let covered = count(is_covered);
+    let enabled = count(|coverage| coverage.enabled > 0);
+
     let head = match &seen {
         Ok(_) => {
             let title = format!("Your logs cover {covered} of {} techniques", count(|_| true));
@@ -48,18 +54,23 @@ const fn is_covered(technique: &TechniqueCoverage) -> bool {
 
 fn column((tactic, techniques): &TacticCoverage, knows_logs: bool) -> Markup {
     let (mut with_rules, without): (Vec<_>, Vec<_>) =
-        techniques.iter().partition(|(_, it)| it.enabled > 0);
+        techniques.iter().partition(|(_, coverage)| coverage.enabled > 0);
     with_rules.sort_by_key(|(_, coverage)| std::cmp::Reverse(coverage.covered));
-    let covered = with_rules.iter().filter(|(_, it)| is_covered(it)).count();
+    let covered = with_rules.iter().filter(|(_, coverage)| is_covered(coverage)).count();
+
     html! {
         section.panel aria-label=(tactic) {
-            header { h2 { (tactic) }
-                @if knows_logs { span.soft { (covered) " of " (techniques.len()) " covered" } } }
-            ul { @for (id, it) in &with_rules { (cell(id, it, knows_logs)) } }
-            @if !without.is_empty() { details {
-                summary { (without.len()) " without an enabled rule" }
-                ul { @for (id, it) in &without { (cell(id, it, knows_logs)) } }
-            } }
+            header {
+                h2 { (tactic) }
+                @if knows_logs { span.soft { (covered) " of " (techniques.len()) " covered" } }
+            }
+            ul { @for (id, coverage) in &with_rules { (cell(id, coverage, knows_logs)) } }
+            @if !without.is_empty() {
+                details {
+                    summary { (without.len()) " without an enabled rule" }
+                    ul { @for (id, coverage) in &without { (cell(id, coverage, knows_logs)) } }
+                }
+            }
         }
     }
 }
@@ -69,6 +80,7 @@ fn cell(id: &str, coverage: &TechniqueCoverage, knows_logs: bool) -> Markup {
     let rules = plural(enabled, "rule", "rules");
     let needed: Vec<_> = missing.iter().take(MAX_NEEDED_SHOWN).map(String::as_str).collect();
     let needed = needed.join(", ") + if missing.len() > MAX_NEEDED_SHOWN { ", …" } else { "" };
+
     let (state, mark, note) = match (enabled, covered) {
         (0, _) => ("no-rule", "off", "No enabled rule".to_owned()),
         _ if !knows_logs => ("unknown", "ask", rules),
@@ -76,13 +88,11 @@ fn cell(id: &str, coverage: &TechniqueCoverage, knows_logs: bool) -> Markup {
         _ if covered == enabled => ("covered", "ok", format!("Covered by {rules}")),
         _ => {
             let active = plural(covered, "rule", "rules");
-            (
-                "covered",
-                "ok",
-                format!("Covered by {active}. No logs for {} more: {needed}", enabled - covered),
-            )
+            let idle = enabled - covered;
+            ("covered", "ok", format!("Covered by {active}. No logs for {idle} more: {needed}"))
         }
     };
+
     html! {
         li data-technique=(id) data-coverage=(state) {
             (icon(mark, mark))

@@ -13,6 +13,7 @@ pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
         (_, 0) => ("bad", format!("No match in {records}")),
         (_, matches) => ("ok", format!("Match: {matches} of {records}")),
     };
+
     html! {
         div.rule-result #rule-result role="status" {
             h3 { (icon(mark, mark)) (verdict) }
@@ -22,9 +23,11 @@ pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
             @for error in malformed { p { "Malformed record on " (visible(error)) } }
             @for record in &summary.first {
                 h4 { "Line " (record.line) }
-                ul { @for (name, value) in &record.fields {
-                    li { code { (visible(name)) ": " (visible(value)) } }
-                } }
+                ul {
+                    @for (name, value) in &record.fields {
+                        li { code { (visible(name)) ": " (visible(value)) } }
+                    }
+                }
             }
             @for (title, matches) in counted {
                 p { (plural(*matches, "record matches", "records match")) " " (visible(title)) }
@@ -36,24 +39,34 @@ pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
 
 fn mismatch(Mismatch { record, diagnosis, fields }: &Mismatch) -> Markup {
     let check = |holds: bool, expected: &str, actual: Option<String>| {
-        html! { li { (yes_no(holds)) div {
-            code { (visible(expected)) }
-            @if let Some(actual) = actual { p.soft { (visible(&actual)) } }
-        } } }
+        html! {
+            li {
+                (yes_no(holds))
+                div {
+                    code { (visible(expected)) }
+                    @if let Some(actual) = actual { p.soft { (visible(&actual)) } }
+                }
+            }
+        }
     };
     let is_filtered = diagnosis.because.is_empty() && diagnosis.source_holds;
     let belongs = format!("the record belongs to {}", diagnosis.record_source);
     let reasons = Some(diagnosis.because.join("; ")).filter(|text| !text.is_empty());
+
     html! {
         p { "The closest record is on line " (record.line) "." }
         h4 { "Log source" }
         ul { (check(diagnosis.source_holds, &diagnosis.source, Some(belongs))) }
         @for selection in &diagnosis.selections {
-            h4 { (visible(&selection.name))
-                @if selection.holds { " matches" } @else { " does not match" } }
-            ul { @for item in &selection.items {
-                (check(item.holds, &item.expected, describe_actual(item, fields)))
-            } }
+            h4 {
+                (visible(&selection.name))
+                @if selection.holds { " matches" } @else { " does not match" }
+            }
+            ul {
+                @for item in &selection.items {
+                    (check(item.holds, &item.expected, describe_actual(item, fields)))
+                }
+            }
         }
         h4 { "Condition" }
         ul { (check(diagnosis.because.is_empty(), &diagnosis.condition, reasons)) }
