@@ -30,7 +30,6 @@ const LAYERS: &[&[&str]] = &[
     &["ingest", "widgets", "rulebook", "export", "planning"],
     &["admin"],
     &["serving", "compliance", "tenancy", "uplink"],
-    &["oidc"],
     &["shipper", "api"],
     &["console"],
     &["node"],

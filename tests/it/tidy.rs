@@ -259,7 +259,7 @@ fn host_access_is_confined_to_allowed_files() {
         let allowed = path.starts_with("src/")
             || path.starts_with("io/host/")
             || path.starts_with("io/platform/")
-            || (path.starts_with("node/") && path.contains("/src/adapters/"))
+            || (path.starts_with("node/") && path.contains("/adapters/"))
             || is_test(&path);
         let exempt = HOST_EXEMPTIONS.iter().any(|(p, _)| *p == path);
         let calls = HOST_CALLS.iter().filter(|call| shipped(&text).contains(**call));

@@ -39,6 +39,7 @@ mod model_switch;
 mod node_answers;
 mod nodes;
 mod notify;
+mod oidc;
 mod openid;
 mod people;
 pub mod pseudonyms;
@@ -61,12 +62,12 @@ mod upload;
 
 pub use serving::{body, limits, openapi, problem};
 
+use crate::oidc::{issuer, tokens};
 use ::notify::Notifier;
 use actors::mailbox::Meter;
 use actors::timings::Latencies;
 use admin::api_config::ApiConfig;
 use admin::audit_spool::AuditSpool;
-use oidc::{issuer, tokens};
 pub use problem::PROBLEM_MEDIA_TYPE;
 pub use serving::control::ControlLogHandle;
 use serving::{auth_schemes, cursor, hub, idempotency, passwords, rate_limit, server};

@@ -1,6 +1,6 @@
 //! Validates the tokens of an OpenID Connect issuer, and maps their claims to roles.
 //!
-//! The sign-in routes are left to `api`. Start with [`issuer::Issuer`].
+//! The sign-in routes are left to [`crate::openid`]. Start with [`issuer::Issuer`].
 
 pub mod adapters;
 pub mod issuer;

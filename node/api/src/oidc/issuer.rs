@@ -4,7 +4,7 @@
 //! stays in use while the issuer is unreachable.
 
 use super::signatures;
-use crate::adapters::client::get;
+use crate::oidc::adapters::client::get;
 use actors::ports::Clock;
 use admin::api_config::OidcConfig;
 use domain::lock;
