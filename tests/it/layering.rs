@@ -27,7 +27,7 @@ const LAYERS: &[&[&str]] = &[
     &["detect"],
     &["datapath", "notify", "respond", "models"],
     &["privacy"],
-    &["ingest", "widgets", "rulebook", "export", "planning"],
+    &["ingest", "rulebook", "export", "planning"],
     &["admin"],
     &["serving", "compliance", "tenancy", "uplink"],
     &["shipper", "api"],

@@ -2,7 +2,7 @@
 
 use super::widgets::error_panel;
 use super::{Console, PageContent, PageRequest};
-use ::widgets::controls::{head, section};
+use crate::widgets::controls::{head, section};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let framework = request.param("controls").parse().unwrap_or_default();

@@ -293,7 +293,7 @@ fn head(case: &Case<'_>, targets: &ResponseTargets) -> Markup {
                     (time_tag(summary.first_seen, now))
                     @if length >= 1.0 { ", over " (duration(length)) }
                     ". Last seen " (time_tag(summary.last_seen, now)) ". "
-                    a href=(::widgets::risk::risk_url(&summary.entity)) { "Risk" }
+                    a href=(crate::widgets::risk::risk_url(&summary.entity)) { "Risk" }
                 }
             }
 

@@ -55,7 +55,7 @@ mod user_actions;
 mod users;
 mod widgets;
 
-use ::widgets::{evidence, forms, graph, map, plot};
+use crate::widgets::{evidence, forms, graph, map, plot};
 use admin::changes;
 use api::ApiState;
 use axum::extract::State;

@@ -4,7 +4,7 @@
 use super::actions::{ApiRouter, call_api, error_detail, json_body};
 use super::forms::{ApiCall, Form};
 use super::{Console, layout};
-use ::widgets::{pseudonyms::PseudonymPage, url_encode};
+use crate::widgets::{pseudonyms::PseudonymPage, url_encode};
 use api::{problem::Problem, pseudonyms::PseudonymQuery};
 use axum::extract::{Extension, Query, State};
 use axum::http::{HeaderMap, Method};

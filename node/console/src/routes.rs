@@ -3,7 +3,7 @@
 use super::actions::{self, ApiRouter};
 use super::forms::Form;
 use super::{Console, events, layout, live, pages, pseudonyms};
-use ::widgets::api_docs::render_docs;
+use crate::widgets::api_docs::render_docs;
 use api::Frontend;
 use api::body::read_body;
 use api::guard::{self, Requirement, RouteRequirements};

@@ -37,7 +37,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let summary = Summary::new(inputs, days, now);
 
     let mut panels = vec![top_incidents(&summary.overview, now)];
-    panels.extend(summary.tables().iter().map(::widgets::summary::table));
+    panels.extend(summary.tables().iter().map(crate::widgets::summary::table));
     PageContent::single_column("Summary", head(&summary, days), panels)
 }
 

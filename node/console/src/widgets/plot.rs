@@ -1,6 +1,6 @@
 //! SVG charts of hourly counts and their forecasts.
 
-use crate::short_time;
+use crate::widgets::short_time;
 use domain::Timestamp;
 use forecast::windows::CriticalWindow;
 use forecast::{Forecast, Measure, Outlook};

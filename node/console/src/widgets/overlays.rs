@@ -1,6 +1,6 @@
 //! The banner and dialogs that every page has, hidden until they are needed.
 
-use crate::icon;
+use crate::widgets::icon;
 use maud::{Markup, html};
 
 /// Renders the hidden connection-lost banner, with links to other nodes.

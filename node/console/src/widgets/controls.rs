@@ -1,6 +1,6 @@
 //! The page of audit evidence.
 
-use crate::{icon, url_encode};
+use crate::widgets::{icon, url_encode};
 use maud::{Markup, html};
 use report::controls::{ControlEvidence, DISCLAIMER, EvidenceSection, Framework};
 

@@ -1,6 +1,6 @@
 //! A tenant's brand, and the queue over several tenants.
 
-use crate::{assignee_tag, empty_state, severity_tag, waiting_time};
+use crate::widgets::{assignee_tag, empty_state, severity_tag, waiting_time};
 use coordination::control_log::tenants::Brand;
 use coordination::roles::Role;
 use domain::{Text, Timestamp};

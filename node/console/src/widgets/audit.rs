@@ -1,6 +1,6 @@
 //! The heading of the audit page.
 
-use crate::icon;
+use crate::widgets::icon;
 use maud::{Markup, html};
 use text::{number, plural};
 

@@ -1,6 +1,6 @@
 //! The only page of roles that are limited to pseudonyms.
 
-use crate::{icon, reason_field, severity_tag};
+use crate::widgets::{icon, reason_field, severity_tag};
 use maud::{Markup, html};
 use privacy::pseudonyms::{PAGE_SIZE, PseudonymousIncident};
 use text::{number, visible};

@@ -1,6 +1,6 @@
 //! Renders the explanation of a verdict: model votes, matched rules and distinguishing features.
 
-use crate::{bar, severity_tag, url_encode};
+use crate::widgets::{bar, severity_tag, url_encode};
 use detection::counterfactual::{FeatureChange, FeatureValue};
 use detection::descriptions::describe_column;
 use detection::window_fields::{WINDOW_FIELDS, WINDOW_PREFIX};

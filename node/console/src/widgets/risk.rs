@@ -1,6 +1,6 @@
 //! The risk of hosts and accounts: a ranking, and the parts and history of one score.
 
-use crate::{empty_state, plot, severity_tag, short_time, url_encode};
+use crate::widgets::{empty_state, plot, severity_tag, short_time, url_encode};
 use domain::entity::Entity;
 use maud::{Markup, html};
 use risk::EntityRisk;

@@ -9,7 +9,7 @@ mod table;
 pub use casework::{incident_form, pin_button, pin_form, search_fields};
 pub use form::form;
 
-use crate::{empty_state, icon, plot, url_encode};
+use crate::widgets::{empty_state, icon, plot, url_encode};
 use domain::Timestamp;
 use domain::entity::Entity;
 use maud::{Markup, html};
