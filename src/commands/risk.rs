@@ -5,7 +5,7 @@ use crate::prompt::emit;
 use admin::risk_output::RiskView;
 use anyhow::Result;
 use clap::Args;
-use risk::EntityRisk;
+use incidents::risk::EntityRisk;
 use serde_json::json;
 use text::{time, visible};
 use triage::{MAX_RANKED_ENTITIES, RiskQuery};

@@ -17,7 +17,7 @@ const LAYERS: &[&[&str]] = &[
     &["text", "traffic", "flow", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault"],
     &["detection"],
-    &["risk", "quality"],
+    &["quality"],
     &["learning", "entities", "incidents", "host", "search"],
     &["selection"],
     &["store"],
@@ -47,10 +47,9 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 20] = [
+const ENGINE: [&str; 19] = [
     "budgets",
     "erasure",
-    "risk",
     "quality",
     "selection",
     "search",
@@ -94,7 +93,6 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &[
             "quality",
             "erasure",
-            "risk",
             "search",
             "domain",
             "enrichment",
@@ -175,7 +173,11 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         &["search", "text", "parsers", "indicators", "response"],
         "calendar dates to timestamps; its clock and time zone files are off",
     ),
-    ("ndarray", &["detection", "learning", "entities", "fitting", "risk"], "matrices of features"),
+    (
+        "ndarray",
+        &["detection", "learning", "entities", "fitting", "incidents"],
+        "matrices of features",
+    ),
     ("linfa", &["fitting"], "seeded training; never on the scoring path"),
     ("linfa-clustering", &["fitting"], "k-means; its threads only map rows, so results repeat"),
     ("linfa-logistic", &["fitting"], "logistic regression"),

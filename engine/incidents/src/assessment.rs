@@ -1,12 +1,12 @@
 //! Weighs the findings before they are grouped: relevance, escalations and risk.
 
 use crate::Records;
+use crate::risk::relevance::Estimates;
+use crate::risk::{RiskIndex, TriagedFinding};
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
 use detection::incidents::{Benign, Escalations};
 use detection::rules::Chains;
 use domain::{Classification, Filings, Finding, FindingId, Timestamp};
-use risk::relevance::Estimates;
-use risk::{RiskIndex, TriagedFinding};
 use std::collections::BTreeMap;
 
 /// The escalations and relevance of the findings, and the risk of their entities.

@@ -19,6 +19,7 @@ mod reach;
 mod record;
 mod records;
 mod reopening;
+pub mod risk;
 mod snapshot;
 pub mod targets;
 mod view;

@@ -4,6 +4,7 @@ use crate::Assessment;
 use crate::filing::{Filer, Findings, key};
 use crate::journal::{Journal, Log};
 use crate::record::{Change, ClosingReason, Entry, Record};
+use crate::risk::peak_score;
 use crate::{Annotations, IncidentId, IncidentList, IncidentRecord, RecordKey, Records};
 use coordination::clock::Stamp;
 use coordination::findings::{ReplicatedFinding, TriageState, TriageStatus};
@@ -11,7 +12,6 @@ use detection::incidents::{BackgroundSeverity, MAX_REASONS, Precedence, group_wi
 use detection::rules::Chains;
 use domain::limits::MAX_FINDING_INDICATORS;
 use domain::{Classification, Filings, Finding, FindingId, Incident, Text, Timestamp};
-use risk::peak_score;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

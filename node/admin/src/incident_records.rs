@@ -6,8 +6,8 @@ use ::triage::{Outcome, RiskQuery, local};
 use coordination::clock::Stamp;
 use domain::{Incident, Severity, Text};
 use host::clock::wall;
+use incidents::risk::EntityRisk;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord, Records, Snapshot};
-use risk::EntityRisk;
 use std::sync::Arc;
 
 impl NodeClient {

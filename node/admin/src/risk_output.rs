@@ -1,7 +1,7 @@
 //! The JSON form of a risk score, which the API and the CLI share.
 
+use incidents::risk::{EntityRisk, RiskPart};
 use report::views::TimeView;
-use risk::{EntityRisk, RiskPart};
 use serde::Serialize;
 use text::severity_key;
 use utoipa::ToSchema;

@@ -7,8 +7,8 @@ use super::oauth::OAuthClient;
 use super::secret::Secret;
 use domain::Timestamp;
 use host::address::EgressPolicy;
+use incidents::risk::{EntityRisk, RiskLevel};
 use lettre::address::Envelope;
-use risk::{EntityRisk, RiskLevel};
 
 /// One unit of outbound data.
 #[derive(Clone, PartialEq)]

@@ -7,8 +7,8 @@ use cluster::rpc;
 use cluster::transport::Transport;
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text};
+use incidents::risk::EntityRisk;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
-use risk::EntityRisk;
 
 /// The attempts to fetch a list before it is replaced.
 const MAX_ATTEMPTS: usize = 5;

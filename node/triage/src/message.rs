@@ -4,11 +4,11 @@ use crate::limits::MAX_RANKED_ENTITIES;
 use cluster::rpc::{self, Message};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Severity, Text, Timestamp, codec};
+use incidents::risk::EntityRisk;
 use incidents::{
     Action, AttachmentKind, CommentId, Effects, HistoryItem, IncidentId, IncidentRecord, Record,
     Snapshot,
 };
-use risk::EntityRisk;
 use serde::{Deserialize, Serialize};
 
 const VERSION: u8 = 1;
@@ -112,7 +112,7 @@ impl ListFormat {
 /// A request for risk scores at a time.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum RiskQuery {
-    /// Returns one host or account; see [`risk::RiskIndex::lookup`].
+    /// Returns one host or account; see [`incidents::risk::RiskIndex::lookup`].
     Entity { name: String, is_account: Option<bool>, has_history: bool, at: Timestamp },
     /// Returns the riskiest hosts and accounts.
     Top { limit: u16, at: Timestamp },

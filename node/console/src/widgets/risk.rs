@@ -2,8 +2,8 @@
 
 use crate::widgets::{empty_state, plot, severity_tag, short_time, url_encode};
 use domain::entity::Entity;
+use incidents::risk::EntityRisk;
 use maud::{Markup, html};
-use risk::EntityRisk;
 use text::visible;
 
 /// Returns the address of the page that explains an entity's risk.

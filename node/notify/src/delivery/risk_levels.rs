@@ -9,7 +9,7 @@ use crate::protocol::{RiskChange, RiskChannel, SendOutcome};
 use domain::Timestamp;
 use domain::entity::Entity;
 use incidents::Snapshot;
-use risk::{EntityRisk, RiskIndex, RiskLevel};
+use incidents::risk::{EntityRisk, RiskIndex, RiskLevel};
 use std::sync::Arc;
 use std::time::Duration;
 use text::visible;

@@ -1,6 +1,6 @@
 //! The contributions to the risk of each host and account, from which it follows at any time.
 
-use crate::score::{self, Evidence, HALF_LIFE_SECS, MAX_SCORE};
+use crate::risk::score::{self, Evidence, HALF_LIFE_SECS, MAX_SCORE};
 use detection::incidents::Escalations;
 use detection::incidents::subjects::{Subjects, normalize};
 use domain::entity::Entity;

@@ -2,7 +2,7 @@
 //!
 //! Both are pure functions of the replicated findings, their filings and their labels. They need no
 //! state of their own, span all sites, and are the same on every node that has the same findings.
-//! Escalations are in `detection`, and the queue that they order is in `incidents`.
+//! Escalations are in `detection`.
 //!
 //! Start with [`RiskIndex`] and [`relevance::Estimates`].
 

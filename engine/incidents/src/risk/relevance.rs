@@ -6,7 +6,7 @@
 //! A low estimate alone folds nothing. An attack on a noisy rule is rare, so no regression would
 //! learn to expect it; a finding must also resemble the false positives in its details.
 
-use crate::score;
+use crate::risk::score;
 use domain::entity::{Entity, hash_bytes};
 use domain::entropy::mix64;
 use domain::terms::TermKind;
