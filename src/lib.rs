@@ -255,7 +255,7 @@ pub fn execute(arguments: Vec<OsString>) -> ExitCode {
         }
     };
 
-    telemetry::logging::init(default_log_filter(&cli), cli.log_format == LogFormat::Json);
+    observability::logging::init(default_log_filter(&cli), cli.log_format == LogFormat::Json);
     run(cli.command, cli.verbose > 0).unwrap_or_else(|error| {
         // A closed pipe (`watchfire … | head`) is not an error.
         let pipe = error.downcast_ref::<std::io::Error>();

@@ -166,7 +166,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
     }
     data.shutdown().await;
     drop((data, rollout));
-    telemetry::export::shutdown();
+    observability::export::shutdown();
 
     ended?;
     println!("{} has stopped", status.name);

@@ -22,7 +22,7 @@ const LAYERS: &[&[&str]] = &[
     &["selection"],
     &["store"],
     &["actors", "cluster"],
-    &["monitor", "pipeline", "telemetry", "triage"],
+    &["observability", "pipeline", "triage"],
     &["report", "archive", "mcp", "chaos", "encryption"],
     &["detect"],
     &["datapath", "notify", "respond", "models"],

@@ -16,7 +16,7 @@ use coordination::control_log::{
 use domain::lock;
 use host::entropy::random;
 use host::files;
-use monitor::{Metrics, Reporter};
+use observability::{Metrics, Reporter};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -242,7 +242,7 @@ impl Reporter for AuditSpool {
         out.one(("audit_spool_entries", "gauge", help), self.waiting() as f64);
     }
 
-    fn backlog(&self, out: &mut monitor::Backlog) {
+    fn backlog(&self, out: &mut observability::Backlog) {
         out.add_queue("audit entries to commit", self.waiting());
     }
 }

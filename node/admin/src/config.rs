@@ -15,12 +15,12 @@ use entities::IncidentBudget;
 use host::http::ProxyConfig;
 use host::timezone::Timezone;
 use ingest::{kafka, nats, netflow, s3, syslog};
+use observability::export;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::path::PathBuf;
 use std::time::Duration;
-use telemetry::export;
 
 /// The longest simulated round trip, in milliseconds: that of a satellite link.
 const MAX_WAN_MS: u64 = 1_000;

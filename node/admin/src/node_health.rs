@@ -9,7 +9,7 @@ use cluster::transport::Transport;
 use coordination::health::{Vitals, WarningThrottle};
 use domain::lock;
 use host::{clock, usage};
-use monitor::Monitor;
+use observability::Monitor;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, SystemTime};

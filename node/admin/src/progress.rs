@@ -8,7 +8,7 @@ use cluster::rpc::{self, JsonMessage};
 use cluster::transport::{Caller, Permission};
 use coordination::failure_detector::Liveness;
 use datapath::feedback::FeedbackService;
-use monitor::{Backlog, Monitor};
+use observability::{Backlog, Monitor};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};

@@ -16,7 +16,7 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
 use domain::{Text, lock};
-use monitor::Reporter;
+use observability::Reporter;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use serving::client::Client;

@@ -5,7 +5,7 @@ use super::{ApiState, SharedState};
 use axum::Json;
 use axum::http::{HeaderMap, StatusCode};
 use domain::lock;
-use monitor::health::HealthDetails;
+use observability::health::HealthDetails;
 use serde::Serialize;
 use std::time::Duration;
 use utoipa::ToSchema;

@@ -12,7 +12,7 @@ use cluster::control::NodeStatus;
 use cluster::replication::FindingQuery;
 use domain::{Severity, Timestamp};
 use host::usage::{cpu_time, memory_mib};
-use monitor::Metrics;
+use observability::Metrics;
 use pipeline::findings::view::severity_name;
 
 const TEXT_FORMAT: &str = "text/plain; version=0.0.4";

@@ -46,7 +46,7 @@ use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use detection::rules::RuleSet;
 use domain::time::Clock;
-use monitor::{Backlog, Metrics, Reporter};
+use observability::{Backlog, Metrics, Reporter};
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};

@@ -77,13 +77,13 @@ use domain::{EventBatch, Text};
 use filing_replication::FilingReplicator;
 use ingest::Ingest;
 use limits::{ANALYZE_ATTEMPTS, MAX_CONCURRENT_APPENDS};
+use observability::FindingTraces;
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::supervision_tree::{EDGE, LEARNING, PipelineDeps};
 use registers::Registers;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
-use telemetry::FindingTraces;
 use tokio::sync::Semaphore;
 use verdict_writer::VerdictWriter;
 

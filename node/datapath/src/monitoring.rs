@@ -8,8 +8,10 @@ use actors::observe::Directory;
 use domain::DetectorKind;
 use flow::breaker::{BreakerMetrics, BreakerState};
 use flow::tree::LifecycleStatus;
-use monitor::health::{BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus};
-use monitor::{Backlog, Metrics, Reporter};
+use observability::health::{
+    BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus,
+};
+use observability::{Backlog, Metrics, Reporter};
 use pipeline::supervision_tree::is_required;
 use std::sync::atomic::Ordering;
 

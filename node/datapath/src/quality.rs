@@ -4,8 +4,8 @@
 
 use domain::{EventBatch, IntakeCounts, lock};
 use host::clock::{Clock as _, SystemClock};
-use monitor::health::{DataQualityIssue, HealthDetails};
-use monitor::{Metrics, Reporter};
+use observability::health::{DataQualityIssue, HealthDetails};
+use observability::{Metrics, Reporter};
 use quality::{QualityChange, QualityMonitor};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};

@@ -12,6 +12,7 @@ use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
 use domain::{Finding, lock};
+use observability::FindingTraces;
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::recorder::{CommitBuilder, HourlyCounter, ReportingMode, writers};
 use std::collections::BTreeMap;
@@ -20,7 +21,6 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::{Commit, LedgerEntry};
-use telemetry::FindingTraces;
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// The checkpoint key that holds the last job of a record.

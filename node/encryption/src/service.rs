@@ -9,7 +9,7 @@ use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::{ControlLog, Hash};
 use domain::lock;
-use monitor::{Metrics, Reporter};
+use observability::{Metrics, Reporter};
 use pipeline::adapters::documents::is_private;
 use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};

@@ -22,7 +22,7 @@ use domain::{EventBatch, IntakeCounts, Text};
 use headers::HeaderStore;
 use host::clock::{Clock as _, SystemClock, set_reference_date};
 use host::timezone::Timezone;
-use monitor::{Backlog, Reporter};
+use observability::{Backlog, Reporter};
 use parsers::{Decoder, DecoderOptions};
 use pipeline::parallel_decoding;
 use pipeline::recognition::UntypedCounts;

@@ -53,8 +53,8 @@ use detection::calibration::Budget;
 use domain::lock;
 use leader::{RolloutActor, RolloutMessage};
 use message::{Framed, ModelRequest, ModelResponse};
-use monitor::control_log::ControlLogUsage;
-use monitor::{Backlog, Reporter};
+use observability::control_log::ControlLogUsage;
+use observability::{Backlog, Reporter};
 use pipeline::adapters::documents::{DocumentOwner, is_private};
 use shadow::Shadowing;
 use signatures::Provenance;
@@ -162,7 +162,7 @@ impl Reporter for Rollout {
         warnings
     }
 
-    fn metrics(&self, out: &mut monitor::Metrics) {
+    fn metrics(&self, out: &mut observability::Metrics) {
         if let Some(usage) = self.core.get().and_then(RolloutCore::usage) {
             usage.metrics(out);
         }

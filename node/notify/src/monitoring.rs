@@ -4,8 +4,8 @@ use super::message::{ChannelStatus, DeliveryOutcome};
 use super::notifier::Notifier;
 use super::progress::ChannelProgress;
 use domain::lock;
-use monitor::health::{DependencyKind, HealthDetails};
-use monitor::{Backlog, Metrics, Reporter};
+use observability::health::{DependencyKind, HealthDetails};
+use observability::{Backlog, Metrics, Reporter};
 
 const OUTCOMES: [(DeliveryOutcome, &str); 3] = [
     (DeliveryOutcome::Sent, "sent"),

@@ -25,12 +25,12 @@ use coordination::control_log::ControlLog;
 use domain::{FindingId, lock};
 use futures_util::future::join_all;
 use incidents::Snapshot;
+use observability::FindingTraces;
 use pipeline::adapters::documents::{DocumentStore, channel_document, channel_of_document};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use telemetry::FindingTraces;
 use triage::IncidentService;
 
 pub struct NotifierDeps {

@@ -14,7 +14,7 @@ use coordination::control_log::ControlLog;
 use coordination::roles::Role;
 use domain::lock;
 use erasure::{Erasure, Hold, Subject, SubjectId};
-use monitor::{Metrics, Reporter};
+use observability::{Metrics, Reporter};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};

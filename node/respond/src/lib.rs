@@ -55,7 +55,8 @@ use config::{AutomaticRule, BEST};
 use coordination::control_log::{ControlLog, Hash, RESPONSES_STOPPED_FLAG};
 use coordination::features::Feature;
 use domain::{Text, lock};
-use monitor::health::{DependencyKind, HealthDetails};
+use observability::FindingTraces;
+use observability::health::{DependencyKind, HealthDetails};
 use optimizer::{Optimizer, OptimizerMessage};
 use pipeline::adapters::documents::{DocumentOwner, RESPONSE_CONFIG};
 use progress::ResponseProgress;
@@ -65,7 +66,6 @@ use selector::{Selector, SelectorMessage};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use telemetry::FindingTraces;
 use tokio::sync::broadcast;
 
 /// Interval for polling run ownership and changes made by users.
@@ -191,7 +191,7 @@ impl ResponseService {
     }
 }
 
-impl monitor::Reporter for ResponseService {
+impl observability::Reporter for ResponseService {
     fn warnings(&self) -> Vec<String> {
         self.protection_warnings()
     }
@@ -204,7 +204,7 @@ impl monitor::Reporter for ResponseService {
         }
     }
 
-    fn backlog(&self, out: &mut monitor::Backlog) {
+    fn backlog(&self, out: &mut observability::Backlog) {
         self.add_unfinished(out);
     }
 }

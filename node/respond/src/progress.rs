@@ -4,7 +4,7 @@
 use super::ResponseService;
 use actors::mailbox::Meter;
 use domain::{Text, lock};
-use monitor::Backlog;
+use observability::Backlog;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 

@@ -13,7 +13,7 @@ use coordination::control_log::limits::MAX_RUNS;
 use domain::entity::Entity;
 use domain::{FindingId, Timestamp};
 use host::entropy::secret;
-use monitor::control_log::{IN_EFFECT_HIGH_WATER, RUNS_HIGH_WATER};
+use observability::control_log::{IN_EFFECT_HIGH_WATER, RUNS_HIGH_WATER};
 use response::document::Playbook;
 use response::run::{Run, RunParams};
 use std::collections::{BTreeMap, BTreeSet};

@@ -37,14 +37,14 @@ use host::entropy::{self, random};
 use host::files;
 use ingest::gateway::Gateway;
 use models::rollout::Rollout;
-use monitor::Monitor;
+use observability::FindingTraces;
+use observability::Monitor;
 use platform::Platform;
 use respond::{FINDING_CHANNEL_CAPACITY, FindingChanges};
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
-use telemetry::FindingTraces;
 use triage::IncidentService;
 
 pub use instrumentation::{Instrumentation, NoInstrumentation};
@@ -266,7 +266,7 @@ pub fn start<'a>(
             subsystems.assemble(config, member, events, Arc::clone(&vault), identity.clone(), api);
         if let Some(traces) = &config.traces {
             let losses = node.monitor.losses().clone();
-            telemetry::export::start(traces, &config.name, &config.region, losses);
+            observability::export::start(traces, &config.name, &config.region, losses);
         }
 
         node.tenants = Some(TenantHost::new(tenants::TenantHostDeps {

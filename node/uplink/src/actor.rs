@@ -14,7 +14,7 @@ use cluster::replication::Replication;
 use cluster::transport::Transport;
 use domain::lock;
 use domain::mutants::{Mutant, is_live};
-use monitor::{Monitor, Reporter};
+use observability::{Monitor, Reporter};
 use platform::task::spawn_blocking;
 use serde::Serialize;
 use std::sync::{Arc, Mutex, Weak};

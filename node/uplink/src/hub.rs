@@ -11,7 +11,7 @@ use domain::entity::hash_bytes;
 use domain::limits::MAX_FINDING_EXAMPLES;
 use domain::{Filings, FindingId, Timestamp};
 use host::clock::wall;
-use monitor::{Metrics, Reporter};
+use observability::{Metrics, Reporter};
 use platform::task::spawn_blocking;
 use std::sync::{Arc, Weak};
 use std::time::Duration;

@@ -14,7 +14,7 @@ const SOURCES: [&str; 14] = [
     "node/admin/src/config.rs",
     "node/admin/src/api_config.rs",
     "node/admin/src/config/tenants.rs",
-    "node/telemetry/src/export.rs",
+    "node/observability/src/export.rs",
     "node/ingest/src/adapters/nats.rs",
     "node/ingest/src/netflow.rs",
     "node/archive/src/config.rs",

@@ -12,12 +12,12 @@ use actors::supervise::ActorContext;
 use cluster::rpc::Error;
 use domain::lock;
 use flow::tree::LifecycleStatus;
-use monitor::{Metrics, Reporter};
+use observability::logging;
+use observability::{Metrics, Reporter};
 use pipeline::supervision_tree::{is_restartable, is_stoppable};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use telemetry::logging;
 use tokio::time::{sleep, timeout};
 
 /// The window for mailbox rates: long enough for an actor that gets one message per second.

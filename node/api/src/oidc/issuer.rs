@@ -11,7 +11,7 @@ use domain::lock;
 use host::http::{is_local, is_safe};
 use jsonwebtoken::jwk::{Jwk, PublicKeyUse};
 use jsonwebtoken::{DecodingKey, Header};
-use monitor::health::{DependencyKind, HealthDetails};
+use observability::health::{DependencyKind, HealthDetails};
 use serde::Deserialize;
 use serde_json::{Value, from_value};
 use serving::limits::{
@@ -157,7 +157,7 @@ impl Issuer {
     }
 }
 
-impl monitor::Reporter for Issuer {
+impl observability::Reporter for Issuer {
     fn health(&self, out: &mut HealthDetails) {
         let state = lock(&self.last_contact).clone();
         out.add_dependency(DependencyKind::IdentityProvider, &self.settings.issuer, state);

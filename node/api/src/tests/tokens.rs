@@ -133,7 +133,7 @@ async fn key_cache_follows_rotation_and_survives_issuer_outage() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn health_shows_the_last_contact_with_the_issuer() {
-    use monitor::health::DependencyStatus::{Down, Up};
+    use observability::health::DependencyStatus::{Down, Up};
     for (is_down, expected) in [(false, Up), (true, Down)] {
         let key = SigningKey::ed();
         let issuer = MockIssuer::start(vec![key.jwk("1")]);

@@ -4,7 +4,7 @@ use cluster::rpc::JsonMessage;
 use detection::features::account::AccountProfile;
 use detection::window_fields::{WindowField, WindowValues};
 use domain::{Ballot, Event, EventClass, Severity, Verdict, VerdictSource, Vote};
-use monitor::health::ModelStatus;
+use observability::health::ModelStatus;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 

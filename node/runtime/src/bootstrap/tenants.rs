@@ -15,7 +15,7 @@ use cluster::member::{ControlLogReader, TenantDeps};
 use domain::{Text, lock};
 use encryption::{NodeVault, TenantFiles};
 use host::{clock, files};
-use monitor::{Monitor, Reporter};
+use observability::{Monitor, Reporter};
 use platform::task::spawn_blocking;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -269,7 +269,7 @@ impl Reporter for TenantHost {
         warnings
     }
 
-    fn metrics(&self, out: &mut monitor::Metrics) {
+    fn metrics(&self, out: &mut observability::Metrics) {
         let help = "Tenants that the node runs, other than the default one.";
         out.one(("tenants", "gauge", help), lock(&self.meters).len() as f64);
 
@@ -280,7 +280,7 @@ impl Reporter for TenantHost {
         out.add(("tenant_warnings", "gauge", "Active health warnings, by tenant."), warnings);
     }
 
-    fn backlog(&self, out: &mut monitor::Backlog) {
+    fn backlog(&self, out: &mut observability::Backlog) {
         let committed = self.deps.log.read(|log| log.tenants().all().keys().cloned().collect());
         let running: BTreeSet<Text> = lock(&self.meters).keys().cloned().collect();
         if let Some(committed) = committed {

@@ -1,11 +1,19 @@
-//! Collects a node's losses, warnings, metrics, health and backlog for the CLI and the API.
+//! A node's log, traces, losses, warnings, metrics, health and backlog.
 //!
 //! Each subsystem detects its own problems and implements [`Reporter`]. The kinds of loss are
 //! declared in `actors`, and the HTTP endpoint is in `api`. Start with [`Monitor`].
+//!
+//! [`logging`] installs the `tracing` subscriber, and [`export`] sends its spans to an
+//! OpenTelemetry collector. The subsystems create their own spans, and `cluster::trace` carries
+//! their context between nodes.
 
+mod adapters;
 mod backlog;
 pub mod control_log;
+pub mod export;
+mod findings;
 pub mod health;
+pub mod logging;
 mod metrics;
 
 use actors::losses::{Loss, Losses};
@@ -14,6 +22,7 @@ use cluster::replication::Replication;
 use coordination::failure_detector::Liveness;
 use coordination::{site_placement, spread};
 use domain::lock;
+pub use findings::FindingTraces;
 use health::{DependencyKind, HealthDetails};
 pub use metrics::{Family, Metrics};
 use std::sync::{Arc, Mutex, Weak};
