@@ -4,10 +4,10 @@ mod month;
 
 use crate::prompt::{ClusterArgs, emit};
 use admin::RetrainingUpdate;
+use admin::learning_output;
 use anyhow::{Result, bail};
 use clap::{Args, Subcommand};
 use models::retraining::cluster_state::LearningMode;
-use models::retraining::display;
 use models::retraining::message::LearningStatus;
 use serde_json::json;
 use std::time::Duration;
@@ -97,10 +97,10 @@ fn indented(heading: &str, details: &[String]) -> String {
 
 fn show(common: &ClusterArgs, status: &LearningStatus) -> Result<()> {
     emit(common.output, &json!(status), || {
-        let mut lines = display::status_lines(status);
-        let mut cycles = status.state.cycles.iter().map(display::cycle_line);
+        let mut lines = learning_output::status_lines(status);
+        let mut cycles = status.state.cycles.iter().map(learning_output::cycle_line);
         lines.extend(cycles.next());
-        for (heading, details) in status.state.tried.iter().map(display::class_result) {
+        for (heading, details) in status.state.tried.iter().map(learning_output::class_result) {
             lines.push(indented(&heading, &details));
         }
         lines.extend(cycles);
@@ -115,8 +115,12 @@ async fn inspect(common: &ClusterArgs) -> Result<()> {
     value["newDevices"] = json!(new);
 
     emit(common.output, &value, || {
-        let all = insights.classes.iter().map(display::drift).chain(display::new_devices(&new));
-        let mut lines = vec![display::quality(&insights)];
+        let all = insights
+            .classes
+            .iter()
+            .map(learning_output::drift)
+            .chain(learning_output::new_devices(&new));
+        let mut lines = vec![learning_output::quality(&insights)];
         lines.extend(all.map(|(heading, details)| indented(&heading, &details)));
         lines.join("\n")
     })
@@ -125,7 +129,7 @@ async fn inspect(common: &ClusterArgs) -> Result<()> {
 async fn configure(common: &ClusterArgs, settings: RetrainingUpdate) -> Result<()> {
     let status = common.open()?.update_retraining(settings).await?;
     emit(common.output, &json!(status), || {
-        let lines = display::status_lines(&status);
+        let lines = learning_output::status_lines(&status);
         lines[..=usize::from(status.state.federated)].join("\n")
     })
 }
@@ -141,7 +145,7 @@ async fn cycle(common: &ClusterArgs) -> Result<()> {
         let mut status = cluster.retraining_status().await?;
         if let Some(ended) = status.state.cycles.iter().find(|cycle| cycle.number == number) {
             if ended.problem.is_some() {
-                bail!("{}", display::cycle_line(ended));
+                bail!("{}", learning_output::cycle_line(ended));
             }
             status.current_step = None;
             return show(common, &status);

@@ -20,6 +20,7 @@
 
 mod check;
 mod class;
+mod description;
 mod fields;
 mod freshness;
 mod issue;
@@ -28,6 +29,7 @@ mod reference;
 #[cfg(test)]
 mod tests;
 
+pub use description::describe_issue;
 pub use issue::{QualityChange, QualityIssue};
 
 use check::{IssueLog, IssueSubject};

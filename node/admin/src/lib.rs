@@ -34,6 +34,7 @@ mod incident_records;
 pub mod incident_timeline;
 mod inspection;
 mod learning;
+pub mod learning_output;
 mod logs;
 mod members;
 mod model_switch;

@@ -2,10 +2,10 @@
 
 use super::widgets::error_state;
 use super::{Console, PageRequest};
+use admin::learning_output;
 use coordination::roles::Resource;
 use maud::{Markup, html};
 use models::retraining::cluster_state::LearningMode;
-use models::retraining::display;
 use models::retraining::message::LearningStatus;
 
 /// Renders the panels. There are none in standalone mode.
@@ -29,9 +29,9 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
             header { h2 #drift-title { "Drift and features" } }
             @match &insights {
                 Ok(insights) => div.body.stack {
-                    p { (display::quality(insights)) }
+                    p { (learning_output::quality(insights)) }
                     @for class in &insights.classes {
-                        @let (headline, details) = display::drift(class);
+                        @let (headline, details) = learning_output::drift(class);
                         (render_summary(&headline, &details))
                     }
                 },
@@ -49,7 +49,7 @@ pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {
             @match &devices {
                 Ok(devices) => div.body.stack {
                     @if devices.devices.is_empty() { p.soft { "No new devices in the last day." } }
-                    @for (headline, details) in display::new_devices(devices) {
+                    @for (headline, details) in learning_output::new_devices(devices) {
                         (render_summary(&headline, &details))
                     }
                 },
@@ -72,7 +72,7 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
 
     html! {
         div.body.stack {
-            div { @for line in display::status_lines(status) { p { (line) } } }
+            div { @for line in learning_output::status_lines(status) { p { (line) } } }
             form.acts method="post" action="/do/learning" {
                 input type="hidden" name="back" value="/models";
                 button.btn name="act" value="run" disabled[!can_write] { "Retrain now" }
@@ -83,12 +83,12 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
                 }
             }
             @if let [last, earlier @ ..] = &state.cycles[..] {
-                h3 { (display::cycle_line(last)) }
+                h3 { (learning_output::cycle_line(last)) }
                 @for class in &state.tried {
-                    @let (headline, details) = display::class_result(class);
+                    @let (headline, details) = learning_output::class_result(class);
                     (render_summary(&headline, &details))
                 }
-                @for cycle in earlier { p.soft { (display::cycle_line(cycle)) } }
+                @for cycle in earlier { p.soft { (learning_output::cycle_line(cycle)) } }
             }
         }
     }

@@ -121,7 +121,7 @@ impl SourceQuality {
                 // The logs in pushed requests are interleaved, so their times say nothing.
                 let is_meaningful = log.is_some() || !is_about_time(&issue.change);
                 if issue.until.is_none() && is_meaningful {
-                    let description = report::words::quality(&issue);
+                    let description = quality::describe_issue(&issue);
                     ongoing.push(DataQualityIssue { source: source.clone(), description });
                 }
             }

@@ -6,7 +6,6 @@
 //! next owner of the first shard.
 
 pub mod cluster_state;
-pub mod display;
 pub mod federation;
 mod handlers;
 mod inputs;

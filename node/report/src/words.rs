@@ -1,8 +1,5 @@
 //! Describes votes, drift and unrecognized records for reports.
 
-mod quality;
-pub use quality::quality;
-
 use detection::drift::{DriftKind, DriftStatus};
 use domain::verdict::{Absence, Abstention};
 use text::{list, number, plural, time, visible};

@@ -2,11 +2,11 @@
 //! of each day.
 
 use crate::prompt::{Output, OutputArgs};
+use admin::learning_output;
 use anyhow::{Result, anyhow};
 use clap::{Args, value_parser};
 use detection::calibration::Budget;
 use learning::schedule::Schedule;
-use models::retraining::display;
 use models::retraining::month::{self, DayReport, MonthConfig};
 use serde_json::json;
 use text::{number, plural};
@@ -59,7 +59,7 @@ fn show(day: &DayReport) {
     }
     for (cause, classes) in &day.cycles {
         for class in classes {
-            let (summary, _details) = display::class_result(class);
+            let (summary, _details) = learning_output::class_result(class);
             println!("  {}, {summary}", cause.description());
         }
     }

@@ -5,7 +5,7 @@ use super::{plots, table_head};
 use crate::accounts::{advice, factors};
 use crate::digest;
 use crate::model::{RunReport, SourceReport};
-use crate::words::{absence, drift, quality, shed_reason};
+use crate::words::{absence, drift, shed_reason};
 use maud::{Markup, html};
 use text::{bytes, duration, number, percent, plural, time, truncate, visible, visible_record};
 
@@ -274,7 +274,7 @@ fn quality_changes(source: &SourceReport) -> Markup {
         @if !source.quality.is_empty() {
             h3 { "Data quality changes in " code { (visible(&source.name)) } }
             ul.troubles {
-                @for note in &source.quality { li { (quality(note)) } }
+                @for note in &source.quality { li { (quality::describe_issue(note)) } }
                 @if source.quality_dropped > 0 {
                     li.soft {
                         (plural(source.quality_dropped, "more change", "more changes"))

@@ -1,12 +1,12 @@
 //! Describes retraining in text, for both the terminal and the console.
 
-use super::cluster_state::{CycleRecord, LearningMode};
-use super::message::{LearningStatus, ModelInsights, NewDevices};
 use detection::tally::UnusualEvent;
 use learning::cycle::{ClassOutcome, Participation};
 use learning::federation::MIN_REGIONS;
 use learning::insight::{ClassInsight, DetectionRate};
 use learning::trial::{TrialDecision, TrialEvidence};
+use models::retraining::cluster_state::{CycleRecord, LearningMode};
+use models::retraining::message::{LearningStatus, ModelInsights, NewDevices};
 use report::digest;
 use text::{number, plural, time, visible};
 

@@ -1,7 +1,7 @@
 //! Describes changes in a source's data quality.
 
+use crate::{QualityChange, QualityIssue};
 use domain::Timestamp;
-use quality::{QualityChange, QualityIssue};
 use text::{duration, number, percent, time, visible};
 
 fn share(part: f64) -> String {
@@ -35,7 +35,7 @@ fn approximate(count: u64) -> String {
 }
 
 /// Describes a quality change in one sentence, without naming the source.
-pub fn quality(note: &QualityIssue) -> String {
+pub fn describe_issue(note: &QualityIssue) -> String {
     let class = note.class.map_or("", |class| class.name());
     let records = if class.is_empty() { "records".to_owned() } else { format!("{class} records") };
     let field =
@@ -205,11 +205,11 @@ mod tests {
             ),
         ];
         for (note, expected) in cases {
-            assert_eq!(quality(&note), expected);
+            assert_eq!(describe_issue(&note), expected);
         }
         let mut ended = note(Some("a\u{202e}b"), QualityChange::Varied { before: 3, new: 912 });
         ended.until = Some(ended.last);
-        let text = quality(&ended);
+        let text = describe_issue(&ended);
         assert!(text.contains("about 910 new"), "{text}");
         assert!(text.contains("from 2026-01-05T08:03:00Z to 2026-01-05T08:10:00Z"), "{text}");
         assert!(!text.contains('\u{202e}'));
