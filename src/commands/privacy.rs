@@ -204,7 +204,7 @@ async fn tenants(cluster: &ClusterClient) -> Result<Vec<Text>> {
     if cluster.transport.tenant().is_some() {
         return Ok(Vec::new());
     }
-    let (tenants, ..) = tenancy::list(cluster).await?;
+    let (tenants, ..) = cluster.tenants().await?;
     Ok(tenants.into_keys().collect())
 }
 

@@ -133,7 +133,7 @@ pub async fn run(command: &TenantsCommand) -> Result<()> {
 /// Returns the brand of the client's tenant.
 pub async fn brand(cluster: &ClusterClient) -> Result<Brand> {
     let Some(name) = cluster.transport.tenant() else { return Ok(Brand::default()) };
-    let (mut tenants, _) = tenancy::list(cluster).await?;
+    let (mut tenants, _) = cluster.tenants().await?;
     let own = tenants.remove(name).map(|tenant| tenant.settings.brand);
     let brand = own.unwrap_or_default();
     Ok(Brand { title: brand.title.or(Some(name.into())), ..brand })
@@ -196,7 +196,7 @@ async fn put(args: &SettingsArgs, is_new: bool) -> Result<()> {
     let name = args.name.as_str();
     check_tenant_name(name)?;
 
-    let (mut tenants, _) = tenancy::list(&cluster).await?;
+    let (mut tenants, _) = cluster.tenants().await?;
     let mut settings = match (tenants.remove(name), is_new) {
         (None, true) => TenantSettings::default(),
         (Some(existing), false) => existing.settings,
@@ -266,7 +266,7 @@ fn to_json(name: &str, status: &TenantStatus, period: &str) -> Value {
 async fn list(period: Option<&str>, common: &ClusterArgs) -> Result<()> {
     let today = text::time(admin::now());
     let period = period.unwrap_or(&today[.."2026-12".len()]);
-    let (all, missing) = tenancy::list(&common.open()?).await?;
+    let (all, missing) = common.open()?.tenants().await?;
     if !missing.is_empty() {
         eprintln!("watchfire: the usage lacks that of {}: unreachable", text::list(&missing));
     }

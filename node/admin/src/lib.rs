@@ -58,6 +58,7 @@ mod sources;
 mod status;
 mod summary;
 mod survey;
+mod tenants;
 mod triage;
 mod vault;
 pub mod wait;

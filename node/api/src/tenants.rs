@@ -158,7 +158,7 @@ async fn list_tenants(
     Extension(caller): Extension<AuthenticatedCaller>,
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
-    let (mut all, missing) = tenancy::list(api.cluster()?).await?;
+    let (mut all, missing) = api.cluster()?.tenants().await?;
     if caller.role != Role::Admin {
         let readable = api.readable_tenants(&headers);
         all.retain(|name, _| readable.iter().any(|tenant| tenant.name == *name));

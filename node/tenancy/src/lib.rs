@@ -2,7 +2,7 @@
 //!
 //! Isolation is not enforced here, but by construction: `coordination` gives each tenant its own
 //! control log, `cluster` its own member, and `node` its own actors and files. The quotas are
-//! enforced by `datapath`, `archive` and `models`. Start with [`list`].
+//! enforced by `datapath`, `archive` and `models`. Start with [`fetch_tenants`].
 
 mod content;
 mod meter;
@@ -10,4 +10,4 @@ mod service;
 
 pub use content::content_size;
 pub use meter::{DailyUsage, UsageMeter};
-pub use service::{Meters, TenantService, TenantStatus, Usage, list};
+pub use service::{Meters, TenantService, TenantStatus, Usage, fetch_tenants};

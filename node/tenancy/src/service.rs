@@ -1,9 +1,8 @@
 //! The RPC service that lists tenants, and its client.
 
 use crate::meter::{DailyUsage, UsageMeter};
-use admin::{ClusterClient, NodeClient};
 use cluster::member::ControlLogReader;
-use cluster::transport::{Caller, Permission};
+use cluster::transport::{Caller, Permission, Transport};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::ControlLog;
 use coordination::control_log::tenants::{GUEST_SUFFIX, TenantSettings};
@@ -128,11 +127,15 @@ impl rpc::Service for TenantService {
     }
 }
 
-async fn list_node(node: NodeClient) -> Result<BTreeMap<Text, TenantStatus>, admin::Error> {
+/// Returns the tenants with their usage of the node at `address`.
+pub async fn fetch_tenants(
+    transport: &Transport,
+    address: &str,
+) -> Result<BTreeMap<Text, TenantStatus>, rpc::Error> {
     let mut tenants: BTreeMap<Text, TenantStatus> = BTreeMap::new();
     loop {
         let after = TenantsAfter(tenants.keys().next_back().cloned().unwrap_or_default());
-        let call = rpc::call::<TenantService>(&node.transport, &node.address, &after, TIMEOUT);
+        let call = rpc::call::<TenantService>(transport, address, &after, TIMEOUT);
         let TenantPage(page) = call.await?;
         let is_last = page.len() < PAGE_SIZE;
         tenants.extend(page);
@@ -140,30 +143,4 @@ async fn list_node(node: NodeClient) -> Result<BTreeMap<Text, TenantStatus>, adm
             return Ok(tenants);
         }
     }
-}
-
-/// Returns the tenants that the client may see, and the nodes whose usage is missing.
-pub async fn list(
-    cluster: &ClusterClient,
-) -> Result<(BTreeMap<Text, TenantStatus>, Vec<String>), admin::Error> {
-    let (_, contacted) = cluster.first_reachable().await?;
-    let mut results = cluster.broadcast(list_node).await?;
-    // The contacted node has applied this client's own changes, whereas the others may lag.
-    let mut tenants = results.remove(&contacted.name).transpose()?.unwrap_or_default();
-
-    let mut missing = Vec::new();
-    for (node, result) in results {
-        let Ok(on_node) = result else {
-            missing.push(node);
-            continue;
-        };
-        for (name, TenantStatus { usage, .. }) in on_node {
-            let Some(TenantStatus { usage: sum, .. }) = tenants.get_mut(&name) else { continue };
-            sum.archive_bytes += usage.archive_bytes;
-            for (date, daily) in usage.days {
-                *sum.days.entry(date).or_default() += daily;
-            }
-        }
-    }
-    Ok((tenants, missing))
 }
