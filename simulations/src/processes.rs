@@ -51,7 +51,7 @@ pub enum Error {
     #[error("failed to {action}: {error}; check the host with `watchfire simulate probe`")]
     Host { action: &'static str, error: std::io::Error },
     #[error(transparent)]
-    Config(#[from] admin::adapters::cluster_files::Error),
+    Config(#[from] node_config::adapters::cluster_files::Error),
     #[error(transparent)]
     Files(#[from] host::files::Error),
     #[error("failed to issue or read a certificate: {0}")]

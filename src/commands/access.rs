@@ -2,7 +2,6 @@
 
 use crate::prompt::{ClusterArgs, emit};
 use admin::TokenKind;
-use admin::api_config::ApiConfig;
 use anyhow::Result;
 use api::sign_in_path;
 use clap::{Args, Subcommand};
@@ -10,6 +9,7 @@ use coordination::control_log::RegionScopes;
 use coordination::control_log::access::{AccessControl, AccessToken, TokenId};
 use domain::Text;
 use node::bootstrap::Role;
+use node_config::api::ApiConfig;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

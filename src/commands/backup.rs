@@ -1,9 +1,9 @@
 //! `watchfire backup`: backs up and restores the data directory of a stopped node.
 
 use crate::prompt::{OutputArgs, emit};
-use admin::adapters::backup::{self, BackupManifest};
 use anyhow::Result;
 use clap::{Args, Subcommand};
+use node_config::adapters::backup::{self, BackupManifest};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 

@@ -2,12 +2,12 @@
 //! directory.
 
 use crate::prompt::LocalChangeArgs;
-use admin::adapters::cluster_files::write_key_pair;
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use host::clock::now;
 use host::files::{read, write};
 use node::bootstrap::{Identity, Role, authority};
+use node_config::adapters::cluster_files::write_key_pair;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::time::Duration;

@@ -3,11 +3,11 @@
 mod check;
 
 use crate::prompt::{LocalChangeArgs, Output, OutputArgs, print, print_json};
-use admin::adapters::cluster_files::node_config;
-use admin::config::{NodeConfigTemplate, OperatorConfig};
 use anyhow::{Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
 use host::files::write;
+use node_config::adapters::cluster_files::node_config;
+use node_config::{NodeConfigTemplate, OperatorConfig};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

@@ -1,9 +1,9 @@
 //! `watchfire join`: joins this machine to a cluster with a token.
 
 use crate::prompt::{OutputArgs, emit};
-use admin::adapters::enrollment::{JoinConfig, join};
 use anyhow::Result;
 use clap::Args;
+use node_config::adapters::enrollment::{JoinConfig, join};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -1,8 +1,6 @@
 //! `watchfire node`: runs one node of a cluster until it is stopped.
 
 use crate::commands::rules::RuleStore;
-use admin::adapters::cluster_files::{node_config, open_vault};
-use admin::config::{DetectionConfig, NodeConfig};
 use anyhow::{Error, Result, anyhow};
 #[cfg(feature = "simulate")]
 use chaos::ExperimentRunner;
@@ -12,6 +10,8 @@ use node::bootstrap::{
     FatalHandler, Member, NoInstrumentation, RunningNode, StartMode, StartOptions,
     prepare_pipeline, reload_credentials, start,
 };
+use node_config::adapters::cluster_files::{node_config, open_vault};
+use node_config::{DetectionConfig, NodeConfig};
 use pipeline::adapters::documents::{self, DocumentStore};
 use pipeline::rules::ReloadableRules;
 use platform::Platform;

@@ -5,14 +5,14 @@ mod settings;
 
 use crate::commands::cluster::print;
 use crate::commands::{ca, generate, send};
-use admin::adapters::cluster_files::node_config;
-use admin::config::{NodeConfigTemplate, OperatorConfig};
 use admin::{ClusterClient, TokenKind};
 use anyhow::{Context, Result, anyhow, bail};
 use api::sign_in_path;
 use clap::Args;
 use datapath::message::Durability;
 use node::bootstrap::Role;
+use node_config::adapters::cluster_files::node_config;
+use node_config::{NodeConfigTemplate, OperatorConfig};
 use settings::ConfigFiles;
 use std::convert::Infallible;
 use std::fs::File;
@@ -252,7 +252,7 @@ fn start(arguments: &Arguments, node: &PlannedNode, bootstrap: bool) -> Result<C
         command.arg("--found");
     }
     if arguments.no_api {
-        command.args(["--api", admin::api_config::OFF]);
+        command.args(["--api", node_config::api::OFF]);
     }
     command.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log).kill_on_drop(true);
     Ok(command.spawn()?)

@@ -3,7 +3,7 @@
 use crate::os::invitations::{Invitation, assert_refused, try_join};
 use crate::support::command::{run, text};
 use crate::support::wait::until;
-use admin::adapters::enrollment::JoinToken;
+use node_config::adapters::enrollment::JoinToken;
 use std::io::Write as _;
 use std::net::{TcpListener, TcpStream};
 

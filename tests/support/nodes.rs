@@ -5,7 +5,7 @@ use crate::os::{Child, Stdio};
 use crate::support::command::{output, wait_for_exit, watchfire};
 use crate::support::queries::{all_status, items};
 use crate::support::wait::{settle_all, until};
-use admin::config::{NodeConfigTemplate, OperatorConfig};
+use node_config::{NodeConfigTemplate, OperatorConfig};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};

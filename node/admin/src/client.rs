@@ -2,8 +2,6 @@
 //! members.
 
 use super::{CommitOutcome, Error};
-use crate::adapters::cluster_files;
-use crate::config::OperatorConfig;
 use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeStatus};
 use cluster::tcp::TcpConnector;
 use cluster::transport::Transport;
@@ -11,6 +9,8 @@ use cluster::{BoxFuture, rpc};
 use coordination::control_log::tenants::DEFAULT_TENANT;
 use coordination::control_log::{Client, Command, CommandReply, CommandRequest, Rejection};
 use host::entropy::random;
+use node_config::OperatorConfig;
+use node_config::adapters::cluster_files;
 use platform::process::ProcessLocal;
 use std::collections::BTreeMap;
 use std::fmt::Debug;

@@ -1,8 +1,8 @@
 //! The error type of operations.
 
-use crate::adapters::cluster_files;
 use cluster::{control, rpc};
 use coordination::control_log::Rejection;
+use node_config::adapters::cluster_files;
 use pipeline::{explanation, labels};
 
 /// A failed operation, or one with an unknown outcome.

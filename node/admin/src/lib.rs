@@ -1,6 +1,5 @@
 //! Administrative operations, each a function with typed arguments, result and error. Most changes
-//! can be planned as a dry run first. The crate also holds the node [`config`], certificate
-//! [`renewal`] and the [`actor_admin`] service.
+//! can be planned as a dry run first.
 //!
 //! Argument parsing and rendering are left to the CLI, `api` and `console`. The receiving node
 //! authorizes each request by the role in the caller's certificate ([`cluster::transport::Role`])
@@ -12,7 +11,6 @@ mod access;
 pub mod actor_admin;
 mod actors;
 pub mod adapters;
-pub mod api_config;
 mod archive_export;
 mod assignees;
 pub mod audit_spool;
@@ -20,7 +18,6 @@ mod bundles;
 pub mod changes;
 mod client;
 pub mod coalescer;
-pub mod config;
 mod documents;
 mod error;
 mod exceptions;

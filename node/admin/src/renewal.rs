@@ -6,8 +6,6 @@
 
 mod authority;
 
-use crate::adapters::cluster_files::{self, RENEWED_FILE};
-use crate::config::TlsConfig;
 use ::cluster::transport::authority::generate_key;
 use ::cluster::transport::{Credentials, Error as LinkError, Lane, Transport, verify_certificate};
 pub use authority::RenewalServer;
@@ -15,6 +13,8 @@ use domain::codec;
 use host::clock;
 use host::files::{self, read};
 use host::sealed::{self, Content};
+use node_config::TlsConfig;
+use node_config::adapters::cluster_files::{self, RENEWED_FILE};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;

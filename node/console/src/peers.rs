@@ -1,8 +1,8 @@
 //! Locates the consoles of other nodes, for failover when this one becomes unreachable.
 
 use crate::Console;
-use admin::api_config::ApiConfig;
 use axum::http::header::{HOST, HeaderMap};
+use node_config::api::ApiConfig;
 
 /// Returns the other nodes' names and console origins, as reachable from the viewer's browser.
 ///

@@ -16,8 +16,6 @@ mod tenants;
 
 use admin::actor_admin::ActorAdmin;
 use admin::adapters::audit::AuditFile;
-use admin::adapters::cluster_files::{self, NodeIdentity};
-use admin::config::NodeConfig;
 use admin::progress::ProgressService;
 use admin::{ClusterClient, FindingSource, NodeClient};
 use api::{Api, ApiState, ControlLogHandle, Uploads};
@@ -37,6 +35,8 @@ use host::entropy::{self, random};
 use host::files;
 use ingest::gateway::Gateway;
 use models::rollout::Rollout;
+use node_config::NodeConfig;
+use node_config::adapters::cluster_files::{self, NodeIdentity};
 use observability::FindingTraces;
 use observability::Monitor;
 use platform::Platform;

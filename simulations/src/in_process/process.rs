@@ -2,12 +2,12 @@
 
 use super::environment::SetupError;
 use crate::ingest::RULE;
-use admin::adapters::cluster_files::open_vault;
-use admin::config::NodeConfig;
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
 use domain::lock;
 use node::bootstrap::{self, FatalHandler, Instrumentation, RunningNode, StartMode, StartOptions};
+use node_config::NodeConfig;
+use node_config::adapters::cluster_files::open_vault;
 use pipeline::recorder::{latest_bundle, store_bundle};
 use pipeline::rules::ReloadableRules;
 use platform::Platform;

@@ -3,12 +3,12 @@
 
 use super::{CaDirArgs, NO_AUTHORITY};
 use crate::prompt::{OutputArgs, emit};
-use admin::adapters::cluster_files::operator_config;
-use admin::adapters::enrollment::InviteConfig;
 use anyhow::{Context, Result, bail};
 use clap::Args;
 use host::files::read;
 use node::bootstrap::Identity;
+use node_config::adapters::cluster_files::operator_config;
+use node_config::adapters::enrollment::InviteConfig;
 use serde_json::json;
 use std::time::Duration;
 use tokio::time::timeout;

@@ -2,12 +2,12 @@
 
 use super::{CaDirArgs, NO_AUTHORITY};
 use crate::prompt::{OutputArgs, emit};
-use admin::adapters::cluster_files::operator_config;
 use admin::renewal::RenewalServer;
 use anyhow::{Context, Result};
 use clap::Args;
 use cluster::tcp::PeerListener;
 use host::files::read;
+use node_config::adapters::cluster_files::operator_config;
 use serde_json::json;
 use std::path::PathBuf;
 use std::time::Duration;

@@ -3,12 +3,12 @@
 
 use super::ConfigFileArgs;
 use crate::prompt::emit;
-use admin::adapters::cluster_files::{Error, credentials, node_config, renewed_credentials};
-use admin::config::NodeConfig;
 use anyhow::{Context, Result, anyhow, bail};
 use host::clock::now;
 use host::files::{self, read};
 use node::bootstrap::{Identity, verify_certificate};
+use node_config::NodeConfig;
+use node_config::adapters::cluster_files::{Error, credentials, node_config, renewed_credentials};
 use serde_json::json;
 use std::fs::OpenOptions;
 use std::path::Path;
@@ -17,7 +17,7 @@ use std::process::ExitCode;
 pub fn run(ConfigFileArgs { file, printed }: &ConfigFileArgs) -> Result<ExitCode> {
     let config = node_config(file)?;
     // It stays open for the renewed certificate.
-    let vault = admin::adapters::cluster_files::open_vault(&config, false);
+    let vault = node_config::adapters::cluster_files::open_vault(&config, false);
     let certificate = check_certificate(&config);
     let data = check_data_dir(&config.data).and_then(|()| Ok(vault.map(drop)?));
     let problems: Vec<String> = [certificate, data]

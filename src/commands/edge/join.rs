@@ -2,11 +2,11 @@
 
 use crate::commands::{ca, node};
 use ::node::bootstrap::authority::AUTHORITY_LIFETIME;
-use admin::adapters::cluster_files::{load_identity, node_config};
-use admin::config::{NodeConfig, OperatorConfig};
 use anyhow::{Context as _, Error, Result, bail};
 use clap::Args;
 use host::files::{create_private_dir, read, write};
+use node_config::adapters::cluster_files::{load_identity, node_config};
+use node_config::{NodeConfig, OperatorConfig};
 use std::fmt::Write as _;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};

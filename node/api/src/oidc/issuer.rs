@@ -6,11 +6,11 @@
 use super::signatures;
 use crate::oidc::adapters::client::get;
 use actors::ports::Clock;
-use admin::api_config::OidcConfig;
 use domain::lock;
 use host::http::{is_local, is_safe};
 use jsonwebtoken::jwk::{Jwk, PublicKeyUse};
 use jsonwebtoken::{DecodingKey, Header};
+use node_config::api::OidcConfig;
 use observability::health::{DependencyKind, HealthDetails};
 use serde::Deserialize;
 use serde_json::{Value, from_value};

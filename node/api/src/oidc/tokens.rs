@@ -3,13 +3,13 @@
 
 use super::issuer::Issuer;
 use super::signatures::ACCEPTED_ALGORITHMS;
-use admin::api_config::GroupMapping;
 use admin::region_set;
 use coordination::control_log::AccessControl;
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::Text;
 use jsonwebtoken::errors::ErrorKind;
 use jsonwebtoken::{Header, Validation, decode, decode_header};
+use node_config::api::GroupMapping;
 use serde_json::Value;
 use serving::problem::Problem;
 

@@ -1,11 +1,11 @@
 //! A mock OIDC issuer on loopback that signs with real keys.
 
-use admin::api_config::{GroupMapping, OidcConfig};
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use coordination::roles::Role;
 use domain::lock;
 use host::clock::{Clock as _, SystemClock};
+use node_config::api::{GroupMapping, OidcConfig};
 use ring::digest::{SHA256, digest};
 use ring::rand::SystemRandom;
 use ring::signature::{

@@ -3,10 +3,10 @@
 use super::issuer::{MockIssuer, SigningKey};
 use super::tokens::override_claims;
 use super::{ApiConfig, TestResponse, TestServer};
-use admin::api_config::OidcConfig;
 use coordination::control_log::Command;
 use coordination::roles::Role;
 use domain::{Timestamp, lock};
+use node_config::api::OidcConfig;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

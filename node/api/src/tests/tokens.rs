@@ -2,8 +2,8 @@
 
 use super::issuer::{MockIssuer, SigningKey, encode, now, signing_input};
 use super::{ApiConfig, TestResponse, TestServer};
-use admin::api_config::OidcConfig;
 use domain::lock;
+use node_config::api::OidcConfig;
 use ring::hmac;
 use serde_json::{Value, json};
 

@@ -2,13 +2,13 @@
 
 use super::RunningNode;
 use ::archive::{Analyzer, Archive, ArchiveDeps, Member};
-use admin::config::NodeConfig;
 use cluster::BoxFuture;
 use cluster::topology::ClusterView;
 use coordination::control_log::{ControlLog, Node};
 use datapath::DataPath;
 use datapath::message::Durability;
 use domain::{EventBatch, Text};
+use node_config::NodeConfig;
 use pipeline::supervision_tree::PipelineDeps;
 use std::path::Path;
 use std::sync::{Arc, Weak};

@@ -2,9 +2,9 @@
 
 use super::{Error, RunningNode};
 use actors::service::Service;
-use admin::config::NodeConfig;
 use cluster::topology::cluster_view;
 use host::SystemClock;
+use node_config::NodeConfig;
 use pipeline::supervision_tree::idle;
 use std::sync::Arc;
 use uplink::{ApiClient, EdgeHub, Uplink, UplinkDeps};

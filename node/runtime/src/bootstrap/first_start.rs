@@ -1,10 +1,10 @@
 //! A node's first start: it bootstraps a cluster or obtains an ID from an existing one.
 
 use super::Error;
-use admin::config::NodeConfig;
 use cluster::control::{self, ControlRequest, ControlResponse, call};
 use cluster::member;
 use cluster::transport::{Error as LinkError, Transport};
+use node_config::NodeConfig;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;

@@ -4,7 +4,7 @@ use super::RunningNode;
 use super::pipeline::SharedServices;
 use actors::ports::Clock;
 use actors::service::Service;
-use admin::config::NodeConfig;
+use node_config::NodeConfig;
 use pipeline::supervision_tree::idle;
 use planning::{CapacityDeps, CapacityPlanner, DeadlineWatch};
 use std::sync::Arc;

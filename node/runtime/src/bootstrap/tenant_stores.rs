@@ -3,10 +3,10 @@
 
 use super::Error;
 use super::pipeline::{EVENTS_FILE, open_event_store};
-use admin::config::NodeConfig;
 use cluster::consensus::FatalHandler;
 use cluster::replication::{self, ReplicaStorage};
 use host::{files, sealed};
+use node_config::NodeConfig;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use store::Store;

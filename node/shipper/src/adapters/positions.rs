@@ -1,7 +1,6 @@
 //! The log shipper's saved positions: how far each cluster has acknowledged each log, with
 //! fingerprints that identify the log. Only a log with the same content resumes at its position.
 
-use admin::adapters::cluster_files::{self, operator_config};
 use domain::SourceId;
 use host::files::{self, read};
 use host::read::ByteSource;
@@ -9,6 +8,7 @@ use host::rotation::{HEAD_BYTES, LogFile, MAX_PREFIX_BYTES, identifying_prefix, 
 use host::sealed::{self, Content};
 use host::segment::FollowCheckpoint;
 use host::{Fingerprint, InputLocation, Packing, read as reading};
+use node_config::adapters::cluster_files::{self, operator_config};
 use parsers::{Checkpoint, Decoder, DecoderOptions};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

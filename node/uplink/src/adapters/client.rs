@@ -1,12 +1,12 @@
 //! An edge node's HTTP client for its cluster.
 
 use crate::protocol::{self, BLOB_PATH, JOIN_PATH, REPORT_PATH, Receipt, Report};
-use admin::config::UplinkConfig;
 use coordination::control_log::Hash;
 use coordination::control_log::access::TokenId;
 use host::files;
 use host::http::ClientOptions;
 use host::tls::TlsOptions;
+use node_config::UplinkConfig;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::time::Duration;

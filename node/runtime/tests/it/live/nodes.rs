@@ -1,8 +1,6 @@
 //! In-process cluster nodes on loopback, started as `watchfire node` starts them.
 
 use actors::observe::Directory;
-use admin::adapters::cluster_files::{credentials, write_key_pair};
-use admin::config::{NodeConfig, TlsConfig};
 use cluster::tcp::TcpConnector;
 use cluster::transport::{Identity, authority};
 use datapath::client::{SendProgress, SingleLogSender};
@@ -14,6 +12,8 @@ use node::bootstrap::{
     FatalHandler, Links, NoInstrumentation, RunningNode, StartMode, StartOptions, prepare_pipeline,
     start,
 };
+use node_config::adapters::cluster_files::{credentials, write_key_pair};
+use node_config::{NodeConfig, TlsConfig};
 use pipeline::rules::ReloadableRules;
 use pipeline::supervision_tree::tree_spec;
 use std::path::PathBuf;
@@ -85,7 +85,7 @@ impl TestCluster {
             feature_level: None,
             memory_mb: None,
             wan_ms: 0,
-            detection: admin::config::DetectionConfig { shards: 1, ..Default::default() },
+            detection: node_config::DetectionConfig { shards: 1, ..Default::default() },
             findings: Default::default(),
             sources: Default::default(),
             response_targets: Default::default(),
@@ -106,7 +106,7 @@ impl TestCluster {
         };
         let fatal = FatalHandler::new(|error| panic!("{error}"));
         let mode = if bootstraps { StartMode::Bootstrap } else { StartMode::Join };
-        let vault = admin::adapters::cluster_files::open_vault(&config, true).unwrap();
+        let vault = node_config::adapters::cluster_files::open_vault(&config, true).unwrap();
         let instrumentation = Arc::new(NoInstrumentation);
         let options = StartOptions { vault, mode, fatal, instrumentation };
         let running = start(&platform::Platform::Host, &config, options).await.unwrap();

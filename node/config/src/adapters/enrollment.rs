@@ -1,7 +1,7 @@
 //! The host side of joining a cluster with a token: sockets, files, clock and randomness.
 
 use crate::adapters::cluster_files::{self, credentials, node_config};
-use crate::config::{self, NodeConfig, NodeConfigTemplate};
+use crate::{NodeConfig, NodeConfigTemplate};
 use cluster::BoxFuture;
 use cluster::tcp::{PeerListener, TcpConnector};
 pub use cluster::transport::enrollment::JoinToken;
@@ -178,9 +178,9 @@ pub fn join<'a>(token: &'a str, to: &'a JoinConfig) -> BoxFuture<'a, Result<Join
         }
 
         // Validate before the token is consumed.
-        config::check_address("--listen", &to.listen).map_err(|e| invalid_config(&e))?;
+        crate::check_address("--listen", &to.listen).map_err(|e| invalid_config(&e))?;
         if let Some(address) = &to.advertise {
-            config::check_address("--advertise", address).map_err(|e| invalid_config(&e))?;
+            crate::check_address("--advertise", address).map_err(|e| invalid_config(&e))?;
         }
 
         let pair = authority::generate_key().map_err(enrollment::Error::from)?;

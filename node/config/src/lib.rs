@@ -1,8 +1,13 @@
 //! The TOML configuration of nodes and operators.
+//!
+//! Start with [`NodeConfig`]. The [`adapters`] read and create a node's files: its configuration,
+//! credentials and identity, and its backups.
 
-use crate::api_config::ApiConfig;
+pub mod adapters;
+pub mod api;
 mod tenants;
 
+use self::api::ApiConfig;
 use self::tenants::TenantConfig;
 use cluster::consensus::TimingProfile;
 use cluster::replication::limits::RETENTION;

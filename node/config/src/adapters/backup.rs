@@ -1,7 +1,7 @@
 //! Offline backup and restore of a node's data directory, with checksums.
 
+use crate::NodeConfig;
 use crate::adapters::cluster_files::{self, Error, content_error, node_config};
-use crate::config::NodeConfig;
 use encryption::{NodeVault, VaultSetup};
 use host::files::{self, create_private_dir, read, write};
 use serde::{Deserialize, Serialize};
@@ -211,7 +211,7 @@ mod tests {
     fn restore_verifies_backup_and_marks_it_as_copy() {
         let dir = tempfile::tempdir().unwrap();
         let at = |name: &str| dir.path().join(name);
-        let text = crate::config::tests::template("eu", "eu-1").text();
+        let text = crate::tests::template("eu", "eu-1").text();
         fs::write(at("eu-1.toml"), &text).unwrap();
         fs::write(at("us-1.toml"), text.replace("eu-1", "us-1")).unwrap();
         let config = node_config(&at("eu-1.toml")).unwrap();

@@ -1,6 +1,6 @@
 //! A cluster node's files: configuration, credentials and identity.
 
-use crate::config::{NodeConfig, OperatorConfig, TlsConfig};
+use crate::{NodeConfig, OperatorConfig, TlsConfig};
 use cluster::transport::{Credentials, authority, verify_certificate};
 use encryption::{NodeVault, VaultSetup};
 use host::clock::now;
@@ -280,7 +280,7 @@ mod tests {
     #[test]
     fn identity_check_detects_loss_corruption_and_mismatch() {
         let dir = tempfile::tempdir().unwrap();
-        let mut config = crate::config::tests::config("eu", "eu-1");
+        let mut config = crate::tests::config("eu", "eu-1");
         config.data = dir.path().join("data");
         assert_eq!(load_identity(&config).unwrap(), None);
         let me =
@@ -316,7 +316,7 @@ mod tests {
     #[test]
     fn copied_directory_stays_flagged_until_rejoin() {
         let dir = tempfile::tempdir().unwrap();
-        let mut config = crate::config::tests::config("eu", "eu-1");
+        let mut config = crate::tests::config("eu", "eu-1");
         config.data = dir.path().join("data");
         fs::create_dir_all(&config.data).unwrap();
         for file in CONSENSUS_FILES {
@@ -347,7 +347,7 @@ mod tests {
     #[test]
     fn node_uses_trusted_certificate_that_expires_last() {
         let dir = tempfile::tempdir().unwrap();
-        let mut config = crate::config::tests::config("eu", "eu-1");
+        let mut config = crate::tests::config("eu", "eu-1");
         config.data = dir.path().join("data");
         resolve(&mut config.tls, dir.path());
         let day = std::time::Duration::from_secs(24 * 3_600);
