@@ -31,6 +31,7 @@ const LAYERS: &[&[&str]] = &[
     &["tenancy"],
     &["node-config"],
     &["uplink"],
+    &["node-health"],
     &["admin"],
     &["serving", "compliance"],
     &["shipper", "api"],

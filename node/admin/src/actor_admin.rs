@@ -13,7 +13,6 @@ mod relay;
 mod session;
 mod session_manager;
 
-use crate::node_health::HealthChecker;
 use actors::mailbox::Inbox;
 use actors::service::Service;
 use cluster::BoxFuture;
@@ -28,6 +27,7 @@ use local::LocalActors;
 use message::{
     ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, encode,
 };
+use node_health::checker::HealthChecker;
 use respond::ResponseService;
 use session::Sessions;
 use session_manager::{ManagerMessage, SessionManager};

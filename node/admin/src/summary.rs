@@ -1,10 +1,10 @@
 //! Gathers the data of the manager's report.
 
-use super::source_monitor::SourceState;
 use super::{Error, FindingSource};
 use datapath::accounting::HOST_PREFIX;
 use domain::Timestamp;
 use incidents::targets::ResponseTargets;
+use node_health::source_monitor::{SourceList, SourceState};
 use report::summary::{SourceCoverage, Summary, SummaryInputs};
 
 impl FindingSource {
@@ -20,7 +20,7 @@ impl FindingSource {
         let incidents = self.incident_list(None).await?;
         let targets = *targets;
         let sources = match self.cluster() {
-            Some(cluster) => Some(cluster.sources().await?.coverage()),
+            Some(cluster) => Some(source_coverage(&cluster.sources().await?)),
             None => None,
         };
 
@@ -40,25 +40,24 @@ impl FindingSource {
     }
 }
 
-impl super::source_monitor::SourceList {
-    pub fn coverage(&self) -> SourceCoverage {
-        let named = |state| {
-            self.sources
-                .iter()
-                .filter(move |source| source.state == state)
-                .map(|source| source.name.clone())
-        };
-        // A host's records are also counted for its sender, but those of a file are not.
-        let senders = || self.sources.iter().filter(|source| !source.name.starts_with(HOST_PREFIX));
+/// Summarizes the sources for the manager's report.
+pub fn source_coverage(list: &SourceList) -> SourceCoverage {
+    let named = |state| {
+        list.sources
+            .iter()
+            .filter(move |source| source.state == state)
+            .map(|source| source.name.clone())
+    };
+    // A host's records are also counted for its sender, but those of a file are not.
+    let senders = || list.sources.iter().filter(|source| !source.name.starts_with(HOST_PREFIX));
 
-        SourceCoverage {
-            active: named(SourceState::Active).count() as u64,
-            idle: named(SourceState::Idle).count() as u64,
-            silent: named(SourceState::Silent).collect(),
-            degraded: named(SourceState::Degraded).collect(),
-            received: senders().map(|source| source.received).sum(),
-            unanalyzed: senders().map(|source| source.unanalyzed).sum(),
-            unreachable_nodes: self.missing.keys().cloned().collect(),
-        }
+    SourceCoverage {
+        active: named(SourceState::Active).count() as u64,
+        idle: named(SourceState::Idle).count() as u64,
+        silent: named(SourceState::Silent).collect(),
+        degraded: named(SourceState::Degraded).collect(),
+        received: senders().map(|source| source.received).sum(),
+        unanalyzed: senders().map(|source| source.unanalyzed).sum(),
+        unreachable_nodes: list.missing.keys().cloned().collect(),
     }
 }

@@ -2,10 +2,10 @@
 
 use super::problem::Problem;
 use super::{ApiState, SharedState};
-use admin::source_monitor::SourceList;
 use axum::Json;
 use axum::extract::Path;
 use axum::http::StatusCode;
+use node_health::source_monitor::SourceList;
 use std::sync::Arc;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;

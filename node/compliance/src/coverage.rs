@@ -2,11 +2,11 @@
 
 use crate::Period;
 use crate::sections::{Table, Topic};
-use admin::source_monitor::SourceList;
 use admin::{Error, FindingSource};
 use datapath::accounting::dated_series;
 use domain::Timestamp;
 use domain::hours::CounterKind;
+use node_health::source_monitor::SourceList;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;

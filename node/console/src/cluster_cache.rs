@@ -3,12 +3,12 @@
 
 use crate::Console;
 use admin::actor_admin::message::{HealthView, NodeActors};
-use admin::source_monitor::SourceList;
 use admin::{ClusterClient, ClusterSurvey, Error, NodeResults, Rollouts, SitesStatus};
 use datapath::forecast_client::ForecastResponse as Forecasts;
 use domain::lock;
 use forecast::skill::{Skills, total_skills};
 use futures_util::future::join_all;
+use node_health::source_monitor::SourceList;
 use report::forecasting::OutlookQuery;
 use respond::message::RunDetail;
 use std::sync::{Arc, Mutex};

@@ -5,9 +5,9 @@ use super::widgets::{
     coarse_duration, empty_state, error_panel, freshness, icon, not_allowed, pagination, url_encode,
 };
 use super::{Console, PageContent, PageRequest};
-use admin::source_monitor::{SourceList, SourceState, SourceStatus};
 use coordination::roles::Resource;
 use maud::{Markup, html};
+use node_health::source_monitor::{SourceList, SourceState, SourceStatus};
 use serde_json::Value;
 use std::time::Duration;
 use text::{list, number, percent, plural, visible};

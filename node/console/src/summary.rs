@@ -32,7 +32,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         filings: &snapshot.filings,
         incidents: &snapshot.records,
         targets: api.response_targets,
-        sources: api.log_sources().await.value.map(|sources| sources.coverage()),
+        sources: api.log_sources().await.value.map(|sources| admin::source_coverage(&sources)),
     };
     let summary = Summary::new(inputs, days, now);
 

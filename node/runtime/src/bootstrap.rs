@@ -16,7 +16,6 @@ mod tenants;
 
 use admin::actor_admin::ActorAdmin;
 use admin::adapters::audit::AuditFile;
-use admin::progress::ProgressService;
 use admin::{ClusterClient, FindingSource, NodeClient};
 use api::{Api, ApiState, ControlLogHandle, Uploads};
 use cluster::consensus::{ConsensusStorage, MissingVoters};
@@ -37,6 +36,7 @@ use ingest::gateway::Gateway;
 use models::rollout::Rollout;
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::{self, NodeIdentity};
+use node_health::progress::ProgressService;
 use observability::FindingTraces;
 use observability::Monitor;
 use platform::Platform;

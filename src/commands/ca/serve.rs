@@ -2,7 +2,7 @@
 
 use super::{CaDirArgs, NO_AUTHORITY};
 use crate::prompt::{OutputArgs, emit};
-use admin::renewal::RenewalServer;
+use admin::RenewalServer;
 use anyhow::{Context, Result};
 use clap::Args;
 use cluster::tcp::PeerListener;

@@ -1,6 +1,6 @@
 //! The messages of the actor administration protocol.
 
-pub use crate::node_health::HealthView;
+pub use node_health::checker::HealthView;
 
 use cluster::rpc::{Error, Message};
 use coordination::roles::{Permission, Resource};

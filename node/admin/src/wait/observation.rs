@@ -2,8 +2,8 @@
 
 use super::WaitFor;
 use crate::NodeResults;
-use crate::progress::NodeProgress;
 use cluster::control::NodeStatus;
+use node_health::progress::NodeProgress;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -14,11 +14,7 @@ use actors::detection::observer::NoopObserver;
 use actors::detection::windows::WindowConfig;
 use actors::ports::{Clock, ThreadMode};
 use actors::service::Service;
-use admin::ClusterClient;
 use admin::actor_admin::ActorAdminDeps;
-use admin::node_health::HealthChecker;
-use admin::renewal::CertificateRenewer;
-use admin::source_monitor::{SourceMonitor, SourceMonitorDeps};
 use cluster::BoxFuture;
 use cluster::topology::{ClusterView, cluster_view};
 use datapath::feedback::FeedbackService;
@@ -36,6 +32,9 @@ use models::retraining::{self, Retraining};
 use models::rollout;
 use models::rollout::parsers::ParserService;
 use node_config::{LogsConfig, NodeConfig};
+use node_health::checker::HealthChecker;
+use node_health::renewal::CertificateRenewer;
+use node_health::source_monitor::{SourceMonitor, SourceMonitorDeps};
 use notify::Notifier;
 use pipeline::adapters::documents::{DocumentOwner, DocumentStore};
 use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
@@ -389,9 +388,9 @@ fn source_monitor(
     running: &RunningNode,
     notifier: &Arc<Notifier>,
 ) -> Arc<SourceMonitor> {
-    let seeds = vec![running.member.me().address.clone()];
     let sources = SourceMonitor::open(SourceMonitorDeps {
-        cluster: ClusterClient::new(Arc::clone(&running.transport), seeds),
+        transport: Arc::clone(&running.transport),
+        control_log: running.member.reader(),
         view: Arc::new(cluster_view(&running.member)),
         stats: Arc::clone(running.data.stats()),
         notifier: Arc::clone(notifier),

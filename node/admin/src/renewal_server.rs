@@ -1,6 +1,5 @@
 //! The certificate authority's side of renewal.
 
-use super::{Error, FORMAT_VERSION, RenewalRequest, RenewalResponse};
 use crate::ClusterClient;
 use cluster::BoxFuture;
 use cluster::tcp::{PeerListener, TcpConnector};
@@ -12,6 +11,7 @@ use domain::codec;
 use host::clock::now;
 use host::entropy::random;
 use host::files::read;
+use node_health::renewal::{Error, FORMAT_VERSION, RenewalRequest, RenewalResponse};
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

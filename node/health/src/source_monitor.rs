@@ -9,15 +9,16 @@ mod table;
 
 pub use status::{SourceList, SourceState, SourceStatus};
 
-use crate::client::{NODE_TIMEOUT, node_errors, unexpected};
-use crate::{ClusterClient, Error, NodeClient};
 use actors::ports::Clock;
 use cluster::BoxFuture;
-use cluster::rpc::{self, JsonMessage};
+use cluster::control::MemberView;
+use cluster::member::ControlLogReader;
+use cluster::rpc::{self, Error, JsonMessage};
 use cluster::topology::ClusterView;
-use cluster::transport::{Caller, Permission, Principal, Resource};
+use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
 use datapath::accounting::{ActivityReport, IngestStats, LogType};
 use domain::{Timestamp, lock};
+use futures_util::future::join_all;
 use host::files;
 use host::sealed::{self, Content};
 use notify::Notifier;
@@ -34,8 +35,8 @@ use text::time;
 
 const LEASE: &str = "sources";
 
-/// Long enough for a node to wait for an unreachable peer twice.
-const RELAY_TIMEOUT: Duration = Duration::from_secs(5);
+/// A node that takes longer than this to respond counts as unreachable.
+const NODE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The silent sources that are named in warnings. The Sources page lists all.
 const MAX_WARNINGS: usize = 5;
@@ -69,8 +70,8 @@ impl JsonMessage for SourceResponse {}
 
 /// The dependencies of a [`SourceMonitor`].
 pub struct SourceMonitorDeps {
-    /// A client whose only seed is this node.
-    pub cluster: ClusterClient,
+    pub transport: Arc<Transport>,
+    pub control_log: ControlLogReader,
     pub view: Arc<dyn ClusterView>,
     pub stats: Arc<IngestStats>,
     pub notifier: Arc<Notifier>,
@@ -86,21 +87,6 @@ pub struct SourceMonitor {
     table: Mutex<SourceTable>,
     /// Held while the table is written to disk.
     saving: Mutex<()>,
-}
-
-/// A node's response to [`SourceRequest::Activity`].
-struct NodeActivity {
-    report: ActivityReport,
-    table_version: Timestamp,
-    node: NodeClient,
-}
-
-async fn call(
-    node: NodeClient,
-    request: Arc<SourceRequest>,
-    timeout: Duration,
-) -> Result<SourceResponse, Error> {
-    Ok(rpc::call::<SourceMonitor>(&node.transport, &node.address, &request, timeout).await?)
 }
 
 impl SourceMonitor {
@@ -141,33 +127,55 @@ impl SourceMonitor {
     /// Returns the reports of the reachable nodes and the errors of the others. Adopts a newer
     /// table, if one of them has it.
     async fn gather(&self) -> Result<(Reports, BTreeMap<String, String>), Error> {
-        let results = self.deps.cluster.broadcast(|node| async move {
-            match call(node.clone(), SourceRequest::Activity.into(), NODE_TIMEOUT).await? {
-                SourceResponse::Activity(report, table_version) => {
-                    Ok(NodeActivity { report, table_version, node })
+        let mut reports = Reports::new();
+        let mut missing = BTreeMap::new();
+        let mut versions = Vec::new();
+        for (member, response) in self.broadcast(&SourceRequest::Activity).await? {
+            match response {
+                Ok(SourceResponse::Activity(report, version)) => {
+                    reports.insert(member.name, report);
+                    versions.push((version, member.address));
                 }
-                other => unexpected(&other),
+                Ok(other) => {
+                    missing.insert(member.name, format!("unexpected response: {other:?}"));
+                }
+                Err(Error::Rejected(reason)) => {
+                    missing.insert(member.name, format!("refused: {reason}"));
+                }
+                Err(error) => {
+                    missing.insert(member.name, error.to_string());
+                }
             }
-        });
-        let results = results.await?;
-        let missing = node_errors(&results).collect();
+        }
 
         let own_version = lock(&self.table).version;
-        let newest = results
-            .values()
-            .flatten()
-            .filter(|activity| activity.table_version > own_version)
-            .max_by_key(|activity| activity.table_version);
-        if let Some(node) = newest.map(|activity| activity.node.clone())
+        if let Some((newest, address)) = versions.into_iter().max()
+            && newest > own_version
             && let SourceResponse::Table(table) =
-                call(node, SourceRequest::GetTable.into(), NODE_TIMEOUT).await?
+                self.call(&address, &SourceRequest::GetTable).await?
         {
             self.adopt(*table);
         }
+        Ok((reports, missing))
+    }
 
-        let reports =
-            results.into_iter().filter_map(|(name, activity)| Some((name, activity.ok()?.report)));
-        Ok((reports.collect(), missing))
+    async fn call(&self, address: &str, request: &SourceRequest) -> Result<SourceResponse, Error> {
+        rpc::call::<Self>(&self.deps.transport, address, request, NODE_TIMEOUT).await
+    }
+
+    /// Sends a request to all members at once, including this node.
+    async fn broadcast(
+        &self,
+        request: &SourceRequest,
+    ) -> Result<Vec<(MemberView, Result<SourceResponse, Error>)>, Error> {
+        let Some(status) = self.deps.control_log.status() else {
+            return Err(Error::rejected("the node is shutting down"));
+        };
+        let calls = status.members.into_values().map(|member| async move {
+            let response = self.call(&member.address, request).await;
+            (member, response)
+        });
+        Ok(join_all(calls).await)
     }
 
     fn publish_alerts(&self, table: &SourceTable) {
@@ -203,12 +211,11 @@ impl SourceMonitor {
             // The previous owner's clock may be ahead of this one.
             table.version = now.max(table.version.plus_secs(0.001));
             self.publish_alerts(&table);
-            Arc::new(SourceRequest::PutTable(Box::new(table.clone())))
+            SourceRequest::PutTable(Box::new(table.clone()))
         };
 
         // A node that misses this gets the next round's table.
-        let put = |node| call(node, Arc::clone(&request), NODE_TIMEOUT);
-        self.deps.cluster.broadcast(put).await.map(drop)
+        self.broadcast(&request).await.map(drop)
     }
 
     fn save(&self) {
@@ -287,13 +294,13 @@ impl rpc::Service for SourceMonitor {
         self: Arc<Self>,
         caller: &Caller,
         request: SourceRequest,
-    ) -> BoxFuture<'_, Result<SourceResponse, rpc::Error>> {
+    ) -> BoxFuture<'_, Result<SourceResponse, Error>> {
         Box::pin(async move {
             let is_node = matches!(caller.identity.principal, Principal::Node { .. });
             if !is_node && !matches!(request, SourceRequest::List | SourceRequest::LogTypes) {
-                return Err(rpc::Error::rejected("only nodes may send this request"));
+                return Err(Error::rejected("only nodes may send this request"));
             }
-            self.respond(request).await.map_err(rpc::Error::rejected)
+            self.respond(request).await.map_err(Error::rejected)
         })
     }
 }
@@ -326,49 +333,5 @@ impl Reporter for SourceMonitor {
     fn metrics(&self, out: &mut Metrics) {
         let help = "Log sources of the cluster that are silent. All nodes report the same number.";
         out.one(("sources_silent", "gauge", help), self.outages().len() as f64);
-    }
-}
-
-impl ClusterClient {
-    async fn ask_about_sources(&self, request: SourceRequest) -> Result<SourceResponse, Error> {
-        let request = &request;
-        self.try_nodes(|address| {
-            Box::pin(async move {
-                rpc::call::<SourceMonitor>(&self.transport, &address, request, RELAY_TIMEOUT).await
-            })
-        })
-        .await
-    }
-
-    /// Returns the status of every source, problems first.
-    pub async fn sources(&self) -> Result<SourceList, Error> {
-        match self.ask_about_sources(SourceRequest::List).await? {
-            SourceResponse::List(list) => Ok(list),
-            other => unexpected(&other),
-        }
-    }
-
-    /// Returns the kinds of logs that the cluster has analyzed in the last eight days.
-    pub async fn seen_log_types(&self) -> Result<Vec<LogType>, Error> {
-        match self.ask_about_sources(SourceRequest::LogTypes).await? {
-            SourceResponse::LogTypes(all) => Ok(all),
-            other => unexpected(&other),
-        }
-    }
-
-    /// Forgets a source until it sends again. Only a node may call this.
-    ///
-    /// # Errors
-    /// Returns [`Error::Unknown`], or [`Error::OutcomeUnknown`] if no node with the lease responds.
-    pub async fn dismiss_source(&self, id: &str) -> Result<(), Error> {
-        let source = self.sources().await?.sources.into_iter().find(|source| source.id == id);
-        let name = source.ok_or_else(|| Error::unknown("source", id, [""; 0]))?.name;
-
-        let request = Arc::new(SourceRequest::Dismiss(name));
-        let results =
-            self.broadcast(|node| call(node, Arc::clone(&request), RELAY_TIMEOUT)).await?;
-        let is_done = results.values().any(|result| matches!(result, Ok(SourceResponse::Done)));
-        let reason = "no node that watches the sources has responded; retry in a few seconds";
-        if is_done { Ok(()) } else { Err(Error::OutcomeUnknown(reason.into())) }
     }
 }

@@ -1,14 +1,11 @@
 //! Certificate renewal over the cluster transport.
 //!
 //! A node authenticates with its current certificate, and the machine that holds the CA key
-//! ([`RenewalServer`]) signs a new one for the same identity. The node generates a fresh private
-//! key, which never leaves it.
+//! (`admin::RenewalServer`) signs a new one for the same identity. The node generates a fresh
+//! private key, which never leaves it.
 
-mod authority;
-
-use ::cluster::transport::authority::generate_key;
-use ::cluster::transport::{Credentials, Error as LinkError, Lane, Transport, verify_certificate};
-pub use authority::RenewalServer;
+use cluster::transport::authority::generate_key;
+use cluster::transport::{Credentials, Error as LinkError, Lane, Transport, verify_certificate};
 use domain::codec;
 use host::clock;
 use host::files::{self, read};
@@ -19,18 +16,20 @@ use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
 
-const FORMAT_VERSION: u8 = 1;
+pub const FORMAT_VERSION: u8 = 1;
 
 /// Allows for connecting to the authority and for its response.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// Asks the authority to certify a node's new key.
 #[derive(Serialize, Deserialize)]
-struct RenewalRequest {
-    public_key: Vec<u8>,
+pub struct RenewalRequest {
+    pub public_key: Vec<u8>,
 }
 
+/// The response to a [`RenewalRequest`].
 #[derive(Serialize, Deserialize)]
-enum RenewalResponse {
+pub enum RenewalResponse {
     /// The new certificate, in PEM.
     Renewed(String),
     Refused(String),

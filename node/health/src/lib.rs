@@ -1,0 +1,10 @@
+//! Watches over a running node.
+//!
+//! The [`checker`] warns of impending problems, and drives the [`renewal`] of the certificate and
+//! the [`source_monitor`]. [`progress`] reports unfinished work. Each subsystem supplies its own
+//! warnings through `observability`.
+
+pub mod checker;
+pub mod progress;
+pub mod renewal;
+pub mod source_monitor;
