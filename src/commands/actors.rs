@@ -3,8 +3,8 @@
 mod control;
 
 use crate::prompt::{print, print_json};
+use actor_admin::message::{ActorView, MailboxStats, NodeActors};
 use admin::ClusterClient;
-use admin::actor_admin::message::{ActorView, MailboxStats, NodeActors};
 use anyhow::Result;
 use clap::{Args, ValueEnum};
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json, yes_no};
-use admin::actor_admin::message::HealthView;
+use actor_admin::message::HealthView;
 use admin::{CommitOutcome, MemberStatus, MembershipChange, NodeResults};
 use anyhow::Result;
 use clap::{Args, Subcommand};

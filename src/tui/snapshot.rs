@@ -1,6 +1,6 @@
 //! A point-in-time snapshot of the cluster state that the console displays.
 
-use admin::actor_admin::message::{HealthView, NodeActors};
+use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterClient, Error, FindingSource, NodeResults, RegionStatus, Rollouts};
 use domain::{FindingId, Incident, Text, Timestamp};
 use incidents::{IncidentList, TriageStatus};

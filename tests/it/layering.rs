@@ -32,6 +32,7 @@ const LAYERS: &[&[&str]] = &[
     &["node-config"],
     &["uplink"],
     &["node-health"],
+    &["actor-admin"],
     &["admin"],
     &["serving", "compliance"],
     &["shipper", "api"],

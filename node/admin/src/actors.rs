@@ -2,10 +2,10 @@
 
 use super::client::{CHANGE_TIMEOUT, member, status, unexpected};
 use super::{ClusterClient, Error};
-use crate::actor_admin::message::{
+use actor_admin::message::{
     ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, QueryTarget,
 };
-use crate::actor_admin::{ActorAdmin, fetch_actors};
+use actor_admin::{ActorAdmin, fetch_actors};
 use cluster::control::NodeStatus;
 use cluster::{control, rpc};
 use coordination::features::Feature;

@@ -2,8 +2,8 @@
 
 use super::client::{NODE_TIMEOUT, unexpected};
 use super::{ClusterClient, Error, NodeClient, NodeResults};
-use crate::actor_admin::ActorAdmin;
-use crate::actor_admin::message::{ActorAdminRequest, ActorAdminResponse, HealthView};
+use actor_admin::ActorAdmin;
+use actor_admin::message::{ActorAdminRequest, ActorAdminResponse, HealthView};
 use cluster::rpc;
 
 impl ClusterClient {

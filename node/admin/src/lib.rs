@@ -8,7 +8,6 @@
 //! Start with [`ClusterClient`], which sends requests to one node, to the leader or to all nodes.
 
 mod access;
-pub mod actor_admin;
 mod actors;
 pub mod adapters;
 mod archive_export;

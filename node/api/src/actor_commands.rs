@@ -3,7 +3,7 @@
 use super::SharedState;
 use super::body::Object;
 use super::problem::{Problem, unprocessable};
-use admin::actor_admin::message::{ActorCommand, QueryTarget};
+use actor_admin::message::{ActorCommand, QueryTarget};
 use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::{Extension, Json};

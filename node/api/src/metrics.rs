@@ -3,8 +3,8 @@
 
 use super::problem::Problem;
 use super::{ApiState, SharedState};
+use actor_admin::message::HealthView;
 use admin::FindingSource;
-use admin::actor_admin::message::HealthView;
 use admin::adapters::audit::AuditFile;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;

@@ -3,7 +3,7 @@
 use super::SharedState;
 use super::body::Object;
 use super::problem::Problem;
-use admin::actor_admin::message::{ActorView, NodeActors};
+use actor_admin::message::{ActorView, NodeActors};
 use admin::{MoveOutcome, MovePlan, RegionsStatus};
 use axum::Json;
 use axum::extract::{Path, Query};

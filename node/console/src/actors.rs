@@ -7,7 +7,7 @@ pub use admin::changes::display_path;
 
 use super::widgets::{coarse_duration, error_panel, freshness, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
-use admin::actor_admin::message::{ActorView, NodeActors};
+use actor_admin::message::{ActorView, NodeActors};
 use flow::tree::LifecycleStatus;
 use inspect::{inspect, unavailable};
 use maud::{Markup, html};
@@ -480,7 +480,7 @@ fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Markup) -
 #[cfg(test)]
 mod tests {
     use super::*;
-    use admin::actor_admin::message::{FailureView, MailboxStats};
+    use actor_admin::message::{FailureView, MailboxStats};
     use coordination::roles::Role;
 
     #[test]

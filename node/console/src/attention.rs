@@ -6,7 +6,7 @@ use super::incident::{overdue_mark, status_label};
 use super::widgets::{
     coarse_duration, empty_state, icon, incident_url, severity_tag, short_time, waiting_time,
 };
-use admin::actor_admin::message::{HealthView, NodeActors};
+use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterSurvey, NodeResults, RegionStatus};
 use domain::{Severity, Timestamp};
 use flow::tree::LifecycleStatus;

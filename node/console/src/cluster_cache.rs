@@ -2,7 +2,7 @@
 //! of viewers.
 
 use crate::Console;
-use admin::actor_admin::message::{HealthView, NodeActors};
+use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterClient, ClusterSurvey, Error, NodeResults, Rollouts, SitesStatus};
 use datapath::forecast_client::ForecastResponse as Forecasts;
 use domain::lock;

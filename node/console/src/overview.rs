@@ -8,7 +8,7 @@ use super::plot::{self, ChartSize};
 use super::throughput::NodeRate;
 use super::widgets::{age_indicator, error_state, freshness, icon, time_tag, yes_no};
 use super::{Console, PageContent, PageRequest, changes};
-use admin::actor_admin::message::NodeActors;
+use actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, RegionsStatus};
 use domain::Timestamp;
 use forecast::{Measure, Outlook};

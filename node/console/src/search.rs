@@ -6,7 +6,7 @@ use super::findings::{Matches, query_error, query_help};
 use super::layout::nav_items;
 use super::widgets::{error_state, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
-use admin::actor_admin::message::NodeActors;
+use actor_admin::message::NodeActors;
 use admin::query::Query;
 use coordination::directives::RegionDirective;
 use maud::{Markup, html};

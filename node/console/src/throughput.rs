@@ -1,7 +1,7 @@
 //! Per-node event rates, derived from the growth of the nodes' counters.
 
 use super::cluster_cache::Cached;
-use admin::actor_admin::message::{NodeActors, event_counts};
+use actor_admin::message::{NodeActors, event_counts};
 use domain::lock;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;
@@ -106,7 +106,7 @@ fn rate(counts: &VecDeque<CounterSample>) -> Option<NodeRate> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use admin::actor_admin::message::ActorView;
+    use actor_admin::message::ActorView;
     use flow::tree::LifecycleStatus;
     use std::sync::Arc;
 

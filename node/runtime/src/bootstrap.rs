@@ -14,7 +14,7 @@ mod services;
 mod tenant_stores;
 mod tenants;
 
-use admin::actor_admin::ActorAdmin;
+use actor_admin::ActorAdmin;
 use admin::adapters::audit::AuditFile;
 use admin::{ClusterClient, FindingSource, NodeClient};
 use api::{Api, ApiState, ControlLogHandle, Uploads};

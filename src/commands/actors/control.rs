@@ -1,7 +1,7 @@
 //! The subcommands of `watchfire actors`, which act on one actor of any node.
 
 use crate::prompt::{ClusterArgs, emit, print_json};
-use admin::actor_admin::message::{ActorCommand, QueryTarget};
+use actor_admin::message::{ActorCommand, QueryTarget};
 use anyhow::{Result, anyhow};
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::json;

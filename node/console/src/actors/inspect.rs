@@ -3,7 +3,7 @@
 use super::{NodeActor, diagnose, display_path};
 use crate::PageRequest;
 use crate::widgets::{coarse_duration, icon, reason_field, url_encode};
-use admin::actor_admin::message::ActorView;
+use actor_admin::message::ActorView;
 use coordination::roles::Resource;
 use flow::supervision::Strategy;
 use flow::tree::LifecycleStatus;

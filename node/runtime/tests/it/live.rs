@@ -3,8 +3,8 @@
 
 mod nodes;
 
-use admin::actor_admin::fetch_actors;
-use admin::actor_admin::message::{ActorAdminRequest, NodeActors};
+use actor_admin::fetch_actors;
+use actor_admin::message::{ActorAdminRequest, NodeActors};
 use cluster::replication::TriageUpdate;
 use cluster::transport::Transport;
 use coordination::findings::TriageStatus;

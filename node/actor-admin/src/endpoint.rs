@@ -147,7 +147,7 @@ async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Er
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::actor_admin::message::ActorCommand;
+    use crate::message::ActorCommand;
 
     #[tokio::test]
     async fn command_from_a_viewer_is_refused_by_the_receiver() {
