@@ -2,8 +2,8 @@
 
 use crate::exit;
 use crate::prompt::{ClusterArgs, emit, print_json};
-use admin::adapters::audit::{AuditLine, read, verify_chain};
 use anyhow::{Context as _, Result};
+use audit_log::adapters::log_file::{AuditLine, read, verify_chain};
 use clap::{Args, Subcommand};
 use serde_json::json;
 use std::collections::BTreeMap;

@@ -33,6 +33,7 @@ const LAYERS: &[&[&str]] = &[
     &["uplink"],
     &["node-health"],
     &["actor-admin"],
+    &["audit-log"],
     &["admin"],
     &["serving", "compliance"],
     &["shipper", "api"],

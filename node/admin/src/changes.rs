@@ -1,6 +1,6 @@
 //! Describes audit entries as plain sentences with their outcome.
 
-use crate::audit_spool::OFFLINE_NOTE;
+use audit_log::spool::OFFLINE_NOTE;
 use coordination::control_log::audit::AuditEntry;
 use serde_json::Value;
 use std::collections::BTreeSet;

@@ -9,10 +9,8 @@
 
 mod access;
 mod actors;
-pub mod adapters;
 mod archive_export;
 mod assignees;
-pub mod audit_spool;
 mod bundles;
 pub mod changes;
 mod client;

@@ -5,9 +5,9 @@ use super::problem::Problem;
 use super::{ApiState, ControlLogHandle, SharedState, notify, responses};
 use actors::losses::Loss;
 use admin::FindingSource;
-use admin::adapters::audit::{AuditFile, AuditLine};
-use admin::audit_spool::{AuditSpool, SPOOL_CAPACITY};
 use admin::changes::{CLIENT_NOTE, split_client};
+use audit_log::adapters::log_file::{AuditFile, AuditLine};
+use audit_log::spool::{AuditSpool, SPOOL_CAPACITY};
 use axum::Json;
 use axum::extract::Query;
 use axum::http::request::Parts;
@@ -109,7 +109,12 @@ pub(super) fn open_spool(
     else {
         return None;
     };
-    Some(Arc::new(AuditSpool::open(file?.dir()?, node.clone(), log.clone())))
+    Some(Arc::new(AuditSpool::open(
+        file?.dir()?,
+        Arc::clone(&node.transport),
+        node.address.clone(),
+        log.clone(),
+    )))
 }
 
 /// Returns whether a write to `path` changes only findings and incidents, which need no quorum.

@@ -5,7 +5,7 @@ use super::problem::Problem;
 use super::{ApiState, SharedState};
 use actor_admin::message::HealthView;
 use admin::FindingSource;
-use admin::adapters::audit::AuditFile;
+use audit_log::adapters::log_file::AuditFile;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
 use cluster::control::NodeStatus;

@@ -2,8 +2,8 @@
 
 use crate::sections::{Table, Topic};
 use crate::{Period, reachable};
-use admin::adapters::audit::{AuditFile, AuditLine, ChainError, verify_chain};
 use admin::{ClusterClient, Error, NodeClient, changes};
+use audit_log::adapters::log_file::{AuditFile, AuditLine, ChainError, verify_chain};
 use cluster::member::ControlLogReader;
 use cluster::transport::{Caller, Permission};
 use cluster::{BoxFuture, rpc};

@@ -2,7 +2,7 @@
 
 use super::widgets::{empty_state, time_tag, url_encode};
 use super::{Console, PageContent, PageRequest, changes};
-use admin::adapters::audit::{AuditLine, verify_chain};
+use audit_log::adapters::log_file::{AuditLine, verify_chain};
 use coordination::control_log::audit::{AuditEntry, ChainHash};
 use domain::Timestamp;
 use maud::{Markup, html};

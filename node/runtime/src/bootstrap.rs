@@ -15,9 +15,9 @@ mod tenant_stores;
 mod tenants;
 
 use actor_admin::ActorAdmin;
-use admin::adapters::audit::AuditFile;
 use admin::{ClusterClient, FindingSource, NodeClient};
 use api::{Api, ApiState, ControlLogHandle, Uploads};
+use audit_log::adapters::log_file::AuditFile;
 use cluster::consensus::{ConsensusStorage, MissingVoters};
 use cluster::coordinator::{BootClock, Clock, TokioClock};
 use cluster::member::{self, LocalNode, MemberDeps};

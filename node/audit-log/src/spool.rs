@@ -4,10 +4,9 @@
 //! The control log therefore appends it once, even if a reply is lost or the node restarts.
 
 use crate::adapters::spool_files;
-use crate::client::{CHANGE_TIMEOUT, unexpected};
-use crate::{ClusterClient, Error, NodeClient};
-use cluster::control::{ControlRequest, ControlResponse};
+use cluster::control::{self, ControlRequest, ControlResponse};
 use cluster::member::ControlLogReader;
+use cluster::transport::Transport;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
 use coordination::control_log::{
@@ -21,7 +20,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::convert::Infallible;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
@@ -34,6 +33,9 @@ pub const OFFLINE_NOTE: &str = "recorded offline on ";
 /// The wait for a commit before an entry is spooled, as when a link has only just failed.
 const COMMIT_WAIT: Duration = Duration::from_secs(1);
 
+/// Long enough for an election and for a new voter to catch up.
+const CALL_TIMEOUT: Duration = Duration::from_secs(15);
+
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The client and sequence number by which the control log recognizes a retry.
@@ -44,6 +46,14 @@ struct Spooled {
     entry: AuditEntry,
     /// The request that may already have committed it.
     sent: Option<RequestId>,
+}
+
+/// The outcome of proposing an entry.
+enum Proposal {
+    Committed,
+    Refused(Rejection),
+    /// The entry may or may not have been committed.
+    Unanswered,
 }
 
 /// The reason why an audit entry could not be stored.
@@ -61,7 +71,9 @@ pub enum SpoolError {
 /// The audit entries that one node has yet to commit.
 pub struct AuditSpool {
     dir: PathBuf,
-    node: NodeClient,
+    transport: Arc<Transport>,
+    /// This node's own address.
+    address: String,
     log: ControlLogReader,
     /// The entries' files, whose names sort by time.
     waiting: Mutex<BTreeSet<PathBuf>>,
@@ -73,14 +85,20 @@ pub struct AuditSpool {
 }
 
 impl AuditSpool {
-    /// Opens the spool in the data directory of `node`, which is this process.
-    pub fn open(data: &Path, node: NodeClient, log: ControlLogReader) -> Self {
+    /// Opens the spool in the data directory of this node, which listens at `address`.
+    pub fn open(
+        data: &Path,
+        transport: Arc<Transport>,
+        address: String,
+        log: ControlLogReader,
+    ) -> Self {
         let dir = data.join("audit-spool");
         let listed = spool_files::list(&dir);
         let skipped = Mutex::new(listed.as_ref().err().map(ToString::to_string));
         Self {
             dir,
-            node,
+            transport,
+            address,
             log,
             waiting: Mutex::new(listed.unwrap_or_default()),
             added: tokio::sync::Mutex::default(),
@@ -104,8 +122,8 @@ impl AuditSpool {
                     let id = self.next_request();
                     sent = Some(id);
                     match self.send(id, &entry).await {
-                        Ok(Some(Rejection::ForgottenClient(_))) => {}
-                        reply => return matches!(reply, Ok(None)),
+                        Proposal::Refused(Rejection::ForgottenClient(_)) => {}
+                        reply => return matches!(reply, Proposal::Committed),
                     }
                 }
             };
@@ -162,25 +180,27 @@ impl AuditSpool {
         }
 
         match self.send(id, &noted).await {
-            Ok(None) => {}
+            Proposal::Committed => {}
             // No request with this ID can be applied any more, so the chain has the answer.
-            Ok(Some(Rejection::Forgotten { .. } | Rejection::ForgottenClient(_))) => {
-                let NodeClient { transport, address } = self.node.clone();
-                let cluster = ClusterClient::new(transport, vec![address]);
-                let Ok((_, chain)) = cluster.audit(0).await else { return Ok(false) };
+            Proposal::Refused(Rejection::Forgotten { .. } | Rejection::ForgottenClient(_)) => {
+                let seeds = [self.address.clone()];
+                let request = ControlRequest::Audit { after: 0 };
+                let response =
+                    control::call_leader(&self.transport, &seeds, &request, CALL_TIMEOUT).await;
+                let Ok(ControlResponse::Audit(_, chain)) = response else { return Ok(false) };
                 if !chain.iter().any(|(_, logged, _)| *logged == noted || *logged == spooled.entry)
                 {
                     spooled.sent = None;
                     return spool_files::write(path, &spooled).await.map(|()| false);
                 }
             }
-            Ok(Some(refusal)) => {
+            Proposal::Refused(refusal) => {
                 return Err(files::Error::Content {
                     path: path.to_owned(),
                     reason: refusal.to_string(),
                 });
             }
-            Err(_) => return Ok(false),
+            Proposal::Unanswered => return Ok(false),
         }
 
         spool_files::remove(path).map(|()| true)
@@ -201,20 +221,21 @@ impl AuditSpool {
         *last.insert((client, sequence + 1))
     }
 
-    /// Proposes an entry. Returns the rejection if the control log refuses it.
-    async fn send(&self, id: RequestId, entry: &AuditEntry) -> Result<Option<Rejection>, Error> {
+    async fn send(&self, id: RequestId, entry: &AuditEntry) -> Proposal {
         let (client, sequence) = id;
         let command = Command::Note(Box::new(entry.clone()));
         let request = Box::new(CommandRequest { client, sequence, command });
-        match self.node.call(&ControlRequest::Propose(request), CHANGE_TIMEOUT).await? {
-            ControlResponse::Reply(CommandReply::Refused(rejection)) => {
+        let request = ControlRequest::Propose(request);
+
+        match control::call(&self.transport, &self.address, &request, CALL_TIMEOUT).await {
+            Ok(ControlResponse::Reply(CommandReply::Refused(rejection))) => {
                 if matches!(rejection, Rejection::ForgottenClient(_)) {
                     lock(&self.last_request).take_if(|(current, _)| *current == client);
                 }
-                Ok(Some(rejection))
+                Proposal::Refused(rejection)
             }
-            ControlResponse::Reply(_) => Ok(None),
-            other => unexpected(&other),
+            Ok(ControlResponse::Reply(_)) => Proposal::Committed,
+            Ok(_) | Err(_) => Proposal::Unanswered,
         }
     }
 }
