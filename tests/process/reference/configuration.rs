@@ -5,20 +5,20 @@ use std::fmt::Write as _;
 
 /// The files that define configuration structs.
 const SOURCES: [&str; 14] = [
-    "node/encryption/src/config.rs",
-    "node/privacy/src/retention.rs",
+    "node/services/encryption/src/config.rs",
+    "node/services/privacy/src/retention.rs",
     "engine/incidents/src/targets.rs",
     "io/host/src/http/proxy.rs",
-    "node/ingest/src/adapters/kafka.rs",
-    "node/ingest/src/s3.rs",
+    "node/services/ingest/src/adapters/kafka.rs",
+    "node/services/ingest/src/s3.rs",
     "node/config/src/lib.rs",
     "node/config/src/api.rs",
     "node/config/src/tenants.rs",
     "node/observability/src/export.rs",
-    "node/ingest/src/adapters/nats.rs",
-    "node/ingest/src/netflow.rs",
-    "node/archive/src/config.rs",
-    "node/ingest/src/syslog.rs",
+    "node/services/ingest/src/adapters/nats.rs",
+    "node/services/ingest/src/netflow.rs",
+    "node/services/archive/src/config.rs",
+    "node/services/ingest/src/syslog.rs",
 ];
 
 struct Key {

@@ -1,7 +1,7 @@
 //! Tests the data path with several nodes in one process.
 
 mod accounts;
-#[path = "../../../tests/support/conn.rs"]
+#[path = "../../../../tests/support/conn.rs"]
 mod conn;
 mod copies;
 mod entities;

@@ -62,7 +62,7 @@ fn assert_restores(rows: &[StoredRow], events: Vec<Event>, name: &str) {
 
 #[test]
 fn rows_of_every_format_restore_the_events_that_were_analyzed() {
-    let engine = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../engine");
+    let engine = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../engine");
     let dirs =
         ["parsers", "traffic"].map(|it| std::fs::read_dir(engine.join(it).join("tests/golden")));
     let paths = dirs.into_iter().flat_map(Result::unwrap).map(|entry| entry.unwrap().path());
