@@ -6,8 +6,8 @@ use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, emit_field, print_jso
 use admin::{CommitOutcome, Error};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
-use respond::message::{self, ReplayMatch};
 use response::check::ProblemLevel;
+use response_service::message::{self, ReplayMatch};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

@@ -4,7 +4,7 @@ use crate::prompt::{ClusterArgs, emit};
 use admin::CommitOutcome;
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
-use respond::message::{
+use response_service::message::{
     AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail,
     RunSummary, StartRunRequest, UndoStatus,
 };

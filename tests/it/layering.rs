@@ -25,7 +25,7 @@ const LAYERS: &[&[&str]] = &[
     &["observability", "pipeline", "triage"],
     &["report", "archive", "mcp", "chaos", "encryption"],
     &["detect"],
-    &["datapath", "notify", "respond", "models"],
+    &["datapath", "notify", "response-service", "models"],
     &["privacy"],
     &["ingest", "rulebook", "export", "planning"],
     &["tenancy"],

@@ -40,7 +40,7 @@ use node_health::progress::ProgressService;
 use observability::FindingTraces;
 use observability::Monitor;
 use platform::Platform;
-use respond::{FINDING_CHANNEL_CAPACITY, FindingChanges};
+use response_service::{FINDING_CHANNEL_CAPACITY, FindingChanges};
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;

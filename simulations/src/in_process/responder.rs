@@ -7,8 +7,8 @@ use super::clients::ClientContext;
 use crate::journal::{JournalEvent, PlaybookAction, PlaybookEvent};
 use cluster::rpc;
 use domain::lock;
-use respond::ResponseService;
-use respond::message::{
+use response_service::ResponseService;
+use response_service::message::{
     AnswerKind, AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, StartRunRequest,
 };
 use std::collections::BTreeMap;

@@ -7,8 +7,8 @@ use coordination::control_log::RESPONSES_STOPPED_FLAG;
 use host::entropy::secret;
 use models::rollout::client::REQUEST_TIMEOUT;
 use pipeline::adapters::documents::RESPONSE_CONFIG;
-use respond::ResponseService;
-use respond::message::{
+use response_service::ResponseService;
+use response_service::message::{
     AnswerRequest, ComparisonArm, PlaybookOutline, PlaybookPlan, PlaybookProposal, PlaybookRequest,
     PlaybookResponse, ReplayReport, ReplayRequest, ResponseQueue, RunDetail, RunSummary,
     StartRunRequest,

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use cluster::coordinator::PlacementStatus;
 use coordination::control_log::access::AuthenticatedCaller;
-use respond::SelectorStatus;
+use response_service::SelectorStatus;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;

@@ -98,7 +98,7 @@ use observability::{Backlog, Monitor, Reporter};
 use passwords::PasswordService;
 use problem::Problem;
 use rate_limit::{RateLimiter, SignInLimits};
-use respond::FindingChanges;
+use response_service::FindingChanges;
 use routes::api_routes;
 use rustls::version::TLS13;
 use serde_json::Value;

@@ -7,7 +7,7 @@ use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
-use respond::message::{
+use response_service::message::{
     AnswerRequest, PlaybookPlan, PlaybookProposal, ReplayReport, ReplayRequest, ResponseQueue,
     RunDetail, RunSummary, StartRunRequest,
 };

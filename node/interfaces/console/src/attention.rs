@@ -13,7 +13,7 @@ use flow::tree::LifecycleStatus;
 use incidents::targets::ResponseTargets;
 use incidents::{IncidentList, IncidentRecord};
 use maud::{Markup, html};
-use respond::message::RunDetail;
+use response_service::message::RunDetail;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use text::{list, number, plural, visible};

@@ -10,7 +10,7 @@ use forecast::skill::{Skills, total_skills};
 use futures_util::future::join_all;
 use node_health::source_monitor::SourceList;
 use report::forecasting::OutlookQuery;
-use respond::message::RunDetail;
+use response_service::message::RunDetail;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::timeout;

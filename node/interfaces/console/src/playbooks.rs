@@ -6,7 +6,7 @@ use admin::Rollouts;
 use coordination::roles::Resource;
 use maud::{Markup, html};
 use models::rollout::message::PlaybookView;
-use respond::message::{OutlineStep, PlaybookOutline};
+use response_service::message::{OutlineStep, PlaybookOutline};
 use text::{plural, visible};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {

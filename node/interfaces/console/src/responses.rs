@@ -11,7 +11,7 @@ use coordination::roles::{Permission, Resource, Role};
 use domain::Timestamp;
 use futures_util::future::join_all;
 use maud::{Markup, html};
-use respond::message::{
+use response_service::message::{
     AnswerKind, PlaybookProposal, RunDetail, RunEffectSummary, RunQuestion, RunSummary,
 };
 use std::time::Duration;

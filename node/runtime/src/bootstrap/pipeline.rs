@@ -41,8 +41,8 @@ use pipeline::adapters::output::{FindingsOutput, checkpoint_name};
 use pipeline::recorder::{self, Bundles};
 use pipeline::rules::ReloadableRules;
 use pipeline::supervision_tree::{EDGE, PipelineDeps, group, idle};
-use respond::ResponseService;
-use respond::adapters::action_executor::HostExecutor;
+use response_service::ResponseService;
+use response_service::adapters::action_executor::HostExecutor;
 use shipper::{LogFollowService, LogGroup};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -466,7 +466,7 @@ fn responses(
         data: config.data.clone(),
         log: running.member.reader(),
     };
-    let responses = ResponseService::new(respond::ResponseDeps {
+    let responses = ResponseService::new(response_service::ResponseDeps {
         control_log: running.member.reader(),
         cluster: Arc::clone(view),
         findings: Arc::clone(running.member.replication()),

@@ -28,7 +28,7 @@ use message::{
     ActorAdminRequest, ActorAdminResponse, ActorCommand, NodeActors, NodeRequest, encode,
 };
 use node_health::checker::HealthChecker;
-use respond::ResponseService;
+use response_service::ResponseService;
 use session::Sessions;
 use session_manager::{ManagerMessage, SessionManager};
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};

@@ -1,7 +1,7 @@
 //! Renders a playbook run as a graph, with one row per step and edges between steps.
 
 use maud::{Markup, html};
-use respond::message::RunGraphNode;
+use response_service::message::RunGraphNode;
 use text::visible;
 
 /// The row height in pixels, which must match the stylesheet, followed by the lane width.
