@@ -9,10 +9,10 @@ use cluster::transport::Transport;
 use coordination::findings::{ReplicatedFinding, TriageStatus, TriageUpdate};
 use domain::FindingId;
 use domain::entropy::mix64;
+use incident_service::client::IncidentClient;
 use incidents::{Action, Activity, HistoryItem, IncidentId, IncidentList};
 use std::collections::BTreeSet;
 use tokio::time::{sleep, timeout};
-use triage::client::IncidentClient;
 
 /// One in this many comments is followed by a merge.
 const MERGE_INTERVAL: u64 = 32;

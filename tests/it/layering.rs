@@ -22,7 +22,7 @@ const LAYERS: &[&[&str]] = &[
     &["selection"],
     &["store"],
     &["actors", "cluster"],
-    &["observability", "pipeline", "triage"],
+    &["observability", "pipeline", "incident-service"],
     &["report", "archive", "mcp", "chaos", "encryption"],
     &["detect"],
     &["datapath", "notify", "response-service", "models"],

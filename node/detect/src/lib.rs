@@ -291,7 +291,7 @@ fn finish_store(
     let ends = sources.iter_mut().filter_map(|input| input.end.take());
     let checkpoints = ends.filter(|_| is_whole).collect();
     store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
-    Ok(triage::local::snapshot(store, clock.wall())?.list)
+    Ok(incident_service::local::snapshot(store, clock.wall())?.list)
 }
 
 /// The stored state that a follower adds to.

@@ -32,6 +32,7 @@ use encryption::NodeVault;
 use host::clock;
 use host::entropy::{self, random};
 use host::files;
+use incident_service::IncidentService;
 use ingest::gateway::Gateway;
 use models::rollout::Rollout;
 use node_config::NodeConfig;
@@ -45,7 +46,6 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
-use triage::IncidentService;
 
 pub use instrumentation::{Instrumentation, NoInstrumentation};
 pub use pipeline::{PipelineFuture, prepare_pipeline};

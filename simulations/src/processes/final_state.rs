@@ -17,6 +17,7 @@ use cluster::transport::Transport;
 use coordination::control_log::{Client, Command, CommandReply, ControlLog};
 use coordination::findings::TriageState;
 use domain::entropy::mix64;
+use incident_service::client::IncidentClient;
 use incidents::IncidentId;
 use rustix::process::Signal;
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +25,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 use store::Store;
-use triage::client::IncidentClient;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 

@@ -4,7 +4,6 @@
 use super::client::unexpected;
 use super::triage::{describe_changes, prefix_query, single_match};
 use super::{ClusterClient, Error, FindingList, NodeClient};
-use ::triage::local::{LocalTriage, update_findings};
 use cluster::replication::{FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate};
 use cluster::transport::Lane;
 use datapath::message::{DataRequest, DataResponse, decode_response, encode};
@@ -17,6 +16,7 @@ use domain::{
 };
 use futures_util::future::join_all;
 use host::clock::wall;
+use incident_service::local::{LocalTriage, update_findings};
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict, explain};
 use pipeline::findings::FindingRef;
 use pipeline::labels::{self, LabelEffect};

@@ -1,11 +1,11 @@
 //! Reads and changes incidents, whether they are in a local store or in a cluster.
 
 use super::{Error, FindingSource, NodeClient};
-use ::triage::client::IncidentClient;
-use ::triage::{Outcome, RiskQuery, local};
 use coordination::clock::Stamp;
 use domain::{Incident, Severity, Text};
 use host::clock::wall;
+use incident_service::client::IncidentClient;
+use incident_service::{Outcome, RiskQuery, local};
 use incidents::risk::EntityRisk;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList, IncidentRecord, Records, Snapshot};
 use std::sync::Arc;

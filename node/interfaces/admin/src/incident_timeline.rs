@@ -2,9 +2,9 @@
 
 use super::findings::EXAMPLES_TIMEOUT;
 use super::{Error, FindingSource, NodeClient};
-use ::triage::limits::{MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Timestamp};
+use incident_service::limits::{MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
 use incidents::IncidentId;
 use report::timeline_file::TimelineFormat;
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +40,7 @@ impl FindingSource {
         let cluster = match self {
             Self::Cluster(cluster, _) => cluster,
             Self::Local(store) => {
-                let steps = ::triage::local::steps(&store.view()?, findings)?;
+                let steps = incident_service::local::steps(&store.view()?, findings)?;
                 return Ok(AttackSteps { steps, missing: Vec::new() });
             }
         };

@@ -5,11 +5,11 @@ use super::{ApiState, SharedState};
 use admin::risk_output::RiskView;
 use axum::Json;
 use axum::extract::{Path, Query};
+use incident_service::RiskQuery;
 use notify::channel::caep::SigningKey;
 use search::TimeRange;
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, Weak};
-use triage::RiskQuery;
 use utoipa::{IntoParams, ToSchema};
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
@@ -97,7 +97,7 @@ async fn riskiest_entities(
     Query(RankingQuery { limit }): Query<RankingQuery>,
 ) -> Result<Json<Vec<RiskView>>, Problem> {
     let limit = limit.unwrap_or(50);
-    if !(1..=triage::MAX_RANKED_ENTITIES).contains(&limit) {
+    if !(1..=incident_service::MAX_RANKED_ENTITIES).contains(&limit) {
         return Err(Problem::bad_request("limit must be 1 to 500"));
     }
 

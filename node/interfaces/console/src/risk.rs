@@ -2,8 +2,8 @@
 
 use super::widgets::{error_panel, risk as view};
 use super::{Console, PageContent, PageRequest};
+use incident_service::RiskQuery;
 use maud::{Markup, html};
-use triage::RiskQuery;
 
 const MAX_RANKED: u16 = 50;
 

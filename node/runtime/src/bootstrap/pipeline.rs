@@ -24,6 +24,7 @@ use datapath::{DataPathDeps, NodeCapacity};
 use detect::{LIVE_STALL_TIMEOUT, shard_count};
 use domain::SourceNames;
 use host::{SystemClock, usage};
+use incident_service::{IncidentDeps, IncidentService};
 use ingest::nats::NatsIngest;
 use ingest::netflow::NetflowIngest;
 use ingest::syslog::SyslogIngest;
@@ -47,7 +48,6 @@ use shipper::{LogFollowService, LogGroup};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
-use triage::{IncidentDeps, IncidentService};
 
 pub(super) const EVENTS_FILE: &str = "events.redb";
 const SOURCES_FILE: &str = "sources.json";

@@ -7,11 +7,11 @@ use cluster::rpc::{self, JsonMessage};
 use cluster::transport::{Caller, Permission};
 use coordination::failure_detector::Liveness;
 use datapath::feedback::FeedbackService;
+use incident_service::{IncidentProgress, IncidentService};
 use observability::{Backlog, Monitor};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock, Weak};
-use triage::{IncidentProgress, IncidentService};
 
 /// Asks a node for its [`NodeProgress`].
 #[derive(Serialize, Deserialize)]

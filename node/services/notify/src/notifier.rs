@@ -24,6 +24,7 @@ use cluster::transport::Transport;
 use coordination::control_log::ControlLog;
 use domain::{FindingId, lock};
 use futures_util::future::join_all;
+use incident_service::IncidentService;
 use incidents::Snapshot;
 use observability::FindingTraces;
 use pipeline::adapters::documents::{DocumentStore, channel_document, channel_of_document};
@@ -31,7 +32,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use triage::IncidentService;
 
 pub struct NotifierDeps {
     pub transport: Arc<Transport>,

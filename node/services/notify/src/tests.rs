@@ -16,10 +16,10 @@ use domain::entity::Entity;
 use domain::findings::Indicators;
 use domain::{Finding, FindingClass, FindingId, Host, Severity, Text, Timestamp};
 use host::SystemClock;
+use incident_service::{IncidentDeps, IncidentService};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use store::Store;
-use triage::{IncidentDeps, IncidentService};
 
 /// Text with characters that are special in some output format.
 pub const HOSTILE: &str =

@@ -6,13 +6,13 @@ use cluster::replication::{self, Replication};
 use domain::Timestamp;
 use encryption::NodeVault;
 use erasure::{Erasures, UNDATED};
+use incident_service::IncidentService;
 use learning::recent::SampleRow;
 use models::retraining::Retraining;
 use notify::Notifier;
 use platform::task::spawn_blocking;
 use std::sync::Arc;
 use store::{Commit, Store};
-use triage::IncidentService;
 
 pub(crate) type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
