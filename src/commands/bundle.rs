@@ -8,7 +8,7 @@ use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
 use admin::{BundleStep, CommitOutcome, Error, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
-use models::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
+use model_service::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

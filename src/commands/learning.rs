@@ -7,8 +7,8 @@ use admin::RetrainingUpdate;
 use admin::learning_output;
 use anyhow::{Result, bail};
 use clap::{Args, Subcommand};
-use models::retraining::cluster_state::LearningMode;
-use models::retraining::message::LearningStatus;
+use model_service::retraining::cluster_state::LearningMode;
+use model_service::retraining::message::LearningStatus;
 use serde_json::json;
 use std::time::Duration;
 

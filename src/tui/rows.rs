@@ -5,7 +5,7 @@ use crate::commands::actors::{HEADER, columns, indented_name};
 use crate::commands::incidents::assignee_names;
 use crate::prompt::yes_no;
 use domain::{Incident, Severity, Timestamp};
-use models::rollout::describe_evidence;
+use model_service::rollout::describe_evidence;
 use pipeline::findings::view::status_name;
 use text::{plural, severity_key, time, truncate, visible};
 

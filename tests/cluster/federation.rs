@@ -9,8 +9,8 @@ use crate::support::wait::until;
 use cluster::rpc;
 use cluster::tcp::TcpConnector;
 use cluster::transport::{Credentials, Transport};
-use models::retraining::Retraining;
-use models::retraining::message::LearningRequest;
+use model_service::retraining::Retraining;
+use model_service::retraining::message::LearningRequest;
 use std::sync::Arc;
 use std::time::Duration;
 

@@ -25,7 +25,7 @@ const LAYERS: &[&[&str]] = &[
     &["observability", "pipeline", "incident-service"],
     &["report", "archive", "mcp", "chaos", "encryption"],
     &["detect"],
-    &["datapath", "notify", "response-service", "models"],
+    &["datapath", "notify", "response-service", "model-service"],
     &["privacy"],
     &["ingest", "rulebook", "export", "planning"],
     &["tenancy"],

@@ -20,8 +20,8 @@ use detection::bundle::Bundle;
 use detection::calibration::Calibrator;
 use host::ReadError;
 use host::entropy::random;
-use models::rollout::client;
-use models::rollout::signatures::Provenance::Unsigned;
+use model_service::rollout::client;
+use model_service::rollout::signatures::Provenance::Unsigned;
 use node::bootstrap::{
     Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, Links,
     NodeStatus, call,

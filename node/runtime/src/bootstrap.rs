@@ -34,7 +34,7 @@ use host::entropy::{self, random};
 use host::files;
 use incident_service::IncidentService;
 use ingest::gateway::Gateway;
-use models::rollout::Rollout;
+use model_service::rollout::Rollout;
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::{self, NodeIdentity};
 use node_health::progress::ProgressService;

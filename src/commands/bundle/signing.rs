@@ -3,7 +3,7 @@
 use crate::prompt::{ClusterArgs, emit};
 use anyhow::{Context as _, Result, anyhow};
 use clap::Args;
-use models::rollout::signatures::Signer;
+use model_service::rollout::signatures::Signer;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use vault::signing::{PublicKey, Signature, SigningKey};

@@ -7,7 +7,7 @@ use anyhow::{Result, anyhow};
 use clap::{Args, value_parser};
 use detection::calibration::Budget;
 use learning::schedule::Schedule;
-use models::retraining::month::{self, DayReport, MonthConfig};
+use model_service::retraining::month::{self, DayReport, MonthConfig};
 use serde_json::json;
 use text::{number, plural};
 use traffic::month::DAYS;

@@ -4,9 +4,9 @@ use super::client::node_errors;
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use coordination::control_log::Command;
 use detection::bundle::Bundle;
-use models::rollout::client::{self, hex_hash};
-use models::rollout::message::{BundleView, RolloutStatus};
-use models::rollout::signatures::Provenance;
+use model_service::rollout::client::{self, hex_hash};
+use model_service::rollout::message::{BundleView, RolloutStatus};
+use model_service::rollout::signatures::Provenance;
 use std::collections::BTreeSet;
 use vault::signing::Signature;
 

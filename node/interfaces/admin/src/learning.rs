@@ -3,12 +3,14 @@
 use super::{ClusterClient, Error, NodeClient};
 use cluster::{BoxFuture, rpc};
 use detection::tally::NewDevice;
-use models::retraining::Retraining;
-use models::retraining::cluster_state::{FEDERATED, LearningMode, MODE, REQUESTED, SCHEDULE, set};
-use models::retraining::message::{
+use model_service::retraining::Retraining;
+use model_service::retraining::cluster_state::{
+    FEDERATED, LearningMode, MODE, REQUESTED, SCHEDULE, set,
+};
+use model_service::retraining::message::{
     LearningRequest, LearningStatus, ModelInsights, NewDevices, ScoreRequest, ScoreResponse,
 };
-use models::rollout::client::REQUEST_TIMEOUT;
+use model_service::rollout::client::REQUEST_TIMEOUT;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::time::Duration;

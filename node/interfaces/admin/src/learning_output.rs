@@ -5,8 +5,8 @@ use learning::cycle::{ClassOutcome, Participation};
 use learning::federation::MIN_REGIONS;
 use learning::insight::{ClassInsight, DetectionRate};
 use learning::trial::{TrialDecision, TrialEvidence};
-use models::retraining::cluster_state::{CycleRecord, LearningMode};
-use models::retraining::message::{LearningStatus, ModelInsights, NewDevices};
+use model_service::retraining::cluster_state::{CycleRecord, LearningMode};
+use model_service::retraining::message::{LearningStatus, ModelInsights, NewDevices};
 use report::digest;
 use text::{number, plural, time, visible};
 

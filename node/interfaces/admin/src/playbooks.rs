@@ -3,9 +3,9 @@
 use super::{ClusterClient, CommitOutcome, Error};
 use cluster::BoxFuture;
 use coordination::control_log::Command;
-use models::rollout::client::{self, hex_hash};
-use models::rollout::message::PlaybookView;
-use models::rollout::playbook_name;
+use model_service::rollout::client::{self, hex_hash};
+use model_service::rollout::message::PlaybookView;
+use model_service::rollout::playbook_name;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;

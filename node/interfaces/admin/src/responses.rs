@@ -5,7 +5,7 @@ use super::{ClusterClient, CommitOutcome, Error};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::RESPONSES_STOPPED_FLAG;
 use host::entropy::secret;
-use models::rollout::client::REQUEST_TIMEOUT;
+use model_service::rollout::client::REQUEST_TIMEOUT;
 use pipeline::adapters::documents::RESPONSE_CONFIG;
 use response_service::ResponseService;
 use response_service::message::{

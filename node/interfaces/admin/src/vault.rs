@@ -3,7 +3,7 @@
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use cluster::rpc;
 use encryption::{GENERATION_FLAG, SCOPE_FLAG, Scope, VaultRequest, VaultService, VaultStatus};
-use models::rollout::signatures::{Signer, signer_flag};
+use model_service::rollout::signatures::{Signer, signer_flag};
 use std::time::Duration;
 use vault::signing::PublicKey;
 

@@ -10,7 +10,7 @@ use axum::Json;
 use axum::body::Bytes;
 use axum::extract::{Path, Query};
 use axum::http::StatusCode;
-use models::rollout::message::{BundleView, PlaybookView, RolloutStatus};
+use model_service::rollout::message::{BundleView, PlaybookView, RolloutStatus};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::{IntoParams, ToSchema};

@@ -5,8 +5,8 @@ use super::{Console, PageRequest};
 use admin::learning_output;
 use coordination::roles::Resource;
 use maud::{Markup, html};
-use models::retraining::cluster_state::LearningMode;
-use models::retraining::message::LearningStatus;
+use model_service::retraining::cluster_state::LearningMode;
+use model_service::retraining::message::LearningStatus;
 
 /// Renders the panels. There are none in standalone mode.
 pub async fn panels(api: &Console, request: &PageRequest) -> Vec<Markup> {

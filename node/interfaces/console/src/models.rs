@@ -10,8 +10,8 @@ use coordination::rollout::limits::{
     MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_TOLERATED_ALARM_RATE, SLOW_MICROS,
 };
 use maud::{Markup, html};
-use models::rollout::describe_evidence;
-use models::rollout::message::{BundleView, RolloutStatus};
+use model_service::rollout::describe_evidence;
+use model_service::rollout::message::{BundleView, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
 use text::{number, plural, truncate, visible};
 

@@ -5,7 +5,7 @@ use super::{Console, PageContent, PageRequest};
 use admin::Rollouts;
 use coordination::roles::Resource;
 use maud::{Markup, html};
-use models::rollout::message::PlaybookView;
+use model_service::rollout::message::PlaybookView;
 use response_service::message::{OutlineStep, PlaybookOutline};
 use text::{plural, visible};
 

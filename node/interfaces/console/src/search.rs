@@ -215,7 +215,7 @@ fn components(nodes: &[NodeActors], terms: &SearchTerms) -> Vec<SearchResult> {
 }
 
 fn documents(
-    status: &models::rollout::message::RolloutStatus,
+    status: &model_service::rollout::message::RolloutStatus,
     terms: &SearchTerms,
 ) -> Vec<SearchResult> {
     let bundles = status.bundles.iter().rev().map(|(version, bundle)| {

@@ -22,7 +22,7 @@ pub const MAX_BODY_BYTES: usize = 2 << 20;
 
 /// The size limit for model bundles and rule or indicator files, for callers permitted to upload
 /// them. It matches the limit that nodes enforce.
-pub const MAX_FILE_BYTES: usize = models::rollout::limits::MAX_BUNDLE_BYTES;
+pub const MAX_FILE_BYTES: usize = model_service::rollout::limits::MAX_BUNDLE_BYTES;
 
 /// The time allowed for a body after its headers: enough for 2 MiB on a slow link.
 pub const BODY_TIMEOUT: Duration = Duration::from_secs(20);

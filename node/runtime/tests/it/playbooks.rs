@@ -1,7 +1,7 @@
 //! Validation of CACAO 2.0 playbooks before publishing, and the errors for invalid documents.
 
-use models::rollout::limits::MAX_PLAYBOOK_BYTES;
-use models::rollout::playbook_name;
+use model_service::rollout::limits::MAX_PLAYBOOK_BYTES;
+use model_service::rollout::playbook_name;
 use serde_json::{Value, json};
 
 const REQUIRED: [&str; 9] = [

@@ -11,7 +11,7 @@ use cluster::member::ControlLogReader;
 use datapath::DataPath;
 use domain::{Timestamp, lock};
 use forecast::{Measure, Outlook};
-use models::retraining::Retraining;
+use model_service::retraining::Retraining;
 use notify::Notifier;
 use notify::alerts::AlertKind;
 use observability::{Metrics, Reporter};

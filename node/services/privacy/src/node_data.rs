@@ -8,7 +8,7 @@ use encryption::NodeVault;
 use erasure::{Erasures, UNDATED};
 use incident_service::IncidentService;
 use learning::recent::SampleRow;
-use models::retraining::Retraining;
+use model_service::retraining::Retraining;
 use notify::Notifier;
 use platform::task::spawn_blocking;
 use std::sync::Arc;

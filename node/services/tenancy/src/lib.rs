@@ -2,7 +2,7 @@
 //!
 //! Isolation is not enforced here, but by construction: `coordination` gives each tenant its own
 //! control log, `cluster` its own member, and `node` its own actors and files. The quotas are
-//! enforced by `datapath`, `archive` and `models`. Start with [`fetch_tenants`].
+//! enforced by `datapath`, `archive` and `model-service`. Start with [`fetch_tenants`].
 
 mod content;
 mod meter;

@@ -6,8 +6,8 @@ use crate::protocol::Manifest;
 use cluster::member::{ControlLogReader, LocalNode};
 use cluster::transport::Transport;
 use coordination::control_log::{BundleStage, Bundles, Command, ControlLog, Hash};
-use models::rollout::client;
-use models::rollout::signatures::Provenance;
+use model_service::rollout::client;
+use model_service::rollout::signatures::Provenance;
 use std::sync::Arc;
 
 /// The reason that the edge node's log gives for each step of a rollout.

@@ -2,7 +2,7 @@
 
 use crate::{ClusterClient, Error};
 use coordination::control_log::Document;
-use models::rollout::message::DocumentView;
+use model_service::rollout::message::DocumentView;
 use pipeline::adapters::documents::RULES;
 use rulebook::{RuleCatalog, RuleStore};
 use std::sync::Arc;

@@ -17,7 +17,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const REPORT_TIMEOUT: Duration = Duration::from_secs(30);
 const DOWNLOAD_TIMEOUT: Duration = Duration::from_secs(600);
 
-const MAX_RESPONSE_BYTES: u64 = models::rollout::limits::MAX_BUNDLE_BYTES as u64;
+const MAX_RESPONSE_BYTES: u64 = model_service::rollout::limits::MAX_BUNDLE_BYTES as u64;
 
 /// Calls the first of a cluster's nodes that responds.
 pub struct ApiClient {
