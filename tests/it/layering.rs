@@ -27,7 +27,7 @@ const LAYERS: &[&[&str]] = &[
     &["detect"],
     &["datapath", "notify", "response-service", "model-service"],
     &["privacy"],
-    &["ingest", "rulebook", "export", "planning"],
+    &["ingest", "rulebook", "export", "capacity"],
     &["tenancy"],
     &["node-config"],
     &["uplink"],

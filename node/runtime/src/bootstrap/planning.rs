@@ -4,9 +4,9 @@ use super::RunningNode;
 use super::pipeline::SharedServices;
 use actors::ports::Clock;
 use actors::service::Service;
+use capacity::{CapacityDeps, CapacityPlanner, DeadlineWatch};
 use node_config::NodeConfig;
 use pipeline::supervision_tree::idle;
-use planning::{CapacityDeps, CapacityPlanner, DeadlineWatch};
 use std::sync::Arc;
 
 pub(super) struct PlanningServices {
