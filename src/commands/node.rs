@@ -2,10 +2,10 @@
 
 use crate::commands::rules::RuleStore;
 use anyhow::{Error, Result, anyhow};
-#[cfg(feature = "simulate")]
-use chaos::ExperimentRunner;
 use clap::Args;
 use detection::rules::RuleSet;
+#[cfg(feature = "simulate")]
+use experiment_runner::ExperimentRunner;
 use node::bootstrap::{
     FatalHandler, Member, NoInstrumentation, RunningNode, StartMode, StartOptions,
     prepare_pipeline, reload_credentials, start,

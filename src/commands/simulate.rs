@@ -11,8 +11,8 @@ mod single_run;
 
 use crate::exit;
 use anyhow::{Context, Result};
-use chaos::{ExperimentInfo, World as Simulated};
 use clap::{Args, Subcommand};
+use experiment_runner::{ExperimentInfo, World as Simulated};
 use simulations::experiment::{Experiment, SeedRange, WorldKind};
 use simulations::library;
 use simulations::run::RunVerdict;

@@ -23,7 +23,7 @@ const LAYERS: &[&[&str]] = &[
     &["store"],
     &["actors", "cluster"],
     &["observability", "pipeline", "incident-service"],
-    &["report", "archive", "mcp", "chaos", "encryption"],
+    &["report", "archive", "mcp", "experiment-runner", "encryption"],
     &["detect"],
     &["datapath", "notify", "response-service", "model-service"],
     &["privacy"],

@@ -3,13 +3,13 @@
 
 use super::widgets::{bar, empty_state, icon, time_tag, with_code_spans};
 use super::{Console, PageContent, PageRequest};
-use chaos::ExperimentRunner;
-use chaos::{
+use coordination::roles::Resource;
+use domain::Timestamp;
+use experiment_runner::ExperimentRunner;
+use experiment_runner::{
     ExperimentInfo, ExperimentRequest, ExperimentRun, MINUTES, RunProgress, SEEDS, SeedReport,
     World,
 };
-use coordination::roles::Resource;
-use domain::Timestamp;
 use maud::{Markup, html};
 use text::{number, plural, visible};
 

@@ -123,13 +123,13 @@ impl From<RuleError> for Problem {
     }
 }
 
-impl From<chaos::Error> for Problem {
-    fn from(error: chaos::Error) -> Self {
+impl From<experiment_runner::Error> for Problem {
+    fn from(error: experiment_runner::Error) -> Self {
         let status = match error {
-            chaos::Error::Unknown(_) => StatusCode::NOT_FOUND,
-            chaos::Error::Invalid(_) => StatusCode::UNPROCESSABLE_ENTITY,
-            chaos::Error::Busy(_) => StatusCode::CONFLICT,
-            chaos::Error::Host(_) => StatusCode::INTERNAL_SERVER_ERROR,
+            experiment_runner::Error::Unknown(_) => StatusCode::NOT_FOUND,
+            experiment_runner::Error::Invalid(_) => StatusCode::UNPROCESSABLE_ENTITY,
+            experiment_runner::Error::Busy(_) => StatusCode::CONFLICT,
+            experiment_runner::Error::Host(_) => StatusCode::INTERNAL_SERVER_ERROR,
         };
         Self::new(status, error.to_string())
     }
