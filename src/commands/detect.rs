@@ -10,7 +10,6 @@ use admin::FindingSource;
 use anyhow::{Context, Result, bail};
 use api::Api;
 use clap::Args;
-use console::Console;
 use detect::{Outlines, RunHandles, RunRequest, TimelineFile};
 use detection::calibration::Budget;
 use detection::incidents::BackgroundSeverity;
@@ -29,6 +28,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::watch;
+use web_console::Console;
 
 const PROGRESS_INTERVAL: Duration = Duration::from_millis(100);
 

@@ -37,7 +37,7 @@ const LAYERS: &[&[&str]] = &[
     &["admin"],
     &["serving", "compliance"],
     &["shipper", "api"],
-    &["console"],
+    &["web-console"],
     &["node"],
     &["simulations"],
     &["watchfire", "house", "fuzz"],

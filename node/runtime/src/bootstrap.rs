@@ -26,7 +26,6 @@ use cluster::tcp::{PeerListener, TcpConnector};
 use cluster::topology::cluster_view;
 use cluster::transport::{Credentials, RegionDelay, Transport};
 use cluster::{BoxFuture, replication};
-use console::Console;
 use datapath::DataPath;
 use encryption::NodeVault;
 use host::clock;
@@ -46,6 +45,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
+use web_console::Console;
 
 pub use instrumentation::{Instrumentation, NoInstrumentation};
 pub use pipeline::{PipelineFuture, prepare_pipeline};

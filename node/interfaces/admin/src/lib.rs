@@ -1,7 +1,7 @@
 //! Administrative operations, each a function with typed arguments, result and error. Most changes
 //! can be planned as a dry run first.
 //!
-//! Argument parsing and rendering are left to the CLI, `api` and `console`. The receiving node
+//! Argument parsing and rendering are left to the CLI, `api` and `web-console`. The receiving node
 //! authorizes each request by the role in the caller's certificate ([`cluster::transport::Role`])
 //! and audits changes under the certificate's name.
 //!

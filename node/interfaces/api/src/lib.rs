@@ -1,7 +1,7 @@
 //! The HTTP API: REST routes, log ingest, event streams, authentication and the OpenAPI document.
 //!
 //! Each resource has a module of handlers with their OpenAPI descriptions. Handlers call the same
-//! [`admin`] operations as the CLI. HTML pages are left to `console`, which plugs in as a
+//! [`admin`] operations as the CLI. HTML pages are left to `web-console`, which plugs in as a
 //! [`Frontend`].
 //!
 //! Start with [`Api`] and the route table in `routes`. A request passes through `server`
