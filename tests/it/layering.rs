@@ -35,7 +35,7 @@ const LAYERS: &[&[&str]] = &[
     &["actor-admin"],
     &["audit-log"],
     &["admin"],
-    &["serving", "compliance"],
+    &["http-server", "compliance"],
     &["shipper", "api"],
     &["web-console"],
     &["node"],

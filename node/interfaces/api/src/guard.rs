@@ -19,7 +19,7 @@ use axum::middleware::Next;
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use coordination::control_log::access::{AuthenticatedCaller, TokenId};
 use coordination::roles::{Permission, Resource, Role};
-use serving::client::Client;
+use http_server::client::Client;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tracing::Instrument as _;

@@ -60,17 +60,17 @@ mod tenants;
 mod trends;
 mod upload;
 
-pub use serving::{body, limits, openapi, problem};
+pub use http_server::{body, limits, openapi, problem};
 
 use crate::oidc::{issuer, tokens};
 use ::notify::Notifier;
 use actors::mailbox::Meter;
 use actors::timings::Latencies;
 use audit_log::spool::AuditSpool;
+pub use http_server::control::ControlLogHandle;
+use http_server::{auth_schemes, cursor, hub, idempotency, passwords, rate_limit, server};
 use node_config::api::ApiConfig;
 pub use problem::PROBLEM_MEDIA_TYPE;
-pub use serving::control::ControlLogHandle;
-use serving::{auth_schemes, cursor, hub, idempotency, passwords, rate_limit, server};
 pub use tokens::is_oidc_user;
 
 use ::domain::{Text, Timestamp, lock};
@@ -180,7 +180,7 @@ pub struct ApiState {
     /// Serializes triage updates on this node.
     triage_lock: tokio::sync::Mutex<()>,
     /// The latest list of incidents.
-    known_incidents: serving::shared_read::SharedRead<Arc<incidents::IncidentList>>,
+    known_incidents: http_server::shared_read::SharedRead<Arc<incidents::IncidentList>>,
     rules: admin::rules::RuleCache,
     evidence: evidence::EvidenceCache,
     /// The trusted OIDC issuer, if configured.

@@ -8,18 +8,18 @@ use crate::oidc::adapters::client::get;
 use actors::ports::Clock;
 use domain::lock;
 use host::http::{is_local, is_safe};
+use http_server::limits::{
+    CODE_EXCHANGE_BURST, CODE_EXCHANGES_PER_SECOND, ISSUER_FETCH_BURST, ISSUER_FETCHES_PER_SECOND,
+    JWKS_TTL,
+};
+use http_server::problem::Problem;
+use http_server::rate_limit::RateLimiter;
 use jsonwebtoken::jwk::{Jwk, PublicKeyUse};
 use jsonwebtoken::{DecodingKey, Header};
 use node_config::api::OidcConfig;
 use observability::health::{DependencyKind, HealthDetails};
 use serde::Deserialize;
 use serde_json::{Value, from_value};
-use serving::limits::{
-    CODE_EXCHANGE_BURST, CODE_EXCHANGES_PER_SECOND, ISSUER_FETCH_BURST, ISSUER_FETCHES_PER_SECOND,
-    JWKS_TTL,
-};
-use serving::problem::Problem;
-use serving::rate_limit::RateLimiter;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 

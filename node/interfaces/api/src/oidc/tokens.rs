@@ -7,11 +7,11 @@ use admin::region_set;
 use coordination::control_log::AccessControl;
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::Text;
+use http_server::problem::Problem;
 use jsonwebtoken::errors::ErrorKind;
 use jsonwebtoken::{Header, Validation, decode, decode_header};
 use node_config::api::GroupMapping;
 use serde_json::Value;
-use serving::problem::Problem;
 
 /// The required claims, in addition to `iat`.
 const REQUIRED_CLAIMS: [&str; 4] = ["iss", "sub", "aud", "exp"];

@@ -3,12 +3,12 @@
 use crate::ApiState;
 use crate::events::{ChannelSelection, StreamCursor, StreamMessage, StreamQuery};
 use domain::Text;
+use http_server::stream_filter::{ChannelType, Condition};
 use notify::change::FindingUpdate;
 use notify::consumer::Consumer;
 use pipeline::findings::view::FindingView;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use serving::stream_filter::{ChannelType, Condition};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Weak;
