@@ -10,7 +10,6 @@ use admin::FindingSource;
 use anyhow::{Context, Result, bail};
 use api::Api;
 use clap::Args;
-use detect::{Outlines, RunHandles, RunRequest, TimelineFile};
 use detection::calibration::Budget;
 use detection::incidents::BackgroundSeverity;
 use domain::Severity;
@@ -22,6 +21,7 @@ use platform::process::stop_signal;
 use report::model::SourceReport;
 use report::{RunReport, page, terminal, words};
 use search::TimeRange;
+use standalone::{Outlines, RunHandles, RunRequest, TimelineFile};
 use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -319,10 +319,10 @@ pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<
     };
 
     let state = request.state.clone().unwrap_or_default();
-    let report = detect::run(request, stopped.clone(), show_progress).await;
+    let report = standalone::run(request, stopped.clone(), show_progress).await;
     bar.finish_and_clear();
     match report {
-        Err(detect::Error::Store(error)) => Err(error).context(state.display().to_string()),
+        Err(standalone::Error::Store(error)) => Err(error).context(state.display().to_string()),
         report => Ok((report?, *stopped.borrow())),
     }
 }

@@ -24,7 +24,7 @@ const LAYERS: &[&[&str]] = &[
     &["actors", "cluster"],
     &["observability", "pipeline", "incident-service"],
     &["report", "archive", "mcp", "experiment-runner", "encryption"],
-    &["detect"],
+    &["standalone"],
     &["datapath", "notify", "response-service", "model-service"],
     &["privacy"],
     &["ingest", "rulebook", "export", "capacity"],

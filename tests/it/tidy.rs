@@ -93,7 +93,7 @@ const HOST_EXEMPTIONS: &[(&str, &str)] = &[
     ("node/services/ingest/src/s3.rs", "tokio's clock, which simulations pause"),
     ("node/services/ingest/src/syslog/datagrams.rs", "tokio's clock, which simulations pause"),
     ("node/services/privacy/src/service.rs", "tokio's clock, which simulations pause"),
-    ("node/detect/src/bench.rs", "a measurement paces its load by the clock"),
+    ("node/standalone/src/bench.rs", "a measurement paces its load by the clock"),
     ("simulations/src/experiment/stop.rs", "reads how much memory is left, and how long it took"),
     ("simulations/src/in_process/clients.rs", "tokio's clock, which the world steps"),
     ("simulations/src/simulator/net.rs", "tokio's clock, which the world steps"),

@@ -6,13 +6,13 @@ use crate::paths;
 use crate::prompt::{ClusterArgs, emit};
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use detect::RunRequest;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::incidents::group;
 use detection::rules::RuleSet;
 use domain::{Finding, FindingId, Incident};
 use serde_json::json;
+use standalone::RunRequest;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -165,7 +165,7 @@ impl CompareArgs {
             ..RunRequest::new(inputs, RuleSet::load(true, &[]).0.into(), budget)
         };
         let (_stop_tx, stop) = tokio::sync::watch::channel(false);
-        let report = detect::run(request, stop, drop).await?;
+        let report = standalone::run(request, stop, drop).await?;
 
         for source in &report.sources {
             if let Some(problem) = source.problems.first() {

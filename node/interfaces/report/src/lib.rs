@@ -1,7 +1,7 @@
 //! Renders results for people: the report of a detection run, explanations of findings, evaluations
 //! and forecasts, as terminal text, JSON or self-contained HTML.
 //!
-//! A report is a plain value that `detect` builds, and rendering it reads no clock or file.
+//! A report is a plain value that `standalone` builds, and rendering it reads no clock or file.
 //! Machine-readable findings are in [`pipeline::findings`]. Start with [`RunReport`], then see
 //! [`terminal`] and [`page`].
 

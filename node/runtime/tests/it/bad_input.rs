@@ -1,12 +1,12 @@
 //! Files that are not logs or are truncated are each reported once with the reason, and do not
 //! affect other inputs.
 
-use detect::RunRequest;
 use detection::rules::RuleSet;
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use host::walk;
 use report::terminal::{TerminalStyle, text};
+use standalone::RunRequest;
 use std::io::Write as _;
 use std::sync::Arc;
 
@@ -40,7 +40,7 @@ async fn bad_inputs_are_reported_once_without_affecting_others() {
     let rules = Arc::new(RuleSet::load(true, &[]).0);
     let request = RunRequest::new(inputs, rules, "10/million".parse().unwrap());
     let (_stop, stopped) = tokio::sync::watch::channel(false);
-    let report = detect::run(request, stopped, |_| {}).await.unwrap();
+    let report = standalone::run(request, stopped, |_| {}).await.unwrap();
 
     assert!(report.sources.iter().all(|s| s.counts.is_balanced()));
     assert_eq!(report.verdicts.total, report.total_counts().events);

@@ -1,9 +1,9 @@
 //! Syslog over UDP through the whole pipeline: every accepted datagram gets a verdict.
 
-use detect::{RunHandles, RunRequest, run};
 use detection::rules::RuleSet;
 use domain::FindingClass;
 use host::{InputLocation, UdpReceiver};
+use standalone::{RunHandles, RunRequest, run};
 use std::io::Write as _;
 use std::net::UdpSocket;
 use std::sync::Arc;

@@ -1,7 +1,6 @@
 //! Tests that exceptions suppress and count findings, and that indicator lists produce findings.
 
 use crate::conn::{Conn, SCAN_EVERY};
-use detect::{RunRequest, run};
 use detection::exceptions::propose;
 use detection::rules::RuleSet;
 use domain::Severity;
@@ -9,6 +8,7 @@ use domain::exception::Exception;
 use host::{InputLocation, walk};
 use indicators::{Indicator, IndicatorSetBuilder};
 use report::RunReport;
+use standalone::{RunRequest, run};
 use std::path::Path;
 use std::sync::Arc;
 use store::Store;

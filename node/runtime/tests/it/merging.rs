@@ -2,10 +2,10 @@
 //! on the number of shards.
 
 use crate::conn::Conn;
-use detect::{RunRequest, run};
 use detection::rules::RuleSet;
 use host::{InputLocation, walk};
 use report::RunReport;
+use standalone::{RunRequest, run};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;

@@ -1,12 +1,12 @@
 //! Results do not depend on the order of records within a log, or on the order of files.
 
 use crate::conn::HEADER;
-use detect::{RunRequest, run};
 use detection::rules::RuleSet;
 use domain::entropy::Rng;
 use domain::{FindingClass, Severity};
 use host::walk;
 use report::RunReport;
+use standalone::{RunRequest, run};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::sync::Arc;

@@ -1,7 +1,7 @@
 //! Stores, replicates and serves incidents. The `incidents` crate has their logic.
 //!
 //! [`IncidentService`] runs on each node and needs no quorum. [`client`] calls it, and [`local`]
-//! offers the same operations on the store of `detect`.
+//! offers the same operations on the store of `standalone`.
 
 pub mod client;
 pub mod limits;

@@ -3,10 +3,10 @@
 use super::conn::{Conn, HEADER};
 use super::*;
 use crate::client::{self, IngestClient};
-use detect::{RunRequest, run};
 use domain::{Example, Finding, FindingClass, FindingId};
 use host::InputLocation;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
+use standalone::{RunRequest, run};
 use std::path::Path;
 
 /// Findings by ID, with their stored examples.
