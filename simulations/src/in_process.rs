@@ -1,6 +1,6 @@
 //! The in-process world: whole production nodes on the [simulated platform](crate::simulator).
 //!
-//! Each node starts through [`node::bootstrap::start`], from a configuration file and a data
+//! Each node starts through [`bootstrap::start`], from a configuration file and a data
 //! directory, with mutual TLS, its API and all of its actors. Only the platform is replaced.
 
 mod actors;

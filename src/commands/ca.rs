@@ -3,10 +3,10 @@
 
 use crate::prompt::LocalChangeArgs;
 use anyhow::{Context, Result, bail};
+use bootstrap::{Identity, Role, authority};
 use clap::{Args, Subcommand};
 use host::clock::now;
 use host::files::{read, write};
-use node::bootstrap::{Identity, Role, authority};
 use node_config::adapters::cluster_files::write_key_pair;
 use serde_json::json;
 use std::path::{Path, PathBuf};

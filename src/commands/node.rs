@@ -2,14 +2,14 @@
 
 use crate::commands::rules::RuleStore;
 use anyhow::{Error, Result, anyhow};
+use bootstrap::{
+    FatalHandler, Member, NoInstrumentation, RunningNode, StartMode, StartOptions,
+    prepare_pipeline, reload_credentials, start,
+};
 use clap::Args;
 use detection::rules::RuleSet;
 #[cfg(feature = "simulate")]
 use experiment_runner::ExperimentRunner;
-use node::bootstrap::{
-    FatalHandler, Member, NoInstrumentation, RunningNode, StartMode, StartOptions,
-    prepare_pipeline, reload_credentials, start,
-};
 use node_config::adapters::cluster_files::{node_config, open_vault};
 use node_config::{DetectionConfig, NodeConfig};
 use pipeline::adapters::documents::{self, DocumentStore};

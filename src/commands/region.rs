@@ -3,8 +3,8 @@
 use crate::prompt::{ClusterArgs, Output, print, print_json, yes_no};
 use admin::{MoveOutcome, MovePlan, RegionStatus, RegionsStatus};
 use anyhow::Result;
+use bootstrap::RegionDirective;
 use clap::{Args, Subcommand};
-use node::bootstrap::RegionDirective;
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::process::ExitCode;

@@ -3,11 +3,11 @@
 use crate::prompt::{ClusterArgs, emit};
 use admin::ClusterClient;
 use anyhow::{Context as _, Result, anyhow, bail};
+use bootstrap::{Command, Role};
 use clap::{Args, Subcommand};
 use coordination::control_log::limits::MAX_LOGO_BYTES;
 use coordination::control_log::tenants::{Brand, TenantSettings, check_tenant_name, guest_name};
 use domain::Text;
-use node::bootstrap::{Command, Role};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

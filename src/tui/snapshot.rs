@@ -2,9 +2,9 @@
 
 use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterClient, Error, FindingSource, NodeResults, RegionStatus, Rollouts};
+use bootstrap::NodeStatus;
 use domain::{FindingId, Incident, Text, Timestamp};
 use incidents::{IncidentList, TriageStatus};
-use node::bootstrap::NodeStatus;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;

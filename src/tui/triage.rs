@@ -4,10 +4,10 @@ use crate::commands::findings::check_assignee;
 use crate::commands::incidents::author;
 use admin::FindingSource;
 use anyhow::Result;
+use bootstrap::TriageUpdate;
 use domain::exception::ExceptionId;
 use domain::{Classification, FindingId};
 use incidents::{Action, ClosingReason, IncidentId, IncidentRecord, TriageStatus, Update};
-use node::bootstrap::TriageUpdate;
 use std::collections::BTreeMap;
 
 /// A change of an incident. A change of status lists the findings that were shown.

@@ -38,7 +38,7 @@ const LAYERS: &[&[&str]] = &[
     &["http-server", "compliance"],
     &["shipper", "api"],
     &["web-console"],
-    &["node"],
+    &["bootstrap"],
     &["simulations"],
     &["watchfire", "house", "fuzz"],
 ];
@@ -247,7 +247,7 @@ fn engine_has_no_runtime_or_storage_dependency() {
     }
     // Sanity check: the traversal does find these crates where they are used.
     assert!(
-        graph.transitive_dependencies("node").contains("tokio")
+        graph.transitive_dependencies("bootstrap").contains("tokio")
             && graph.transitive_dependencies("store").contains("redb")
     );
 }

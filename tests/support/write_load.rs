@@ -6,11 +6,11 @@ use crate::support::nodes::NodeProcesses;
 use crate::support::queries::all_status;
 use crate::support::wait::{settle_all, until};
 use admin::operator;
-use host::entropy::random;
-use node::bootstrap::{
+use bootstrap::{
     Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, call,
     call_leader,
 };
+use host::entropy::random;
 use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -113,12 +113,7 @@ fn write_all(config: &Path, progress: &Arc<WriteProgress>) {
     });
 }
 
-async fn write(
-    links: &node::bootstrap::Links,
-    nodes: &[String],
-    n: usize,
-    progress: &WriteProgress,
-) {
+async fn write(links: &bootstrap::Links, nodes: &[String], n: usize, progress: &WriteProgress) {
     let name = format!("client-{n}");
     let id = Client { opened: 0, nonce: random() };
     let mut sequence = 0;
@@ -149,7 +144,7 @@ async fn write(
 }
 
 /// Reads a flag with a linearizable read.
-async fn read(links: &node::bootstrap::Links, nodes: &[String], name: &str) -> String {
+async fn read(links: &bootstrap::Links, nodes: &[String], name: &str) -> String {
     loop {
         let request = ControlRequest::Flags { linearizable: true };
         if let Ok(ControlResponse::Flags(_, flags)) =

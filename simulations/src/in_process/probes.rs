@@ -7,13 +7,13 @@ use crate::operations::describe_event;
 use crate::plan::{Micros, Plan};
 use actors::detection::observer::VerdictObserver;
 use actors::ports::Buggify;
+use bootstrap::Instrumentation;
 use cluster::consensus::TimingProfile;
 use cluster::member::MemberDeps;
 use cluster::topology::ClusterView;
 use datapath::Layout;
 use detection::features::FeatureBatch;
 use domain::{Ballot, SourceNames, Verdict, lock};
-use node::bootstrap::Instrumentation;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 

@@ -2,10 +2,10 @@
 
 use super::environment::SetupError;
 use crate::ingest::RULE;
+use bootstrap::{FatalHandler, Instrumentation, RunningNode, StartMode, StartOptions};
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
 use domain::lock;
-use node::bootstrap::{self, FatalHandler, Instrumentation, RunningNode, StartMode, StartOptions};
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::open_vault;
 use pipeline::recorder::{latest_bundle, store_bundle};

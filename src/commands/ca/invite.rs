@@ -4,9 +4,9 @@
 use super::{CaDirArgs, NO_AUTHORITY};
 use crate::prompt::{OutputArgs, emit};
 use anyhow::{Context, Result, bail};
+use bootstrap::Identity;
 use clap::Args;
 use host::files::read;
-use node::bootstrap::Identity;
 use node_config::adapters::cluster_files::operator_config;
 use node_config::adapters::enrollment::InviteConfig;
 use serde_json::json;

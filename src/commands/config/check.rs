@@ -4,9 +4,9 @@
 use super::ConfigFileArgs;
 use crate::prompt::emit;
 use anyhow::{Context, Result, anyhow, bail};
+use bootstrap::{Identity, verify_certificate};
 use host::clock::now;
 use host::files::{self, read};
-use node::bootstrap::{Identity, verify_certificate};
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::{Error, credentials, node_config, renewed_credentials};
 use serde_json::json;

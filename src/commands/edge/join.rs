@@ -1,8 +1,8 @@
 //! Creates and runs an edge node's directory.
 
 use crate::commands::{ca, node};
-use ::node::bootstrap::authority::AUTHORITY_LIFETIME;
 use anyhow::{Context as _, Error, Result, bail};
+use bootstrap::authority::AUTHORITY_LIFETIME;
 use clap::Args;
 use host::files::{create_private_dir, read, write};
 use node_config::adapters::cluster_files::{load_identity, node_config};

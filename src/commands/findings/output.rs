@@ -1,9 +1,9 @@
 //! Formats findings as text.
 
+use bootstrap::{ReplicatedFinding, Stamp};
 use domain::Example;
 use domain::evidence::matched_rules;
 use domain::technique;
-use node::bootstrap::{ReplicatedFinding, Stamp};
 use pipeline::findings::view::{classification_name, severity_name, status_name, voters};
 use report::evidence::rule_name;
 use std::collections::BTreeSet;

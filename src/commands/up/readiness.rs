@@ -3,8 +3,8 @@
 use super::{PlannedNode, last_line, log_path};
 use admin::{ClusterClient, NodeClient, operator};
 use anyhow::{Result, bail};
+use bootstrap::NodeStatus;
 use cluster::transport::Transport;
-use node::bootstrap::NodeStatus;
 use std::collections::BTreeSet;
 use std::io::IsTerminal as _;
 use std::path::Path;

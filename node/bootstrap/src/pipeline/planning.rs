@@ -1,7 +1,7 @@
 //! Wires up the actors that watch response targets and plan capacity.
 
-use super::RunningNode;
-use super::pipeline::SharedServices;
+use super::SharedServices;
+use crate::RunningNode;
 use actors::ports::Clock;
 use actors::service::Service;
 use capacity::{CapacityDeps, CapacityPlanner, DeadlineWatch};

@@ -1,7 +1,7 @@
 //! Wires up encryption at rest, erasure and retention, and the audit file's evidence.
 
-use super::RunningNode;
-use super::pipeline::SharedServices;
+use super::SharedServices;
+use crate::RunningNode;
 use actors::ports::Clock;
 use actors::service::Service;
 use archive::Archive;

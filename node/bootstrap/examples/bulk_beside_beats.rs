@@ -5,7 +5,7 @@
 //! process, so they share its CPUs.
 //!
 //! ```text
-//! cargo run --release -p node --example bulk_beside_beats -- [MEGABYTES]
+//! cargo run --release -p bootstrap --example bulk_beside_beats -- [MEGABYTES]
 //! ```
 
 use cluster::BoxFuture;

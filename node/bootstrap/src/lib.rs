@@ -1,4 +1,8 @@
-//! Bootstraps a cluster node, from its configuration to a running [`Member`].
+//! Starts a cluster node and wires its subsystems together.
+//!
+//! This crate has no logic of its own: each subsystem is a crate in `services` or `interfaces`.
+//! Start with [`start`], which opens the stores and joins the cluster. The tests that run whole
+//! nodes in one process are here too.
 
 mod archive;
 mod edge_nodes;
@@ -8,8 +12,6 @@ mod instrumentation;
 mod model_switch;
 mod networks;
 mod pipeline;
-mod planning;
-mod protection;
 mod services;
 mod tenant_stores;
 mod tenants;

@@ -2,7 +2,7 @@
 //! process holds both ends of a real TLS connection.
 //!
 //! ```text
-//! cargo run --release -p node --example forwarding -- LOG [ROUNDS]
+//! cargo run --release -p bootstrap --example forwarding -- LOG [ROUNDS]
 //! ```
 
 use cluster::BoxFuture;

@@ -1,7 +1,7 @@
 //! Load generator for the control log: writes to a running cluster from many TCP clients and checks
 //! that no acknowledged write is lost.
 //!
-//! `watchfire up &`, then `cargo run --release -p node --example control_load --
+//! `watchfire up &`, then `cargo run --release -p bootstrap --example control_load --
 //! watchfire-cluster/operator.toml CLIENTS SECONDS`
 //!
 //! Each client sets its own flag to consecutive numbers. The program prints throughput, latency and
@@ -18,11 +18,11 @@
 mod etcd;
 
 use admin::operator;
-use host::entropy::random;
-use node::bootstrap::{
+use bootstrap::{
     Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, Links, call,
     call_leader,
 };
+use host::entropy::random;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -1,6 +1,10 @@
 //! In-process cluster nodes on loopback, started as `watchfire node` starts them.
 
 use actors::observe::Directory;
+use bootstrap::{
+    FatalHandler, Links, NoInstrumentation, RunningNode, StartMode, StartOptions, prepare_pipeline,
+    start,
+};
 use cluster::tcp::TcpConnector;
 use cluster::transport::{Identity, authority};
 use datapath::client::{SendProgress, SingleLogSender};
@@ -8,10 +12,6 @@ use datapath::message::Durability;
 use detection::rules::RuleSet;
 use flow::tree::{TreeDifference, diff};
 use host::ReadError;
-use node::bootstrap::{
-    FatalHandler, Links, NoInstrumentation, RunningNode, StartMode, StartOptions, prepare_pipeline,
-    start,
-};
 use node_config::adapters::cluster_files::{credentials, write_key_pair};
 use node_config::{NodeConfig, TlsConfig};
 use pipeline::rules::ReloadableRules;

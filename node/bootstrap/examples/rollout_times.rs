@@ -2,7 +2,7 @@
 //! poisoned bundle takes to be rolled back.
 //!
 //! `watchfire up --nodes 3 &`, `watchfire train good.log --output good.model`, then `cargo run
-//! --release -p node --example rollout_times -- watchfire-cluster/operator.toml good.model
+//! --release -p bootstrap --example rollout_times -- watchfire-cluster/operator.toml good.model
 //! more.log`
 //!
 //! The program assigns a share of the entities to the first node of each region, unless they
@@ -14,6 +14,10 @@
 #![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a benchmark may panic")]
 
 use admin::operator;
+use bootstrap::{
+    Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, Links,
+    NodeStatus, call,
+};
 use datapath::client::{SendProgress, SingleLogSender};
 use datapath::message::Durability;
 use detection::bundle::Bundle;
@@ -22,10 +26,6 @@ use host::ReadError;
 use host::entropy::random;
 use model_service::rollout::client;
 use model_service::rollout::signatures::Provenance::Unsigned;
-use node::bootstrap::{
-    Client, Command, CommandReply, CommandRequest, ControlRequest, ControlResponse, Links,
-    NodeStatus, call,
-};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};

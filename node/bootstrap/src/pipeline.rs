@@ -1,13 +1,16 @@
 //! Wires up a cluster node's detection pipeline and services.
 
+mod planning;
+mod protection;
+
+use self::planning::PlanningServices;
+use self::protection::ProtectionServices;
 use super::archive::{self, DeferredAnalysis};
 use super::exceptions::ClusterExceptions;
 use super::model_switch::DisabledModels;
 use super::networks::ClusterNetworks;
-use super::planning::PlanningServices;
-use super::protection::ProtectionServices;
 use super::services::services;
-use super::{Error, RunningNode, edge_nodes, planning, protection};
+use super::{Error, RunningNode, edge_nodes};
 use ::archive::Archive;
 use actor_admin::ActorAdminDeps;
 use actors::detection::models::{Learner, ModelHost};
