@@ -18,8 +18,8 @@ const LAYERS: &[&[&str]] = &[
     &["parsers", "vault"],
     &["detection"],
     &["quality"],
-    &["learning", "entities", "incidents", "host", "search"],
-    &["selection"],
+    &["learning", "entities", "incidents", "host"],
+    &["search"],
     &["store"],
     &["actors", "cluster"],
     &["observability", "pipeline", "incident-service"],
@@ -53,11 +53,10 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 ];
 
 /// The engine crates, which contain the decision logic and perform no I/O.
-const ENGINE: [&str; 19] = [
+const ENGINE: [&str; 18] = [
     "budgets",
     "erasure",
     "quality",
-    "selection",
     "search",
     "enrichment",
     "domain",
@@ -120,7 +119,6 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
         "thiserror",
         &[
             "budgets",
-            "selection",
             "search",
             "domain",
             "enrichment",
@@ -159,15 +157,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("maxminddb", &["enrichment"], "GeoIP databases, read from bytes"),
     (
         "ipnet",
-        &[
-            "search",
-            "coordination",
-            "indicators",
-            "detection",
-            "response",
-            "enrichment",
-            "selection",
-        ],
+        &["search", "coordination", "indicators", "detection", "response", "enrichment"],
         "networks of sites, indicators, exceptions and protected addresses",
     ),
     ("memchr", &["parsers", "detection"], "finds line ends and strings at memory speed"),
@@ -192,7 +182,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("percent-encoding", &["parsers"], "logs that encode a request's URI once more"),
     (
         "regex",
-        &["search", "selection", "parsers", "response"],
+        &["search", "parsers", "response"],
         "patterns of parsers and playbooks, in linear time",
     ),
     (

@@ -13,6 +13,7 @@ mod csv;
 mod error;
 mod event;
 mod exceptions;
+pub mod findings;
 mod hints;
 mod json_only;
 mod plan;

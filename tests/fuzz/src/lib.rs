@@ -98,7 +98,7 @@ pub fn query(input: &[u8]) {
         ..SearchRequest::default()
     };
 
-    let _ = selection::Query::parse(&request.query, NOW);
+    let _ = search::findings::Query::parse(&request.query, NOW);
 
     if let Ok(search) = Search::new(&request, NOW) {
         search.filter.matches(&EventView::new(&EVENTS[0], &WindowValues::default(), RECORD));

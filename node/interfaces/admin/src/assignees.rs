@@ -4,7 +4,7 @@ use super::FindingSource;
 use cluster::transport::{Principal, Role};
 use coordination::control_log::access::{AccessControl, TokenKind};
 use domain::{Text, Timestamp};
-use selection::is_name_of;
+use search::findings::is_name_of;
 use text::visible;
 
 /// The number of names that an error suggests.

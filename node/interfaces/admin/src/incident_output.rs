@@ -4,7 +4,7 @@ use domain::FindingId;
 use incidents::{Activity, ClosingReason, HistoryItem, IncidentRecord, TriageStatus};
 use pipeline::findings::view::status_name;
 use report::views::{IncidentSummary, TimeView};
-use selection::is_name_of;
+use search::findings::is_name_of;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

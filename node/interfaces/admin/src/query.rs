@@ -1,6 +1,6 @@
 //! Searches the findings of a store or cluster. The language is in `selection`.
 
-pub use selection::{FIELDS, Query, QueryError, quote};
+pub use search::findings::{FIELDS, Query, QueryError, quote};
 
 use super::{Error, FindingList, FindingSource};
 use cluster::replication::{FindingQuery, FindingRank};

@@ -69,7 +69,7 @@ pub struct StreamFilter {
     classes: Option<Vec<FindingClass>>,
     entity: Option<String>,
     selection: ChannelSelection,
-    search: Option<selection::Query>,
+    search: Option<search::findings::Query>,
     excluded_audience: Audience,
 }
 
@@ -95,7 +95,8 @@ fn parse_class(name: &str) -> Result<FindingClass, Problem> {
 impl StreamFilter {
     fn from_query(query: StreamQuery, now: Timestamp) -> Result<Self, Problem> {
         let ChannelSelection { kind, conditions } = &query.selection;
-        let search = query.q.as_deref().map(|text| selection::Query::parse_standing(text, now));
+        let search =
+            query.q.as_deref().map(|text| search::findings::Query::parse_standing(text, now));
         let search = search.transpose().map_err(Problem::bad_request)?;
 
         let is_findings_only =

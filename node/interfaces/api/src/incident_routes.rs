@@ -132,7 +132,7 @@ async fn incidents(
         IncidentSelection::new(status.as_deref(), assignee).map_err(Problem::bad_request)?;
     let list = api.incident_list().await?;
     wanted.is_folded = folded;
-    let search = selection::Query::parse(q.as_deref().unwrap_or_default(), api.wall());
+    let search = search::findings::Query::parse(q.as_deref().unwrap_or_default(), api.wall());
     wanted.findings = api.findings.matching_ids(&search.map_err(Problem::bad_request)?).await?;
 
     let matching = || list.incidents.iter().filter(|incident| wanted.matches(incident));

@@ -4,7 +4,7 @@ use cluster::replication::ReplicatedFinding;
 use domain::context::Selector;
 use domain::entity::Entity;
 use domain::{Filings, FindingClass, FindingId, Host, Severity, Text, Timestamp};
-use selection::{Query, QueryError};
+use search::findings::{Query, QueryError};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeSet;

@@ -1,5 +1,5 @@
 //! Selects findings for lists, streams and notification channels. The syntax is that of event
-//! searches in `search`, but a finding has other fields, and text matches any part of a value.
+//! searches, but a finding has other fields, and text matches any part of a value.
 //!
 //! A [`Query`] reads only what a cluster replicates, a finding with its filing and incident, so
 //! all nodes return the same results. Start with [`Query::parse`].
