@@ -2,8 +2,8 @@
 //! introspection, abandonable worker threads, and the actors of the detection pipeline.
 //!
 //! An actor wraps a state machine from an engine crate: it feeds messages to the machine and
-//! executes the resulting effects. The decision logic lives in `flow` and the other engine crates.
-//! The clock and storage are reached through the traits in [`ports`].
+//! executes the resulting effects. The decision logic lives in `flow-control` and the other engine
+//! crates. The clock and storage are reached through the traits in [`ports`].
 //!
 //! ractor's named spawns, process groups and registry are process-global and are never used. Each
 //! node registers its actors in its own [`observe::Directory`].

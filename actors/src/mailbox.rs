@@ -3,7 +3,7 @@
 //! ractor's mailboxes are unbounded and do not expose their depth. An [`Inbox`] counts the messages
 //! it sends. A [`CreditedRef`] also requires a credit per message, which is returned when the
 //! message is handled or lost with its actor. Both remain valid when a supervisor restarts the
-//! actor. Credit accounting is in `flow::credits`, and load shedding is left to the sender.
+//! actor. Credit accounting is in `flow_control::credits`, and load shedding is left to the sender.
 
 mod credited;
 

@@ -11,7 +11,7 @@ use crate::mailbox::{Inbox, MailboxMetrics};
 use crate::ports::BoxFuture;
 use crate::supervise::{Child, ChildContext};
 use domain::lock;
-use flow::supervision::SupervisorPolicy;
+use flow_control::supervision::SupervisorPolicy;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use serde::Serialize;
 use std::fmt;

@@ -1,5 +1,5 @@
 //! The supervisor actor. It starts its children, observes their exits, and executes the decisions
-//! of `flow::supervision`.
+//! of `flow_control::supervision`.
 //!
 //! By default, ractor stops a parent when any child exits and restarts nothing. This supervisor
 //! handles every exit. To escalate, it stops its children in reverse order and fails, which leaves
@@ -16,8 +16,8 @@ pub use state::{ChildStatus, SupervisorStatus};
 
 use crate::observe::{ActorFailure, Directory};
 use crate::ports::Clock;
-use flow::supervision::{ExitReason, SupervisorPolicy};
-use flow::tree::LifecycleStatus;
+use flow_control::supervision::{ExitReason, SupervisorPolicy};
+use flow_control::tree::LifecycleStatus;
 use ractor::concurrency::JoinHandle;
 use ractor::{Actor, ActorProcessingErr, ActorRef, SpawnErr, SupervisionEvent};
 use state::SupervisorState;

@@ -3,7 +3,7 @@
 
 use super::{Inbox, SendError};
 use domain::lock;
-use flow::credits::Credits;
+use flow_control::credits::Credits;
 use std::pin::pin;
 use std::sync::{Arc, Mutex};
 use tokio::sync::Notify;

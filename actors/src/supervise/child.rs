@@ -3,7 +3,7 @@
 use super::{ActorContext, Supervisor, SupervisorArgs};
 use crate::mailbox::{Envelope, Inbox};
 use crate::ports::BoxFuture;
-use flow::supervision::{Restart, SupervisorPolicy};
+use flow_control::supervision::{Restart, SupervisorPolicy};
 use ractor::{Actor, ActorCell, SpawnErr};
 use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};

@@ -8,11 +8,11 @@ use super::{
 use crate::mailbox::Meter;
 use crate::observe::{ActorFailure, Directory, Observed};
 use domain::entity::hash_bytes;
-use flow::supervision::{
+use flow_control::supervision::{
     ChildFailure, ChildState, ExitReason, Supervision, SupervisionAction, SupervisionInput,
     SupervisorPolicy,
 };
-use flow::tree::LifecycleStatus;
+use flow_control::tree::LifecycleStatus;
 use ractor::{ActorCell, ActorRef, RactorErr};
 use serde::Serialize;
 use std::time::Duration;

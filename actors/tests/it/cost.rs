@@ -3,7 +3,7 @@
 
 use crate::common::{Command, PuppetHandle, context, eventually, policy};
 use actors::supervise::spawn_root;
-use flow::supervision::Strategy;
+use flow_control::supervision::Strategy;
 use ractor::{Actor, ActorProcessingErr, ActorRef};
 use std::sync::atomic::Ordering::SeqCst;
 use std::time::Instant;

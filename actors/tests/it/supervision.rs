@@ -9,8 +9,8 @@ use actors::supervise::{
     spawn_root,
 };
 use domain::entropy::Rng;
-use flow::supervision::{ExitReason, Restart, Strategy};
-use flow::tree::{LifecycleStatus, TreeSpec};
+use flow_control::supervision::{ExitReason, Restart, Strategy};
+use flow_control::tree::{LifecycleStatus, TreeSpec};
 use std::sync::atomic::Ordering::SeqCst;
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};

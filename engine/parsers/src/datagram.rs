@@ -1,7 +1,7 @@
 //! Assigns a priority to a syslog datagram from its first bytes, because load shedding cannot
 //! afford to parse it.
 
-use flow::admission::Priority;
+use flow_control::admission::Priority;
 
 /// The facilities `auth` and `authpriv` (RFC 5424, table 1).
 const AUTHENTICATION: [u16; 2] = [4, 10];

@@ -3,7 +3,7 @@
 
 use super::follow::Step;
 use domain::lock;
-use flow::admission::{
+use flow_control::admission::{
     Admission, AdmissionCounts, AdmissionDecision, OverflowPolicy, Priority, ShedReason,
 };
 use parsers::datagram_priority;

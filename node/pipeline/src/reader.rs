@@ -9,7 +9,7 @@ use actors::observe::Observed;
 use actors::ports::Clock;
 use cluster::BoxFuture;
 use domain::{EventClass, IntakeCounts, Timestamp};
-use flow::reorder::MAX_REORDER_BYTES;
+use flow_control::reorder::MAX_REORDER_BYTES;
 use host::DatagramStats;
 use host::follow::POLL_INTERVAL;
 use parsers::{Decoder, RecentRecords};

@@ -33,11 +33,11 @@ use detection::networks::InternalNetworks;
 use detection::rules::RuleSet;
 use domain::limits::SHARD_CREDITS;
 use domain::{DetectorKind, Finding, SourceNames};
-use flow::breaker;
-use flow::supervision::{
+use flow_control::breaker;
+use flow_control::supervision::{
     Backoff, ExitReason, Restart, RestartIntensity, Strategy, SupervisorPolicy,
 };
-use flow::tree::{NodeKind, TreeSpec};
+use flow_control::tree::{NodeKind, TreeSpec};
 use ractor::ActorRef;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

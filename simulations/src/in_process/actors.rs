@@ -10,7 +10,7 @@ use actors::ports::Buggify;
 use domain::DetectorKind;
 use domain::entropy::mix64;
 use domain::lock;
-use flow::tree::{LifecycleStatus, diff};
+use flow_control::tree::{LifecycleStatus, diff};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 

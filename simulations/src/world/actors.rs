@@ -8,8 +8,8 @@ use crate::plan::{MILLI, Micros};
 use detection::ensemble::voters;
 use domain::EventClass;
 use domain::entropy::mix64;
-use flow::gather::GatherInput;
-use flow::supervision::{ExitReason, SupervisionAction};
+use flow_control::gather::GatherInput;
+use flow_control::supervision::{ExitReason, SupervisionAction};
 
 impl VirtualWorld<'_> {
     /// Kills or hangs this node's actors that match `pattern`. Returns the number affected.
@@ -64,7 +64,8 @@ impl VirtualWorld<'_> {
 
         let now = self.clock(run);
         let mut actions = Vec::new();
-        let input = flow::supervision::SupervisionInput::ChildExited { child: index, reason };
+        let input =
+            flow_control::supervision::SupervisionInput::ChildExited { child: index, reason };
         run.detection.supervision.step(now, input, &mut actions);
 
         let mut ended = vec![index];

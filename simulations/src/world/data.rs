@@ -8,7 +8,7 @@ use crate::journal::{GroundTruth, JournalEvent, VerdictRecord};
 use crate::plan::{MILLI, Micros, SECOND};
 use coordination::findings::ReplicatedFinding;
 use domain::entropy::mix64;
-use flow::admission::{AdmissionDecision, OverflowPolicy, Priority};
+use flow_control::admission::{AdmissionDecision, OverflowPolicy, Priority};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 

@@ -12,9 +12,9 @@ use detection::ensemble::voters;
 use domain::entropy::mix64;
 use domain::verdict::Absence;
 use domain::{DetectorKind, EventClass};
-use flow::admission::{Admission, AdmissionDecision, OverflowPolicy, Priority};
-use flow::gather::{Gather, GatherEffect, GatherInput};
-use flow::supervision::{ExitReason, Restart, Strategy, Supervision, SupervisorPolicy};
+use flow_control::admission::{Admission, AdmissionDecision, OverflowPolicy, Priority};
+use flow_control::gather::{Gather, GatherEffect, GatherInput};
+use flow_control::supervision::{ExitReason, Restart, Strategy, Supervision, SupervisorPolicy};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::time::Duration;
@@ -93,10 +93,10 @@ pub fn supervision(seed: u64) -> Supervision {
 
 impl Detection {
     pub fn new(plan: &Plan, seed: u64) -> Self {
-        let settings = flow::breaker::BreakerConfig::default();
+        let settings = flow_control::breaker::BreakerConfig::default();
         let mut supervision = supervision(seed);
         for child in 0..3 {
-            let input = flow::supervision::SupervisionInput::ChildStarted(child);
+            let input = flow_control::supervision::SupervisionInput::ChildStarted(child);
             supervision.step(Duration::ZERO, input, &mut Vec::new());
         }
 
@@ -261,7 +261,7 @@ impl VirtualWorld<'_> {
                 run.detection.voters[index] = if hangs { VoterState::Hung } else { VoterState::Up };
                 self.record(run.index, JournalEvent::ActorUp { path: PATHS[index] });
 
-                let input = flow::supervision::SupervisionInput::ChildStarted(index);
+                let input = flow_control::supervision::SupervisionInput::ChildStarted(index);
                 let local = self.clock(run);
                 run.detection.supervision.step(local, input, &mut Vec::new());
             }

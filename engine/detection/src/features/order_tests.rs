@@ -6,7 +6,7 @@ use domain::entropy::Rng;
 use domain::event::{AuthOutcome, Authentication, ConnState, Flow, Origin};
 use domain::limits::LATE_SECONDS;
 use domain::{Body, Endpoint, Event, EventBatch, Host, Timestamp};
-use flow::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
+use flow_control::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
 use proptest::prelude::*;
 use std::cmp::Reverse;
 use std::sync::Arc;

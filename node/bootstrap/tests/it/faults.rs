@@ -12,7 +12,7 @@ use detection::rules::RuleSet;
 use domain::DetectorKind;
 use domain::verdict::Absence;
 use feeds::{BATCH_INTERVAL, FLOWS, Feed, LOGINS, OTHERS, PacedReader};
-use flow::breaker::BreakerState;
+use flow_control::breaker::BreakerState;
 use host::InputLocation;
 use learning::{CLASS_MIN_ROWS, TrainingConfig};
 use pipeline::supervision_tree::{DETECTOR_POLICY, tree_spec};
@@ -173,7 +173,7 @@ impl LiveRun {
         let start = Instant::now();
         loop {
             let live = self.progress.directory.tree("node").unwrap();
-            let differences = flow::tree::diff(&tree_spec(1, false), &live);
+            let differences = flow_control::tree::diff(&tree_spec(1, false), &live);
             if differences.is_empty() {
                 return;
             }

@@ -155,7 +155,7 @@ async fn kill_each_actor_under_load(restart_timeout: Duration) {
 /// Returns all actor paths, and the paths of the actors that are not up.
 fn tree(node: &NodeActors) -> (Vec<&str>, Vec<&str>) {
     let actors = node.actors.as_ref().unwrap();
-    let down = actors.iter().filter(|a| a.status != flow::tree::LifecycleStatus::Up);
+    let down = actors.iter().filter(|a| a.status != flow_control::tree::LifecycleStatus::Up);
     (actors.iter().map(|a| &*a.path).collect(), down.map(|a| &*a.path).collect())
 }
 

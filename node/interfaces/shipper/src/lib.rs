@@ -17,7 +17,7 @@ use datapath::client::{self, IngestClient, LogBuffer};
 use datapath::message::{Durability, SiteChoice};
 use domain::IntakeCounts;
 use feed::Feed;
-use flow::reorder::MAX_REORDER_BYTES;
+use flow_control::reorder::MAX_REORDER_BYTES;
 use host::follow::{self, POLL_INTERVAL};
 use host::{Clock as _, InputLocation, ReadError, SystemClock};
 use parsers::DecoderOptions;

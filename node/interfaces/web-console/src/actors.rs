@@ -8,7 +8,7 @@ pub use admin::changes::display_path;
 use super::widgets::{coarse_duration, error_panel, freshness, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
 use actor_admin::message::{ActorView, NodeActors};
-use flow::tree::LifecycleStatus;
+use flow_control::tree::LifecycleStatus;
 use inspect::{inspect, unavailable};
 use maud::{Markup, html};
 use std::collections::BTreeMap;

@@ -9,7 +9,7 @@ use super::widgets::{
 use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterSurvey, NodeResults, RegionStatus};
 use domain::{Severity, Timestamp};
-use flow::tree::LifecycleStatus;
+use flow_control::tree::LifecycleStatus;
 use incidents::targets::ResponseTargets;
 use incidents::{IncidentList, IncidentRecord};
 use maud::{Markup, html};

@@ -107,7 +107,7 @@ fn rate(counts: &VecDeque<CounterSample>) -> Option<NodeRate> {
 mod tests {
     use super::*;
     use actor_admin::message::ActorView;
-    use flow::tree::LifecycleStatus;
+    use flow_control::tree::LifecycleStatus;
     use std::sync::Arc;
 
     #[test]

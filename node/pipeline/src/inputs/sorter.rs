@@ -4,7 +4,7 @@ mod reverse;
 
 use super::Error;
 use domain::{EventBatch, SourceId};
-use flow::reorder::{LogOrder, MAX_REORDER_BYTES, ReorderBuffer};
+use flow_control::reorder::{LogOrder, MAX_REORDER_BYTES, ReorderBuffer};
 use parsers::{Decoder, DecoderOptions, weight};
 use platform::task::spawn_blocking;
 use reverse::ReverseReader;

@@ -11,7 +11,7 @@ use actors::ports::Clock;
 use actors::supervise::ActorContext;
 use cluster::rpc::Error;
 use domain::lock;
-use flow::tree::LifecycleStatus;
+use flow_control::tree::LifecycleStatus;
 use observability::logging;
 use observability::{Metrics, Reporter};
 use pipeline::supervision_tree::{is_restartable, is_stoppable};

@@ -5,7 +5,7 @@ pub use node_health::checker::HealthView;
 use cluster::rpc::{Error, Message};
 use coordination::roles::{Permission, Resource};
 use domain::codec;
-use flow::tree::LifecycleStatus;
+use flow_control::tree::LifecycleStatus;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;

@@ -6,8 +6,8 @@ use actors::detection::ensemble::EnsembleStatus;
 use actors::detection::findings::FindingsStatus;
 use actors::observe::Directory;
 use domain::DetectorKind;
-use flow::breaker::{BreakerMetrics, BreakerState};
-use flow::tree::LifecycleStatus;
+use flow_control::breaker::{BreakerMetrics, BreakerState};
+use flow_control::tree::LifecycleStatus;
 use observability::health::{
     BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus,
 };

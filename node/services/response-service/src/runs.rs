@@ -8,7 +8,7 @@ use actors::mailbox::Inbox;
 use actors::service::Service;
 use actors::supervise::member_name;
 use domain::Text;
-use flow::supervision::Restart;
+use flow_control::supervision::Restart;
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;

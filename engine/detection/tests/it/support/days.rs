@@ -10,7 +10,7 @@ use detection::processor::{ShardVerdict, VerdictProcessor};
 use detection::rules::RuleSet;
 use domain::FindingClass::{Exfiltration, InsiderMisuse};
 use domain::{EventBatch, Finding, Incident, SourceId, SourceNames, Timestamp};
-use flow::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
+use flow_control::reorder::{MAX_REORDER_BYTES, ReorderBuffer};
 use parsers::{Decoder, DecoderOptions};
 use std::path::PathBuf;
 use std::sync::Arc;

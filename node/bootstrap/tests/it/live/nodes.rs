@@ -10,7 +10,7 @@ use cluster::transport::{Identity, authority};
 use datapath::client::{SendProgress, SingleLogSender};
 use datapath::message::Durability;
 use detection::rules::RuleSet;
-use flow::tree::{TreeDifference, diff};
+use flow_control::tree::{TreeDifference, diff};
 use host::ReadError;
 use node_config::adapters::cluster_files::{credentials, write_key_pair};
 use node_config::{NodeConfig, TlsConfig};

@@ -5,7 +5,7 @@
 
 use crate::inputs::Error;
 use domain::{SourceId, Timestamp};
-use flow::reorder::ReorderBuffer;
+use flow_control::reorder::ReorderBuffer;
 use host::file_range::{length, read_range};
 use host::{ByteSource, InputLocation, Packing};
 use parsers::{Checkpoint, Decoder, DecoderOptions, weight};

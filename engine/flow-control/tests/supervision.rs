@@ -1,6 +1,6 @@
 //! Tests of supervision decisions and of invariants under arbitrary child behavior.
 
-use flow::supervision::{
+use flow_control::supervision::{
     ChildState, ExitReason, MAX_RECENT_FAILURES, Restart, RestartIntensity, Strategy, Supervision,
     SupervisionAction, SupervisionInput, SupervisorPolicy,
 };
