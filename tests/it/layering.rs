@@ -17,7 +17,7 @@ const LAYERS: &[&[&str]] = &[
     &["text", "traffic", "flow-control", "indicators", "coordination", "forecast", "response"],
     &["parsers", "vault"],
     &["detection"],
-    &["quality"],
+    &["data-quality"],
     &["learning", "entities", "incidents", "host"],
     &["search"],
     &["store"],
@@ -56,7 +56,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 const ENGINE: [&str; 18] = [
     "budgets",
     "erasure",
-    "quality",
+    "data-quality",
     "search",
     "enrichment",
     "domain",
@@ -96,7 +96,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
         &[
-            "quality",
+            "data-quality",
             "erasure",
             "search",
             "domain",

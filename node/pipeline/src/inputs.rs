@@ -16,6 +16,7 @@ pub use sorter::{ReverseStep, Sorter};
 
 use crate::recognition::UntypedCounts;
 use crate::relays::Relays;
+use data_quality::QualityMonitor;
 use domain::{EventBatch, IntakeCounts, SourceId, Timestamp};
 use host::clock::set_reference_date;
 use host::follow::POLL_INTERVAL;
@@ -25,7 +26,6 @@ use host::{
 };
 use parsers::{Checkpoint, DecodedChunk, Decoder, DecoderOptions, RecentRecords};
 use platform::task::spawn_blocking;
-use quality::QualityMonitor;
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use std::ops::RangeInclusive;

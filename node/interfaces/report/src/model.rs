@@ -2,6 +2,7 @@
 
 pub use actors::detection::findings::Latency;
 use actors::losses::Loss;
+use data_quality::QualityIssue;
 use detection::drift::DriftStatus;
 use detection::tally::{AccountRisk, NewDevice};
 use domain::timeline::Outline;
@@ -12,7 +13,6 @@ use domain::{
 use forecast::Outlook;
 use host::DatagramStats;
 use pipeline::adapters::examples::ExampleStore;
-use quality::QualityIssue;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::net::IpAddr;

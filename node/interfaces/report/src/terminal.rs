@@ -166,7 +166,7 @@ fn source_problems(page: &mut TextPage, source: &SourceReport) {
 fn quality_changes(page: &mut TextPage, source: &SourceReport) {
     let name = visible(&source.name);
     for note in source.quality.iter().take(MAX_QUALITY_CHANGES) {
-        page.note("Quality", &format!("{name}: {}", quality::describe_issue(note)));
+        page.note("Quality", &format!("{name}: {}", data_quality::describe_issue(note)));
     }
     let more =
         source.quality.len().saturating_sub(MAX_QUALITY_CHANGES) as u64 + source.quality_dropped;

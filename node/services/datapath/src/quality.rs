@@ -2,11 +2,11 @@
 //!
 //! A source is compared with the first records that this node received from it since it started.
 
+use data_quality::{QualityChange, QualityMonitor};
 use domain::{EventBatch, IntakeCounts, lock};
 use host::clock::{Clock as _, SystemClock};
 use observability::health::{DataQualityIssue, HealthDetails};
 use observability::{Metrics, Reporter};
-use quality::{QualityChange, QualityMonitor};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -121,7 +121,7 @@ impl SourceQuality {
                 // The logs in pushed requests are interleaved, so their times say nothing.
                 let is_meaningful = log.is_some() || !is_about_time(&issue.change);
                 if issue.until.is_none() && is_meaningful {
-                    let description = quality::describe_issue(&issue);
+                    let description = data_quality::describe_issue(&issue);
                     ongoing.push(DataQualityIssue { source: source.clone(), description });
                 }
             }

@@ -274,7 +274,7 @@ fn quality_changes(source: &SourceReport) -> Markup {
         @if !source.quality.is_empty() {
             h3 { "Data quality changes in " code { (visible(&source.name)) } }
             ul.troubles {
-                @for note in &source.quality { li { (quality::describe_issue(note)) } }
+                @for note in &source.quality { li { (data_quality::describe_issue(note)) } }
                 @if source.quality_dropped > 0 {
                     li.soft {
                         (plural(source.quality_dropped, "more change", "more changes"))

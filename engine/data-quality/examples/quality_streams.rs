@@ -2,12 +2,12 @@
 //! seeded office flows is clean for `CLEAN` records, after which a fraction of the records is
 //! corrupted.
 //!
-//! `cargo run --release -p quality --example quality_streams`
+//! `cargo run --release -p data-quality --example quality_streams`
 
+use data_quality::{QualityIssue, QualityMonitor};
 use domain::entropy::Rng;
 use domain::event::{Body, ConnState, Flow, Origin, Protocol};
 use domain::{Endpoint, Event, EventBatch, Host, IntakeCounts, Text, Timestamp};
-use quality::{QualityIssue, QualityMonitor};
 
 /// Number of records before the corruption: the reference, plus all records that are inspected
 /// without sampling.
