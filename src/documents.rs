@@ -5,12 +5,12 @@ use crate::backend::{Backend, BackendArgs};
 use admin::ClusterClient;
 use anyhow::{Context, Result};
 
+use formatting::{plural, visible};
 use pipeline::adapters::documents::is_valid_name;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use tempfile::TempDir;
-use text::{plural, visible};
 
 impl BackendArgs {
     /// Calls `read` with a state directory that contains the documents under `prefix`.

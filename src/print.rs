@@ -4,9 +4,9 @@
 //! They also escape control characters, because any message may quote a log, a rule or a file name.
 
 use crate::exit;
+use formatting::escape_controls;
 use std::fmt::Arguments;
 use std::io::{ErrorKind, Write as _};
-use text::escape_controls;
 
 /// Like [`std::println`], but does not panic on a closed pipe.
 macro_rules! println {

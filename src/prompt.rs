@@ -121,7 +121,7 @@ pub const fn yes_no(healthy: bool) -> &'static str {
 /// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
 /// success.
 pub fn print(text: &str) -> Result<()> {
-    Ok(platform::process::stdout().write_all(text::escape_controls(text).as_bytes())?)
+    Ok(platform::process::stdout().write_all(formatting::escape_controls(text).as_bytes())?)
 }
 
 /// Like [`print`], for text in the [`style`] of standard output. Its colors remain.
@@ -131,13 +131,13 @@ pub fn print_styled(text: &str) -> Result<()> {
     }
 
     let mut parts = text.split('\x1b');
-    let mut safe = text::escape_controls(parts.next().unwrap_or_default()).into_owned();
+    let mut safe = formatting::escape_controls(parts.next().unwrap_or_default()).into_owned();
     for part in parts {
         let is_parameter = |c: char| c.is_ascii_digit() || c == ';';
         let command = part.strip_prefix('[').map(|rest| rest.trim_start_matches(is_parameter));
         let is_colour = command.is_some_and(|command| command.starts_with('m'));
         safe += if is_colour { "\x1b" } else { "\\u001b" };
-        safe += &text::escape_controls(part);
+        safe += &formatting::escape_controls(part);
     }
     Ok(platform::process::stdout().write_all(safe.as_bytes())?)
 }
@@ -159,6 +159,6 @@ pub fn print_json(value: &Value) -> Result<()> {
 }
 
 pub fn parse_severity(text: &str) -> Result<Severity, String> {
-    let levels = Severity::ALL.map(text::severity_key).join(", ");
+    let levels = Severity::ALL.map(formatting::severity_key).join(", ");
     Severity::parse(text).ok_or_else(|| format!("expected one of {levels}"))
 }

@@ -389,7 +389,7 @@ impl Inner {
         let (applied, (members, digest)) = self.read(|log| {
             let members = log.nodes().members().iter().map(|(id, node)| (*id, member_view(node)));
             // Cannot fail for a log within its limits.
-            let digest = with_digest.then(|| text::hex(&log.digest().unwrap_or_default()));
+            let digest = with_digest.then(|| formatting::hex(&log.digest().unwrap_or_default()));
             (members.collect(), digest)
         });
 

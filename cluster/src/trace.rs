@@ -84,7 +84,7 @@ impl TraceContext {
     }
 
     pub fn trace_id(&self) -> String {
-        text::hex(&self.trace)
+        formatting::hex(&self.trace)
     }
 
     /// Makes `span`, which must not have been entered, a child of this context.
@@ -109,7 +109,7 @@ impl TraceContext {
 
 impl fmt::Display for TraceContext {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let span = text::hex(&self.span);
+        let span = formatting::hex(&self.span);
         let flags = u8::from(self.is_sampled);
         write!(f, "00-{}-{span}-{flags:02x}", self.trace_id())
     }

@@ -9,11 +9,11 @@ use clap::{Args, Subcommand};
 use coordination::control_log::RegionScopes;
 use coordination::control_log::access::{AccessControl, AccessToken, TokenId};
 use domain::Text;
+use formatting::{time, visible};
 use node_config::api::ApiConfig;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use text::{time, visible};
 
 const AFTER_HELP: &str = "\
 Users sign in with a single-use link and then set a password. Programs use API keys. Both work on

@@ -72,7 +72,7 @@ async fn list(args: &Arguments) -> Result<()> {
     }
 
     let line = |(number, entry, _): &admin::NumberedAuditEntry| {
-        format!("{number:>6}  {}  {}\n", text::time(entry.at), admin::changes::line(entry))
+        format!("{number:>6}  {}  {}\n", formatting::time(entry.at), admin::changes::line(entry))
     };
     let requests = admin::changes::outcomes(entries, |(_, entry, _)| entry);
     let text: String = requests.iter().map(line).collect();

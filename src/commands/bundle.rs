@@ -8,12 +8,12 @@ use crate::prompt::{ClusterArgs, Output, emit, emit_field, print_json};
 use admin::{BundleStep, CommitOutcome, Error, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
+use formatting::visible;
 use model_service::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
 use serde_json::json;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use text::visible;
 
 const AFTER_HELP: &str = "\
 `watchfire train` creates a bundle. Each rollout stage is committed to the control log:

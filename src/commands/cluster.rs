@@ -168,7 +168,7 @@ async fn status(common: &ClusterArgs) -> Result<ExitCode> {
         println!("\n{releases}");
         println!("\n{:12} archived records without a second copy", "node");
         for name in statuses.keys() {
-            println!("{name:12} {}", uncopied(name).map_or("-".into(), text::number));
+            println!("{name:12} {}", uncopied(name).map_or("-".into(), formatting::number));
         }
         print_health(statuses.keys(), &health);
     }

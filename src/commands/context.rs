@@ -7,13 +7,13 @@ use clap::{Args, Subcommand};
 use domain::Host;
 use domain::context::{DOCUMENT_PREFIX, Party, to_text};
 use enrichment::{SharedTables, TableSummary, named};
+use formatting::{plural, time, visible};
 use host::paths::state_dir;
 use pipeline::adapters::context::{TableSources, TableStore, document_name, read};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
-use text::{plural, time, visible};
 
 /// The interval at which a follower checks whether a table has changed.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);

@@ -266,7 +266,7 @@ fn write_timeline(timeline: &TimelineFile, report: &RunReport) -> Result<String>
     let path = timeline.path().display();
     let rows = timeline.finish(&report.incidents);
     let rows = rows.with_context(|| format!("cannot write the timeline {path}"))?;
-    Ok(format!("wrote {} to {path}", text::plural(rows, "timeline row", "timeline rows")))
+    Ok(format!("wrote {} to {path}", formatting::plural(rows, "timeline row", "timeline rows")))
 }
 
 /// Serves the API for a state file until a stop signal arrives.
@@ -311,7 +311,7 @@ pub async fn run_with_progress(request: RunRequest, bar: ProgressBar) -> Result<
     let stopped = shutdown_channel();
     let show_progress = |progress: RunHandles| {
         for warning in &progress.warnings {
-            bar.suspend(|| eprintln!("watchfire: {}", text::visible(warning)));
+            bar.suspend(|| eprintln!("watchfire: {}", formatting::visible(warning)));
         }
         if !bar.is_hidden() {
             tokio::spawn(update_progress(progress, bar.clone()));
@@ -425,7 +425,7 @@ fn print_summary(
         // The text summary already includes this warning.
         for source in report.sources.iter().filter(|source| source.has_unanalyzed()) {
             let warning = words::unanalyzed(&source.unrecognised, source.counts.events);
-            eprintln!("watchfire: {}: {warning}", text::visible(&source.name));
+            eprintln!("watchfire: {}: {warning}", formatting::visible(&source.name));
         }
     }
     if let Some(warning) = report.examples.warning() {

@@ -8,11 +8,11 @@ use admin::{ClusterClient, TokenKind};
 use anyhow::{Result, bail};
 use bootstrap::{Command, Identity, Role};
 use clap::{Args, Subcommand};
+use formatting::{time, visible};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use text::{time, visible};
 use uplink::{EdgeStatus, EdgeToken};
 
 const AFTER_HELP: &str = "\

@@ -13,7 +13,7 @@ use domain::{Text, Timestamp};
 use pipeline::findings::parse_finding_id;
 use serde_json::json;
 
-use text::{number, plural, time, visible};
+use formatting::{number, plural, time, visible};
 
 const AFTER_HELP: &str = "\
 An exception suppresses findings by host, account, address or rule. All given conditions must match.

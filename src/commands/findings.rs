@@ -9,6 +9,7 @@ use anyhow::Result;
 use bootstrap::{FindingQuery, ReplicatedFinding, TriageStatus, TriageUpdate};
 use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use domain::{Classification, Severity, Text};
+use formatting::number;
 use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::FindingView;
 use report::evidence::rules_json;
@@ -16,7 +17,6 @@ use report::terminal::{incident_json, incidents};
 use serde_json::json;
 use std::path::PathBuf;
 use std::time::Duration;
-use text::number;
 use tokio::time::timeout;
 
 /// The list of users needs a leader, which a partition can put out of reach.
@@ -273,7 +273,7 @@ async fn list(args: &ListArgs) -> Result<()> {
     let filings = if has_alerts { findings.filings().await? } else { Default::default() };
     for record in &listing.records {
         let signatures = search.signatures(record, filings.get(&record.id));
-        let signatures = signatures.map(|names| format!(": {}", text::visible(&names)));
+        let signatures = signatures.map(|names| format!(": {}", formatting::visible(&names)));
         text += &format!("{}{}\n", output::line(record), signatures.unwrap_or_default());
     }
 

@@ -12,6 +12,7 @@ use ::forecast::windows::{Threshold, WindowRule};
 use ::forecast::{ForecastConfig, Grid, RowPolicy};
 use anyhow::{Context, Result, bail};
 use clap::ValueEnum;
+use formatting::visible;
 use host::{ByteSource, InputLocation};
 use indicatif::ProgressBar;
 use report::forecasting::table::{self, SeriesWindow};
@@ -22,7 +23,6 @@ use report::forecasts::{MAX_SERIES, page};
 use std::fs::File;
 use std::io::{BufReader, BufWriter, Write};
 use std::path::{Path, PathBuf};
-use text::visible;
 
 const AFTER_HELP: &str = "\
 The table needs a header with the columns series, t and value. t is a UTC time or a step number. A

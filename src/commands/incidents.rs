@@ -12,6 +12,7 @@ use clap::builder::{NonEmptyStringValueParser, PossibleValuesParser, TypedValueP
 use clap::{ArgGroup, Args, Subcommand};
 use cluster::transport::{Permission, Resource};
 use domain::{FindingId, Severity, Text};
+use formatting::{plural, time, truncate, visible};
 use incidents::{
     Action, Activity, Annotation, ClosingReason, CommentId, HistoryItem, IncidentId,
     IncidentRecord, Update,
@@ -20,7 +21,6 @@ use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::status_name;
 use report::terminal::with_timeline;
 use serde_json::json;
-use text::{plural, time, truncate, visible};
 
 /// The number of finding IDs that `show` prints as text.
 const MAX_FINDING_IDS: usize = 12;

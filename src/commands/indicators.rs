@@ -6,6 +6,7 @@ use crate::backend::{Backend, BackendArgs};
 use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, print, print_json};
 use anyhow::{Context as _, Result, bail};
 use clap::{Args, Subcommand};
+use formatting::{list, number, time, visible};
 use host::paths::state_dir;
 use indicators::{ImportReport, IndicatorSet, IndicatorSetBuilder};
 use pipeline::adapters::documents::LISTS;
@@ -13,7 +14,6 @@ use pipeline::adapters::indicators::{IndicatorListInfo, IndicatorLists, read};
 use search::{BacktestRequest, BacktestSubject, TimeRange};
 use serde_json::json;
 use std::path::PathBuf;
-use text::{list, number, time, visible};
 
 const AFTER_HELP: &str = "\
 Reads plain text (one indicator per line, with comments), CSV (the column is detected), STIX 2.1

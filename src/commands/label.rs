@@ -12,7 +12,7 @@ use pipeline::findings::parse_finding_id;
 use pipeline::findings::view::classification_name;
 use pipeline::labels::LabelEffect;
 
-use text::{number, time, visible};
+use formatting::{number, time, visible};
 
 const AFTER_HELP: &str = "\
 A false positive label makes the finding's events benign training data for the Bayes detector, and

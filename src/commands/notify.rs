@@ -6,6 +6,7 @@ use crate::prompt::{ClusterArgs, emit, parse_severity};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use domain::{FindingClass, Severity, Text};
+use formatting::visible;
 use host::tls::TlsOptions;
 use kinds::ChannelKind;
 use notify::config::ChannelSpec;
@@ -16,7 +17,6 @@ use serde_json::json;
 use std::ffi::OsString;
 use std::fmt::Write as _;
 use std::path::PathBuf;
-use text::visible;
 
 const AFTER_HELP: &str = "\
 Channels are shared by all nodes, and one node delivers to each channel. Failed deliveries are
@@ -171,8 +171,9 @@ pub async fn run(command: &NotifyCommand) -> Result<()> {
         NotifyCommand::Replay(ReplayArgs { since, channel: ChannelNameArgs { name, common } }) => {
             let since = search::TimeRange::parse(Some(since), None, host::clock::wall())?.from;
             common.open()?.replay_channel(name, since).await?;
-            let text = || format!("replaying the findings since {} to {name}", text::time(since));
-            emit(common.output, &json!({ "name": name, "since": text::time(since) }), text)
+            let text =
+                || format!("replaying the findings since {} to {name}", formatting::time(since));
+            emit(common.output, &json!({ "name": name, "since": formatting::time(since) }), text)
         }
         NotifyCommand::Remove(args) => {
             args.common.open()?.remove_channel(&args.name).await?;

@@ -10,12 +10,12 @@ use crate::prompt::{OutputArgs, emit};
 use anyhow::{Context, Result};
 use archive::Pack;
 use clap::{Args, Subcommand};
+use formatting::visible;
 use index::Index;
 use install::{Installed, Origin};
 use pipeline::adapters::documents::PACKS;
 use serde_json::json;
 use std::path::PathBuf;
-use text::visible;
 use vault::signing::{PublicKey, SigningKey};
 
 const AFTER_HELP: &str = "\

@@ -10,13 +10,13 @@ use crate::parser_files::{self, ParserArgs};
 use crate::prompt::{print, print_json};
 use anyhow::{Error, Result, bail};
 use clap::Subcommand;
+use formatting::{plural, visible};
 use host::paths::state_dir;
 use parsers::{BUILT_IN_PARSERS, Parser, Parsers};
 use pipeline::adapters::parsers::{PARSERS, ParserStore};
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use text::{plural, visible};
 
 const AFTER_HELP: &str = "\
 A parser is one YAML file that recognizes the records of a log and maps them to typed events; see

@@ -6,12 +6,12 @@ use crate::prompt::{ClusterArgs, Output, OutputArgs, emit, emit_field, print_jso
 use admin::{CommitOutcome, Error};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
+use formatting::visible;
 use response::check::ProblemLevel;
 use response_service::message::{self, ReplayMatch};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
-use text::visible;
 
 const AFTER_HELP: &str = "\
 A playbook is a CACAO 2.0 JSON document with the required fields type, spec_version, id, name,

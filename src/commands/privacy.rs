@@ -11,6 +11,7 @@ use coordination::control_log::{PrivacyChange, Rejection};
 use coordination::roles::Role;
 use domain::Text;
 use erasure::{Erasure, Hold, MAX_LEAD_SECS, Subject};
+use formatting::{plural, time, visible};
 use privacy::{ErasureList, PrivacyStatus, RetentionRule};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -18,7 +19,6 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
-use text::{plural, time, visible};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 

@@ -66,7 +66,7 @@ pub async fn run(args: &Arguments) -> Result<ExitCode> {
     }
     emit(args.common.output, &json!({ "pdf": pdf, "csv": csv, "evidence": evidence }), || {
         let line = |section: &report::controls::EvidenceSection| {
-            let rows = text::plural(section.rows.len() as u64, "row", "rows");
+            let rows = formatting::plural(section.rows.len() as u64, "row", "rows");
             format!("{:46} {rows:>11}  {}\n", section.title, section.controls)
         };
         let sections: String = evidence.sections.iter().map(line).collect();

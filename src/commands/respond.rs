@@ -4,6 +4,7 @@ use crate::prompt::{ClusterArgs, emit};
 use admin::CommitOutcome;
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
+use formatting::visible;
 use response_service::message::{
     AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail,
     RunSummary, StartRunRequest, UndoStatus,
@@ -11,7 +12,6 @@ use response_service::message::{
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
-use text::visible;
 
 const AFTER_HELP: &str = "\
 Integrations and guardrails are defined in a file that `setup` distributes to all nodes. No actions
@@ -203,7 +203,8 @@ async fn propose(finding: &str, common: &ClusterArgs) -> Result<()> {
 }
 
 fn format_proposal(proposal: &PlaybookProposal) -> String {
-    let minutes = proposal.minutes.map(|count| text::plural(count as u64, "minute", "minutes"));
+    let minutes =
+        proposal.minutes.map(|count| formatting::plural(count as u64, "minute", "minutes"));
     let duration = minutes.map_or_else(String::new, |minutes| format!(", {minutes}"));
     let mark = if proposal.is_eligible { "" } else { "not applicable: " };
     let name = visible(&proposal.playbook);

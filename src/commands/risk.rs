@@ -5,10 +5,10 @@ use crate::prompt::emit;
 use admin::risk_output::RiskView;
 use anyhow::Result;
 use clap::Args;
+use formatting::{time, visible};
 use incident_service::{MAX_RANKED_ENTITIES, RiskQuery};
 use incidents::risk::EntityRisk;
 use serde_json::json;
-use text::{time, visible};
 
 const AFTER_HELP: &str = "\
 A score runs from 0 to 100, and halves every day after the events of its findings.

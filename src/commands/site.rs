@@ -5,11 +5,11 @@ use crate::prompt::{ClusterArgs, Output, emit, print, print_json};
 use admin::{FailoverRegions, NewSite, SiteStatus, SitesStatus};
 use anyhow::Result;
 use clap::{Args, Subcommand};
+use formatting::{number, visible};
 use ipnet::IpNet;
 use serde_json::json;
 use std::fmt::Write as _;
 use std::process::ExitCode;
-use text::{number, visible};
 
 const AFTER_HELP: &str = "\
 A site is a set of logs that are analyzed together, on one node of their home region. Each region

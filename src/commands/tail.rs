@@ -3,6 +3,7 @@
 use crate::api_client::{api_key, base_url, tls_options};
 use anyhow::{Context, Error, Result, anyhow, bail};
 use clap::Args;
+use formatting::visible;
 use rustls::{ClientConfig, ClientConnection, StreamOwned};
 use serde_json::{Value, json};
 use std::io::{self, Read, Write};
@@ -10,7 +11,6 @@ use std::net::{TcpStream, ToSocketAddrs as _};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use text::visible;
 use tungstenite::client::IntoClientRequest as _;
 use tungstenite::{HandshakeError, Message, WebSocket};
 
@@ -234,11 +234,11 @@ impl Tail<'_> {
                 text("/id"),
                 text("/class"),
                 text("/entity/name"),
-                text::plural(finding["verdicts"].as_u64().unwrap_or(0), "event", "events"),
+                formatting::plural(finding["verdicts"].as_u64().unwrap_or(0), "event", "events"),
             )
         };
 
-        writeln!(io::stdout(), "{}", text::escape_controls(&line))?;
+        writeln!(io::stdout(), "{}", formatting::escape_controls(&line))?;
         self.printed += 1;
         Ok(())
     }

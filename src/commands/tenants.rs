@@ -8,13 +8,13 @@ use clap::{Args, Subcommand};
 use coordination::control_log::limits::MAX_LOGO_BYTES;
 use coordination::control_log::tenants::{Brand, TenantSettings, check_tenant_name, guest_name};
 use domain::Text;
+use formatting::{bytes, number, visible};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tenancy::TenantStatus;
-use text::{bytes, number, visible};
 
 const AFTER_HELP: &str = "\
 A tenant has its own findings, incidents, archive, models, rules, channels, playbooks and users.
@@ -245,7 +245,7 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
     let value = json!({ "user": args.user, "role": role, "tenants": args.tenants });
     emit(args.common.output, &value, || {
         let role = role.map_or("no role".into(), |role| format!("role {role}"));
-        format!("{user} has {role} in {}", text::list(&args.tenants))
+        format!("{user} has {role} in {}", formatting::list(&args.tenants))
     })
 }
 
@@ -264,11 +264,11 @@ fn to_json(name: &str, status: &TenantStatus, period: &str) -> Value {
 }
 
 async fn list(period: Option<&str>, common: &ClusterArgs) -> Result<()> {
-    let today = text::time(admin::now());
+    let today = formatting::time(admin::now());
     let period = period.unwrap_or(&today[.."2026-12".len()]);
     let (all, missing) = common.open()?.tenants().await?;
     if !missing.is_empty() {
-        eprintln!("watchfire: the usage lacks that of {}: unreachable", text::list(&missing));
+        eprintln!("watchfire: the usage lacks that of {}: unreachable", formatting::list(&missing));
     }
 
     let tenants: Vec<Value> =

@@ -62,7 +62,7 @@ pub async fn run(arguments: Arguments) -> Result<()> {
     let TrainedBundle { bundle, events, warnings } =
         train_bundle(&inputs, &options, &arguments.networks.internal(), &tables, settings).await?;
     for warning in &warnings {
-        eprintln!("watchfire: {}", text::visible(warning));
+        eprintln!("watchfire: {}", formatting::visible(warning));
     }
 
     let bytes = bundle.encode()?;

@@ -210,7 +210,7 @@ fn describe(status: &VaultStatus) -> String {
     }
     if status.generation > 0 {
         let at = domain::Timestamp::default().plus_secs(status.generation as f64);
-        text += &format!("; rotated {}", text::time(at));
+        text += &format!("; rotated {}", formatting::time(at));
     }
     text
 }

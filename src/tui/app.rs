@@ -6,10 +6,10 @@ use super::rows::{PAGES, Row, Urgency, headline, rows};
 use super::snapshot::{Approval, Snapshot};
 use super::triage::Change;
 use domain::{FindingId, Incident};
+use formatting::visible;
 use incidents::{ClosingReason, IncidentId, MAX_COMMENT_BYTES};
 use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use std::time::Instant;
-use text::visible;
 
 const PAGE_LINES: isize = 10;
 
@@ -336,7 +336,7 @@ impl App {
 
 /// Returns the lines of an incident's detail view that need no request to the cluster.
 fn heading(incident: &Incident) -> Vec<String> {
-    let time = text::span(incident.first_seen, incident.last_seen);
+    let time = formatting::span(incident.first_seen, incident.last_seen);
     vec![
         format!("{}  {}", incident.id, visible(&incident.title)),
         format!(

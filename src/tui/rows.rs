@@ -5,9 +5,9 @@ use crate::commands::actors::{HEADER, columns, indented_name};
 use crate::commands::incidents::assignee_names;
 use crate::prompt::yes_no;
 use domain::{Incident, Severity, Timestamp};
+use formatting::{plural, severity_key, time, truncate, visible};
 use model_service::rollout::describe_evidence;
 use pipeline::findings::view::status_name;
-use text::{plural, severity_key, time, truncate, visible};
 
 /// The overview limits its incidents, so that the system problems after them stay in view.
 const MAX_QUEUED_INCIDENTS: usize = 12;
@@ -96,7 +96,7 @@ fn approval_row(snapshot: &Snapshot, approval: &Approval) -> Row {
     let secs = |time: &str| time.parse().ok().map(jiff::Timestamp::as_second);
     let left = match secs(&approval.deadline).zip(secs(&snapshot.at)) {
         Some((deadline, now)) if deadline > now => {
-            format!("{} left", text::duration((deadline - now) as f64))
+            format!("{} left", formatting::duration((deadline - now) as f64))
         }
         _ => "due now".into(),
     };
@@ -261,7 +261,7 @@ fn bundles(snapshot: &Snapshot) -> Vec<Row> {
 
 fn audit(snapshot: &Snapshot) -> Vec<Row> {
     let line = |(number, entry, _): &admin::NumberedAuditEntry| {
-        let time = text::time(entry.at);
+        let time = formatting::time(entry.at);
         let line = admin::changes::line(entry);
         Row::new(Urgency::Normal, format!("{number:>6}  {time:20}  {line}"))
     };

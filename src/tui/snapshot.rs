@@ -4,11 +4,11 @@ use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterClient, Error, FindingSource, NodeResults, RegionStatus, Rollouts};
 use bootstrap::NodeStatus;
 use domain::{FindingId, Incident, Text, Timestamp};
+use formatting::time;
 use incidents::{IncidentList, TriageStatus};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use text::time;
 use tokio::task::JoinSet;
 
 /// Maximum number of audit entries shown.

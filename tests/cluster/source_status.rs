@@ -24,7 +24,7 @@ fn start_feed(cluster: &Cluster, hosts: &'static [&'static str]) -> Feed {
     let (weak, port, auth) = (Arc::downgrade(&feed), cluster.port, cluster.auth.clone());
     thread::spawn(move || {
         while let Some((node, hosts)) = weak.upgrade().map(|it| *it.lock().unwrap()) {
-            let time = text::time(host::clock::wall().plus_secs(-120.0));
+            let time = formatting::time(host::clock::wall().plus_secs(-120.0));
             let record = |host: &&str| {
                 json!({
                     "EventTime": time, "Hostname": host, "EventID": 4688, "Channel": "Security",

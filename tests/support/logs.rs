@@ -17,7 +17,7 @@ pub fn log_cleared(host: &str, time: &str) -> Value {
 
 /// Returns an sshd syslog line from `host`, `secs` seconds after [`START`].
 pub fn sshd(secs: i64, host: &str, message: &str) -> String {
-    let time = text::time(domain::Timestamp::from_micros((START + secs) * 1_000_000));
+    let time = formatting::time(domain::Timestamp::from_micros((START + secs) * 1_000_000));
     format!("<38>1 {time} {host} sshd 7 - - {message} port 4000 ssh2\n")
 }
 

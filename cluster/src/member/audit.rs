@@ -17,7 +17,7 @@ impl Inner {
     /// Records a performed or denied change and its outcome. Returns `false` if that failed.
     pub(super) async fn audit(&self, who: &str, change: &str, outcome: &str) -> bool {
         let (action, detail) = split(change);
-        let phrase = text::visible(detail);
+        let phrase = formatting::visible(detail);
         let tenant = self.tenant.as_deref();
         tracing::info!(target: "audit", action, tenant, "audit: {who}: {phrase}: {outcome}");
 

@@ -29,7 +29,8 @@ pub(super) enum PeerKind {
 pub(super) fn classify(log: &ControlLog, caller: &Caller) -> Result<PeerKind, String> {
     let Caller { node: id, identity, .. } = caller;
     let tenant = caller.tenant.as_deref();
-    let unknown = || format!("tenant {} not found", text::visible(tenant.unwrap_or_default()));
+    let unknown =
+        || format!("tenant {} not found", formatting::visible(tenant.unwrap_or_default()));
     let tenant_log = log.of_tenant(tenant).ok_or_else(unknown)?;
     check_certificate(log, caller)?;
 

@@ -2,7 +2,7 @@
 
 use crate::{QualityChange, QualityIssue};
 use domain::Timestamp;
-use text::{duration, number, percent, time, visible};
+use formatting::{duration, number, percent, time, visible};
 
 fn share(part: f64) -> String {
     percent((part * 1e6).round() as u64, 1_000_000)

@@ -77,7 +77,7 @@ pub(crate) fn describe(hit: &RuleHit) -> Option<(TermRank, String)> {
     let mbits: f32 = mbits.parse().ok()?;
     let usual: f32 = usual.parse().ok()?;
 
-    let count = |rate: f32| text::number(two_digits(rate) as u64);
+    let count = |rate: f32| formatting::number(two_digits(rate) as u64);
     // Some logs have no byte counts, and a small bandwidth explains nothing.
     let bandwidth = if mbits >= 1.0 { format!(", {} Mbit/s", count(mbits)) } else { String::new() };
     let usual = if usual >= 1.0 { format!("at most {}", count(usual)) } else { "none".into() };

@@ -3,7 +3,7 @@
 use crate::block::Block;
 use crate::descriptions;
 use crate::encoder::Encoder;
-use text::{share, value};
+use formatting::{share, value};
 
 /// A row together with the encoder that produced its encoded columns.
 #[derive(Clone, Copy, Debug)]

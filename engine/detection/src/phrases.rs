@@ -3,7 +3,7 @@
 use crate::block::Token;
 use crate::schema::Schema;
 use crate::tokens::{parts, values};
-use text::{list, number};
+use formatting::{list, number};
 
 /// Placeholder for a token's last component when the grouped events differ in it.
 const DIFFERENT: Token = Token::MAX;

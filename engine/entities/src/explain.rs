@@ -9,7 +9,7 @@ use detection::explain::{MAX_CONTRIBUTIONS, MAX_RAW_BYTES};
 use domain::{
     Ballot, Contribution, EventBatch, EventClass, Example, Severity, Verdict, VerdictSource,
 };
-use text::number;
+use formatting::number;
 
 /// The highest score of a window. Tails beyond it are extrapolations that rank nothing.
 const MAX_SCORE: f32 = 9.0;

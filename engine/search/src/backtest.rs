@@ -89,8 +89,8 @@ impl Counts {
         let counts = self.by_name.into_iter().map(|(name, Tally { hits, range })| HitCount {
             name,
             hits,
-            first: text::time(range.from),
-            last: text::time(range.to),
+            first: formatting::time(range.from),
+            last: formatting::time(range.to),
         });
         counts.collect()
     }

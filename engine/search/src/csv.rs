@@ -54,7 +54,7 @@ fn value_cell(value: &Value) -> String {
 }
 
 fn text_cell(text: &str) -> String {
-    let cell = text::spreadsheet_cell(text);
+    let cell = formatting::spreadsheet_cell(text);
     if cell.contains([',', '"', '\n', ';']) {
         format!("\"{}\"", cell.replace('"', "\"\""))
     } else {

@@ -82,5 +82,5 @@ pub fn parse_duration(text: &str) -> Option<i64> {
 /// Formats a time as RFC 3339, with as many digits as it has.
 pub fn format_time(time: Timestamp) -> String {
     jiff::Timestamp::from_microsecond(time.micros())
-        .map_or_else(|_| text::time(time), |instant| instant.to_string())
+        .map_or_else(|_| formatting::time(time), |instant| instant.to_string())
 }

@@ -133,7 +133,7 @@ impl TlsOptions {
 
 /// Returns the SHA-256 fingerprint of a certificate in DER.
 pub fn fingerprint(certificate: &[u8]) -> String {
-    text::hex(digest(&SHA256, certificate).as_ref())
+    formatting::hex(digest(&SHA256, certificate).as_ref())
 }
 
 fn parse_certificates(field: &str, pem: &str) -> Result<Vec<CertificateDer<'static>>, String> {

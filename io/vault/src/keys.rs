@@ -68,7 +68,7 @@ pub(crate) fn parse_hex(text: &str) -> Option<KeyBytes> {
 
 /// Returns a line with a new random key.
 pub fn generate_key() -> String {
-    text::hex(&random::<32>()) + "\n"
+    formatting::hex(&random::<32>()) + "\n"
 }
 
 #[expect(clippy::expect_used, reason = "a fallback key would be guessable")]

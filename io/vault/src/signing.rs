@@ -2,10 +2,10 @@
 
 use crate::Error;
 use crate::keys::{parse_hex, parse_keys};
+use formatting::hex;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 use std::fmt;
 use std::str::FromStr;
-use text::hex;
 
 /// Precedes the hash, so that a signature cannot be used for anything else.
 const CONTEXT: &[u8] = b"Watchfire model bundle, BLAKE3\0";

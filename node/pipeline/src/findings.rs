@@ -14,9 +14,9 @@ pub use stored::{StoredReplay, StoredVerdict};
 use detection::incidents::{target_account, target_call, target_host};
 use domain::entity::Entity;
 use domain::{Contribution, Example, Finding, Host, Severity, Text};
+use formatting::visible;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeSet;
-use text::visible;
 
 pub const OCSF_VERSION: &str = "1.8.0";
 

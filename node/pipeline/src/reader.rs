@@ -337,11 +337,11 @@ fn describe_problems(input: &Input, late: u64) -> Vec<String> {
     let mut problems = input.problems.clone();
     problems.extend(input.sorter.as_ref().and_then(|sorter| sorter.problem(late, counts.events)));
     if input.repeats() > 0 {
-        let records = text::plural(input.repeats(), "record", "records");
+        let records = formatting::plural(input.repeats(), "record", "records");
         problems.push(format!("skipped {records} with the ID of an earlier one"));
     }
     if input.outside_period() > 0 {
-        let records = text::plural(input.outside_period(), "record", "records");
+        let records = formatting::plural(input.outside_period(), "record", "records");
         problems.push(format!("skipped {records} outside of --since and --until"));
     }
 

@@ -3,8 +3,8 @@
 use detection::rules::RuleSet;
 use domain::event::Origin;
 use domain::{Body, Event, EventBatch, EventClass, Text, Timestamp};
+use formatting::truncate;
 use std::collections::BTreeMap;
-use text::truncate;
 
 /// Programs that one input distinguishes: a server has some dozens that write to its log.
 const MAX_KINDS: usize = 256;

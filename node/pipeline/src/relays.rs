@@ -52,8 +52,8 @@ impl Relays {
                 "{} of {} requests carry a forwarded address, but are attributed to relays such as \
                  {example}; if these are your proxies or CDN, give their networks the zone \
                  `{PROXY_ZONE}` in a table for `watchfire context add`",
-                text::number(self.relayed),
-                text::number(self.requests)
+                formatting::number(self.relayed),
+                formatting::number(self.requests)
             )
         })
     }

@@ -4,13 +4,13 @@
 
 use super::Arguments;
 use anyhow::{Context, Result, bail, ensure};
+use formatting::number;
 use host::usage;
 use std::io::{BufRead, BufReader};
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
-use text::number;
 
 /// Time that the nodes may take to exit after `up` is killed.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(20);

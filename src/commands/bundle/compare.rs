@@ -11,12 +11,12 @@ use detection::calibration::Budget;
 use detection::incidents::group;
 use detection::rules::RuleSet;
 use domain::{Finding, FindingId, Incident};
+use formatting::{number, visible};
 use serde_json::json;
 use standalone::RunRequest;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use text::{number, visible};
 
 #[derive(Args)]
 pub struct CompareArgs {

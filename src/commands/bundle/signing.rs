@@ -76,7 +76,7 @@ fn signer_json(signer: &Signer) -> serde_json::Value {
 
 fn describe_signers(signers: &[Signer]) -> String {
     let line = |signer: &Signer| {
-        format!("{}  {:9}  {}\n", signer.key, signer.kind(), text::visible(&signer.name))
+        format!("{}  {:9}  {}\n", signer.key, signer.kind(), formatting::visible(&signer.name))
     };
     let policy = if signers.iter().all(|signer| signer.is_node) {
         "no publisher is trusted, so nodes sign unsigned uploads themselves"

@@ -58,7 +58,7 @@ pub async fn run(args: &WaitArgs) -> Result<ExitCode> {
             if args.common.output == Output::Json {
                 print_json(&json!({ "settled": false, "waiting_for": reasons }))?;
             }
-            let timeout = text::duration(args.timeout.as_secs_f64());
+            let timeout = formatting::duration(args.timeout.as_secs_f64());
             eprintln!("watchfire: the cluster has not settled within {timeout}:");
             for reason in reasons {
                 eprintln!("  {}", reason.replace('\n', "\n  "));

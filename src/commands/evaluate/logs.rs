@@ -14,13 +14,13 @@ use detection::calibration::Budget;
 use detection::rules::RuleSet;
 use domain::DetectorKind;
 use entities::IncidentBudget;
+use formatting::{duration, visible};
 use report::RunReport;
 use serde_json::json;
 use standalone::RunRequest;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 use std::sync::Arc;
-use text::{duration, visible};
 
 const AFTER_HELP: &str = "\
 The labels are a CSV file with the columns campaign, actors, targets, first and last, as written by

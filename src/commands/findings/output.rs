@@ -4,11 +4,11 @@ use bootstrap::{ReplicatedFinding, Stamp};
 use domain::Example;
 use domain::evidence::matched_rules;
 use domain::technique;
+use formatting::{number, span, time, truncate, value, visible};
 use pipeline::findings::view::{classification_name, severity_name, status_name, voters};
 use report::evidence::rule_name;
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
-use text::{number, span, time, truncate, value, visible};
 
 const MAX_EXAMPLE_CHARS: usize = 200;
 
@@ -50,7 +50,7 @@ pub fn details(record: &ReplicatedFinding, examples: &[Example]) -> String {
     row("score", value(record.score));
     row("seen", span(record.first_seen, record.last_seen));
 
-    let logs = text::plural(record.verdicts_by_source().count() as u64, "log", "logs");
+    let logs = formatting::plural(record.verdicts_by_source().count() as u64, "log", "logs");
     row("events", format!("{} from {logs}", number(record.verdicts())));
     row("detectors", list(&mut voters(record).iter().map(|voter| (*voter).to_owned())));
     let targets = list(&mut record.targets.iter().map(|target| visible(target)));

@@ -8,13 +8,13 @@ use ::forecast::{Grid, Measure, Outlook, Series};
 use admin::ClusterClient;
 use anyhow::{Context, Result, bail};
 use datapath::forecast_client::{ForecastResponse, from_state_file};
+use formatting::{number, time, visible};
 use report::forecasting::capacity::{UnitCosts, daily_capacity};
 use report::forecasting::{
     OutlookQuery, SeriesForecast, format_compact, header, rows, series_label, table,
 };
 use report::forecasts::{MAX_SERIES, page};
 use std::path::{Path, PathBuf};
-use text::{number, time, visible};
 
 /// Assumed CPU time per event in microseconds, if none was measured. It is several times the 6 to
 /// 12 µs benchmarked for flows read from files, because nodes also forward and replicate events.

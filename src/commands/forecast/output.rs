@@ -1,10 +1,10 @@
 //! Prints forecasts to the terminal.
 
 use anyhow::Result;
+use formatting::{time, visible};
 use report::forecasting::capacity::DailyCapacity;
 use report::forecasting::{SeriesForecast, format_compact, notes};
 use std::io::Write;
-use text::{time, visible};
 
 /// Maximum critical windows printed. The HTML report has all of them.
 const MAX_WINDOWS: usize = 20;

@@ -6,10 +6,10 @@ use admin::learning_output;
 use anyhow::{Result, anyhow};
 use clap::{Args, value_parser};
 use detection::calibration::Budget;
+use formatting::{number, plural};
 use learning::schedule::Schedule;
 use model_service::retraining::month::{self, DayReport, MonthConfig};
 use serde_json::json;
-use text::{number, plural};
 use traffic::month::DAYS;
 
 #[derive(Args)]

@@ -5,11 +5,11 @@ use crate::commands::{parsers::failures, rules::test_files};
 use admin::rules::RuleSource;
 use anyhow::{Error, Result, anyhow, bail, ensure};
 use detection::rules::pack::CASES_SUFFIX;
+use formatting::{plural, visible};
 use parsers::Parser;
 use pipeline::adapters::parsers::ParserStore;
 use response::document::{Command, StepKind};
 use std::collections::BTreeMap;
-use text::{plural, visible};
 
 /// Returns the YAML of the pack's parsers, by name.
 pub fn parsers(pack: &Pack) -> Result<BTreeMap<String, String>> {

@@ -5,10 +5,10 @@
 
 use super::archive::{MAX_BYTES, Manifest, Pack};
 use anyhow::{Context, Result, anyhow, bail, ensure};
+use formatting::visible;
 use serde::{Deserialize, Serialize};
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
-use text::visible;
 
 const FILE: &str = "index.json";
 const FORMAT_VERSION: u32 = 1;

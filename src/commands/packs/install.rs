@@ -12,13 +12,13 @@ use crate::commands::rules::{RuleStore, remove_source};
 use crate::documents::with_documents;
 use admin::{ClusterClient, PublishedPlaybook};
 use anyhow::{Context, Result, bail, ensure};
+use formatting::visible;
 use host::paths::state_dir;
 use pipeline::adapters::documents::{PACKS, RULES};
 use pipeline::adapters::parsers::{PARSERS, ParserStore};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use text::visible;
 use vault::signing::PublicKey;
 
 const FORMAT_VERSION: u32 = 1;

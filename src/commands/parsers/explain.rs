@@ -9,6 +9,7 @@ use anyhow::Result;
 use clap::Args;
 use detection::rules::{EventView, Field, TypedField, WindowValues};
 use domain::{Event, SourceId};
+use formatting::{visible, visible_record};
 use host::ByteSource;
 use parsers::{Decoder, DecoderOptions, explain_mismatch};
 use pipeline::adapters::parsers::PARSERS;
@@ -16,7 +17,6 @@ use serde::Serialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
-use text::{visible, visible_record};
 
 /// The typed fields that are shown in another form, or that only repeat others.
 const IMPLIED: [TypedField; 7] = {
@@ -177,7 +177,7 @@ impl Outcome {
             Some(reason) => format!("rejected: {}", visible(reason)),
             None => format!("read by {}", self.parser.as_deref().unwrap_or_default()),
         };
-        let record = visible_record(&text::truncate(&self.record, 300));
+        let record = visible_record(&formatting::truncate(&self.record, 300));
         let mut text = format!("line {}: {result}\n  {record}\n", self.line);
         for (parser, reason) in &self.mismatches {
             text += &format!("  not recognized by {parser}: {}\n", visible(reason));

@@ -7,13 +7,13 @@ use anyhow::{Error, Result};
 use clap::Args;
 use detection::rules::{EventView, Field, WindowValues};
 use domain::{Event, SourceId};
+use formatting::{plural, visible};
 use parsers::{
     BUILT_IN_PARSERS, Decoder, DecoderOptions, Parser, ParserTest, Parsers, explain_mismatch,
 };
 use serde_json::Value;
 use std::path::PathBuf;
 use std::process::ExitCode;
-use text::{plural, visible};
 
 /// The year of test records whose dates have none.
 const YEAR: i16 = 2026;

@@ -43,7 +43,7 @@ pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
         let write = |line: String| {
             if seen.insert(blake3::hash(line.as_bytes())) {
                 bar.inc(1);
-                writeln!(out, "{}", text::escape_controls(&line))?;
+                writeln!(out, "{}", formatting::escape_controls(&line))?;
             }
             anyhow::Ok(())
         };
@@ -58,7 +58,7 @@ pub async fn run(args: &ExportArgs) -> Result<ExitCode> {
     out.flush()?;
     bar.finish_and_clear();
 
-    let count = text::plural(seen.len() as u64, "record", "records");
+    let count = formatting::plural(seen.len() as u64, "record", "records");
     eprintln!(
         "watchfire: exported {count} of subject {}; they may also name other people",
         subject.id

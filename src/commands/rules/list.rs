@@ -8,10 +8,10 @@ use clap::Args;
 use detection::rules::RuleInfo;
 use domain::Severity;
 use domain::technique::{label, name};
+use formatting::severity_key;
 use pipeline::adapters::documents::RULES;
 use serde_json::{Value, json};
 use std::path::PathBuf;
-use text::severity_key;
 
 const AFTER_HELP: &str = "\
 Examples:

@@ -1,8 +1,8 @@
 //! Aligns the rows of a result in a terminal.
 
+use formatting::visible;
 use search::cell_text;
 use serde_json::Value;
-use text::visible;
 
 /// A longer cell is printed in full, but does not widen its column.
 pub(super) const MAX_WIDTH: usize = 60;

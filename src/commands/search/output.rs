@@ -4,9 +4,9 @@ use super::layout::{Layout, MAX_WIDTH};
 use crate::prompt::{Output, print, print_json};
 use anyhow::Result;
 use clap::ValueEnum;
+use formatting::{number, plural, visible, visible_record};
 use search::{BacktestReport, FoundEvent, Gap, HitCount, Query, SearchResponse, Table};
 use serde_json::{Map, Value, json};
-use text::{number, plural, visible, visible_record};
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {

@@ -8,8 +8,8 @@ use coordination::control_log::{Command, PrivacyChange, RESPONSES_STOPPED_FLAG};
 use coordination::directives;
 use coordination::findings::{TriageStatus, TriageUpdate};
 use domain::{Classification, Text};
+use formatting::{severity_key, time};
 use std::collections::BTreeSet;
-use text::{severity_key, time};
 
 /// Returns the request's name and an imperative phrase, such as `Promote make node eu-2 a voter`.
 /// The name is the entry's `what`, on which scripts filter, so it must not change.

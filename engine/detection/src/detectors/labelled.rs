@@ -16,9 +16,9 @@ use crate::encoder::{ln_from_one, signed_log};
 use crate::observed::ObservedRow;
 use domain::entropy::Rng;
 use domain::{DetectorKind, codec};
+use formatting::{share, value};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use text::{share, value};
 
 mod grow;
 mod random;

@@ -13,9 +13,9 @@ use crate::detector::{
 use crate::observed::ObservedRow;
 use domain::entropy::{Rng, mix64};
 use domain::{DetectorKind, codec};
+use formatting::value;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use text::value;
 
 mod scan;
 use scan::{Neighbour, PointIndex};

@@ -7,8 +7,8 @@ use super::subjects::Subjects;
 use crate::ensemble::raise;
 use domain::entity::Entity;
 use domain::{Finding, FindingClass as Class, FindingId, Severity};
+use formatting::time;
 use std::collections::BTreeMap;
-use text::time;
 
 /// The longest time between an attack on a victim and the victim's own attack, in seconds.
 const MAX_DELAY_SECS: f64 = 86_400.0;

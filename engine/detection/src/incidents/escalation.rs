@@ -12,8 +12,8 @@ use crate::rules::{Chains, EventValue, Step};
 use domain::entity::Entity;
 use domain::terms::TermKind;
 use domain::{Filings, Finding, FindingId, Severity, Text, technique};
+use formatting::{severity_key, time};
 use std::collections::{BTreeMap, BTreeSet};
-use text::{severity_key, time};
 
 /// The most chains that are followed when the last step of one is an earlier step of the next.
 const MAX_LINKED_CHAINS: usize = 8;

@@ -6,9 +6,9 @@ use crate::rules::pack;
 use domain::entity::Entity;
 use domain::terms::{TermKind, Terms};
 use domain::{Filings, Finding, FindingClass, Host, Incident, Severity, Text};
+use formatting::{number, truncate};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use text::{number, truncate};
 
 /// The longest title, in characters. It fits a line of a terminal and the subject of a mail.
 const MAX_TITLE_CHARS: usize = 80;

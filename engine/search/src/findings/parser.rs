@@ -9,12 +9,12 @@ use domain::context::{self, Attribute};
 use domain::event::file_name;
 use domain::terms::TermKind;
 use domain::{FindingClass, Host, Severity, Timestamp};
+use formatting::{truncate, visible};
 use ipnet::IpNet;
 use regex::{Regex, RegexBuilder};
 use std::cmp::Ordering;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
-use text::{truncate, visible};
 
 /// Each word costs one pass over the values of every finding.
 const MAX_WORDS: usize = 32;

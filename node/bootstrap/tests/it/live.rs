@@ -9,6 +9,7 @@ use cluster::replication::TriageUpdate;
 use cluster::transport::Transport;
 use coordination::findings::TriageStatus;
 use domain::{Classification, Timestamp};
+use formatting::time;
 use nodes::{LONG_TIMEOUT, TestCluster, TestNode, send};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -18,7 +19,6 @@ use std::sync::atomic::Ordering::SeqCst;
 use std::sync::atomic::{AtomicBool, AtomicU64};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use store::Store;
-use text::time;
 
 /// Actors that hold unanalyzed events, and their supervisors. Killing one ends the node.
 const CRITICAL_ACTORS: [&str; 6] = [

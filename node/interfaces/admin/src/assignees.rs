@@ -4,8 +4,8 @@ use super::FindingSource;
 use cluster::transport::{Principal, Role};
 use coordination::control_log::access::{AccessControl, TokenKind};
 use domain::{Text, Timestamp};
+use formatting::visible;
 use search::findings::is_name_of;
-use text::visible;
 
 /// The number of names that an error suggests.
 const MAX_SUGGESTIONS: usize = 10;

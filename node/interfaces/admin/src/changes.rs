@@ -72,7 +72,7 @@ pub fn outcomes<T>(mut items: Vec<T>, entry: impl Fn(&T) -> &AuditEntry) -> Vec<
 
 /// Formats an audit entry as one line, for terminals.
 pub fn line(entry: &AuditEntry) -> String {
-    text::visible(&format!("{} {}", entry.actor, describe(entry)))
+    formatting::visible(&format!("{} {}", entry.actor, describe(entry)))
 }
 
 /// Describes an audit entry as a phrase that follows the user's name.
@@ -142,7 +142,7 @@ fn field(fields: &Value, name: &str) -> String {
 fn describe_request(method: &str, path: &str, body: &str, fields: &Value) -> Vec<String> {
     let segments: Vec<&str> = path.strip_prefix("/api/v1/").unwrap_or(path).split('/').collect();
     let findings = |ids: &Value| match ids.as_array() {
-        Some(ids) => text::plural(ids.len() as u64, "finding", "findings"),
+        Some(ids) => formatting::plural(ids.len() as u64, "finding", "findings"),
         None => "several findings".into(),
     };
 

@@ -121,7 +121,7 @@ impl From<&IncidentRecord> for IncidentView {
             noise: to_strings(&incident.noise),
             assignees: to_strings(&incident.assignees),
             tags: incident.annotations.tags.iter().map(ToString::to_string).collect(),
-            detected_severity: incident.annotations.detected_severity.map(text::severity_key),
+            detected_severity: incident.annotations.detected_severity.map(formatting::severity_key),
             closing_reason: incident.closing_reason,
             closed_findings: to_strings(&incident.closed_findings),
             aliases: to_strings(&incident.aliases),

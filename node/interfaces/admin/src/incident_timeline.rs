@@ -4,12 +4,12 @@ use super::findings::EXAMPLES_TIMEOUT;
 use super::{Error, FindingSource, NodeClient};
 use domain::timeline::{Match, MatchKey, Step};
 use domain::{FindingId, Timestamp};
+use formatting::{list, number};
 use incident_service::limits::{MAX_TIMELINE_FINDINGS, TIMELINE_PAGE_BYTES};
 use incidents::IncidentId;
 use report::timeline_file::TimelineFormat;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use text::{list, number};
 use tokio::time::timeout;
 
 /// An export in progress, which holds one page of each node at a time.

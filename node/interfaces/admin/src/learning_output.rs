@@ -1,6 +1,7 @@
 //! Describes retraining in text, for both the terminal and the console.
 
 use detection::tally::UnusualEvent;
+use formatting::{number, plural, time, visible};
 use learning::cycle::{ClassOutcome, Participation};
 use learning::federation::MIN_REGIONS;
 use learning::insight::{ClassInsight, DetectionRate};
@@ -8,7 +9,6 @@ use learning::trial::{TrialDecision, TrialEvidence};
 use model_service::retraining::cluster_state::{CycleRecord, LearningMode};
 use model_service::retraining::message::{LearningStatus, ModelInsights, NewDevices};
 use report::digest;
-use text::{number, plural, time, visible};
 
 /// The most features per line, devices per list and events per device.
 const MAX_LISTED: usize = 4;

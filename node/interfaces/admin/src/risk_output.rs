@@ -1,9 +1,9 @@
 //! The JSON form of a risk score, which the API and the CLI share.
 
+use formatting::severity_key;
 use incidents::risk::{EntityRisk, RiskPart};
 use report::views::TimeView;
 use serde::Serialize;
-use text::severity_key;
 use utoipa::ToSchema;
 
 /// The risk of a host or account.

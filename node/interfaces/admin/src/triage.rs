@@ -7,10 +7,10 @@ use cluster::replication::{
     FindingPage, FindingQuery, FindingRank, ReplicatedFinding, TriageUpdate,
 };
 use domain::{FindingId, Severity, Text};
+use formatting::visible;
 use pipeline::findings::FindingRef;
 use pipeline::findings::view::{classification_name, severity_name, status_name};
 use std::time::Duration;
-use text::visible;
 
 /// The time allowed for a node to scan its findings or write an update.
 const NODE_TIMEOUT: Duration = Duration::from_secs(5);

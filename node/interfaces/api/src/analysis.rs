@@ -99,7 +99,7 @@ impl AnalysisRequest {
             SubmittedRecord::Fields(fields) => {
                 let mut fields = fields.clone();
                 if fields.contains_key("sourceIp") || fields.contains_key("eventType") {
-                    fields.entry("timestamp").or_insert_with(|| text::time(now).into());
+                    fields.entry("timestamp").or_insert_with(|| formatting::time(now).into());
                     if let Some(user) = self.user_id.as_deref() {
                         fields.entry("userId").or_insert_with(|| user.into());
                     }

@@ -16,13 +16,13 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::audit::AuditEntry;
 use coordination::control_log::limits::MAX_AUDIT_ENTRY_BYTES;
 use domain::{Text, lock};
+use formatting::visible;
 use http_server::client::Client;
 use observability::Reporter;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex};
-use text::visible;
 use utoipa::{IntoParams, ToSchema};
 
 /// Selects the audit entries to return.

@@ -7,11 +7,11 @@ use super::problem::Problem;
 use axum::Json;
 use detection::calibration::Budget;
 use detection::dossier::Dossier;
+use formatting::time;
 use pipeline::explanation::{ExplainOptions, ExplainedVerdict, ModelExplanation};
 use report::explanation::describe_change;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use text::time;
 use utoipa::ToSchema;
 
 /// The explanation method.

@@ -147,7 +147,13 @@ pub async fn model_status(
 
     Ok(Json(ModelOverview {
         nodes: by_node(nodes, node),
-        last_training: learning.state.cycles.iter().map(|cycle| cycle.began).max().map(text::time),
+        last_training: learning
+            .state
+            .cycles
+            .iter()
+            .map(|cycle| cycle.began)
+            .max()
+            .map(formatting::time),
         learning,
         drifted: insights.classes.iter().any(|class| class.drifted),
         true_positives: insights.true_positives,

@@ -14,9 +14,9 @@ use coordination::control_log::access::{
 use coordination::control_log::{Command, ControlLog, RegionScopes};
 use coordination::roles::Role;
 use domain::Text;
+use formatting::time;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use text::time;
 use utoipa::ToSchema;
 
 /// A user account.

@@ -7,13 +7,13 @@ use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use coordination::control_log::access::AuthenticatedCaller;
+use formatting::visible;
 use response_service::message::{
     AnswerRequest, PlaybookPlan, PlaybookProposal, ReplayReport, ReplayRequest, ResponseQueue,
     RunDetail, RunSummary, StartRunRequest,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use text::visible;
 use utoipa::{IntoParams, ToSchema};
 
 /// The most characters of a request body recorded in the audit log.

@@ -100,7 +100,9 @@ async fn save_search(
     Path(name): Path<String>,
     Json(Object(search)): Json<Object<SavedSearch>>,
 ) -> Result<StatusCode, Problem> {
-    if name.trim().is_empty() || name.len() > MAX_SEARCH_NAME_BYTES || text::visible(&name) != name
+    if name.trim().is_empty()
+        || name.len() > MAX_SEARCH_NAME_BYTES
+        || formatting::visible(&name) != name
     {
         let limit = MAX_SEARCH_NAME_BYTES;
         return Err(Problem::invalid(format!("a name must have 1 to {limit} bytes of plain text")));

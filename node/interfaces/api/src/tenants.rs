@@ -35,7 +35,7 @@ pub fn brand_routes() -> Router<Arc<ApiState>> {
     let style = async |api: SharedState| {
         // The colour is not used for text, whose contrast would depend on it.
         let rule = |rgb: [u8; 3]| {
-            let colour = text::hex(&rgb);
+            let colour = formatting::hex(&rgb);
             format!("body{{border-top:4px solid #{colour}}}.brand svg{{color:#{colour}}}")
         };
         ([(CONTENT_TYPE, "text/css")], api.brand().colour.map(rule).unwrap_or_default())

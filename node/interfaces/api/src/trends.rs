@@ -8,9 +8,9 @@ use axum::Json;
 use domain::{EventClass, FindingClass, Timestamp};
 use forecast::trend::Trend;
 use forecast::{Forecast, Measure, Subject};
+use formatting::time;
 use report::forecasting::OutlookQuery;
 use serde::{Deserialize, Serialize};
-use text::time;
 use utoipa::ToSchema;
 
 /// A trend is reported only if its p-value is below this.

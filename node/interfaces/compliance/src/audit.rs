@@ -138,7 +138,7 @@ impl rpc::Service for AuditService {
     type Response = AuditReport;
 
     fn audit(AuditRequest { from, to, after }: &AuditRequest) -> Option<String> {
-        let period = text::span(*from, *to);
+        let period = formatting::span(*from, *to);
         (*after == 0).then(|| format!("ExportEvidence export a node's audit evidence for {period}"))
     }
 

@@ -6,11 +6,11 @@ use admin::{Error, FindingSource};
 use datapath::accounting::dated_series;
 use domain::Timestamp;
 use domain::hours::CounterKind;
+use formatting::time;
 use node_health::source_monitor::SourceList;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::ops::Range;
-use text::time;
 
 /// The gaps that are listed per source, longest first.
 const MAX_GAPS: usize = 3;

@@ -12,9 +12,9 @@ pub use audit::AuditService;
 
 use admin::{Error, FindingSource, NodeResults};
 use domain::Timestamp;
+use formatting::time;
 use report::controls::{ControlEvidence, DISCLAIMER, Framework};
 use search::TimeRange;
-use text::time;
 
 const MAX_DAYS: f64 = 400.0;
 const DEFAULT_DAYS: f64 = 30.0;

@@ -84,7 +84,8 @@ pub(crate) struct Table {
 
 impl Table {
     pub fn into_section(self, framework: Framework) -> EvidenceSection {
-        let printable = |row: Vec<String>| row.iter().map(|cell| text::visible(cell)).collect();
+        let printable =
+            |row: Vec<String>| row.iter().map(|cell| formatting::visible(cell)).collect();
         EvidenceSection {
             id: self.topic.id(),
             title: self.topic.title(),

@@ -7,11 +7,11 @@ use coordination::control_log::access::TokenKind;
 use coordination::roles::Role;
 use domain::{Severity, Timestamp};
 use encryption::VaultStatus;
+use formatting::{duration, time};
 use incidents::targets::{Milestone, ResponseTargets};
 use incidents::{IncidentList, IncidentRecord};
 use privacy::PrivacyStatus;
 use std::collections::BTreeMap;
-use text::{duration, time};
 
 pub(crate) fn retention(nodes: &[(String, PrivacyStatus)]) -> Table {
     let mut rules: BTreeMap<_, Vec<&str>> = BTreeMap::new();

@@ -11,10 +11,10 @@ use canvas::{Area, BLUE, Canvas, Colour, Font, GREY, INK, MARGIN, PAGE_HEIGHT, P
 use coordination::control_log::tenants::Brand;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
 use domain::{Severity, Timestamp};
+use formatting::{plural, time};
 use pipeline::findings::view::status_name;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use text::{plural, time};
 
 /// The findings in the table, which fill twenty pages.
 pub const MAX_LISTED_IN_PDF: usize = 1_000;

@@ -5,11 +5,11 @@ use crate::Exporter;
 use coordination::findings::ReplicatedFinding;
 use domain::entity::Entity;
 use domain::{Host, Timestamp, technique};
+use formatting::{hex, time};
 use pipeline::findings::view::{severity_name, status_name};
 use ring::digest::{SHA1_FOR_LEGACY_USE_ONLY, digest};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use text::{hex, time};
 
 /// The namespace of the IDs of observables (STIX 2.1, section 2.9).
 const NAMESPACE: u128 = 0x00ab_edb4_aa42_466c_9c01_fed2_3315_a9b7;
@@ -98,7 +98,7 @@ impl Bundle {
         let first = time(finding.first_seen);
         let last = time(finding.last_seen);
         let rules: Vec<&str> = finding.rules.iter().map(|rule| &**rule).collect();
-        let events = text::plural(finding.verdicts(), "matching event", "matching events");
+        let events = formatting::plural(finding.verdicts(), "matching event", "matching events");
         let rules = if rules.is_empty() { "none".into() } else { rules.join("; ") };
 
         let properties = json!({

@@ -2,12 +2,12 @@
 
 use crate::Exporter;
 use coordination::findings::ReplicatedFinding;
+use formatting::time;
 use notify::change::FindingUpdate;
 use notify::format::OutputFormat;
 use pipeline::findings::view::{
     FindingView, assignee_name, classification_name, severity_name, status_name, voters,
 };
-use text::time;
 
 const CSV_HEADER: &str = "id,severity,status,class,technique,entity,verdicts,first_seen,last_seen,\
                           voters,rules,assignee,classification\n";
@@ -44,7 +44,7 @@ impl Exporter for Csv {
                     .to_owned(),
             ];
             // Writing to memory cannot fail.
-            let _ = table.write_record(row.map(|cell| text::spreadsheet_cell(&cell)));
+            let _ = table.write_record(row.map(|cell| formatting::spreadsheet_cell(&cell)));
         }
         table.into_inner().unwrap_or_default()
     }
@@ -61,7 +61,7 @@ pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
     let mut write = |controls: &str, section: &str, row: usize, field: &str, value: &str| {
         let cells = [evidence.framework.title(), controls, section, &row.to_string(), field, value];
         // Writing to memory cannot fail.
-        let _ = table.write_record(cells.map(text::spreadsheet_cell));
+        let _ = table.write_record(cells.map(formatting::spreadsheet_cell));
     };
 
     let head = [

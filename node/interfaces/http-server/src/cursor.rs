@@ -6,7 +6,7 @@ use serde::de::DeserializeOwned;
 
 /// Encodes a list position as a cursor (hex-encoded JSON).
 pub fn encode_cursor(position: &impl Serialize) -> String {
-    text::hex(&serde_json::to_vec(position).unwrap_or_default())
+    formatting::hex(&serde_json::to_vec(position).unwrap_or_default())
 }
 
 pub fn decode_cursor<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {

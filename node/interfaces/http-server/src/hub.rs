@@ -10,6 +10,7 @@ use super::stream_filter::FindingFacts;
 use admin::coalescer::{COALESCE_WINDOW, CoalescedChange, Coalescer, FindingGroup, GroupKey};
 use cluster::replication::ReplicatedFinding;
 use domain::{FindingClass, FindingId, Severity, Timestamp, lock};
+use formatting::time;
 use pipeline::findings::view::{FindingView, classification_name, severity_name, status_name};
 use serde::Serialize;
 use serde_json::json;
@@ -19,7 +20,6 @@ use std::str::FromStr;
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use text::time;
 use tokio::sync::{Semaphore, watch};
 
 /// The sentinel sequence number that closes all streams at shutdown.

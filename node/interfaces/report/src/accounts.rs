@@ -1,7 +1,7 @@
 //! Descriptions of at-risk accounts: risk factors and recommended actions.
 
 use detection::tally::AccountRisk;
-use text::{list, plural};
+use formatting::{list, plural};
 
 pub fn factors(account: &AccountRisk) -> String {
     let factor = |count: u32, one: &str, many: &str| {

@@ -5,9 +5,9 @@ mod layout;
 
 use domain::entity::Entity;
 use domain::timeline::Step;
+use formatting::{severity_key, time, truncate, visible};
 use layout::{Layout, PlacedStep};
 use maud::{Markup, html};
-use text::{severity_key, time, truncate, visible};
 
 const WIDTH: f64 = 900.0;
 const LABEL_WIDTH: f64 = 215.0;

@@ -1,7 +1,7 @@
 //! Descriptions of new devices, worded so as not to overstate the evidence.
 
 use detection::tally::NewDevice;
-use text::{plural, visible};
+use formatting::{plural, visible};
 
 /// Returns the sentence that introduces a new device's most unusual events.
 pub fn sentence(new: &NewDevice) -> String {

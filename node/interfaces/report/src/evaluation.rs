@@ -6,10 +6,10 @@
 //! escaping, and the Content Security Policy allows only the page's own stylesheet.
 
 use super::document::{head, style_only_policy};
+use formatting::{number, percent, visible};
 use learning::evaluation::metrics::Confusion;
 use learning::evaluation::{Evaluation, ScorerMetrics};
 use maud::{DOCTYPE, Markup, html};
-use text::{number, percent, visible};
 
 const PAGE_STYLE: &str = include_str!("evaluation.css");
 

@@ -2,9 +2,9 @@
 
 use domain::evidence::MatchedRule;
 use domain::{Example, Incident, Severity, technique};
+use formatting::visible;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use text::visible;
 
 /// Returns a rule's title with its technique, such as `SSH brute force (T1110 Brute Force)`.
 pub fn rule_name(rule: &MatchedRule<'_>) -> String {

@@ -9,9 +9,9 @@ use detection::dossier::{Dossier, Verification};
 use domain::evidence::matched_rules;
 use domain::technique;
 use domain::{Ballot, Contribution, EventClass, Example, Finding, VerdictSource, Vote};
+use formatting::{field_label, number, time, value, visible};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use std::fmt::{self, Write as _};
-use text::{field_label, number, time, value, visible};
 
 /// Line width in characters, excluding the indent.
 const WIDTH: usize = 94;

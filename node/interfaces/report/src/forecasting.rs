@@ -17,9 +17,9 @@ use forecast::strength::Strength;
 use forecast::windows::score::WindowScores;
 use forecast::windows::{self, WindowRule};
 use forecast::{Forecast, ForecastConfig, Grid, Measure, Model, Outlook, RowPolicy, Series};
+use formatting::number;
 use std::fmt::Write as _;
 use table::SeriesWindow;
-use text::number;
 
 /// Number of earlier origins, one horizon apart, whose forecasts the HTML page shows.
 const PAST_ORIGINS: usize = 3;

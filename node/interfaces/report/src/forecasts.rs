@@ -6,9 +6,9 @@ use crate::forecasting::capacity::DailyCapacity;
 use crate::forecasting::{SeriesForecast, format_compact, notes, percent};
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Outlook};
+use formatting::{number, time, visible};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use std::fmt::Write as _;
-use text::{number, time, visible};
 
 const PAGE_STYLE: &str = include_str!("forecasts.css");
 

@@ -1,9 +1,9 @@
 //! Renders the run report as a self-contained HTML page that makes no network requests.
 //!
-//! All text from logs is untrusted and passes through [`text::visible`] and maud's escaping. As
-//! defense in depth, a Content Security Policy with a nonce derived from the report's hash blocks
-//! every other script and style; the page therefore uses no `style` attributes. Incident cards,
-//! findings, charts and tables have their own submodules.
+//! All text from logs is untrusted and passes through [`formatting::visible`] and maud's escaping.
+//! As defense in depth, a Content Security Policy with a nonce derived from the report's hash
+//! blocks every other script and style; the page therefore uses no `style` attributes. Incident
+//! cards, findings, charts and tables have their own submodules.
 
 mod charts;
 mod findings;
@@ -14,9 +14,9 @@ mod tables;
 use super::document::head;
 use super::forecasts;
 use super::model::{RunReport, RunState};
+use formatting::{duration, number, percent, span, time, visible};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use std::io::BufWriter;
-use text::{duration, number, percent, span, time, visible};
 
 /// Maximum number of findings shown with a full explanation, including the most severe finding of
 /// each incident. Each takes about 10 kB, and more would not be read.
@@ -150,7 +150,7 @@ fn lede(report: &RunReport) -> String {
     }
     out.push_str(&format!(
         "Read {} in {}, on {}.",
-        text::plural(report.sources.len() as u64, "source", "sources"),
+        formatting::plural(report.sources.len() as u64, "source", "sources"),
         duration(report.elapsed_secs),
         time(report.started)
     ));

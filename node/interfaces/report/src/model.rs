@@ -351,7 +351,7 @@ impl RunReport {
 
     /// Returns a one-sentence summary of the run.
     pub fn headline(&self) -> String {
-        use text::{list, number, plural};
+        use formatting::{list, number, plural};
         let events = plural(self.verdicts.total, "event", "events");
         if self.verdicts.total == 0 {
             return "No events to analyze".to_owned();

@@ -10,12 +10,12 @@ use crate::views::TimeView;
 use coordination::findings::ReplicatedFinding;
 use domain::terms::TermKind;
 use domain::{Classification, Filings, FindingId, Severity, Timestamp};
+use formatting::severity_key;
 use incidents::targets::{Milestone, ResponseTargets};
 use incidents::{IncidentList, IncidentRecord};
 use serde::Serialize;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use text::severity_key;
 use utoipa::ToSchema;
 
 /// The longest period: a quarter.
@@ -151,7 +151,7 @@ fn count_periods(
 ) -> Vec<PeriodCounts> {
     let length = f64::from(days) * DAY_SECS;
     let period = |ago: u16| {
-        let from = text::time(to.plus_secs(-length * f64::from(ago)));
+        let from = formatting::time(to.plus_secs(-length * f64::from(ago)));
         PeriodCounts { from, ..PeriodCounts::default() }
     };
     let mut periods: Vec<PeriodCounts> = (1..=count).map(period).collect();

@@ -15,6 +15,7 @@ use crate::{RunReport, digest};
 use detection::tally::{AccountRisk, NewDevice, RiskLevel};
 use domain::verdict::Absence;
 use domain::{EventClass, Timestamp};
+use formatting::{number, percent, plural, span, time, visible};
 use incidents::show_run;
 pub use incidents::{
     MAX_DETAILED_INCIDENTS, incident_json, incidents, with_timeline, with_timeline_json,
@@ -23,7 +24,6 @@ use lines::TextPage;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use text::{number, percent, plural, span, time, visible};
 
 /// Maximum high-risk accounts listed. The rest are counted.
 const MAX_ACCOUNTS: usize = 3;
@@ -75,7 +75,7 @@ fn overview(report: &RunReport) -> String {
     parts.push(plural(report.sources.len() as u64, "source", "sources"));
     parts.push(format!(
         "read in {} ({} events/s)",
-        text::duration(report.elapsed_secs),
+        formatting::duration(report.elapsed_secs),
         number(report.events_per_second.max(0.0).round() as u64)
     ));
     parts.join(" · ")
@@ -197,7 +197,7 @@ fn missing_detectors(page: &mut TextPage, report: &RunReport) {
         let upto = if same { "" } else { "up to " };
         let names: Vec<String> =
             voters.iter().map(|voter| voter.detector.name().to_owned()).collect();
-        let names = text::list(&names);
+        let names = formatting::list(&names);
         let count = plural(max, "event", "events");
         page.note(
             "Models",
@@ -295,8 +295,8 @@ fn drifts(page: &mut TextPage, report: &RunReport) {
         &format!(
             "since {} the scores of {} events differ from training (--report has the details); if \
              the change is permanent, retrain with `watchfire train`",
-            text::time(first),
-            text::list(&classes)
+            formatting::time(first),
+            formatting::list(&classes)
         ),
     );
 }

@@ -4,10 +4,10 @@
 
 use domain::Timestamp;
 use domain::timeline::{MODEL_ALERT, Match};
+use formatting::{escape_controls, severity_key, spreadsheet_cell};
 use serde::{Deserialize, Serializer as _};
 use std::io::{self, Write};
 use std::path::Path;
-use text::{escape_controls, severity_key, spreadsheet_cell};
 use utoipa::ToSchema;
 
 const COLUMNS: [&str; 15] = [
@@ -128,6 +128,6 @@ fn single_line_cell(text: &str) -> String {
 fn format_time(time: Timestamp) -> String {
     match jiff::Timestamp::from_microsecond(time.micros()) {
         Ok(instant) => format!("{instant:.6}"),
-        Err(_) => text::time(time),
+        Err(_) => formatting::time(time),
     }
 }

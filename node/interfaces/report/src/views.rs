@@ -2,9 +2,9 @@
 
 use domain::evidence::{MatchedRule, matched_rules};
 use domain::{Example, Incident, Severity, Timestamp};
+use formatting::time;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use text::time;
 use utoipa::ToSchema;
 
 /// A point in time.

@@ -2,7 +2,7 @@
 
 use detection::drift::{DriftKind, DriftStatus};
 use domain::verdict::{Absence, Abstention};
-use text::{list, number, plural, time, visible};
+use formatting::{list, number, plural, time, visible};
 
 /// Returns the display text for a key of [`crate::model::OverloadReport::shed`]. The keys appear in
 /// JSON output, so they cannot be reworded.

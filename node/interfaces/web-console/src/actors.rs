@@ -9,11 +9,11 @@ use super::widgets::{coarse_duration, error_panel, freshness, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
 use actor_admin::message::{ActorView, NodeActors};
 use flow_control::tree::LifecycleStatus;
+use formatting::{list, number, plural, visible};
 use inspect::{inspect, unavailable};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::time::Duration;
-use text::{list, number, plural, visible};
 
 /// The mailbox depth at which an actor counts as busy. A shard admits eight batches at a time.
 const BUSY_MAILBOX_DEPTH: u64 = 500;

@@ -10,13 +10,13 @@ use actor_admin::message::{HealthView, NodeActors};
 use admin::{ClusterSurvey, NodeResults, RegionStatus};
 use domain::{Severity, Timestamp};
 use flow_control::tree::LifecycleStatus;
+use formatting::{list, number, plural, visible};
 use incidents::targets::ResponseTargets;
 use incidents::{IncidentList, IncidentRecord};
 use maud::{Markup, html};
 use response_service::message::RunDetail;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use text::{list, number, plural, visible};
 
 /// The number of incidents in the queue. A link leads to the rest.
 const MAX_INCIDENTS: usize = 25;

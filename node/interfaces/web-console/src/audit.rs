@@ -5,8 +5,8 @@ use super::{Console, PageContent, PageRequest, changes};
 use audit_log::adapters::log_file::{AuditLine, verify_chain};
 use coordination::control_log::audit::{AuditEntry, ChainHash};
 use domain::Timestamp;
+use formatting::{number, visible};
 use maud::{Markup, html};
-use text::{number, visible};
 
 const PAGE_SIZE: usize = 100;
 

@@ -10,8 +10,8 @@ use experiment_runner::{
     ExperimentInfo, ExperimentRequest, ExperimentRun, MINUTES, RunProgress, SEEDS, SeedReport,
     World,
 };
+use formatting::{number, plural, visible};
 use maud::{Markup, html};
-use text::{number, plural, visible};
 
 /// The run in progress, with the seed if it is a replay.
 type ActiveRun = Option<(u32, Option<u64>)>;

@@ -8,9 +8,9 @@ use super::{Console, PageContent, PageRequest};
 use admin::{ClusterSurvey, Error, MemberSummary, MovePlan, RegionStatus};
 use coordination::directives::RegionDirective;
 use coordination::roles::Resource;
+use formatting::{list, number, plural, visible};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
-use text::{list, number, plural, visible};
 
 /// A link whose last heartbeat is older than this is shown as down. Nodes send heartbeats twice a
 /// second.

@@ -2,8 +2,8 @@
 
 use super::Console;
 use super::widgets::{icon, time_tag};
+use formatting::{number, visible};
 use maud::{Markup, html};
-use text::{number, visible};
 
 const COLUMNS: [&str; 5] =
     ["Edge node", "State", "Last seen", "Queued findings", "Rules and models"];

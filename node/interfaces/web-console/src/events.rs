@@ -17,12 +17,12 @@ use axum::http::{HeaderMap, Uri};
 use axum::response::{IntoResponse as _, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::Resource;
+use formatting::visible;
 use maud::{Markup, html};
 use search::{DEFAULT_EVENTS, SearchRequest, SearchResponse};
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::sync::Arc;
-use text::visible;
 
 const MAX_RESPONSE_BYTES: usize = 128 << 20;
 const MAX_INCIDENTS: usize = 10;
@@ -279,7 +279,7 @@ pub async fn save_rule(
     let form = Form(fields);
     let field = |name| form.get(name).unwrap_or_default();
     let title = field("title").trim();
-    let level = domain::Severity::parse(field("level")).map_or("medium", text::severity_key);
+    let level = domain::Severity::parse(field("level")).map_or("medium", formatting::severity_key);
     let yaml = search::Query::parse(field("q")).and_then(|query| query.to_rule(title, level));
 
     let rule = json!({ "yaml": yaml.map_err(Problem::invalid)?, "enabled": false });

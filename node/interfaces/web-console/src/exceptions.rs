@@ -9,9 +9,9 @@ use coordination::roles::Resource;
 use detection::exceptions::{propose, suppresses};
 use domain::exception::{Exception, MODELS};
 use domain::{FindingId, Text, Timestamp};
+use formatting::{number, plural, visible};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
-use text::{number, plural, visible};
 
 /// The number of findings that the preview scans, followed by the number that it lists.
 const MAX_SCANNED: usize = 10_000;

@@ -7,10 +7,10 @@ use cluster::replication::ReplicatedFinding;
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::exception::Exception;
 use domain::{Classification, FindingId};
+use formatting::plural;
 use pipeline::findings::view::status_name;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use text::plural;
 
 /// The exceptions that one action may add. More call for a broader one, such as for a network.
 const MAX_NEW_EXCEPTIONS: usize = 50;

@@ -12,13 +12,13 @@ use cluster::replication::ReplicatedFinding;
 use coordination::roles::Resource;
 use domain::terms::TermKind;
 use domain::{Classification, FindingId, Severity, Text, Timestamp, technique};
+use formatting::{list, number, plural, severity_key, span, visible};
 use maud::{Markup, html};
 use pipeline::findings::view::{severity_name, voters};
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashSet};
 use std::sync::Arc;
 use std::time::Duration;
-use text::{list, number, plural, severity_key, span, visible};
 
 /// More rows than a user reads, but few enough to resend whenever one changes.
 const PAGE_SIZE: usize = 100;

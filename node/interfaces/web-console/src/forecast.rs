@@ -6,10 +6,10 @@ use super::{Console, PageContent, PageRequest};
 use domain::Timestamp;
 use forecast::windows::WindowRule;
 use forecast::{ForecastConfig, Measure, Outlook};
+use formatting::{list, visible};
 use maud::{Markup, html};
 use report::forecasting::{SETTLE_DELAY, SeriesForecast, notes, series_label, skill_note};
 use std::mem::discriminant;
-use text::{list, visible};
 
 /// Chart sizes. The large chart shows a week of history and the full forecast.
 const LARGE_CHART: ChartSize = ChartSize { past: 168, next: 72, height: 170.0 };

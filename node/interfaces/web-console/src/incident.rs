@@ -17,6 +17,7 @@ use super::widgets::{badge, error_panel, incident_url, time_tag};
 use super::{Console, PageContent, PageRequest, responses};
 use cluster::replication::ReplicatedFinding;
 use domain::{Example, FindingId, Timestamp};
+use formatting::{duration, list, plural, visible};
 use futures_util::future::join_all;
 use incidents::targets::ResponseTargets;
 use incidents::{ClosingReason, IncidentRecord, TriageStatus};
@@ -24,7 +25,6 @@ use loading::{Examples, Loaded};
 use maud::{Markup, html};
 use std::collections::{BTreeSet, HashSet};
 use std::time::Duration;
-use text::{duration, list, plural, visible};
 use tokio::time::timeout;
 
 /// The number of an incident's findings whose examples are loaded.
@@ -374,7 +374,7 @@ pub fn overdue_mark(
 ) -> Option<Markup> {
     let missed = targets.missed(incident, now)?;
     Some(html! {
-        b.bad.overdue title={ "Due at " (text::time(missed.due_at)) } {
+        b.bad.overdue title={ "Due at " (formatting::time(missed.due_at)) } {
             "Overdue: " (missed.milestone.name())
         }
     })

@@ -10,11 +10,11 @@ use cluster::replication::ReplicatedFinding;
 use coordination::control_log::access::AuthenticatedCaller;
 use domain::entity::hash_bytes;
 use domain::{Classification, FindingId, Severity};
+use formatting::{plural, severity_key, visible};
 use incidents::{Activity, ClosingReason, CommentId, Error, IncidentId, IncidentRecord};
 use pipeline::findings::view::status_name;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use text::{plural, severity_key, visible};
 
 /// The incidents that one form can change: a page of the list.
 const MAX_SELECTED: usize = 50;

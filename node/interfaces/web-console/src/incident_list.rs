@@ -8,12 +8,12 @@ use super::widgets::{error_panel, icon, url_encode};
 use super::{Console, PageContent, PageRequest};
 use admin::query::Query;
 use domain::Severity;
+use formatting::{number, plural, severity_key};
 use incidents::IncidentRecord;
 use incidents::targets::ResponseTargets;
 use maud::{Markup, html};
 use std::cmp::{Ordering, Reverse};
 use std::sync::Arc;
-use text::{number, plural, severity_key};
 
 /// The views, as (query value, label, the heading for one incident).
 const VIEWS: [(&str, &str, &str); 6] = [

@@ -15,8 +15,8 @@ use axum::response::{Html, IntoResponse, Redirect, Response};
 use coordination::control_log::access::AuthenticatedCaller;
 use coordination::control_log::tenants::GUEST_SUFFIX;
 use coordination::roles::Role;
+use formatting::number;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-use text::number;
 
 const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
 

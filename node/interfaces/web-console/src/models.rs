@@ -9,11 +9,11 @@ use coordination::rollout::PairedCounts;
 use coordination::rollout::limits::{
     MAX_EXTRA_MISSING_RATE, MAX_SLOWDOWN, MIN_TOLERATED_ALARM_RATE, SLOW_MICROS,
 };
+use formatting::{number, plural, truncate, visible};
 use maud::{Markup, html};
 use model_service::rollout::describe_evidence;
 use model_service::rollout::message::{BundleView, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
-use text::{number, plural, truncate, visible};
 
 /// The rollout stages in order, as (name, title).
 const STAGES: [(&str, &str); 4] = [

@@ -5,11 +5,11 @@ use super::{Console, PageContent, PageRequest};
 use admin::Error;
 use coordination::roles::Resource;
 use domain::Severity;
+use formatting::{plural, visible};
 use maud::{Markup, html};
 use notify::message::{ChannelView, DeliveryLogEntry, DeliveryOutcome};
 use pipeline::findings::view::severity_name;
 use std::collections::BTreeMap;
-use text::{plural, visible};
 
 const MAX_DELIVERIES: usize = 50;
 

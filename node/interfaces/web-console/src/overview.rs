@@ -12,11 +12,11 @@ use actor_admin::message::NodeActors;
 use admin::{ClusterSurvey, RegionsStatus};
 use domain::Timestamp;
 use forecast::{Measure, Outlook};
+use formatting::{number, plural, visible};
 use maud::{Markup, html};
 use report::summary::describe_open;
 use std::collections::BTreeMap;
 use std::time::Duration;
-use text::{number, plural, visible};
 
 const MAX_CHANGES: usize = 6;
 

@@ -3,10 +3,10 @@
 use super::widgets::{error_panel, url_encode};
 use super::{Console, PageContent, PageRequest};
 use coordination::control_log::PARSERS_DOCUMENT;
+use formatting::{plural, visible};
 use maud::{Markup, html};
 use parsers::{BUILT_IN_PARSERS, Parser, Parsers};
 use pipeline::adapters::parsers::ParserStore;
-use text::{plural, visible};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let store = match added_parsers(api).await {

@@ -4,10 +4,10 @@ use super::widgets::{empty_state, error_panel, freshness, reason_field, url_enco
 use super::{Console, PageContent, PageRequest};
 use admin::Rollouts;
 use coordination::roles::Resource;
+use formatting::{plural, visible};
 use maud::{Markup, html};
 use model_service::rollout::message::PlaybookView;
 use response_service::message::{OutlineStep, PlaybookOutline};
-use text::{plural, visible};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     if let Some((cluster, name)) = api.findings().cluster().zip(request.query.get("name")) {

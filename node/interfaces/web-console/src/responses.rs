@@ -9,13 +9,13 @@ use super::widgets::{
 use super::{Console, PageContent, PageRequest};
 use coordination::roles::{Permission, Resource, Role};
 use domain::Timestamp;
+use formatting::{plural, visible};
 use futures_util::future::join_all;
 use maud::{Markup, html};
 use response_service::message::{
     AnswerKind, PlaybookProposal, RunDetail, RunEffectSummary, RunQuestion, RunSummary,
 };
 use std::time::Duration;
-use text::{plural, visible};
 
 /// The number of runs shown with their steps: waiting ones first, then running and finished ones.
 const MAX_DETAILED_RUNS: usize = 20;

@@ -13,11 +13,11 @@ use super::{Console, PageContent, PageRequest};
 use admin::label_of;
 use admin::rules::{BUILT_IN, Rule, RuleCatalog, revision};
 use domain::{Classification, Severity, technique};
+use formatting::{number, percent, plural, severity_key, visible};
 use maud::{Markup, html};
 use serde_json::json;
 use std::cmp::Reverse;
 use std::collections::{BTreeSet, HashMap};
-use text::{number, percent, plural, severity_key, visible};
 
 const PAGE_ROWS: usize = 50;
 

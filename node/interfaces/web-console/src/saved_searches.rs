@@ -5,10 +5,10 @@ use super::widgets::events::{search_fields, url};
 use super::widgets::{error_panel, url_encode};
 use super::{Console, PageRequest};
 use coordination::roles::Resource;
+use formatting::visible;
 use maud::{Markup, html};
 use search::SearchRequest;
 use serde_json::{Value, json};
-use text::visible;
 
 const UNAVAILABLE: &str = "the saved searches are unavailable on this node";
 

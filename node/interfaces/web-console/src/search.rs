@@ -9,8 +9,8 @@ use super::{Console, PageContent, PageRequest};
 use actor_admin::message::NodeActors;
 use admin::query::Query;
 use coordination::directives::RegionDirective;
+use formatting::{plural, visible};
 use maud::{Markup, html};
-use text::{plural, visible};
 
 /// The result limit per kind, followed by the overall limit. The individual pages list the rest.
 const MAX_PER_KIND: usize = 6;

@@ -4,9 +4,9 @@ use super::widgets::{bar, error_panel, freshness};
 use super::{Console, PageContent, PageRequest};
 use admin::{IDENTITY_SITE, SiteStatus, SitesStatus};
 use coordination::roles::Resource;
+use formatting::{list, number, plural, visible};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use text::{list, number, plural, visible};
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     let cached = api.sites().await;

@@ -6,11 +6,11 @@ use super::widgets::{
 };
 use super::{Console, PageContent, PageRequest};
 use coordination::roles::Resource;
+use formatting::{list, number, percent, plural, visible};
 use maud::{Markup, html};
 use node_health::source_monitor::{SourceList, SourceState, SourceStatus};
 use serde_json::Value;
 use std::time::Duration;
-use text::{list, number, percent, plural, visible};
 
 const PAGE_ROWS: usize = 100;
 

@@ -5,9 +5,9 @@ use super::attention::triage_state;
 use super::widgets::{error_panel, incident_url, severity_tag, time_tag};
 use super::{Console, PageContent, PageRequest};
 use domain::Timestamp;
+use formatting::{plural, visible};
 use maud::{Markup, html};
 use report::summary::{Overview, Summary, SummaryInputs};
-use text::{plural, visible};
 
 /// The selectable periods in days, followed by the default.
 const PERIODS: [(u16, &str); 3] = [(1, "Day"), (7, "Week"), (30, "Month")];

@@ -6,9 +6,9 @@ use super::layout::{bare_response, brand};
 use super::widgets::url_encode;
 use axum::http::header::{HOST, HeaderMap, ORIGIN};
 use axum::response::Response;
+use formatting::visible;
 use maud::html;
 use serde_json::{Value, json};
-use text::visible;
 
 /// Returns the name of the selected user, or else the name that was typed.
 fn name(form: &Form) -> &str {

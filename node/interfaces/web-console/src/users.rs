@@ -8,9 +8,9 @@ use coordination::control_log::ControlLog;
 use coordination::control_log::access::{AccessToken, TokenId, TokenKind, User};
 use coordination::roles::{Resource, Role};
 use domain::{Text, Timestamp};
+use formatting::{plural, visible};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use text::{plural, visible};
 
 /// The inputs of the page's panels.
 struct UsersView<'a> {

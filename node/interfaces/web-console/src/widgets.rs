@@ -20,11 +20,11 @@ pub mod tenants;
 pub use indicators::{freshness, not_allowed, slow_freshness};
 
 use domain::{Classification, Incident, Severity, Text, Timestamp};
+use formatting::{duration, number, severity_key, time, visible};
 use jiff::Timestamp as Instant;
 use maud::{Markup, html};
 use std::collections::BTreeSet;
 use std::time::Duration;
-use text::{duration, number, severity_key, time, visible};
 
 /// The staleness threshold for data that is polled every second. Nodes may take two seconds to
 /// respond.

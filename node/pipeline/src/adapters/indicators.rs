@@ -3,13 +3,13 @@
 //! A stored list is JSON Lines: a header, then one indicator per line.
 
 use domain::Timestamp;
+use formatting::visible;
 use host::{Clock as _, InputLocation, SystemClock, walk};
 use indicators::{ImportReport, Indicator, IndicatorSetBuilder, SkippedEntries};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Read as _, Write as _};
 use std::path::{Path, PathBuf};
-use text::visible;
 use unpacking::{Source, Unpacked};
 
 const DIR: &str = "indicators";
@@ -213,7 +213,7 @@ impl IndicatorLists {
         let account = read(&source, &mut |indicator| indicators.push(indicator))?;
         if indicators.is_empty() {
             let lines =
-                account.skipped_lines(text::number).map(|line| format!("; skipped: {line}"));
+                account.skipped_lines(formatting::number).map(|line| format!("; skipped: {line}"));
             return Err(Error::Empty(source, visible(&lines.collect::<String>())));
         }
 

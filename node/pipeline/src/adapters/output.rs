@@ -89,7 +89,7 @@ impl FindingsOutput {
             }
             None => {
                 let mut out = io::stdout().lock();
-                out.write_all(text::escape_controls(lines).as_bytes())?;
+                out.write_all(formatting::escape_controls(lines).as_bytes())?;
                 out.flush()
             }
         }

@@ -2,8 +2,8 @@
 
 use coordination::findings::{ReplicatedFinding, TextSample, TriageState, TriageStatus};
 use domain::{Classification, DetectorKind, FindingId, Severity, Text};
+use formatting::time;
 use serde::Serialize;
-use text::time;
 use utoipa::ToSchema;
 
 /// A finding.

@@ -234,7 +234,7 @@ impl Archive {
         for ((member, result), copies) in members.iter().zip(results).zip(copies) {
             let (segments, gaps) = result.unwrap_or_else(|mut reason| {
                 if copies > 0 {
-                    let copies = text::plural(copies, "segment", "segments");
+                    let copies = formatting::plural(copies, "segment", "segments");
                     reason +=
                         &format!("; copies of {copies} were searched, but not its newest records");
                 }

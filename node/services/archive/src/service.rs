@@ -234,7 +234,7 @@ async fn document<E: ToString>(
 
 fn export_audit_entry(range: TimeRange) -> String {
     let is_open = |time| time == TimeRange::ALL.from || time == TimeRange::ALL.to;
-    let describe = |time| if is_open(time) { "any time".into() } else { text::time(time) };
+    let describe = |time| if is_open(time) { "any time".into() } else { formatting::time(time) };
     let from = describe(range.from);
     let to = describe(range.to);
     format!("ExportArchive export the records from {from} to {to}")

@@ -6,6 +6,7 @@ use actors::mailbox::Inbox;
 use actors::ports::Clock;
 use actors::service::Service;
 use domain::{Timestamp, lock};
+use formatting::{severity_key, time, visible};
 use incident_service::IncidentService;
 use incidents::IncidentRecord;
 use incidents::targets::{Deadline, Milestone, ResponseTargets};
@@ -16,7 +17,6 @@ use serde::Serialize;
 use serde_json::json;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use text::{severity_key, time, visible};
 
 const INTERVAL: Duration = Duration::from_secs(5);
 

@@ -4,9 +4,9 @@ use domain::{Severity, Timestamp};
 use forecast::skill::Skill;
 use forecast::windows::{self, CriticalWindow, WindowRule};
 use forecast::{Forecast, Measure, Outlook};
+use formatting::{number, time};
 use notify::alerts::{Alert, AlertKind};
 use serde_json::json;
-use text::{number, time};
 
 /// The least probability of a window that is acted on. The console also lists the others.
 const MIN_PROBABILITY: f64 = 0.5;

@@ -15,6 +15,7 @@ pub use tally::{RejectReason, Tally};
 use crate::quality::SourceQuality;
 use activity::{Activity, SentFile};
 use domain::lock;
+use formatting::{list, number, plural, visible};
 use host::clock::{Clock, SystemClock};
 use observability::health::{DependencyKind, HealthDetails};
 use observability::{Metrics, Reporter};
@@ -25,7 +26,6 @@ use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use text::{list, number, plural, visible};
 
 /// The time a warning persists after the last rejection.
 const WARNING_TIME: Duration = Duration::from_secs(3_600);

@@ -89,7 +89,8 @@ impl RunningState {
             },
             failure_rate: breaker.map_or(0.0, |breaker| breaker.failure_rate),
             response_time: breaker.map_or(0.0, |breaker| breaker.mean_response.as_secs_f64() * 1e3),
-            last_failure: age.map(|age| text::time(clock.wall().plus_secs(-age.as_secs_f64()))),
+            last_failure: age
+                .map(|age| formatting::time(clock.wall().plus_secs(-age.as_secs_f64()))),
         }
     }
 }

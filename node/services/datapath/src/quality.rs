@@ -4,13 +4,13 @@
 
 use data_quality::{QualityChange, QualityMonitor};
 use domain::{EventBatch, IntakeCounts, lock};
+use formatting::visible;
 use host::clock::{Clock as _, SystemClock};
 use observability::health::{DataQualityIssue, HealthDetails};
 use observability::{Metrics, Reporter};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use text::visible;
 
 /// The sources that are checked at once. A further one waits until another is idle,
 /// because replacing active ones would let none complete its baseline.

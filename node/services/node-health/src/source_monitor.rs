@@ -18,6 +18,7 @@ use cluster::topology::ClusterView;
 use cluster::transport::{Caller, Permission, Principal, Resource, Transport};
 use datapath::accounting::{ActivityReport, IngestStats, LogType};
 use domain::{Timestamp, lock};
+use formatting::time;
 use futures_util::future::join_all;
 use host::files;
 use host::sealed::{self, Content};
@@ -31,7 +32,6 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use table::{Reports, SourceTable};
-use text::time;
 
 const LEASE: &str = "sources";
 

@@ -2,9 +2,9 @@
 
 use super::change::FindingUpdate;
 use super::parties::{Parties, activity_name, join_sample, numeric_severity};
+use formatting::visible;
 use pipeline::findings::view::status_name;
 use std::net::IpAddr;
-use text::visible;
 
 pub fn line(change: &FindingUpdate) -> String {
     let record = &change.record;

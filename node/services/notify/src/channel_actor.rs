@@ -10,10 +10,10 @@ use super::progress::ChannelProgress;
 use super::protocol::ChannelDriver;
 use actors::behavior::{Behavior, Context, Handled};
 use domain::lock;
+use formatting::time;
 use serde::Serialize;
 use std::sync::Arc;
 use std::time::Duration;
-use text::time;
 
 /// The published status of a [`ChannelActor`].
 #[derive(Clone, Serialize)]

@@ -30,11 +30,11 @@ use cluster::trace::{self, TraceContext};
 use domain::entropy::mix64;
 use domain::mutants::{Mutant, is_live};
 use domain::{FindingId, Timestamp};
+use formatting::{time, visible};
 use host::entropy::random;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
-use text::{time, visible};
 use tokio::task::JoinHandle;
 use tracing::{Instrument as _, info_span};
 

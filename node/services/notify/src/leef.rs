@@ -2,8 +2,8 @@
 
 use super::change::FindingUpdate;
 use super::parties::{Parties, activity_name, join_sample, numeric_severity};
+use formatting::visible;
 use pipeline::findings::view::status_name;
-use text::visible;
 
 /// Candidate field delimiters. Tab never occurs in an escaped value, but it is the last resort
 /// because relays that escape it would merge all fields.

@@ -9,8 +9,8 @@ use detection::incidents::{Escalations, Extent, group_with};
 use domain::Filings;
 use domain::entity::hash_bytes;
 use domain::{Finding, FindingId, Incident, Severity, Text};
+use formatting::{number, span, visible};
 use std::collections::{BTreeMap, BTreeSet};
-use text::{number, span, visible};
 
 /// The time after which people are reminded of an ongoing incident.
 const REMINDER_INTERVAL_MS: i64 = 24 * 3_600 * 1_000;

@@ -2,9 +2,9 @@
 
 use crate::alerts::{Alert, AlertKind};
 use domain::{Severity, Timestamp};
+use formatting::{duration, severity_key, time};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use text::{duration, severity_key, time};
 
 /// The reason why a source is no longer silent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

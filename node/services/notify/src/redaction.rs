@@ -4,8 +4,8 @@ use super::channel::Channel;
 use super::protocol::{Payload, SendOutcome};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use formatting::{truncate, visible};
 use std::cmp::Reverse;
-use text::{truncate, visible};
 
 /// Characters of an error text that are shown: enough for the JSON error of any known service.
 const MAX_CHARS: usize = 400;

@@ -115,7 +115,7 @@ fn finding_json(finding: &ReplicatedFinding) -> Value {
         "entity": finding.entity.to_string(),
         "activity": finding.name(),
         "technique": finding.technique,
-        "severity": text::severity_key(finding.effective_severity()),
+        "severity": formatting::severity_key(finding.effective_severity()),
         "first_seen": format_time(finding.first_seen),
         "last_seen": format_time(finding.last_seen),
         "events": finding.verdicts(),
@@ -160,7 +160,7 @@ fn filing_json(id: FindingId, filing: &Filing) -> Value {
 
 fn profile_json(EntityState { kind, key, bytes, .. }: EntityState) -> Value {
     let table = StateKind::from_u8(kind).map(|kind| format!("{kind:?}"));
-    let counters = text::hex(&bytes);
+    let counters = formatting::hex(&bytes);
     let entry = StateEntry { site: Default::default(), kind, key, owner: 0, bytes };
     let account =
         if kind == StateKind::Account as u8 { entry.account_profile().ok() } else { None };

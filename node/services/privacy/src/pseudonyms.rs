@@ -6,9 +6,9 @@
 use cluster::replication::ReplicatedFinding;
 use domain::entity::Entity;
 use domain::{FindingId, Severity};
+use formatting::time;
 use incidents::IncidentRecord;
 use serde::Serialize;
-use text::time;
 use utoipa::ToSchema;
 
 pub const PAGE_SIZE: usize = 100;

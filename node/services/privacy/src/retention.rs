@@ -73,7 +73,7 @@ impl RetentionConfig {
 fn rule(data: &str, days: Option<u32>, since: &str, limit: &str, erasable: bool) -> RetentionRule {
     let kept = match days {
         Some(days) => {
-            format!("{} after {since}; {limit}", text::plural(days.into(), "day", "days"))
+            format!("{} after {since}; {limit}", formatting::plural(days.into(), "day", "days"))
         }
         None => limit.to_owned(),
     };

@@ -8,9 +8,9 @@ use actors::losses::Loss;
 use cluster::replication::ReplicatedFinding;
 use coordination::findings::TriageStatus;
 use domain::FindingId;
+use formatting::time;
 use std::sync::Arc;
 use std::time::Duration;
-use text::time;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{sleep, timeout};
 

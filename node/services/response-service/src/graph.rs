@@ -2,11 +2,11 @@
 //! and its successor.
 
 use super::message::{RunGraphNode, RunStep};
+use formatting::time;
 use response::actions::redact_urls;
 use response::document::{Playbook, Step, StepKind};
 use response::run::{Run, StepStatus, StepView};
 use std::collections::BTreeSet;
-use text::time;
 
 /// Maximum number of steps drawn. This fills a few screens and bounds the recursion depth.
 const MAX_STEPS: usize = 200;

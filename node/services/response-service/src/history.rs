@@ -4,9 +4,9 @@
 use super::message::{AnswerRequest, RunDecision, RunEffectSummary, RunUndo, UndoStatus};
 use super::stored::StoredRun;
 use domain::Timestamp;
+use formatting::{time, truncate};
 use response::actions::redact_urls;
 use response::run::{ActionStatus, IssuedAction, RunOutcome, StepStatus};
-use text::{time, truncate};
 
 /// These limits keep the answers to a small part of a run's 16 KiB.
 const MAX_DECISIONS: usize = 20;

@@ -3,11 +3,11 @@
 use super::ResponseService;
 use super::message::{AnswerKind, AnswerRequest, RunQuestion};
 use super::stored::StoredRun;
+use formatting::time;
 use response::action_request::ActionRequest;
 use response::actions::{ActuatorTask, Progress, tasks};
 use response::document::Command;
 use response::run::{self, Question, UserAnswer};
-use text::time;
 
 /// Returns the instructions of a manual command, or the type of any other command.
 pub fn command_text(command: &Command) -> &str {

@@ -6,11 +6,11 @@ use super::message::{PlaybookPlan, ReplayMatch, ReplayReport, ReplayRequest, Sta
 use super::start::{NOT_CONFIGURED, find_active};
 use cluster::replication::ReplicatedFinding;
 use domain::Classification;
+use formatting::time;
 use response::document::Playbook;
 use response::selection::Candidate;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use text::time;
 
 const DEFAULT_DAYS: u32 = 30;
 

@@ -7,10 +7,10 @@ use super::{RETRY_DELAY, ResponseService, questions};
 use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use domain::Text;
+use formatting::time;
 use response::actions::redact_urls;
 use response::run::{self, Question, RunInput, RunOutcome, UserAnswer};
 use std::sync::Arc;
-use text::time;
 use tokio::time::sleep;
 
 const MAX_ATTEMPTS: usize = 10;

@@ -4,10 +4,10 @@ use detection::rules::{
     Diagnosis, EventView, ItemResult, RuleDiagnoser, WindowValues, field_names,
 };
 use domain::{Event, RuleHit};
+use formatting::time;
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt::Display;
-use text::time;
 use utoipa::ToSchema;
 
 /// Maximum matching records shown. The rest are counted.

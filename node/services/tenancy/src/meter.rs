@@ -75,7 +75,7 @@ impl UsageMeter {
         let before = std::mem::replace(&mut state.counted, total);
 
         if total != before {
-            let date = text::time(now).chars().take_while(|c| *c != 'T').collect();
+            let date = formatting::time(now).chars().take_while(|c| *c != 'T').collect();
             *state.days.entry(date).or_default() += DailyUsage {
                 records: total.records - before.records,
                 searches: total.searches - before.searches,

@@ -110,7 +110,7 @@ impl Uplink {
 impl Reporter for Uplink {
     fn warnings(&self) -> Vec<String> {
         let UplinkStatus { queued, offline, outdated } = lock(&self.status).clone();
-        let queued = text::plural(queued, "finding waits", "findings wait");
+        let queued = formatting::plural(queued, "finding waits", "findings wait");
         let offline =
             offline.map(|reason| format!("cannot report to the cluster; {queued}: {reason}"));
         let outdated =

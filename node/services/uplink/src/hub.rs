@@ -104,7 +104,7 @@ impl EdgeHub {
     /// Updates the edge node's flag in the background, because reports do not need a quorum.
     fn record_health(&self, edge: &str, health: EdgeHealth, at: Timestamp) {
         let clip = |text: &str, limit| {
-            let text = text::visible(text);
+            let text = formatting::visible(text);
             text[..text.floor_char_boundary(limit)].to_owned()
         };
         let warning = health.warning.as_deref().map(|warning| clip(warning, MAX_WARNING_BYTES));
@@ -213,7 +213,7 @@ fn store_evidence(
 impl Reporter for EdgeHub {
     fn warnings(&self) -> Vec<String> {
         let warning = |edge: EdgeStatus| {
-            let name = text::visible(&edge.name);
+            let name = formatting::visible(&edge.name);
             if edge.state == "offline" {
                 let since = edge.last_seen?;
                 return Some(format!(

@@ -62,7 +62,7 @@ fn edge_status(name: &str, flag: Option<&str>, now: Timestamp) -> EdgeStatus {
     EdgeStatus {
         name: name.to_owned(),
         state,
-        last_seen: seen_at.map(text::time),
+        last_seen: seen_at.map(formatting::time),
         seen_at,
         health: last.map(|report| report.health),
     }

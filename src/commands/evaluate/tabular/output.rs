@@ -2,10 +2,10 @@
 
 use detection::detectors::bayes::posterior::{ClassProbability, UNKNOWN};
 use detection::ensemble::REPEAT_LIMIT;
+use formatting::visible;
 use learning::evaluation::metrics::Confusion;
 use learning::evaluation::{Evaluation, Faithfulness, TableLayout};
 use std::fmt::Write as _;
-use text::visible;
 
 /// Maximum number of labels listed. The most frequent come first.
 const MAX_LABELS: usize = 12;

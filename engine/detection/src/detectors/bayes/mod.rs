@@ -23,11 +23,11 @@ use crate::observed::ObservedRow;
 use crate::schema::Schema;
 use density::Density;
 use domain::{DetectorKind, codec};
+use formatting::{one_in, share};
 use mixture::{Mixture, MixtureStatistics};
 use ndarray::ArrayView1;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use text::{one_in, share};
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Bayes,

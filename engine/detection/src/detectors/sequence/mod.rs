@@ -28,11 +28,11 @@ use crate::schema::Schema;
 use crate::tokens;
 use domain::entropy::Rng;
 use domain::{DetectorKind, codec};
+use formatting::{one_in, share};
 use gradient::Steps;
 use lstm::{Cell, LANES, Weights};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
-use text::{one_in, share};
 use train::Segment;
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {

@@ -36,11 +36,11 @@ use crate::phrases::describe_events;
 use crate::schema::HABIT_DAYS;
 use columns::{ColumnKind, UserColumns};
 use domain::{DetectorKind, codec};
+use formatting::{number, value};
 use profile::{Profile, ValueCounts};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use text::{number, value};
 
 pub const ENTRY: CatalogueEntry = CatalogueEntry {
     kind: DetectorKind::Users,

@@ -43,7 +43,7 @@ fn new_values(event: &Event, window: &WindowValues) -> Vec<Fact> {
             field: attribute.field(),
             is_new_to_site: window.get(attribute.field()) > 1.0,
             time: event.time,
-            text: text::truncate(&value.to_string(), MAX_FACT_CHARS).into(),
+            text: formatting::truncate(&value.to_string(), MAX_FACT_CHARS).into(),
         })
         .collect()
 }

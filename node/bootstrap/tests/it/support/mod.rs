@@ -26,7 +26,7 @@ fn contribution(feature: &str, share: f32, observed: f32, base: [f32; 3]) -> Con
     Contribution {
         feature: feature.into(),
         share,
-        observed: text::value(observed).into(),
+        observed: formatting::value(observed).into(),
         value: Some(observed),
         baseline: Some(base),
         frequency: None,

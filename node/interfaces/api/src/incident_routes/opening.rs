@@ -11,10 +11,10 @@ use admin::PinnedEventView;
 use axum::Json;
 use axum::http::StatusCode;
 use coordination::roles::Permission;
+use formatting::{plural, time, truncate};
 use incidents::{Action, Annotation, MAX_COMMENT_BYTES, TriageStatus, Update};
 use search::{FoundEvent, Search, SearchRequest, TimeRange};
 use serde::Deserialize;
-use text::{plural, time, truncate};
 use utoipa::ToSchema;
 
 const PINNED_EVENTS: usize = 10;

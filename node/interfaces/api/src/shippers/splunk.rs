@@ -198,7 +198,7 @@ pub async fn collect_raw(
     mut upload: Upload,
 ) -> HecResult {
     if let Some(host) = query.host.as_deref().filter(|host| !host.is_empty()) {
-        let host = text::truncate(host, 255);
+        let host = formatting::truncate(host, 255);
         let wrap = move |body: &[u8]| hec::with_host(body, &host).map_err(too_many_records);
         upload.convert(move |body| Ok((wrap(body)?, ()))).await?;
     }

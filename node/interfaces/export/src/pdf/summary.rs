@@ -5,9 +5,9 @@ use super::evidence::wrap;
 use super::pages::{Pages, TABLE_CHARS, WIDTH};
 use super::{colour, format_minute};
 use coordination::control_log::tenants::Brand;
+use formatting::{number, plural, visible};
 use pipeline::findings::view::status_name;
 use report::summary::{Overview, Summary, Table};
-use text::{number, plural, visible};
 
 const TITLE: &str = "Watchfire security report";
 

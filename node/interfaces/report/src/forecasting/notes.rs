@@ -6,7 +6,7 @@ use forecast::series::RowStats;
 use forecast::shift::Shift;
 use forecast::skill::Skill;
 use forecast::strength::{Strength, WEAK};
-use text::{number, time};
+use formatting::{number, time};
 
 /// Maximum number of level shifts to report. The most recent ones are shown.
 const MAX_SHIFTS: usize = 3;

@@ -3,9 +3,9 @@
 use super::coordinate;
 use crate::model::{Histogram, RunReport, Scorer, TimelineBucket};
 use domain::Severity;
+use formatting::{duration, number, severity_key, time};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
-use text::{duration, number, severity_key, time};
 
 /// Maximum number of timeline bars; thinner bars would be indistinguishable. Buckets are merged to
 /// fit.

@@ -10,11 +10,11 @@ use domain::findings::Indicators;
 use domain::{
     Ballot, Contribution, Example, Finding, FindingId, RuleHit, Severity, Verdict, VerdictSource,
 };
-use maud::{Markup, html};
-use std::collections::BTreeSet;
-use text::{
+use formatting::{
     number, percent, plural, severity_key, span, time, truncate, value, visible, visible_record,
 };
+use maud::{Markup, html};
+use std::collections::BTreeSet;
 
 /// Maximum characters shown of a raw record.
 const MAX_RAW_CHARS: usize = 2_000;
@@ -321,7 +321,7 @@ fn rules(hits: &[RuleHit]) -> Markup {
                             td {
                                 @for (name, value) in &hit.fields {
                                     span.pair {
-                                        (visible(text::field_label(name))) " = "
+                                        (visible(formatting::field_label(name))) " = "
                                         code { (visible(&truncate(value, 120))) }
                                     }
                                     " "

@@ -6,10 +6,10 @@ use crate::timeline::{self, TimelineStep};
 use detection::features::first_seen::facts::FirstSeen;
 use detection::incidents::target_call;
 use domain::{Finding, FindingId, Incident, Severity, Text};
+use formatting::{duration, number, plural, severity_key, time, visible};
 use maud::{Markup, html};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use text::{duration, number, plural, severity_key, time, visible};
 
 /// The first-seen facts that are listed per scope.
 const MAX_FACTS: usize = 30;

@@ -3,8 +3,8 @@
 
 use super::coordinate;
 use domain::Contribution;
+use formatting::value;
 use maud::{Markup, html};
-use text::value;
 
 /// Plot width, in SVG units and pixels.
 const WIDTH: f32 = 180.0;

@@ -6,8 +6,10 @@ use crate::accounts::{advice, factors};
 use crate::digest;
 use crate::model::{RunReport, SourceReport};
 use crate::words::{absence, drift, shed_reason};
+use formatting::{
+    bytes, duration, number, percent, plural, time, truncate, visible, visible_record,
+};
 use maud::{Markup, html};
-use text::{bytes, duration, number, percent, plural, time, truncate, visible, visible_record};
 
 /// Maximum rows in the entity tables, enough to show the top offenders.
 const MAX_ENTITIES: usize = 15;

@@ -2,10 +2,10 @@
 
 use super::{DAY_SECS, SummaryInputs, Table};
 use domain::{Classification, Severity, Timestamp};
+use formatting::{number, plural, visible};
 use incidents::{IncidentList, IncidentRecord};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use text::{number, plural, visible};
 
 /// The numbers of incidents and entities listed, chosen to fit on two printed pages.
 const MAX_INCIDENTS: usize = 12;

@@ -1,7 +1,7 @@
 //! The manager's report as tables of text, which the console and the PDF share.
 
 use super::{PeriodCounts, SourceCoverage, Summary};
-use text::{duration, number, percent, visible};
+use formatting::{duration, number, percent, visible};
 
 /// The countries that are listed, and likewise the sources with a problem.
 const MAX_ROWS: usize = 15;
@@ -51,7 +51,7 @@ fn coverage(sources: &SourceCoverage) -> Vec<Vec<String>> {
 impl Summary {
     /// Returns the period as a sentence.
     pub fn period(&self) -> String {
-        let days = text::plural(self.days.len() as u64, "day", "days");
+        let days = formatting::plural(self.days.len() as u64, "day", "days");
         format!("The {days} from {} UTC.", minute(&self.total.from))
     }
 

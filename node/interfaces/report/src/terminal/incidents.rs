@@ -8,9 +8,9 @@ use crate::timeline::{TimelineStep, steps};
 use detection::features::first_seen::facts::FirstSeen;
 use domain::evidence::matched_rules;
 use domain::{Example, Incident, Severity};
+use formatting::{number, plural, span, visible};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
-use text::{number, plural, span, visible};
 
 /// Maximum finding IDs listed per incident, for use with `explain` or `label`.
 const MAX_FINDING_IDS: usize = 5;
@@ -85,11 +85,12 @@ fn show_incident(page: &mut TextPage, incident: &Incident) {
     if others > 0 {
         attackers.push(plural(others, "other", "others"));
     }
-    page.field("entities", &text::list(&attackers));
+    page.field("entities", &formatting::list(&attackers));
 
     let length = incident.last_seen.since(incident.first_seen);
     let when = span(incident.first_seen, incident.last_seen);
-    let when = if length >= 1.0 { format!("{when} ({})", text::duration(length)) } else { when };
+    let when =
+        if length >= 1.0 { format!("{when} ({})", formatting::duration(length)) } else { when };
     page.field("time", &when);
 
     let mut details = vec![
@@ -125,7 +126,7 @@ fn show_timeline(page: &mut TextPage, examples: &[Example]) {
         let summary: String = visible(step.summary).chars().take(MAX_STEP_CHARS).collect();
         let rule = step.rule.map_or(String::new(), |rule| format!("{}: ", visible(rule)));
         let name = if index == 0 { "timeline" } else { "" };
-        page.field(name, &format!("{} {rule}{summary}", text::time(step.time)));
+        page.field(name, &format!("{} {rule}{summary}", formatting::time(step.time)));
     }
 
     let mut rules = matched_rules(examples);

@@ -7,11 +7,11 @@ use actor_admin::message::ActorView;
 use coordination::roles::Resource;
 use flow_control::supervision::Strategy;
 use flow_control::tree::LifecycleStatus;
+use formatting::{number, plural, truncate, visible};
 use maud::{Markup, html};
 use pipeline::supervision_tree::{is_restartable, is_stoppable, supervisor_policy};
 use serde_json::Value;
 use std::time::Duration;
-use text::{number, plural, truncate, visible};
 
 /// The number of state fields shown, followed by the number of failures.
 const MAX_FIELDS: usize = 40;

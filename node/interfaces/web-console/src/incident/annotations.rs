@@ -3,10 +3,10 @@
 use super::loading::Loaded;
 use super::triage::form;
 use super::{Case, panel};
+use formatting::{number, severity_key, time, visible, visible_record};
 use incidents::targets::ResponseTargets;
 use incidents::{Activity, HistoryItem};
 use maud::{Markup, html};
-use text::{number, severity_key, time, visible, visible_record};
 
 /// Renders the forms that change the tags and the severity.
 pub(super) fn forms(case: &Case<'_>) -> Markup {

@@ -12,12 +12,12 @@ use detection::features::first_seen::facts::FirstSeen;
 use domain::context::Attribute;
 use domain::technique;
 use domain::terms::TermKind;
+use formatting::{duration, list, number, plural, time, truncate, visible};
 use incidents::{IncidentId, IncidentRecord};
 use maud::{Markup, html};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::net::IpAddr;
-use text::{duration, list, number, plural, time, truncate, visible};
 
 /// The names of one kind that are shown. Twice as many are behind a disclosure.
 const MAX_NAMES: usize = 8;

@@ -8,10 +8,10 @@ use detection::incidents::subjects::normalize;
 use domain::Host;
 use domain::entity::Entity;
 use domain::timeline::Step;
+use formatting::list;
 use maud::{Markup, html};
 use report::attack_picture::attack_picture;
 use std::collections::BTreeSet;
-use text::list;
 
 /// The hosts and accounts in a prepared search, from the most severe findings.
 const MAX_SEARCHED: usize = 8;

@@ -10,11 +10,13 @@ use coordination::roles::{Permission, Resource};
 use domain::evidence::matched_rules;
 use domain::terms::TermKind;
 use domain::{Example, FindingClass, Severity, Timestamp, technique};
+use formatting::{
+    duration, list, number, plural, severity_key, time, truncate, visible, visible_record,
+};
 use maud::{Markup, html};
 use pipeline::explanation::ExplainedVerdict;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
-use text::{duration, list, number, plural, severity_key, time, truncate, visible, visible_record};
 
 const MAX_TIMELINE_STEPS: usize = 24;
 const MAX_RAW_RECORDS: usize = 6;

@@ -8,12 +8,12 @@ use crate::{Console, PageRequest};
 use admin::DEFAULT_EXCEPTION_DAYS;
 use coordination::roles::{Permission, Resource};
 use domain::Text;
+use formatting::{list, number, plural, visible};
 use incidents::{
     Activity, ClosingReason, CommentId, HistoryItem, IncidentId, MAX_COMMENT_BYTES, TriageStatus,
 };
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use text::{list, number, plural, visible};
 
 /// The number of proposed exceptions that are listed.
 const MAX_LISTED_EXCEPTIONS: usize = 8;

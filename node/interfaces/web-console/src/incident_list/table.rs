@@ -9,9 +9,9 @@ use crate::widgets::{
 use crate::{Console, PageRequest};
 use admin::query::quote;
 use coordination::roles::Resource;
+use formatting::{number, plural, visible};
 use incidents::{ClosingReason, IncidentRecord};
 use maud::{Markup, html};
-use text::{number, plural, visible};
 
 const PAGE_SIZE: usize = 50;
 

@@ -8,8 +8,8 @@ use admin::query::quote;
 use admin::rules::{MAX_TEXT_BYTES, Rule, RuleCatalog, RuleTest};
 use coordination::roles::Resource;
 use domain::technique;
+use formatting::{number, visible};
 use maud::{Markup, html};
-use text::{number, visible};
 
 /// A submitted editor form, whose text is shown again with the test result or the error.
 pub struct Submission<'f> {

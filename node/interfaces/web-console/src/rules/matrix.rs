@@ -5,9 +5,9 @@ use crate::widgets::{icon, url_encode};
 use crate::{Console, PageContent};
 use admin::rules::{RuleCatalog, TacticCoverage, TechniqueCoverage};
 use domain::technique;
+use formatting::{plural, visible};
 use maud::{Markup, html};
 use std::collections::BTreeSet;
-use text::{plural, visible};
 
 /// The number of missing log sources that a cell names.
 const MAX_NEEDED_SHOWN: usize = 2;

@@ -2,8 +2,8 @@
 
 use crate::widgets::{icon, yes_no};
 use admin::rules::{Mismatch, Rule, RuleTest, describe_actual};
+use formatting::{plural, visible};
 use maud::{Markup, html};
-use text::{plural, visible};
 
 pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
     let RuleTest { summary, closest, malformed, counted } = test;

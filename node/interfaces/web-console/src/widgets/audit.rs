@@ -1,8 +1,8 @@
 //! The heading of the audit page.
 
 use crate::widgets::icon;
+use formatting::{number, plural};
 use maud::{Markup, html};
-use text::{number, plural};
 
 pub fn head(
     filter: &str,

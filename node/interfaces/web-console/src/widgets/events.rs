@@ -12,10 +12,10 @@ pub use form::form;
 use crate::widgets::{empty_state, icon, plot, url_encode};
 use domain::Timestamp;
 use domain::entity::Entity;
+use formatting::{number, plural, truncate, visible, visible_record};
 use maud::{Markup, html};
 use search::{BacktestReport, Gap, HitCount, SearchRequest, SearchResponse, Table, quote};
 use std::net::IpAddr;
-use text::{number, plural, truncate, visible, visible_record};
 
 /// The time before and after a finding that "events around this" shows, in seconds.
 const MARGIN_SECS: f64 = 900.0;

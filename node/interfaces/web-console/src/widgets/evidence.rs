@@ -5,10 +5,10 @@ use detection::counterfactual::{FeatureChange, FeatureValue};
 use detection::descriptions::describe_column;
 use detection::window_fields::{WINDOW_FIELDS, WINDOW_PREFIX};
 use domain::{Ballot, Contribution, Example, RuleHit, Vote};
+use formatting::{number, truncate, value, visible};
 use maud::{Markup, html};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
 use report::words::{absence, abstention};
-use text::{number, truncate, value, visible};
 
 /// Features beyond this many hardly affect a score.
 const MAX_FEATURES: usize = 8;
@@ -120,7 +120,8 @@ pub fn rule_link(title: &str, is_linked: bool) -> Markup {
 fn describe_field<'a>(field: &'a str, value: &str) -> (&'a str, String) {
     let name = field.strip_prefix(WINDOW_PREFIX);
     let window = WINDOW_FIELDS.iter().find(|(known, _)| Some(*known) == name);
-    let label = window.map_or_else(|| text::field_label(field), |(_, description)| *description);
+    let label =
+        window.map_or_else(|| formatting::field_label(field), |(_, description)| *description);
     match value.parse::<f64>() {
         Ok(count) if label.starts_with("distinct ") && count.fract() != 0.0 => {
             (label, format!("about {count:.0}"))

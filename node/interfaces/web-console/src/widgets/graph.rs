@@ -1,8 +1,8 @@
 //! Renders a playbook run as a graph, with one row per step and edges between steps.
 
+use formatting::visible;
 use maud::{Markup, html};
 use response_service::message::RunGraphNode;
-use text::visible;
 
 /// The row height in pixels, which must match the stylesheet, followed by the lane width.
 const ROW_HEIGHT: usize = 32;

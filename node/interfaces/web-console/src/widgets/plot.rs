@@ -4,9 +4,9 @@ use crate::widgets::short_time;
 use domain::Timestamp;
 use forecast::windows::CriticalWindow;
 use forecast::{Forecast, Measure, Outlook};
+use formatting::number;
 use maud::{Markup, html};
 use report::forecasting::series_label;
-use text::number;
 
 /// The width of the view box. The chart is stretched to fit its container.
 const WIDTH: f64 = 720.0;
@@ -186,14 +186,14 @@ pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> Str
     let max = counts.iter().map(|(_, count)| *count).max().unwrap_or(0);
     let scale = Scale::new(steps as usize, max as f64, 110.0);
     let width = WIDTH / steps as f64;
-    let at = |secs: i64| text::time(Timestamp::from_micros(secs * 1_000_000));
+    let at = |secs: i64| formatting::time(Timestamp::from_micros(secs * 1_000_000));
 
     let marks = html! {
         @for (start, count) in counts {
             @let height = (*count as f64 / scale.top * scale.height).max(1.5);
             // The form offers the same to those who use a keyboard.
             g.bar data-href=(link(*start)) {
-                title { (text::number(*count)) " from " (at(*start)) }
+                title { (formatting::number(*count)) " from " (at(*start)) }
                 rect x=(format!("{:.2}", ((start - first) / interval) as f64 * width))
                     y=(format!("{:.1}", scale.height - height))
                     width=(format!("{:.2}", width * 0.9)) height=(format!("{height:.1}")) {}
@@ -201,7 +201,7 @@ pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> Str
         }
     };
 
-    let unit = format!("Events per {}", text::duration(interval as f64));
+    let unit = format!("Events per {}", formatting::duration(interval as f64));
     let times = [at(*first), at(last + interval)];
     let total: u64 = counts.iter().map(|(_, count)| count).sum();
     let description = format!("{total} events from {} to {}", times[0], times[1]);

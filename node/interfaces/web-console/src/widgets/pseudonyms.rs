@@ -1,9 +1,9 @@
 //! The only page of roles that are limited to pseudonyms.
 
 use crate::widgets::{icon, reason_field, severity_tag};
+use formatting::{number, visible};
 use maud::{Markup, html};
 use privacy::pseudonyms::{PAGE_SIZE, PseudonymousIncident};
-use text::{number, visible};
 
 pub struct PseudonymPage {
     pub incidents: Vec<PseudonymousIncident>,
@@ -75,7 +75,7 @@ fn reveal_form(action: &str) -> Markup {
 }
 
 fn panel(incident: &PseudonymousIncident) -> Markup {
-    let findings = text::plural(incident.finding_count as u64, "finding", "findings");
+    let findings = formatting::plural(incident.finding_count as u64, "finding", "findings");
 
     html! {
         section.panel {

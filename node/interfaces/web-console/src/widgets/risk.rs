@@ -2,9 +2,9 @@
 
 use crate::widgets::{empty_state, plot, severity_tag, short_time, url_encode};
 use domain::entity::Entity;
+use formatting::visible;
 use incidents::risk::EntityRisk;
 use maud::{Markup, html};
-use text::visible;
 
 /// Returns the address of the page that explains an entity's risk.
 pub fn risk_url(entity: &Entity) -> String {

@@ -4,9 +4,9 @@ use crate::widgets::{assignee_tag, empty_state, severity_tag, waiting_time};
 use coordination::control_log::tenants::Brand;
 use coordination::roles::Role;
 use domain::{Text, Timestamp};
+use formatting::{number, visible};
 use incidents::IncidentRecord;
 use maud::{Markup, html};
-use text::{number, visible};
 
 /// The SVG path of the logo's flame, in a 24 by 24 box.
 const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\

@@ -46,7 +46,7 @@ impl Catalog {
         }
         Err(format!(
             "only {} are free in {}; free some space or lower `archive.max_gb`",
-            text::bytes(free),
+            formatting::bytes(free),
             self.dir.0.display()
         ))
     }

@@ -2,12 +2,12 @@
 
 use coordination::control_log::audit::{AuditEntry, ChainHash};
 use domain::Timestamp;
+use formatting::time;
 use host::files::Error;
 use host::sealed::{self, Content};
 use serde::{Deserialize, Serialize};
 use std::io::{self, BufRead as _, BufReader};
 use std::path::{Path, PathBuf};
-use text::time;
 use utoipa::ToSchema;
 
 /// An entry of the audit log.

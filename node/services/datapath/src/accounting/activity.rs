@@ -8,9 +8,9 @@ use super::{RejectReason, Tally};
 use domain::entity::hash_bytes;
 use domain::event::Origin;
 use domain::{EventClass, Timestamp};
+use formatting::visible;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use text::visible;
 
 /// The prefix of the name of a followed or sent file.
 const FILE_PREFIX: &str = "file:";

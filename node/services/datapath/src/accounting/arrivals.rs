@@ -4,10 +4,10 @@ use super::activity::MAX_PER_SENDER;
 use detection::rules::{EventView, RuleDiagnoser, WindowValues};
 use domain::event::{Origin, Value};
 use domain::{Event, EventBatch, EventClass, Host, Timestamp};
+use formatting::truncate;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
-use text::truncate;
 
 /// The kinds of event that are distinguished in one request, and the programs of one host.
 const MAX_KINDS: usize = 256;

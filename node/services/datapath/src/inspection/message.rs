@@ -102,7 +102,7 @@ impl ScoredEvent {
     pub(super) fn new(event: &Event, verdict: &Verdict, windows: &WindowValues) -> Self {
         let score = (verdict.source == VerdictSource::Ml).then_some(verdict.score);
         let is_logon = event.class() == EventClass::Authentication && event.user.is_some();
-        let shorten = |name: &str| text::truncate(name, MAX_NAME_CHARS);
+        let shorten = |name: &str| formatting::truncate(name, MAX_NAME_CHARS);
 
         Self {
             line: event.position.line,

@@ -93,7 +93,7 @@ pub(crate) fn check_space(path: &Path) -> Result<(), Error> {
     if host::usage::free_bytes(path).is_none_or(|free| free >= needed) {
         return Ok(());
     }
-    let reason = format!("rewriting it needs {} of free space", text::bytes(needed));
+    let reason = format!("rewriting it needs {} of free space", formatting::bytes(needed));
     Err(Error::Content { path: path.to_owned(), reason })
 }
 

@@ -10,6 +10,7 @@ use crate::{
 };
 use actors::ports::Clock as _;
 use domain::lock;
+use formatting::time;
 use host::SystemClock;
 use host::files::{Error as FileError, create_private_dir, write};
 use std::collections::BTreeMap;
@@ -18,7 +19,6 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use text::time;
 use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::process::{Child, ChildStderr, ChildStdout, Command};
 use tokio::sync::oneshot;

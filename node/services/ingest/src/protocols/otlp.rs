@@ -117,7 +117,7 @@ fn envelope(record: LogRecord, resource: &Map<String, Value>) -> Value {
     let find = |names: &[&str]| {
         let mut values =
             names.iter().filter_map(|name| attributes.get(*name).or(resource.get(*name)));
-        values.find_map(Value::as_str).map(|name| text::truncate(name, MAX_NAME_CHARS))
+        values.find_map(Value::as_str).map(|name| formatting::truncate(name, MAX_NAME_CHARS))
     };
     let host = find(&HOST_ATTRIBUTES);
     let program = find(&PROGRAM_ATTRIBUTES);

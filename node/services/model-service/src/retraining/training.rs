@@ -13,6 +13,7 @@ use coordination::control_log::limits::MAX_BUNDLES;
 use coordination::control_log::{BundleStage, Command, ControlLog};
 use coordination::rollout::auto_flag;
 use detection::bundle::Bundle;
+use formatting::truncate;
 use host::usage;
 use learning::cycle::{self, ClassOutcome};
 use learning::federation::FederatedCycle;
@@ -20,7 +21,6 @@ use learning::schedule::{CycleTrigger, MIN_INTERVAL_HOURS};
 use ractor::ActorProcessingErr as Error;
 use std::sync::Arc;
 use std::time::Duration;
-use text::truncate;
 use tokio::sync::oneshot;
 
 /// The interval at which a paused cycle checks whether it is still wanted.

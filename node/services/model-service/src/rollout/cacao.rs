@@ -19,8 +19,9 @@ pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
     let is_fatal = |problem: &&Problem| {
         problem.level == ProblemLevel::Error || STRICT_POINTERS.contains(&problem.pointer.as_str())
     };
-    let describe =
-        |problem: &Problem| format!("line {}: {}", problem.line, text::visible(&problem.text));
+    let describe = |problem: &Problem| {
+        format!("line {}: {}", problem.line, formatting::visible(&problem.text))
+    };
     let errors: Vec<String> = report.problems.iter().filter(is_fatal).map(describe).collect();
 
     match report.playbook.filter(|_| errors.is_empty()) {

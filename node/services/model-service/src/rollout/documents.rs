@@ -7,6 +7,7 @@ use super::message::{DocumentView, ModelResponse};
 use super::{Error, RolloutCore, blobs, lock};
 use cluster::rpc;
 use coordination::control_log::{Command, CommandReply, Document, Hash};
+use formatting::{hex, visible};
 use host::files;
 use pipeline::adapters::documents::{
     DocumentStore, MAX_BYTES, MAX_TENANT_BYTES, decompress_within, is_private, is_valid_name,
@@ -15,7 +16,6 @@ use pipeline::rules::ReloadableRules;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, TryLockError};
 use std::time::Duration;
-use text::{hex, visible};
 
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(20);
 

@@ -4,7 +4,7 @@ use super::message::{BundleView, PlaybookView, RolloutStatus};
 use super::{BundleState, RolloutCore, lock};
 use coordination::control_log::{BundleRecord, BundleStage, ControlLog};
 use coordination::rollout::auto_flag;
-use text::hex;
+use formatting::hex;
 
 fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleView {
     let step = |(_, stage, evidence): &(u64, BundleStage, domain::Text)| {

@@ -3,9 +3,9 @@
 use super::table::{Reports, SourceTable};
 use datapath::accounting::RecordCounts;
 use domain::Timestamp;
+use formatting::time;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use text::time;
 use utoipa::ToSchema;
 
 /// The shares of records from which a source is degraded. Every host logs programs that no rule

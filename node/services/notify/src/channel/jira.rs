@@ -9,11 +9,11 @@ use crate::protocol::{
 use crate::secret::Secret;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use formatting::truncate;
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use text::truncate;
 use utoipa::ToSchema;
 
 const MAX_SUMMARY_CHARS: usize = 255;

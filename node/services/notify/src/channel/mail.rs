@@ -7,6 +7,7 @@ use crate::protocol::{
     NotificationChannel, Payload, SendOutcome, SmtpTls,
 };
 use crate::secret::Secret;
+use formatting::visible;
 use host::address::EgressPolicy;
 use lettre::Address;
 use lettre::address::Envelope;
@@ -14,7 +15,6 @@ use lettre::message::header::ContentType;
 use lettre::message::{Mailbox, Message};
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, UNIX_EPOCH};
-use text::visible;
 use utoipa::ToSchema;
 
 /// The port for implicit TLS. Other ports use `STARTTLS`.

@@ -8,10 +8,10 @@ use crate::protocol::{
 };
 use crate::secret::Secret;
 use domain::Severity;
+use formatting::{truncate, visible};
 use host::address::{EgressPolicy, url_host};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
-use text::{truncate, visible};
 use utoipa::ToSchema;
 
 /// The default endpoint, for accounts outside Europe.

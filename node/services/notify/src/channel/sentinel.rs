@@ -8,11 +8,11 @@ use crate::protocol::{
     single_request,
 };
 use crate::secret::Secret;
+use formatting::time;
 use host::address::{EgressPolicy, url_host};
 use pipeline::findings::view::{severity_name, status_name};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use text::time;
 use utoipa::ToSchema;
 
 /// Findings per request, which stays well below the API's limit of 1 MB.

@@ -7,9 +7,9 @@ use crate::protocol::{
     SendOutcome, StreamPayload,
 };
 use domain::Severity;
+use formatting::time;
 use host::address::EgressPolicy;
 use serde::{Deserialize, Serialize};
-use text::time;
 use utoipa::ToSchema;
 
 /// The facility `local0`.

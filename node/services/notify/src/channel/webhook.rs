@@ -9,12 +9,12 @@ use crate::protocol::{
 use crate::secret::Secret;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use formatting::time;
 use host::address::{EgressPolicy, url_host};
 use pipeline::findings::view::FindingView;
 use ring::hmac;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use text::time;
 use utoipa::ToSchema;
 
 const SECRET_PREFIX: &str = "whsec_";

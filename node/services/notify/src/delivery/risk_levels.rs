@@ -8,11 +8,11 @@ use crate::message::DeliveryOutcome;
 use crate::protocol::{RiskChange, RiskChannel, SendOutcome};
 use domain::Timestamp;
 use domain::entity::Entity;
+use formatting::visible;
 use incidents::Snapshot;
 use incidents::risk::{EntityRisk, RiskIndex, RiskLevel};
 use std::sync::Arc;
 use std::time::Duration;
-use text::visible;
 
 impl DeliveryLoop {
     /// Returns the entities whose level differs from the one that was sent, or else from low.

@@ -135,7 +135,7 @@ impl ApiClient {
         }
 
         let problem: serde_json::Value = serde_json::from_slice(&body).unwrap_or_default();
-        let detail = text::visible(problem["detail"].as_str().unwrap_or_default());
+        let detail = formatting::visible(problem["detail"].as_str().unwrap_or_default());
         Err(format!("{} {detail}", response.status()))
     }
 }

@@ -1,12 +1,12 @@
 //! The forms that carry the results of a search into an incident.
 
 use super::url;
+use formatting::{truncate, visible};
 use incidents::manual::MAX_TITLE_CHARS;
 use incidents::{IncidentRecord, MAX_COMMENT_BYTES};
 use maud::{Markup, html};
 use search::SearchRequest;
 use serde_json::json;
-use text::{truncate, visible};
 
 /// Renders a button that submits an event with the page's form `#pin`.
 pub fn pin_button(time: &str, summary: &str, raw: &str) -> Markup {

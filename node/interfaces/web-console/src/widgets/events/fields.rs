@@ -2,11 +2,11 @@
 
 use super::refine::term;
 use super::{entity_url, pin_button};
+use formatting::{plural, truncate, visible, visible_record};
 use maud::{Markup, html};
 use search::{FoundEvent, SearchResponse, is_plain_field};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
-use text::{plural, truncate, visible, visible_record};
 
 const TOP_VALUES: usize = 5;
 const MAX_LISTED_FIELDS: usize = 500;

@@ -2,10 +2,10 @@
 
 use super::refine::{DEFAULT_COLUMNS, term, toggle_sort};
 use super::{MAX_TABLE_ROWS, fields, query_url, url};
+use formatting::{number, truncate, visible_record};
 use maud::{Markup, html};
 use search::{Column, FoundEvent, Query, SUMMARY, SearchRequest, SearchResponse, TIME, cell_text};
 use serde_json::Value;
-use text::{number, truncate, visible_record};
 
 const MAX_CELL_CHARS: usize = 600;
 
