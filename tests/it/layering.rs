@@ -48,7 +48,7 @@ const LAYERS: &[&[&str]] = &[
     &["web-console"],
     &["bootstrap"],
     &["simulations"],
-    &["watchfire", "house", "fuzz"],
+    &["watchfire", "workspace-checks", "fuzz"],
 ];
 
 /// Dependencies that the layers would allow, but the design does not.
