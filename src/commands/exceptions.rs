@@ -114,17 +114,10 @@ pub struct RemoveArgs {
     place: ExceptionStoreArgs,
 }
 
-fn parse_lifetime(text: &str) -> Result<f64, String> {
-    let invalid = || "expected hours, days or weeks, such as 12h, 30d or 8w".to_owned();
-    let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(invalid)?;
-    let count: u32 = count.parse().map_err(|_| invalid())?;
-    let hours = match unit {
-        "h" => 1.0,
-        "d" => 24.0,
-        "w" => 7.0 * 24.0,
-        _ => return Err(invalid()),
-    };
-    Ok(f64::from(count) * hours * 3_600.0)
+fn parse_lifetime(text: &str) -> Result<f64, &'static str> {
+    // `3m` is more likely to mean months than minutes here.
+    let secs = domain::duration::parse_secs(text).filter(|_| text.ends_with(['h', 'd', 'w']));
+    secs.ok_or("expected hours, days or weeks, such as 12h, 30d or 8w")
 }
 
 /// Parses an expiry time. A date without a time means the end of that day.

@@ -244,16 +244,8 @@ fn forecast_table(
 
 fn parse_step(text: &str) -> Result<u32> {
     let invalid = || format!("--step {text}: expected a number with s, m, h or d, such as 15m");
-    let (number, unit) = text.split_at(text.len() - text.chars().last().map_or(0, char::len_utf8));
-    let unit = match unit {
-        "s" => 1,
-        "m" => 60,
-        "h" => 3_600,
-        "d" => 86_400,
-        _ => bail!(invalid()),
-    };
-    let number: u32 = number.parse().with_context(invalid)?;
-    number.checked_mul(unit).with_context(invalid)
+    let secs = domain::duration::parse_whole_secs(text).and_then(|secs| secs.try_into().ok());
+    secs.with_context(invalid)
 }
 
 fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<SeriesWindow>> {

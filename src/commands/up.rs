@@ -76,9 +76,12 @@ pub struct Arguments {
 }
 
 fn parse_millis(text: &str) -> Result<u64, String> {
-    let number = text.strip_suffix("ms").unwrap_or(text);
-    let ms: u64 = number.parse().map_err(|_| format!("{text:?} is not a time such as 80ms"))?;
-    if ms > 1_000 { Err("must be at most 1000ms".into()) } else { Ok(ms) }
+    let invalid = || format!("{text:?} is not a time such as 80ms");
+    let secs = domain::duration::parse_secs_or(text, "ms").ok_or_else(invalid)?;
+    if secs > 1.0 {
+        return Err("must be at most 1000ms".into());
+    }
+    Ok((secs * 1e3).round() as u64)
 }
 
 struct PlannedNode {

@@ -10,6 +10,7 @@ pub mod batch;
 pub mod boolean;
 pub mod codec;
 pub mod context;
+pub mod duration;
 pub mod entity;
 pub mod entropy;
 pub mod event;

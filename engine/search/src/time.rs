@@ -70,13 +70,18 @@ fn parse_bound(text: &str, now: Timestamp) -> Result<Timestamp, QueryError> {
     })
 }
 
-/// Parses a duration such as `90s`, `15m`, `24h`, `7d` or `2w` into seconds.
+/// Parses a positive duration such as `90s`, `15m`, `24h`, `7d` or `2w` into seconds.
 pub fn parse_duration(text: &str) -> Option<i64> {
-    let units = [('s', 1), ('m', 60), ('h', 3_600), ('d', 86_400), ('w', 604_800)];
-    let (digits, unit_secs) =
-        units.into_iter().find_map(|(unit, secs)| Some((text.strip_suffix(unit)?, secs)))?;
-    let count = digits.parse::<u32>().ok().filter(|count| (1..=1_000_000).contains(count))?;
-    Some(i64::from(count) * unit_secs)
+    parse_period(text).filter(|secs| *secs > 0)
+}
+
+/// Like [`parse_duration`], but also accepts zero.
+pub(crate) fn parse_period(text: &str) -> Option<i64> {
+    /// A million weeks, which still fit into a timestamp.
+    const MAX_SECS: u64 = 604_800_000_000;
+
+    let secs = domain::duration::parse_whole_secs(text)?;
+    (secs <= MAX_SECS).then_some(secs as i64)
 }
 
 /// Formats a time as RFC 3339, with as many digits as it has.

@@ -154,17 +154,9 @@ pub(super) fn parse_value<T: std::str::FromStr>(
 
 /// Parses a duration such as `90`, `90s`, `15m`, `2h` or `1d` into seconds.
 pub(super) fn parse_seconds(text: &str) -> Result<f64, Error> {
-    let (digits, unit) = match text.char_indices().last() {
-        Some((at, 's')) => (&text[..at], 1.0),
-        Some((at, 'm')) => (&text[..at], 60.0),
-        Some((at, 'h')) => (&text[..at], 3_600.0),
-        Some((at, 'd')) => (&text[..at], 86_400.0),
-        _ => (text, 1.0),
-    };
-
     let expected = "a duration such as 90s, 15m, 2h or 1d";
-    let number = digits.parse().ok().filter(|number: &f64| number.is_finite() && *number >= 0.0);
-    number.map(|number| number * unit).ok_or_else(|| Error::Value { expected, value: text.into() })
+    domain::duration::parse_secs_or(text, "s")
+        .ok_or_else(|| Error::Value { expected, value: text.into() })
 }
 
 pub(super) fn check_range(name: &'static str, value: f64, min: f64, max: f64) -> Result<(), Error> {

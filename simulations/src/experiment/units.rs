@@ -12,26 +12,17 @@ pub type Micros = u64;
 pub const SECOND: Micros = 1_000_000;
 pub const MILLI: Micros = 1_000;
 
-/// Time units, longest suffix first.
-const UNITS: [(&str, u64); 6] =
-    [("ms", 1_000), ("us", 1), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000), ("", 0)];
-
 /// Parses a signed duration such as `1.5s` into microseconds.
 pub fn parse_micros(text: &str) -> Result<i64, String> {
     let text = text.trim();
     let unsigned = text.trim_start_matches(['-', '+']);
-    let digits = unsigned.find(|c: char| c.is_ascii_alphabetic()).unwrap_or(unsigned.len());
-    let (number, unit) = unsigned.split_at(digits);
-
-    let invalid = || format!("`{text}` is not a duration such as 40ms, 2s or 1m");
-    let (_, scale) = UNITS.iter().find(|(name, _)| *name == unit).ok_or_else(invalid)?;
-    let value: f64 = number.parse().map_err(|_| invalid())?;
     // Only zero may omit its unit.
-    if *scale == 0 && value != 0.0 || !value.is_finite() || value < 0.0 {
-        return Err(invalid());
+    if unsigned.parse() == Ok(0.0) {
+        return Ok(0);
     }
 
-    let total = value * *scale as f64;
+    let invalid = || format!("`{text}` is not a duration such as 40ms, 2s or 1m");
+    let total = domain::duration::parse_secs(unsigned).ok_or_else(invalid)? * 1e6;
     if total > 1e15 {
         return Err(format!("`{text}` is longer than 30 years"));
     }

@@ -67,18 +67,13 @@ pub struct Arguments {
 
 fn parse_duration(text: &str) -> Result<Duration, String> {
     let invalid = || format!("{text:?} is not a duration such as 90s, 15m or 2h");
-    let unit = text.chars().last().ok_or_else(invalid)?;
-    let number: u64 = text[..text.len() - unit.len_utf8()].parse().map_err(|_| invalid())?;
-    let seconds = match unit {
-        's' => Some(number),
-        'm' => number.checked_mul(60),
-        'h' => number.checked_mul(3_600),
-        _ => return Err(invalid()),
-    };
-    let time = seconds
-        .map(Duration::from_secs)
-        .filter(|validity| !validity.is_zero() && *validity <= MAX_TOKEN_VALIDITY);
-    time.ok_or_else(|| "must be greater than 0 and at most one day".to_owned())
+    let secs = domain::duration::parse_whole_secs(text).ok_or_else(invalid)?;
+
+    let validity = Duration::from_secs(secs);
+    if validity.is_zero() || validity > MAX_TOKEN_VALIDITY {
+        return Err("must be greater than 0 and at most one day".to_owned());
+    }
+    Ok(validity)
 }
 
 fn invite_config(args: &Arguments) -> Result<InviteConfig> {

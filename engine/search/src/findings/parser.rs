@@ -497,7 +497,9 @@ fn tests(name: &str, value: &str, now: Timestamp) -> Result<Vec<Test>, String> {
         "assignee" => Test::Assignee((value != "none").then(|| value.to_owned()), BTreeSet::new()),
         "tag" => Test::Tag(value.into(), BTreeSet::new()),
         "last" => {
-            let secs = seconds(value).ok_or_else(|| invalid("a period such as 30m, 24h or 7d"))?;
+            let secs = crate::time::parse_period(value)
+                .map(|secs| secs as f64)
+                .ok_or_else(|| invalid("a period such as 30m, 24h or 7d"))?;
             Test::Since(now.plus_secs(-secs))
         }
         _ => id(value).ok_or_else(|| invalid("six or more hexadecimal digits, or `inc-…`"))?,
@@ -549,11 +551,4 @@ fn id(value: &str) -> Option<Test> {
     let from = format!("{value:0<FINDING_ID_DIGITS$}").parse().ok()?;
     let to = format!("{value:f<FINDING_ID_DIGITS$}").parse().ok()?;
     Some(Test::Ids(from, to))
-}
-
-fn seconds(period: &str) -> Option<f64> {
-    let units = [('m', 60.0), ('h', 3_600.0), ('d', 86_400.0), ('w', 604_800.0)];
-    let (count, unit_secs) =
-        units.into_iter().find_map(|(unit, secs)| Some((period.strip_suffix(unit)?, secs)))?;
-    Some(f64::from(count.parse::<u16>().ok()?) * unit_secs)
 }
