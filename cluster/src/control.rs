@@ -166,6 +166,18 @@ pub struct Capabilities {
     pub level: FeatureLevel,
 }
 
+domain::status_enum! {
+    /// A node's role in Raft, as its status reports it.
+    pub enum NodeRole {
+        Leader = "leader",
+        Follower = "follower",
+        Candidate = "candidate",
+        Learner = "learner",
+        Restored = "restored",
+        Stopped = "stopped",
+    }
+}
+
 /// A node's report of its own state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct NodeStatus {
@@ -176,7 +188,8 @@ pub struct NodeStatus {
     /// Increases each time the node opens its state.
     pub incarnation: u64,
     /// `leader`, `follower`, `candidate`, `learner`, `restored` or `stopped`.
-    pub role: String,
+    #[schema(value_type = String)]
+    pub role: NodeRole,
     pub term: u64,
     pub leader: Option<u64>,
     pub last_log: u64,

@@ -22,7 +22,7 @@ use crate::consensus::{
     self, Consensus, ConsensusConfig, ConsensusStorage, RaftHandler, TimingProfile,
 };
 use crate::control::{
-    self, ConnectionCounts, ControlRequest, ControlResponse, MemberView, NodeStatus,
+    self, ConnectionCounts, ControlRequest, ControlResponse, MemberView, NodeRole, NodeStatus,
 };
 use crate::coordinator::Clock;
 use crate::log_throttle::LogThrottle;
@@ -399,7 +399,7 @@ impl Inner {
             region: self.me.region.clone(),
             address: self.me.address.clone(),
             incarnation: self.me.incarnation,
-            role: format!("{:?}", status.role).to_lowercase(),
+            role: status.role.into(),
             term: status.term,
             leader: status.leader,
             last_log: status.last_log,
@@ -428,3 +428,16 @@ fn member_view(node: &Node) -> MemberView {
 
 #[cfg(test)]
 pub(crate) mod tests;
+
+impl From<consensus::RaftRole> for NodeRole {
+    fn from(role: consensus::RaftRole) -> Self {
+        match role {
+            consensus::RaftRole::Leader => Self::Leader,
+            consensus::RaftRole::Follower => Self::Follower,
+            consensus::RaftRole::Candidate => Self::Candidate,
+            consensus::RaftRole::Learner => Self::Learner,
+            consensus::RaftRole::Restored => Self::Restored,
+            consensus::RaftRole::Stopped => Self::Stopped,
+        }
+    }
+}

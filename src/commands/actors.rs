@@ -93,7 +93,7 @@ pub async fn run(arguments: &Arguments) -> Result<ExitCode> {
 }
 
 fn is_up(actor: &ActorView) -> bool {
-    actor.status.name() == "up"
+    actor.status.is_up()
 }
 
 /// Formats the columns that follow an actor's name.

@@ -9,6 +9,7 @@ use admin::{BundleStep, CommitOutcome, Error, Rollouts};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
 use formatting::visible;
+use model_service::rollout::message::RolloutStage;
 use model_service::rollout::{describe_evidence, limits::MAX_BUNDLE_BYTES, message::RolloutStatus};
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -171,10 +172,11 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
         return emit_field(output, "plan", &plan);
     }
 
-    let stage = rollouts.latest.bundles.get(&version).map_or("", |bundle| &bundle.stage);
+    let stage = rollouts.latest.bundles.get(&version).map(|bundle| &bundle.stage);
     match cluster.step_bundle(version, step, &args.why, &rollouts.latest).await {
-        Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", hint(stage)),
+        Err(Error::Refused(refusal)) => bail!("refused: {refusal}{}", stage.map_or("", hint)),
         Ok(CommitOutcome::Unchanged) => emit(output, &json!({ "unchanged": plan }), || {
+            let stage = stage.map_or("", RolloutStage::name);
             format!("unchanged: bundle {version} is already in stage `{stage}`")
         }),
         Ok(CommitOutcome::Applied) => emit_field(output, "done", &plan),
@@ -182,14 +184,16 @@ async fn step(args: &StepArgs, step: BundleStep) -> Result<()> {
     }
 }
 
-fn hint(stage: &str) -> &'static str {
+fn hint(stage: &RolloutStage) -> &'static str {
     match stage {
-        "registered" => "\nnext: `watchfire bundle shadow VERSION`",
-        "shadow" => {
+        RolloutStage::Registered => "\nnext: `watchfire bundle shadow VERSION`",
+        RolloutStage::Shadow => {
             "\nnext: `watchfire bundle canary VERSION --region NAME`, once a node there is ready"
         }
-        "canary" => "\nnext: `watchfire bundle activate VERSION`, or `rollback VERSION`",
-        "rolled back" => {
+        RolloutStage::Canary => {
+            "\nnext: `watchfire bundle activate VERSION`, or `rollback VERSION`"
+        }
+        RolloutStage::RolledBack => {
             "\nthe bundle was rolled back; restart its rollout with `watchfire bundle shadow`"
         }
         _ => "",

@@ -6,7 +6,7 @@ use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use formatting::visible;
 use response_service::message::{
-    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail,
+    AnswerKind, AnswerRequest, PlaybookPlan, PlaybookProposal, QueuedResponse, RunDetail, RunState,
     RunSummary, StartRunRequest, UndoStatus,
 };
 use serde_json::json;
@@ -278,13 +278,13 @@ fn format_run(run: &RunSummary) -> String {
     let about = if run.entity.is_empty() { "" } else { " for " };
     let RunSummary { id, started, .. } = run;
     let is_undone = run.undo.as_ref().is_some_and(|undo| undo.status == UndoStatus::Undone);
-    let status = if is_undone { "undone" } else { &run.status };
+    let status = if is_undone { "undone" } else { run.status.name() };
     let playbook = visible(&run.playbook);
     let entity = visible(&run.entity);
     let mut text = format!("{id}  {started}  {status:9} {playbook}{about}{entity}");
 
     let outcome = match (&run.undo, &run.last_decision) {
-        (Some(undo), _) if run.status != "waiting" => undo.to_string(),
+        (Some(undo), _) if run.status != RunState::Waiting => undo.to_string(),
         (_, Some(decision)) if run.detail.is_empty() => decision.to_string(),
         _ => run.detail.clone(),
     };

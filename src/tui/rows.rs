@@ -204,7 +204,7 @@ fn actors(snapshot: &Snapshot) -> Vec<Row> {
         for actor in actors {
             let name = indented_name(actor);
             all.push(Row::new(Urgency::Normal, format!("{name:36} {}", columns(actor))));
-            if actor.status.name() != "up" {
+            if !actor.status.is_up() {
                 let name = format!("{} {}", node.node, actor.path);
                 problems.push(Row::new(Urgency::Critical, format!("{name:36} {}", columns(actor))));
             }

@@ -6,6 +6,7 @@ use bootstrap::NodeStatus;
 use domain::{FindingId, Incident, Text, Timestamp};
 use formatting::time;
 use incidents::{IncidentList, TriageStatus};
+use response_service::message::RunState;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -183,7 +184,7 @@ fn node(
             name,
             region: status.region,
             votes: status.voters.contains(&status.id),
-            role: status.role,
+            role: status.role.into(),
             serving: status.serving,
             durable: status.durable,
             applied: status.applied,
@@ -198,7 +199,7 @@ fn node(
 
 async fn approvals(cluster: &ClusterClient) -> Result<Vec<Approval>, Error> {
     let mut requests = JoinSet::new();
-    for run in cluster.runs().await?.into_iter().filter(|run| run.status == "waiting") {
+    for run in cluster.runs().await?.into_iter().filter(|run| run.status == RunState::Waiting) {
         let cluster = cluster.clone();
         requests.spawn(async move { cluster.get_run(&run.id).await });
     }
@@ -241,7 +242,7 @@ fn bundle_summaries(all: &Rollouts) -> Vec<BundleSummary> {
     bundles
         .map(|(version, bundle)| BundleSummary {
             version: *version,
-            stage: bundle.stage.clone(),
+            stage: bundle.stage.to_string(),
             used_by: uses(*version),
             last: bundle.steps.last().map_or_else(String::new, |(_, evidence)| evidence.clone()),
         })

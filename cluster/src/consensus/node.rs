@@ -72,7 +72,7 @@ impl ConsensusConfig {
     }
 }
 
-/// A node's role in Raft. The lowercased variant name appears in status output.
+/// A node's role in Raft.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RaftRole {
     /// Replicates the log without voting.

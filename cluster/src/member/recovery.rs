@@ -11,7 +11,7 @@
 
 use super::{COMMIT_TIMEOUT, Inner, LOG_INTERVAL, RETRY_DELAY};
 use crate::consensus::{MissingVoters, Participation};
-use crate::control::{self, ControlRequest, ControlResponse, NodeStatus};
+use crate::control::{self, ControlRequest, ControlResponse, NodeRole, NodeStatus};
 use crate::log_throttle::LogThrottle;
 use crate::transport::Transport;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,9 +19,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
-
-/// The role that a node reports during recovery.
-const RESTORED: &str = "restored";
 
 /// The election delay for restored nodes that do not have the longest log.
 const SHORTER_LOG_DELAY: Duration = Duration::from_secs(10);
@@ -44,7 +41,7 @@ fn quorum(me: &NodeStatus, others: &BTreeMap<u64, NodeStatus>) -> Quorum {
     let voters: BTreeSet<u64> = newest.voters.iter().copied().filter(|id| *id != me.id).collect();
     let reachable: Vec<&NodeStatus> = voters.iter().filter_map(|id| others.get(id)).collect();
     let intact: Vec<&&NodeStatus> =
-        reachable.iter().filter(|status| status.role != RESTORED).collect();
+        reachable.iter().filter(|status| status.role != NodeRole::Restored).collect();
     let term = reachable.iter().map(|status| status.term).max().unwrap_or_default().max(me.term);
 
     if intact.len() > newest.voters.len() / 2 {
@@ -213,16 +210,16 @@ mod tests {
     #[test]
     fn restored_voter_needs_independent_majority_or_all_voters() {
         let three = [1, 2, 3];
-        let me = status(1, RESTORED, &three, (4, 10, 10));
+        let me = status(1, "restored", &three, (4, 10, 10));
         let two = status(2, "follower", &three, (5, 12, 11));
         let three_ = status(3, "leader", &three, (6, 14, 13));
         assert_eq!(classify(&me, &[]), Quorum::Missing { term: 4 });
         assert_eq!(classify(&me, &[&two]), Quorum::Missing { term: 5 });
         assert_eq!(classify(&me, &[&two, &three_]), Quorum::Without { term: 6, last_log: 14 });
         // If too many voters were restored, the longest log goes first.
-        let copy = status(2, RESTORED, &three, (5, 12, 11));
+        let copy = status(2, "restored", &three, (5, 12, 11));
         assert_eq!(classify(&me, &[&copy, &three_]), Quorum::All { term: 6, first: false });
-        let old = status(3, RESTORED, &three, (3, 9, 9));
+        let old = status(3, "restored", &three, (3, 9, 9));
         assert_eq!(classify(&copy, &[&me, &old]), Quorum::All { term: 5, first: true });
         // The node with the highest applied index defines the voter set.
         let moved = status(4, "follower", &[1, 4, 5, 6, 7], (9, 90, 90));
@@ -231,7 +228,7 @@ mod tests {
         let all = [&two, &moved, &more[0], &more[1]];
         assert_eq!(classify(&me, &all), Quorum::Without { term: 9, last_log: 91 });
         // A single-node cluster has no peers to consult.
-        let alone = status(1, RESTORED, &[1], (4, 10, 10));
+        let alone = status(1, "restored", &[1], (4, 10, 10));
         assert_eq!(classify(&alone, &[]), Quorum::All { term: 4, first: true });
     }
 }

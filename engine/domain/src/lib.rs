@@ -29,6 +29,7 @@ mod memory;
 pub mod mutants;
 pub mod quota;
 pub mod severity;
+mod status;
 pub mod technique;
 pub mod terms;
 pub mod time;

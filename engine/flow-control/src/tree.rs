@@ -87,6 +87,10 @@ pub enum LifecycleStatus {
 }
 
 impl LifecycleStatus {
+    pub const fn is_up(&self) -> bool {
+        matches!(self, Self::Up)
+    }
+
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Starting => "starting",

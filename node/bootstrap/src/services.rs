@@ -5,7 +5,7 @@ use actors::behavior::{Behavior, Context, Handled};
 use actors::mailbox::{Inbox, MailboxMetrics};
 use actors::service::{Service, observe_state, observe_work};
 use actors::supervise::ChildContext;
-use cluster::control::NodeStatus;
+use cluster::control::{NodeRole, NodeStatus};
 use cluster::member::{ControlLogReader, CoordinatorMessage, MemberService, RegionCoordinator};
 use pipeline::supervision_tree::idle;
 use serde::Serialize;
@@ -62,7 +62,7 @@ pub(super) fn services(running: &RunningNode, local: [Service; 4]) -> (Service, 
 
 #[derive(Serialize)]
 struct ConsensusStatus {
-    role: String,
+    role: NodeRole,
     term: u64,
     leader: Option<u64>,
     last_log: u64,

@@ -9,7 +9,8 @@ use cluster::rpc;
 use domain::lock;
 use response_service::ResponseService;
 use response_service::message::{
-    AnswerKind, AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, StartRunRequest,
+    AnswerKind, AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, RunState,
+    StartRunRequest, StepState,
 };
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -66,9 +67,9 @@ impl Responder {
     async fn follow(&mut self, max_polls: u64) {
         for _ in 0..max_polls {
             let Some(run) = self.poll().await else { continue };
-            let end = match &*run.summary.status {
-                "succeeded" => PlaybookEvent::Succeeded,
-                "failed" => PlaybookEvent::Failed,
+            let end = match &run.summary.status {
+                RunState::Succeeded => PlaybookEvent::Succeeded,
+                RunState::Failed => PlaybookEvent::Failed,
                 _ => {
                     self.answer_prompt(&run).await;
                     continue;
@@ -82,7 +83,7 @@ impl Responder {
     /// Looks up in the integration whether the step with an unknown outcome has taken effect.
     fn has_taken_effect(&self, run: &RunDetail) -> bool {
         let is_block =
-            run.steps.iter().any(|step| step.name == "block" && step.status == "unknown");
+            run.steps.iter().any(|step| step.name == "block" && step.status == StepState::Unknown);
         let action = if is_block { PlaybookAction::Block } else { PlaybookAction::Ticket };
 
         let mut observer = lock(&self.context.observer);
@@ -127,7 +128,7 @@ impl Responder {
             sleep(POLL_INTERVAL * 4).await;
 
             if let Some(run) = self.poll().await
-                && run.summary.status == "stopped"
+                && run.summary.status == RunState::Stopped
                 && !run.summary.has_remaining_effects
             {
                 return self.record(PlaybookEvent::Undone);

@@ -11,7 +11,7 @@ use cluster::transport::Transport;
 use coordination::control_log::Command;
 use domain::Text;
 use model_service::rollout::client::{call, register};
-use model_service::rollout::message::{ModelRequest, ModelResponse};
+use model_service::rollout::message::{ModelRequest, ModelResponse, RolloutStage};
 use model_service::rollout::signatures::Provenance;
 use std::sync::Arc;
 use std::time::Duration;
@@ -113,7 +113,10 @@ async fn wait_for_rollback(transport: &Transport, addresses: &[String], version:
         let response =
             timeout(REQUEST_TIMEOUT, call(transport, address, &ModelRequest::Status, &[])).await;
         if let Ok(Ok(ModelResponse::Status(status))) = response
-            && status.bundles.get(&version).is_some_and(|bundle| bundle.stage == "rolled back")
+            && status
+                .bundles
+                .get(&version)
+                .is_some_and(|bundle| bundle.stage == RolloutStage::RolledBack)
         {
             return;
         }

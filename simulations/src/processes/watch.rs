@@ -3,7 +3,7 @@
 use super::state::SharedState;
 use crate::experiment::{Trigger, parse_proc_bytes};
 use crate::journal::JournalEvent;
-use cluster::control::{ControlRequest, ControlResponse, NodeStatus, call};
+use cluster::control::{ControlRequest, ControlResponse, NodeRole, NodeStatus, call};
 use cluster::coordinator::PlacementStatus;
 use cluster::replication::FindingQuery;
 use cluster::transport::Transport;
@@ -86,7 +86,7 @@ fn record_status(shared: &SharedState, index: usize, status: &NodeStatus) {
     observed.nodes[index].id = status.id;
     observed.nodes[index].applied = status.applied;
 
-    if status.role == "leader" && observed.nodes[index].led < status.term {
+    if status.role == NodeRole::Leader && observed.nodes[index].led < status.term {
         observed.nodes[index].led = status.term;
         if observed.leader.is_none_or(|(term, _)| term < status.term) {
             observed.leader = Some((status.term, index));

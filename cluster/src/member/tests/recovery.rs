@@ -43,7 +43,7 @@ async fn restored_voter_cannot_undo_committed_write() {
     // Long enough for several elections.
     sleep(Duration::from_secs(5)).await;
     assert_eq!((eu.status().leader, us.status().leader), (None, None));
-    assert_eq!(us.status().role, "restored");
+    assert_eq!(us.status().role.name(), "restored");
 
     let ap = world.node("ap-1", 3, 2, &[]).await;
     for member in [&eu, &us, &ap] {

@@ -5,7 +5,7 @@ use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use coordination::control_log::Command;
 use detection::bundle::Bundle;
 use model_service::rollout::client::{self, hex_hash};
-use model_service::rollout::message::{BundleView, RolloutStatus};
+use model_service::rollout::message::{BundleView, RolloutStage, RolloutStatus};
 use model_service::rollout::signatures::Provenance;
 use std::collections::BTreeSet;
 use vault::signing::Signature;
@@ -70,7 +70,7 @@ impl Rollouts {
                  and tested it, and the others switch once they have",
                 reachable().filter(is_ready).count()
             ),
-            BundleStep::Rollback if bundle.stage == "active" => format!(
+            BundleStep::Rollback if bundle.stage == RolloutStage::Active => format!(
                 "bundle {version} is rolled back; all nodes use the previous bundle, or their \
                  locally trained models if there is none"
             ),

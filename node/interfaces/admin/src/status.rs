@@ -2,7 +2,7 @@
 
 use super::client::{NODE_TIMEOUT, status};
 use super::{ClusterClient, Error, NodeResults};
-use cluster::control::{self, NodeStatus};
+use cluster::control::{self, NodeRole, NodeStatus};
 use cluster::transport::Transport;
 use coordination::features::FeatureLevel;
 use serde::Serialize;
@@ -42,8 +42,10 @@ impl ClusterClient {
     /// serve.
     pub async fn member_statuses(&self) -> Result<NodeResults<MemberStatus>, Error> {
         let statuses = self.statuses().await?;
-        let leaders =
-            statuses.values().flatten().filter(|status| status.role == "leader" && status.durable);
+        let leaders = statuses
+            .values()
+            .flatten()
+            .filter(|status| status.role == NodeRole::Leader && status.durable);
         let committed = leaders.map(|leader| leader.applied).max().unwrap_or_default();
 
         let mut checks = JoinSet::new();

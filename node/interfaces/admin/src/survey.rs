@@ -3,6 +3,7 @@
 use super::placement::{Member, PlacementSnapshot};
 use super::regions::status;
 use super::{ClusterClient, Error, RegionsStatus};
+use cluster::control::NodeRole;
 use std::collections::BTreeMap;
 
 /// The state of a cluster as its nodes report it.
@@ -27,8 +28,7 @@ pub struct MemberSummary {
 /// A node's report of its own state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct NodeReport {
-    /// `leader`, `follower`, `candidate`, `learner` or `stopped`.
-    pub role: String,
+    pub role: NodeRole,
     pub applied: u64,
     /// The age in milliseconds of each peer's last heartbeat, by name. `None` if there has been
     /// none.

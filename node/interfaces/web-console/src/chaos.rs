@@ -7,8 +7,8 @@ use coordination::roles::Resource;
 use domain::Timestamp;
 use experiment_runner::ExperimentRunner;
 use experiment_runner::{
-    ExperimentInfo, ExperimentRequest, ExperimentRun, MINUTES, RunProgress, SEEDS, SeedReport,
-    World,
+    ExperimentInfo, ExperimentRequest, ExperimentRun, ExperimentVerdict, MINUTES, RunProgress,
+    SEEDS, SeedReport, World,
 };
 use formatting::{number, plural, visible};
 use maud::{Markup, html};
@@ -61,12 +61,12 @@ fn outcome(run: &ExperimentRun) -> String {
     let progress = &run.progress;
     let requested = run.request.seeds;
     let done = plural(progress.done(), "seed", "seeds");
-    match (run.running, progress.failed, progress.verdict.as_deref()) {
+    match (run.running, progress.failed, &progress.verdict) {
         (true, 0, _) => {
             format!("{} of {} done", number(progress.done()), plural(requested, "seed", "seeds"))
         }
         (_, failed @ 1.., _) => format!("{} of {done} failed", number(failed)),
-        (false, _, Some("pass")) => format!("{done} passed"),
+        (false, _, Some(ExperimentVerdict::Pass)) => format!("{done} passed"),
         (false, ..) if run.abort_reason.is_some() => format!("stopped after {done}"),
         _ => "inconclusive".into(),
     }
@@ -79,10 +79,10 @@ fn render_time(text: &str, now: Timestamp) -> Markup {
     }
 }
 
-fn verdict(verdict: &str) -> Markup {
+fn verdict(verdict: &ExperimentVerdict) -> Markup {
     let level = match verdict {
-        "pass" => "ok",
-        "fail" => "bad",
+        ExperimentVerdict::Pass => "ok",
+        ExperimentVerdict::Fail => "bad",
         _ => "warn",
     };
     html! { span.tagline { (icon(level, level)) (verdict) } }

@@ -6,6 +6,7 @@ use super::throughput::NodeRate;
 use super::widgets::{bar, error_panel, error_state, format_age, freshness, icon, reason_field};
 use super::{Console, PageContent, PageRequest};
 use admin::{ClusterSurvey, Error, MemberSummary, MovePlan, RegionStatus};
+use cluster::control::NodeRole;
 use coordination::directives::RegionDirective;
 use coordination::roles::Resource;
 use formatting::{list, number, plural, visible};
@@ -188,7 +189,7 @@ fn links(snapshot: &ClusterSurvey, fresh: &Markup) -> Markup {
 }
 
 fn is_leader(member: &MemberSummary) -> bool {
-    member.report.as_ref().is_some_and(|report| report.role == "leader")
+    member.report.as_ref().is_some_and(|report| report.role == NodeRole::Leader)
 }
 
 fn nodes(snapshot: &ClusterSurvey, rates: &BTreeMap<String, NodeRate>, fresh: &Markup) -> Markup {

@@ -10,7 +10,7 @@ use forecast::skill::{Skills, total_skills};
 use futures_util::future::join_all;
 use node_health::source_monitor::SourceList;
 use report::forecasting::OutlookQuery;
-use response_service::message::RunDetail;
+use response_service::message::{RunDetail, RunState};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use tokio::time::timeout;
@@ -209,7 +209,7 @@ impl Console {
 
 async fn fetch_approvals(cluster: ClusterClient) -> Result<PendingApprovals, Error> {
     let runs = cluster.runs().await?;
-    let waiting = runs.iter().rev().filter(|run| run.status == "waiting");
+    let waiting = runs.iter().rev().filter(|run| run.status == RunState::Waiting);
     let ids: Vec<&str> = waiting.map(|run| &*run.id).collect();
     let oldest = join_all(ids.iter().take(MAX_APPROVALS).map(|id| cluster.get_run(id)));
     let oldest = oldest.await.into_iter().flatten().collect();

@@ -4,6 +4,7 @@ use super::Console;
 use super::widgets::{icon, time_tag};
 use formatting::{number, visible};
 use maud::{Markup, html};
+use uplink::EdgeState;
 
 const COLUMNS: [&str; 5] =
     ["Edge node", "State", "Last seen", "Queued findings", "Rules and models"];
@@ -25,7 +26,7 @@ pub fn panel(api: &Console) -> Markup {
                         tr {
                             th scope="row" { (visible(&edge.name)) }
                             td {
-                                @if edge.state == "offline" { (icon("warn", "warn")) " " }
+                                @if edge.state == EdgeState::Offline { (icon("warn", "warn")) " " }
                                 (edge.state)
                             }
                             td {

@@ -12,15 +12,15 @@ use coordination::rollout::limits::{
 use formatting::{number, plural, truncate, visible};
 use maud::{Markup, html};
 use model_service::rollout::describe_evidence;
-use model_service::rollout::message::{BundleView, RolloutStatus};
+use model_service::rollout::message::{BundleView, RolloutStage, RolloutStatus};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The rollout stages in order, as (name, title).
-const STAGES: [(&str, &str); 4] = [
-    ("registered", "Registered"),
-    ("shadow", "Shadow"),
-    ("canary", "Canary"),
-    ("active", "Active"),
+/// The rollout stages in order, each with its title.
+const STAGES: [(RolloutStage, &str); 4] = [
+    (RolloutStage::Registered, "Registered"),
+    (RolloutStage::Shadow, "Shadow"),
+    (RolloutStage::Canary, "Canary"),
+    (RolloutStage::Active, "Active"),
 ];
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
@@ -32,8 +32,10 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     };
 
     let known = &rollouts.latest.bundles;
-    let trial =
-        known.iter().rev().find(|(_, bundle)| matches!(&*bundle.stage, "canary" | "shadow"));
+    let trial = known
+        .iter()
+        .rev()
+        .find(|(_, bundle)| matches!(bundle.stage, RolloutStage::Canary | RolloutStage::Shadow));
     let named =
         request.param("bundle").parse().ok().and_then(|version| known.get_key_value(&version));
     let selected = named.or(trial).or_else(|| known.last_key_value());
@@ -121,12 +123,13 @@ fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
     // Keep the last step of each kind, since a bundle can be rolled back and promoted again.
     let done: BTreeMap<&str, &str> =
         bundle.steps.iter().map(|(step, evidence)| (&**step, &**evidence)).collect();
-    let reached =
-        STAGES.iter().rposition(|(stage, _)| done.keys().any(|step| step.starts_with(stage)));
+    let reached = STAGES
+        .iter()
+        .rposition(|(stage, _)| done.keys().any(|step| step.starts_with(stage.name())));
     let current = STAGES.iter().position(|(stage, _)| *stage == bundle.stage);
-    let class = match &*bundle.stage {
-        "active" => "ok",
-        "canary" | "shadow" => "high",
+    let class = match &bundle.stage {
+        RolloutStage::Active => "ok",
+        RolloutStage::Canary | RolloutStage::Shadow => "high",
         _ => "soft",
     };
 
@@ -150,11 +153,13 @@ fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
                 td class=(class) {
                     i {}
                     span {
-                        @match *stage {
-                            "registered" => {
+                        @match stage {
+                            RolloutStage::Registered => {
                                 (plural(bundle.ready.len() as u64, "node is", "nodes are")) " ready"
                             }
-                            "canary" => { (bundle.region.as_deref().unwrap_or("done")) }
+                            RolloutStage::Canary => {
+                                (bundle.region.as_deref().unwrap_or("done"))
+                            }
                             _ => { "done" }
                         }
                     }
@@ -332,18 +337,18 @@ fn available_steps(bundle: &BundleView, rollouts: &Rollouts) -> Vec<OfferedStep>
     let back = offer("rolled-back", "Roll back", BundleStep::Rollback);
     let active = offer("active", "Activate", BundleStep::Activate);
 
-    match &*bundle.stage {
-        "registered" | "rolled back" | "former" => {
+    match &bundle.stage {
+        RolloutStage::Registered | RolloutStage::RolledBack | RolloutStage::Former => {
             vec![offer("shadow", "Shadow", BundleStep::Shadow)]
         }
-        "shadow" => {
+        RolloutStage::Shadow => {
             let canary = smallest_region(rollouts).map(|region| {
                 offer("canary", &format!("Canary in {region}"), BundleStep::Canary(region))
             });
             canary.into_iter().chain([back]).collect()
         }
-        "canary" => vec![active, back],
-        "active" => vec![back],
+        RolloutStage::Canary => vec![active, back],
+        RolloutStage::Active => vec![back],
         _ => Vec::new(),
     }
 }

@@ -13,7 +13,7 @@ use formatting::{plural, visible};
 use futures_util::future::join_all;
 use maud::{Markup, html};
 use response_service::message::{
-    AnswerKind, PlaybookProposal, RunDetail, RunEffectSummary, RunQuestion, RunSummary,
+    AnswerKind, PlaybookProposal, RunDetail, RunEffectSummary, RunQuestion, RunState, RunSummary,
 };
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ const MAX_EVIDENCE_NAMES: usize = 5;
 const NONE_ACTIVE: &str = "No active responses";
 
 fn is_open(run: &RunSummary) -> bool {
-    matches!(&*run.status, "waiting" | "running")
+    matches!(run.status, RunState::Waiting | RunState::Running)
 }
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
@@ -39,9 +39,9 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
     let runs = cluster.runs().await.map_err(|error| error.to_string());
     let mut all: Vec<&RunSummary> = runs.iter().flatten().collect();
-    all.sort_by_key(|run| (run.status != "waiting", !is_open(run)));
+    all.sort_by_key(|run| (run.status != RunState::Waiting, !is_open(run)));
     let open = all.iter().filter(|run| is_open(run)).count();
-    let waiting = all.iter().filter(|run| run.status == "waiting").count();
+    let waiting = all.iter().filter(|run| run.status == RunState::Waiting).count();
     let in_effect = count_in_effect(api, now);
 
     // The URL may select a single run.
@@ -360,15 +360,15 @@ fn link(run: &str) -> String {
 
 /// Describes the state of a run, and the user that caused it.
 fn status(run: &RunSummary) -> String {
-    match (&*run.status, &run.undo, &run.last_decision) {
-        ("waiting", ..) => "Awaiting approval".into(),
+    match (&run.status, &run.undo, &run.last_decision) {
+        (RunState::Waiting, ..) => "Awaiting approval".into(),
         (_, Some(undo), _) => undo.to_string(),
-        ("failed", _, Some(last)) if last.answer == AnswerKind::Reject => last.to_string(),
+        (RunState::Failed, _, Some(last)) if last.answer == AnswerKind::Reject => last.to_string(),
         (status, _, Some(last)) => format!("{last}, {status}"),
-        ("running", ..) => "Running".into(),
-        ("succeeded", ..) => "Succeeded".into(),
-        ("failed", ..) => "Failed".into(),
-        (status, ..) => status.into(),
+        (RunState::Running, ..) => "Running".into(),
+        (RunState::Succeeded, ..) => "Succeeded".into(),
+        (RunState::Failed, ..) => "Failed".into(),
+        (status, ..) => status.to_string(),
     }
 }
 
@@ -412,7 +412,7 @@ fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Markup
 
     html! {
         details.run id={ "run-" (summary.id) }
-            open[summary.status == "running" || request.param("run") == summary.id]
+            open[summary.status == RunState::Running || request.param("run") == summary.id]
         {
             // Links inside a summary would be nested controls, so they follow it.
             summary {
@@ -423,7 +423,9 @@ fn run_details(request: &PageRequest, run: &RunDetail, now: Timestamp) -> Markup
 
             div.stack {
                 (history(run, now))
-                @if summary.status == "failed" { p { "Outcome: " (visible(&summary.detail)) } }
+                @if summary.status == RunState::Failed {
+                    p { "Outcome: " (visible(&summary.detail)) }
+                }
                 @if summary.has_remaining_effects { p.bad { "Some actions were not undone." } }
                 @if !run.effects.is_empty() {
                     ul.effects { @for done in &run.effects { (effect(done, now)) } }

@@ -220,7 +220,7 @@ fn documents(
 ) -> Vec<SearchResult> {
     let bundles = status.bundles.iter().rev().map(|(version, bundle)| {
         let link = format!("/models?bundle={version}");
-        SearchResult::new("model", &format!("Bundle {version}"), bundle.stage.clone(), link)
+        SearchResult::new("model", &format!("Bundle {version}"), bundle.stage.to_string(), link)
     });
     let playbooks = status.playbooks.keys();
     let playbooks =

@@ -147,13 +147,23 @@ pub struct InvariantViolation {
     pub description: String,
 }
 
+domain::status_enum! {
+    /// The result of one seed, or of all seeds of a run.
+    pub enum ExperimentVerdict {
+        Pass = "pass",
+        Fail = "fail",
+        Inconclusive = "inconclusive",
+    }
+}
+
 /// The report for one seed.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct SeedReport {
     /// The seed.
     pub seed: u64,
     /// `pass`, `fail` or `inconclusive`.
-    pub verdict: String,
+    #[schema(value_type = String)]
+    pub verdict: ExperimentVerdict,
     /// The invariant violation, if any.
     #[serde(rename = "broken")]
     pub violation: Option<InvariantViolation>,
@@ -174,7 +184,8 @@ pub struct RunProgress {
     /// Seeds with an inconclusive result.
     pub inconclusive: u64,
     /// The overall verdict, once the run has finished.
-    pub verdict: Option<String>,
+    #[schema(value_type = Option<String>)]
+    pub verdict: Option<ExperimentVerdict>,
     /// Reports for the failed seeds, the first passing seed and the first inconclusive one.
     #[serde(default)]
     pub reports: Vec<SeedReport>,

@@ -2,6 +2,7 @@
 //! and its successor.
 
 use super::message::{RunGraphNode, RunStep};
+use crate::message::StepState;
 use formatting::time;
 use response::actions::redact_urls;
 use response::document::{Playbook, Step, StepKind};
@@ -131,22 +132,22 @@ pub fn step_summary(run: &Run, view: &StepView, depth: usize) -> RunStep {
     let name = step.map(|step| &*step.name).filter(|name| !name.is_empty());
     RunStep {
         name: name.or(view.step.split("--").next()).unwrap_or_default().to_owned(),
-        status: status(view.status).into(),
+        status: status(view.status),
         since: view.since.map(time),
         result: redact_urls(&view.result),
         depth,
     }
 }
 
-const fn status(status: StepStatus) -> &'static str {
+const fn status(status: StepStatus) -> StepState {
     match status {
-        StepStatus::Waiting => "waiting",
-        StepStatus::Running => "running",
-        StepStatus::Done => "done",
-        StepStatus::Failed => "failed",
-        StepStatus::Unknown => "unknown",
-        StepStatus::Skipped => "skipped",
-        StepStatus::Undone => "undone",
+        StepStatus::Waiting => StepState::Waiting,
+        StepStatus::Running => StepState::Running,
+        StepStatus::Done => StepState::Done,
+        StepStatus::Failed => StepState::Failed,
+        StepStatus::Unknown => StepState::Unknown,
+        StepStatus::Skipped => StepState::Skipped,
+        StepStatus::Undone => StepState::Undone,
     }
 }
 

@@ -90,6 +90,17 @@ pub struct StartRunRequest {
     pub approval: bool,
 }
 
+domain::status_enum! {
+    /// The state of a playbook run.
+    pub enum RunState {
+        Waiting = "waiting",
+        Running = "running",
+        Succeeded = "succeeded",
+        Failed = "failed",
+        Stopped = "stopped",
+    }
+}
+
 /// A summary of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
@@ -110,7 +121,8 @@ pub struct RunSummary {
     #[serde(rename = "begun")]
     pub started: String,
     /// One of `waiting` (for a user), `running`, `succeeded`, `failed` or `stopped`.
-    pub status: String,
+    #[schema(value_type = String)]
+    pub status: RunState,
     /// The pending question, or details of the outcome.
     #[serde(rename = "says")]
     pub detail: String,
@@ -217,6 +229,19 @@ pub struct RunDetail {
     pub criticality: Option<String>,
 }
 
+domain::status_enum! {
+    /// The state of one step of a run.
+    pub enum StepState {
+        Waiting = "waiting",
+        Running = "running",
+        Done = "done",
+        Failed = "failed",
+        Unknown = "unknown",
+        Skipped = "skipped",
+        Undone = "undone",
+    }
+}
+
 /// A step of a run. A repeated step appears once per execution.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
@@ -224,7 +249,8 @@ pub struct RunStep {
     /// Name of the step.
     pub name: String,
     /// One of `waiting`, `running`, `done`, `failed`, `unknown`, `skipped` or `undone`.
-    pub status: String,
+    #[schema(value_type = String)]
+    pub status: StepState,
     /// Time of the last status change.
     pub since: Option<String>,
     /// The step's result, or its reason for waiting.

@@ -4,6 +4,7 @@
 use super::message::{QueuedResponse, ResponseQueue};
 use super::selector::Ranking;
 use super::{CALL_TIMEOUT, ResponseService};
+use crate::message::RunState;
 use actors::behavior::{Behavior, Context, Handled};
 use cluster::replication::{FindingRank, ReplicatedFinding};
 use coordination::findings::TriageStatus;
@@ -84,7 +85,8 @@ impl Optimizer {
     /// the number of others.
     async fn open_findings(&self) -> (Vec<ReplicatedFinding>, usize) {
         let runs = self.service.list().into_iter();
-        let is_effective = |status: &str| !matches!(status, "failed" | "stopped");
+        let is_effective =
+            |status: &RunState| !matches!(status, RunState::Failed | RunState::Stopped);
         let handled: BTreeSet<String> =
             runs.filter(|run| is_effective(&run.status)).filter_map(|run| run.finding).collect();
 

@@ -4,6 +4,7 @@ use super::graph::{graph, step_summary};
 use super::message::{AnswerRequest, PlaybookRequest, PlaybookResponse, RunDetail, RunSummary};
 use super::stored::{Error, StoredRun};
 use super::{RETRY_DELAY, ResponseService, questions};
+use crate::message::RunState;
 use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use domain::Text;
@@ -178,15 +179,15 @@ impl ResponseService {
         );
 
         let (status, detail) = match (stored.run.outcome(), pending) {
-            (Some(RunOutcome::Succeeded), _) => ("succeeded", String::new()),
-            (Some(RunOutcome::Failed { reason }), _) => ("failed", redact_urls(reason)),
+            (Some(RunOutcome::Succeeded), _) => (RunState::Succeeded, String::new()),
+            (Some(RunOutcome::Failed { reason }), _) => (RunState::Failed, redact_urls(reason)),
             (Some(RunOutcome::Stopped { by, .. }), _) => {
                 let note =
                     if has_remaining_effects { "; some actions were not undone" } else { "" };
-                ("stopped", format!("by {by}{note}"))
+                (RunState::Stopped, format!("by {by}{note}"))
             }
-            (None, Some(question_text)) => ("waiting", question_text),
-            (None, None) => ("running", String::new()),
+            (None, Some(question_text)) => (RunState::Waiting, question_text),
+            (None, None) => (RunState::Running, String::new()),
         };
 
         RunSummary {
@@ -197,7 +198,7 @@ impl ResponseService {
             entity: metadata.entity.clone(),
             by: metadata.by.to_string(),
             started: time(metadata.started),
-            status: status.into(),
+            status,
             detail,
             has_remaining_effects,
             last_decision: stored.decisions.last().cloned(),

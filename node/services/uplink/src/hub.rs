@@ -1,7 +1,7 @@
 //! The cluster's side: stores the reports of edge nodes, and serves rules and models to them.
 
 use crate::protocol::{EdgeHealth, Manifest, Receipt, Report, ReportedFinding};
-use crate::status::{self, EdgeStatus, LastReport, status_flag};
+use crate::status::{self, EdgeState, EdgeStatus, LastReport, status_flag};
 use cluster::member::ControlLogReader;
 use cluster::replication::{self, ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
@@ -214,7 +214,7 @@ impl Reporter for EdgeHub {
     fn warnings(&self) -> Vec<String> {
         let warning = |edge: EdgeStatus| {
             let name = formatting::visible(&edge.name);
-            if edge.state == "offline" {
+            if edge.state == EdgeState::Offline {
                 let since = edge.last_seen?;
                 return Some(format!(
                     "edge node {name} has been offline since {since}; check its line"

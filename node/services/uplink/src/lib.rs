@@ -26,5 +26,5 @@ pub use actor::{Uplink, UplinkDeps};
 pub use adapters::client::ApiClient;
 pub use hub::{EdgeHub, Error};
 pub use outbox::{QUEUE_LIMITS, RETENTION};
-pub use status::{EdgeStatus, list, status_flag};
+pub use status::{EdgeState, EdgeStatus, list, status_flag};
 pub use token::EdgeToken;

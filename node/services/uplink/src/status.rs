@@ -23,13 +23,23 @@ pub(crate) struct LastReport {
     pub health: EdgeHealth,
 }
 
+domain::status_enum! {
+    /// Whether an edge node reports to the cluster.
+    pub enum EdgeState {
+        Invited = "invited",
+        Online = "online",
+        Offline = "offline",
+    }
+}
+
 /// The state of an edge node.
 #[derive(Clone, Debug, Serialize, ToSchema)]
 pub struct EdgeStatus {
     /// The name of the edge node.
     pub name: String,
     /// `invited`, `online`, or `offline` after five minutes without a report.
-    pub state: &'static str,
+    #[schema(value_type = String)]
+    pub state: EdgeState,
     /// The time of its last report in RFC 3339, to within a minute.
     pub last_seen: Option<String>,
     #[serde(skip)]
@@ -54,9 +64,9 @@ fn edge_status(name: &str, flag: Option<&str>, now: Timestamp) -> EdgeStatus {
     let last = flag.and_then(|json| serde_json::from_str::<LastReport>(json).ok());
     let seen_at = last.as_ref().map(|report| report.at);
     let state = match seen_at {
-        None => "invited",
-        Some(at) if now.since(at) < OFFLINE_SECS => "online",
-        Some(_) => "offline",
+        None => EdgeState::Invited,
+        Some(at) if now.since(at) < OFFLINE_SECS => EdgeState::Online,
+        Some(_) => EdgeState::Offline,
     };
 
     EdgeStatus {

@@ -22,8 +22,9 @@ pub fn graph(vertices: &[RunGraphNode]) -> Markup {
     let mut edges: Vec<_> = edges.filter(|(_, to)| *to < vertices.len()).collect();
     // Draw the edges that were taken on top.
     edges.sort_by_key(|&(from, to)| has_started(from) && has_started(to));
-    let status =
-        |index: usize| if has_started(index) { &*vertices[index].step.status } else { "unreached" };
+    let status = |index: usize| {
+        if has_started(index) { vertices[index].step.status.name() } else { "unreached" }
+    };
 
     html! {
         div.graph {

@@ -5,8 +5,8 @@
 //! and cannot crash the node.
 
 use crate::{
-    Error, ExperimentInfo, ExperimentRequest, ExperimentRun, MAX_RETAINED_BYTES, MAX_RETAINED_RUNS,
-    RunProgress, THREAD_DIVISOR,
+    Error, ExperimentInfo, ExperimentRequest, ExperimentRun, ExperimentVerdict, MAX_RETAINED_BYTES,
+    MAX_RETAINED_RUNS, RunProgress, THREAD_DIVISOR,
 };
 use actors::ports::Clock as _;
 use domain::lock;
@@ -253,9 +253,9 @@ impl ExperimentRunner {
             let is_complete = run.progress.verdict.is_some();
             run.abort_reason =
                 stop_reason.or_else(|| (!is_complete).then(|| format!("run failed: {error}")));
-            if run.abort_reason.is_some() && run.progress.verdict.as_deref() == Some("pass") {
+            if run.abort_reason.is_some() && run.progress.verdict == Some(ExperimentVerdict::Pass) {
                 // The seeds that did not run might have failed.
-                run.progress.verdict = Some("inconclusive".into());
+                run.progress.verdict = Some(ExperimentVerdict::Inconclusive);
             }
         });
         self.release(number);

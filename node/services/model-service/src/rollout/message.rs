@@ -65,13 +65,28 @@ pub struct DocumentView {
     pub problem: Option<String>,
 }
 
+domain::status_enum! {
+    /// The stage of a bundle, without its canary's region.
+    #[derive(Default)]
+    pub enum RolloutStage {
+        #[default]
+        Registered = "registered",
+        Shadow = "shadow",
+        Canary = "canary",
+        Active = "active",
+        Former = "former",
+        RolledBack = "rolled back",
+    }
+}
+
 /// A bundle's state in the control log.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct BundleView {
     /// The BLAKE3 hash, in hex.
     pub hash: String,
     /// `registered`, `shadow`, `canary`, `active`, `former` or `rolled back`.
-    pub stage: String,
+    #[schema(value_type = String)]
+    pub stage: RolloutStage,
     pub region: Option<String>,
     /// Whether its rollout continues automatically.
     pub auto: bool,
