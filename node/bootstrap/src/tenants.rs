@@ -15,7 +15,7 @@ use encryption::{NodeVault, TenantFiles};
 use host::{clock, files};
 use node_config::NodeConfig;
 use node_config::adapters::cluster_files::NodeIdentity;
-use observability::{Monitor, Reporter};
+use observability::{Monitor, Reporter, gauge};
 use platform::task::spawn_blocking;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -271,13 +271,13 @@ impl Reporter for TenantHost {
 
     fn metrics(&self, out: &mut observability::Metrics) {
         let help = "Tenants that the node runs, other than the default one.";
-        out.one(("tenants", "gauge", help), lock(&self.meters).len() as f64);
+        out.one(gauge("tenants", help), lock(&self.meters).len() as f64);
 
         let monitors = lock(&self.monitors).clone();
         let warnings = monitors.iter().map(|(tenant, monitor)| {
             ([("tenant", tenant.as_str())], monitor.warnings().len() as f64)
         });
-        out.add(("tenant_warnings", "gauge", "Active health warnings, by tenant."), warnings);
+        out.add(gauge("tenant_warnings", "Active health warnings, by tenant."), warnings);
     }
 
     fn backlog(&self, out: &mut observability::Backlog) {

@@ -1,6 +1,7 @@
 //! Warnings and metrics for the limits of the control log that block new work when reached.
 
 use super::Metrics;
+use crate::gauge;
 use coordination::control_log::ControlLog;
 use coordination::control_log::access::TokenKind;
 use coordination::control_log::limits::{MAX_API_KEYS, MAX_RUNS, MAX_STORED_RUNS};
@@ -61,9 +62,9 @@ impl ControlLogUsage {
 
     pub fn metrics(&self, out: &mut Metrics) {
         let runs = self.unfinished_runs as f64;
-        out.one(("runs_unfinished", "gauge", "Unfinished playbook runs."), runs);
-        out.one(("api_keys", "gauge", "Unexpired API keys."), self.keys as f64);
+        out.one(gauge("runs_unfinished", "Unfinished playbook runs."), runs);
+        out.one(gauge("api_keys", "Unexpired API keys."), self.keys as f64);
         let help = "The feature level that all members are known to support.";
-        out.one(("cluster_feature_level", "gauge", help), f64::from(self.level));
+        out.one(gauge("cluster_feature_level", help), f64::from(self.level));
     }
 }

@@ -24,7 +24,7 @@ use coordination::{site_placement, spread};
 use domain::lock;
 pub use findings::FindingTraces;
 use health::{DependencyKind, HealthDetails};
-pub use metrics::{Family, Metrics};
+pub use metrics::{Family, Metrics, counter, gauge};
 use std::sync::{Arc, Mutex, Weak};
 use store::Store;
 
@@ -109,7 +109,7 @@ impl Monitor {
         // Every series exists from the start: `increase` misses the first value of a new one.
         let series = |kind: &Loss| ([("kind", kind.name())], self.losses.total(*kind) as f64);
         let help = "Discarded data and reached limits, by kind.";
-        out.add(("losses_total", "counter", help), Loss::ALL.iter().map(series));
+        out.add(counter("losses_total", help), Loss::ALL.iter().map(series));
 
         for reporter in &reporters {
             reporter.metrics(out);

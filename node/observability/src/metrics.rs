@@ -9,8 +9,23 @@ use prometheus_client::metrics::MetricType;
 use prometheus_client::registry::Registry;
 use std::fmt;
 
-/// The name of a metric family without the prefix `watchfire_`, its type, and its help text.
-pub type Family<'a> = (&'a str, &'a str, &'a str);
+/// Describes a metric. Its name lacks the prefix `watchfire_`.
+#[derive(Clone, Copy)]
+pub struct Family<'a> {
+    name: &'a str,
+    help: &'a str,
+    is_counter: bool,
+}
+
+/// Describes a metric that only rises while the process runs.
+pub const fn counter<'a>(name: &'a str, help: &'a str) -> Family<'a> {
+    Family { name, help, is_counter: true }
+}
+
+/// Describes a metric that may rise and fall.
+pub const fn gauge<'a>(name: &'a str, help: &'a str) -> Family<'a> {
+    Family { name, help, is_counter: false }
+}
 
 /// The metrics of one scrape.
 pub struct Metrics(Registry);
@@ -26,11 +41,12 @@ impl Metrics {
     /// number.
     pub fn add<'a, Labels: AsRef<[(&'a str, &'a str)]>>(
         &mut self,
-        (name, kind, help): Family<'_>,
+        family: Family<'_>,
         series: impl IntoIterator<Item = (Labels, f64)>,
     ) {
+        let Family { name, help, is_counter } = family;
         let series = series.into_iter().map(|(labels, value)| Series::new(labels.as_ref(), value));
-        let snapshot = Snapshot { is_counter: kind == "counter", series: series.collect() };
+        let snapshot = Snapshot { is_counter, series: series.collect() };
         // The registry appends the suffix and the full stop.
         self.0.register(name.trim_end_matches("_total"), help.trim_end_matches('.'), snapshot);
     }
@@ -101,7 +117,7 @@ mod tests {
     #[test]
     fn label_value_cannot_start_a_new_series() {
         let mut metrics = Metrics::default();
-        metrics.add(("x", "gauge", "X."), [([("source", "a\"\\\nb")], 1.0)]);
+        metrics.add(gauge("x", "X."), [([("source", "a\"\\\nb")], 1.0)]);
         assert!(metrics.finish().ends_with("\nwatchfire_x{source=\"a\\\"\\\\\\nb\"} 1\n"));
     }
 }

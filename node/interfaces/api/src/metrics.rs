@@ -12,7 +12,7 @@ use cluster::control::NodeStatus;
 use cluster::replication::FindingQuery;
 use domain::{Severity, Timestamp};
 use host::usage::{cpu_time, memory_mib};
-use observability::Metrics;
+use observability::{Metrics, counter, gauge};
 use pipeline::findings::view::severity_name;
 
 const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
@@ -20,43 +20,43 @@ const TEXT_FORMAT: &str = "text/plain; version=0.0.4";
 fn write_node(metrics: &mut Metrics, status: &NodeStatus, serving: bool, durable: bool) {
     let version =
         [("version", host::VERSION), ("node", &*status.name), ("region", &*status.region)];
-    metrics.add(("info", "gauge", "Version, name and region of the node."), [(&version[..], 1.0)]);
-    let gauge = |is_set: bool| f64::from(is_set);
-    metrics.one(("serving", "gauge", "Whether the node serves requests."), gauge(serving));
+    metrics.add(gauge("info", "Version, name and region of the node."), [(&version[..], 1.0)]);
+    let read = |is_set: bool| f64::from(is_set);
+    metrics.one(gauge("serving", "Whether the node serves requests."), read(serving));
     let help = "Whether a quorum is available to make writes durable.";
-    metrics.one(("durable", "gauge", help), gauge(durable));
+    metrics.one(gauge("durable", help), read(durable));
 
     let is_leader = status.leader == Some(status.id);
-    metrics.one(("raft_is_leader", "gauge", "Whether this is the Raft leader."), gauge(is_leader));
+    metrics.one(gauge("raft_is_leader", "Whether this is the Raft leader."), read(is_leader));
     let help = "Current Raft term.";
-    metrics.one(("raft_term", "gauge", help), status.term as f64);
+    metrics.one(gauge("raft_term", help), status.term as f64);
     let help = "Index of the last applied control log entry.";
-    metrics.one(("raft_applied_index", "gauge", help), status.applied as f64);
+    metrics.one(gauge("raft_applied_index", help), status.applied as f64);
     let help = "Index of the last control log entry stored on the node.";
-    metrics.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
+    metrics.one(gauge("raft_last_log_index", help), status.last_log as f64);
 
     let help = "Peer connections refused before or after authentication.";
     let refused = status.connections.refused as f64;
-    metrics.one(("connections_refused_total", "counter", help), refused);
+    metrics.one(counter("connections_refused_total", help), refused);
 }
 
 /// Adds the state of the node's replica of the findings.
 fn write_replica(metrics: &mut Metrics, status: &NodeStatus) {
     let findings = &status.threats;
-    metrics.one(("threats", "gauge", "Findings stored on the node."), findings.records as f64);
+    metrics.one(gauge("threats", "Findings stored on the node."), findings.records as f64);
     let help = "Findings dropped because the store was full.";
-    metrics.one(("threats_turned_away_total", "counter", help), findings.turned_away as f64);
+    metrics.one(counter("threats_turned_away_total", help), findings.turned_away as f64);
     let help = "Closed findings removed after their retention period.";
-    metrics.one(("findings_expired_total", "counter", help), findings.collected as f64);
+    metrics.one(counter("findings_expired_total", help), findings.collected as f64);
     let help = "Finding changes not yet replicated to other nodes.";
-    metrics.one(("threats_untold", "gauge", help), findings.unsent as f64);
+    metrics.one(gauge("threats_untold", help), findings.unsent as f64);
 
     let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);
     let peers: Vec<_> =
         findings.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
     let equal = peers.iter().map(|(label, peer)| (&label[..], f64::from(peer.equal)));
     let help = "Whether the peer's findings matched at the last sync.";
-    metrics.add(("threats_equal", "gauge", help), equal);
+    metrics.add(gauge("threats_equal", help), equal);
 }
 
 /// Adds the counts of open findings, which are the same on all nodes.
@@ -65,17 +65,17 @@ fn write_open(metrics: &mut Metrics, open: &[(String, u64)]) {
         open.iter().map(|(severity, count)| ([("severity", &**severity)], *count)).collect();
     let open = labels.iter().map(|(label, count)| (&label[..], *count as f64));
     let help = "Open findings; the same on all nodes.";
-    metrics.add(("threats_open", "gauge", help), open);
+    metrics.add(gauge("threats_open", help), open);
 }
 
 /// Adds the number of health warnings and the certificate expiry time.
 fn write_health(metrics: &mut Metrics, health: &HealthView, now: Timestamp) {
     let help = "Active health warnings; `watchfire cluster status` lists them.";
-    metrics.one(("warnings", "gauge", help), health.warnings.len() as f64);
+    metrics.one(gauge("warnings", help), health.warnings.len() as f64);
     if let Some(remaining) = health.certificate_secs {
         let help = "Expiry time of the node's certificate.";
         let end = now.secs() as f64 + remaining as f64;
-        metrics.one(("certificate_expiry_timestamp_seconds", "gauge", help), end);
+        metrics.one(gauge("certificate_expiry_timestamp_seconds", help), end);
     }
 }
 
@@ -83,15 +83,15 @@ fn write_health(metrics: &mut Metrics, health: &HealthView, now: Timestamp) {
 fn write_usage(metrics: &mut Metrics, api: &ApiState) {
     if let Some(free_bytes) = api.audit_file.as_ref().and_then(AuditFile::free_bytes) {
         let help = "Free space on the data directory's disk.";
-        metrics.one(("disk_free_bytes", "gauge", help), free_bytes as f64);
+        metrics.one(gauge("disk_free_bytes", help), free_bytes as f64);
     }
 
     let help = "Open event streams.";
-    metrics.one(("api_streams", "gauge", help), api.hub.open_streams() as f64);
+    metrics.one(gauge("api_streams", help), api.hub.open_streams() as f64);
     let help = "Resident memory size.";
-    metrics.one(("memory_bytes", "gauge", help), memory_mib() * 1_048_576.0);
+    metrics.one(gauge("memory_bytes", help), memory_mib() * 1_048_576.0);
     let help = "CPU time used.";
-    metrics.one(("cpu_seconds_total", "counter", help), cpu_time().as_secs_f64());
+    metrics.one(counter("cpu_seconds_total", help), cpu_time().as_secs_f64());
     let help = "Time until the response to an API request starts.";
     metrics.histograms("api_request_seconds", help, &api.request_times);
 }
@@ -144,8 +144,8 @@ pub async fn read_metrics(
             };
             (count(Some(status.id)), count(None))
         })?;
-        metrics.one(("workloads_owned", "gauge", "Workloads owned by this node."), owned as f64);
-        metrics.one(("workloads_ownerless", "gauge", "Unowned workloads."), ownerless as f64);
+        metrics.one(gauge("workloads_owned", "Workloads owned by this node."), owned as f64);
+        metrics.one(gauge("workloads_ownerless", "Unowned workloads."), ownerless as f64);
 
         if let Ok(health) = local.health().await {
             write_health(&mut metrics, &health, api.clock.wall());
@@ -154,7 +154,7 @@ pub async fn read_metrics(
 
     if let Some(staleness) = api.control.staleness() {
         let help = "Time since the last heartbeat of the member that has been silent longest.";
-        metrics.one(("silence_seconds", "gauge", help), staleness as f64 / 1_000.0);
+        metrics.one(gauge("silence_seconds", help), staleness as f64 / 1_000.0);
     }
     write_usage(&mut metrics, &api);
 

@@ -13,7 +13,7 @@ use cluster::rpc::Error;
 use domain::lock;
 use flow_control::tree::LifecycleStatus;
 use observability::logging;
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, counter, gauge};
 use pipeline::supervision_tree::{is_restartable, is_stoppable};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -214,18 +214,15 @@ impl Reporter for ActorAdmin {
             actors.iter().filter_map(move |actor| Some(([("actor", &*actor.path)], value(actor)?)))
         };
         let up = per_actor(|actor| Some(f64::from(actor.status == LifecycleStatus::Up)));
-        out.add(("actor_up", "gauge", "Whether the actor is running."), up);
+        out.add(gauge("actor_up", "Whether the actor is running."), up);
         let restarts = per_actor(|actor| Some(actor.restarts as f64));
-        out.add(("actor_restarts_total", "counter", "Restarts of the actor."), restarts);
+        out.add(counter("actor_restarts_total", "Restarts of the actor."), restarts);
         let waiting = per_actor(|actor| Some(actor.mailbox?.depth as f64));
-        out.add(("actor_mailbox_messages", "gauge", "Messages queued for the actor."), waiting);
+        out.add(gauge("actor_mailbox_messages", "Messages queued for the actor."), waiting);
         let handled = per_actor(|actor| Some(actor.mailbox?.handled as f64));
-        out.add(("actor_messages_total", "counter", "Messages handled by the actor."), handled);
+        out.add(counter("actor_messages_total", "Messages handled by the actor."), handled);
         let time = per_actor(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
-        out.add(
-            ("actor_handling_seconds", "gauge", "Recent mean time to handle one message."),
-            time,
-        );
+        out.add(gauge("actor_handling_seconds", "Recent mean time to handle one message."), time);
 
         let help = "Time that messages are queued, by kind of actor.";
         out.histograms("actor_mailbox_wait_seconds", help, &local.directory.timings().mailbox_wait);

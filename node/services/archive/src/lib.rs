@@ -46,7 +46,7 @@ use cluster::topology::ClusterView;
 use cluster::transport::Transport;
 use detection::rules::RuleSet;
 use domain::time::Clock;
-use observability::{Backlog, Metrics, Reporter};
+use observability::{Backlog, Metrics, Reporter, gauge};
 use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex};
@@ -177,7 +177,7 @@ impl Reporter for Archive {
                 self.records_without_copy(),
             ),
         ] {
-            out.add((name, "gauge", help), [([], value as f64)]);
+            out.add(gauge(name, help), [([], value as f64)]);
         }
     }
 

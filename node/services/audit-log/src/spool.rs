@@ -15,7 +15,7 @@ use coordination::control_log::{
 use domain::lock;
 use host::entropy::random;
 use host::files;
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::convert::Infallible;
@@ -260,7 +260,7 @@ impl Reporter for AuditSpool {
 
     fn metrics(&self, out: &mut Metrics) {
         let help = "Audit entries stored on this node until it reaches the quorum.";
-        out.one(("audit_spool_entries", "gauge", help), self.waiting() as f64);
+        out.one(gauge("audit_spool_entries", help), self.waiting() as f64);
     }
 
     fn backlog(&self, out: &mut observability::Backlog) {

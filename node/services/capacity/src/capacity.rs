@@ -14,7 +14,7 @@ use forecast::{Measure, Outlook};
 use model_service::retraining::Retraining;
 use notify::Notifier;
 use notify::alerts::AlertKind;
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use serde::Serialize;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, Weak};
@@ -235,7 +235,7 @@ fn add_capacity_metrics(status: &CapacityStatus, out: &mut Metrics) {
             f64::from(status.is_training_postponed),
         ),
     ] {
-        out.one((name, "gauge", help), value);
+        out.one(gauge(name, help), value);
     }
 }
 
@@ -247,7 +247,7 @@ fn add_forecast_metrics(prospects: &[Prospect], now: Timestamp, out: &mut Metric
             let value = prospect.and_then(value_of).unwrap_or(default);
             ([("series", series_name(measure))], value)
         });
-        out.add((name, "gauge", help), series);
+        out.add(gauge(name, help), series);
     };
 
     let help = "Whether the forecast beats the seasonal naive one, and so may trigger anything.";

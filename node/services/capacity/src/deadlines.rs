@@ -12,7 +12,7 @@ use incidents::IncidentRecord;
 use incidents::targets::{Deadline, Milestone, ResponseTargets};
 use notify::Notifier;
 use notify::alerts::{Alert, AlertKind};
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use serde::Serialize;
 use serde_json::json;
 use std::sync::{Arc, Mutex};
@@ -165,10 +165,10 @@ impl Reporter for DeadlineWatch {
         };
 
         let help = "Open incidents that have used three quarters of a response target's time.";
-        out.add(("incidents_at_risk", "gauge", help), series(status.at_risk));
+        out.add(gauge("incidents_at_risk", help), series(status.at_risk));
         let help = "Open incidents that are past a response target.";
-        out.add(("incidents_overdue", "gauge", help), series(status.overdue));
+        out.add(gauge("incidents_overdue", help), series(status.overdue));
         let help = "Open incidents that are folded as noise.";
-        out.one(("incidents_folded", "gauge", help), status.folded as f64);
+        out.one(gauge("incidents_folded", help), status.folded as f64);
     }
 }

@@ -18,7 +18,7 @@ use domain::lock;
 use formatting::{list, number, plural, visible};
 use host::clock::{Clock, SystemClock};
 use observability::health::{DependencyKind, HealthDetails};
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, counter};
 use pipeline::recognition::is_routine;
 use pipeline::relays::Relays;
 use std::cmp::Reverse;
@@ -310,9 +310,9 @@ impl Reporter for IngestStats {
         };
 
         let help = "Records received, excluding header, comment and blank lines.";
-        out.add(("ingest_received_total", "counter", help), by_source(|source| source.received));
+        out.add(counter("ingest_received_total", help), by_source(|source| source.received));
         let help = "Received records that were analyzed.";
-        out.add(("ingest_analyzed_total", "counter", help), by_source(|source| source.analyzed));
+        out.add(counter("ingest_analyzed_total", help), by_source(|source| source.analyzed));
 
         let rejected = sources.iter().flat_map(|(name, source)| {
             RejectReason::ALL.map(|reason| {
@@ -321,7 +321,7 @@ impl Reporter for IngestStats {
             })
         });
         let help = "Received records that were not analyzed, by reason.";
-        out.add(("ingest_rejected_total", "counter", help), rejected);
+        out.add(counter("ingest_rejected_total", help), rejected);
 
         let programs = sources.iter().flat_map(|(name, source)| {
             source.programs.iter().map(move |(program, counter)| {
@@ -329,10 +329,10 @@ impl Reporter for IngestStats {
             })
         });
         let help = "Records rejected as unsupported, by the program that wrote them.";
-        out.add(("ingest_unsupported_total", "counter", help), programs);
+        out.add(counter("ingest_unsupported_total", help), programs);
 
         let help = "Rejected requests and failed attempts to read a source.";
-        out.add(("ingest_errors_total", "counter", help), by_source(|source| source.errors.total));
+        out.add(counter("ingest_errors_total", help), by_source(|source| source.errors.total));
     }
 }
 

@@ -11,7 +11,7 @@ use flow_control::tree::LifecycleStatus;
 use observability::health::{
     BreakerHealth, HealthDetails, ImpairedActor, ModelHealth, ModelStatus,
 };
-use observability::{Backlog, Metrics, Reporter};
+use observability::{Backlog, Metrics, Reporter, counter, gauge};
 use pipeline::supervision_tree::is_required;
 use std::sync::atomic::Ordering;
 
@@ -121,16 +121,16 @@ impl Reporter for DataPath {
         let Some(running) = self.running.get() else { return };
         let counts = running.directory().read::<FindingsStatus>("node/detection/threats");
         let counts = counts.map(|(status, _)| *status).unwrap_or_default();
-        out.one(("events_total", "counter", "Events analyzed."), counts.events as f64);
+        out.one(counter("events_total", "Events analyzed."), counts.events as f64);
 
         let repeats = running.ingest.local.engine.repeats.load(Ordering::Relaxed);
         let help = "Events skipped because an earlier request delivered the same record.";
-        out.one(("events_repeated_total", "counter", help), repeats as f64);
+        out.one(counter("events_repeated_total", help), repeats as f64);
         let help = "Events classified as malicious.";
-        out.one(("attacks_total", "counter", help), counts.flagged as f64);
+        out.one(counter("attacks_total", help), counts.flagged as f64);
 
         let help = "Whether the node's region is cut off from the quorum and continues on its own.";
-        out.one(("detached", "gauge", help), f64::from(running.ingest.view.is_detached()));
+        out.one(gauge("detached", help), f64::from(running.ingest.view.is_detached()));
 
         let tripped = DetectorKind::PER_EVENT.map(|kind| {
             let tripped = running
@@ -140,7 +140,7 @@ impl Reporter for DataPath {
             ([("detector", kind.name())], tripped.count() as f64)
         });
         let help = "Shards (entity partitions) that skip this detector after failures or timeouts.";
-        out.add(("detector_shards_out", "gauge", help), tripped);
+        out.add(gauge("detector_shards_out", help), tripped);
 
         let help = "Time that a model takes to score one batch of events.";
         out.histograms("model_inference_seconds", help, &running.directory().timings().inference);

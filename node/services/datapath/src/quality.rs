@@ -7,7 +7,7 @@ use domain::{EventBatch, IntakeCounts, lock};
 use formatting::visible;
 use host::clock::{Clock as _, SystemClock};
 use observability::health::{DataQualityIssue, HealthDetails};
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -147,7 +147,7 @@ impl Reporter for SourceQuality {
 
     fn metrics(&self, out: &mut Metrics) {
         let help = "Ongoing changes in the quality of received records.";
-        out.one(("data_quality_issues", "gauge", help), self.issues().len() as f64);
+        out.one(gauge("data_quality_issues", help), self.issues().len() as f64);
     }
 
     fn health(&self, out: &mut HealthDetails) {

@@ -9,7 +9,7 @@ use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::{ControlLog, Hash};
 use domain::lock;
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use pipeline::adapters::documents::is_private;
 use platform::task::spawn_blocking;
 use serde::{Deserialize, Serialize};
@@ -163,7 +163,7 @@ impl Reporter for VaultService {
 
     fn metrics(&self, out: &mut Metrics) {
         let help = "Files that the vault has yet to encrypt with the current key.";
-        out.one(("vault_pending_files", "gauge", help), self.status().pending_files as f64);
+        out.one(gauge("vault_pending_files", help), self.status().pending_files as f64);
     }
 }
 

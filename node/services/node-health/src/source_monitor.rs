@@ -25,7 +25,7 @@ use host::sealed::{self, Content};
 use notify::Notifier;
 use notify::alerts::AlertKind;
 use notify::outages::SourceAlert;
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -332,6 +332,6 @@ impl Reporter for SourceMonitor {
 
     fn metrics(&self, out: &mut Metrics) {
         let help = "Log sources of the cluster that are silent. All nodes report the same number.";
-        out.one(("sources_silent", "gauge", help), self.outages().len() as f64);
+        out.one(gauge("sources_silent", help), self.outages().len() as f64);
     }
 }

@@ -5,7 +5,7 @@ use super::notifier::Notifier;
 use super::progress::ChannelProgress;
 use domain::lock;
 use observability::health::{DependencyKind, HealthDetails};
-use observability::{Backlog, Metrics, Reporter};
+use observability::{Backlog, Metrics, Reporter, counter, gauge};
 
 const OUTCOMES: [(DeliveryOutcome, &str); 3] = [
     (DeliveryOutcome::Sent, "sent"),
@@ -68,16 +68,16 @@ impl Reporter for Notifier {
             })
         });
         let help = "Delivery attempts by outcome: sent, failed (retried) or refused (dropped).";
-        out.add(("notifications_total", "counter", help), attempts);
+        out.add(counter("notifications_total", help), attempts);
 
-        let gauge = |value: fn(&ChannelStatus) -> f64| {
+        let by_channel = |value: fn(&ChannelStatus) -> f64| {
             channels.iter().map(move |(name, status)| ([("channel", name.as_str())], value(status)))
         };
         let help = "Lower bound on the notifications pending delivery by this node.";
-        out.add(("notifications_pending", "gauge", help), gauge(|status| status.waiting as f64));
+        out.add(gauge("notifications_pending", help), by_channel(|status| status.waiting as f64));
         let help = "Whether this node cannot deliver to a notification channel.";
-        let failing = gauge(|status| f64::from(u8::from(status.problem.is_some())));
-        out.add(("notification_channel_failing", "gauge", help), failing);
+        let failing = by_channel(|status| f64::from(u8::from(status.problem.is_some())));
+        out.add(gauge("notification_channel_failing", help), failing);
     }
 }
 

@@ -14,7 +14,7 @@ use coordination::control_log::ControlLog;
 use coordination::roles::Role;
 use domain::lock;
 use erasure::{Erasure, Hold, Subject, SubjectId};
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -342,7 +342,7 @@ impl Reporter for PrivacyService {
 
     fn metrics(&self, out: &mut Metrics) {
         let help = "Files of the archive that may still hold erased records.";
-        out.one(("erasure_pending_segments", "gauge", help), self.status().pending_segments as f64);
+        out.one(gauge("erasure_pending_segments", help), self.status().pending_segments as f64);
     }
 }
 

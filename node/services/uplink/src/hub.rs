@@ -11,7 +11,7 @@ use domain::entity::hash_bytes;
 use domain::limits::MAX_FINDING_EXAMPLES;
 use domain::{Filings, FindingId, Timestamp};
 use host::clock::wall;
-use observability::{Metrics, Reporter};
+use observability::{Metrics, Reporter, gauge};
 use platform::task::spawn_blocking;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
@@ -231,6 +231,6 @@ impl Reporter for EdgeHub {
             .iter()
             .filter_map(|edge| Some(([("edge", &*edge.name)], edge.seen_at?.secs() as f64)));
         let help = "Time of each edge node's last report.";
-        out.add(("edge_last_seen_timestamp_seconds", "gauge", help), seen);
+        out.add(gauge("edge_last_seen_timestamp_seconds", help), seen);
     }
 }
