@@ -110,7 +110,8 @@ pub fn run(
     seeds: SeedRange,
     threads: usize,
     stop: &AtomicBool,
-    (change, on_run): (PlanHook<'_>, &(dyn Fn(&Run) + Sync)),
+    change: PlanHook<'_>,
+    on_run: &(dyn Fn(&Run) + Sync),
 ) -> Campaign {
     let next = AtomicU64::new(seeds.from);
     let campaign = Mutex::new(Campaign::default());

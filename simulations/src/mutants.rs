@@ -43,7 +43,7 @@ pub fn hunt(
         }
     };
     let seeds = SeedRange { from: 1, count: max_seeds };
-    let campaign = campaign::run(experiment, seeds, threads, &stop, (&change, &on_run));
+    let campaign = campaign::run(experiment, seeds, threads, &stop, &change, &on_run);
     let caught_by = campaign.failures.into_values().flatten().min_by_key(|(seed, _)| *seed);
     MutantResult { mutant, caught_by, seeds: campaign.seeds }
 }

@@ -175,7 +175,7 @@ impl WindowStage {
                     self.store_models(candidate).await?;
                     processor.add_window_alert(&batch, alert, finalized);
                 } else if let Some(signal) = self.monitor.weak_signal(&batch, candidate, scores) {
-                    processor.add_weak_signal((&batch, candidate.event), signal, finalized);
+                    processor.add_weak_signal(&batch, candidate.event, signal, finalized);
                 }
             }
         }

@@ -124,10 +124,10 @@ pub fn sign(
     authority_key: &str,
     identity: &Identity,
     public_key: &[u8],
-    valid: (SystemTime, Duration),
+    now: SystemTime,
+    lifetime: Duration,
 ) -> Result<String, Error> {
     check_public_key(public_key)?;
-    let (now, lifetime) = valid;
     certify(authority_key, identity, &RawPublicKey(public_key), now, lifetime)
 }
 

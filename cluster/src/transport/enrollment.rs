@@ -249,7 +249,7 @@ impl Inviter {
     fn enrollment(&self, public_key: &[u8], now: SystemTime) -> Result<Enrollment, Error> {
         let Invitation { authorities, authority_key, identity, lifetime, settings } =
             &self.invitation;
-        let certificate = authority::sign(authority_key, identity, public_key, (now, *lifetime))?;
+        let certificate = authority::sign(authority_key, identity, public_key, now, *lifetime)?;
         Ok(Enrollment { authorities: authorities.clone(), certificate, settings: settings.clone() })
     }
 

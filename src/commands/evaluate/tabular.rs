@@ -259,7 +259,7 @@ fn add_baselines(
     let is_attack: Vec<bool> = trained.rows.labels.iter().map(|label| *label > 0).collect();
     let rate = 10f64.powf(-f64::from(arguments.budget.threshold_tail(None)));
     let attack: Vec<bool> = labels.iter().map(|label| *label != arguments.benign).collect();
-    for baseline in score_baselines((train.view(), &is_attack), test.view(), rate, arguments.seed) {
+    for baseline in score_baselines(train.view(), &is_attack, test.view(), rate, arguments.seed) {
         measured.add_baseline(baseline, &attack, arguments.seed);
     }
 }

@@ -125,7 +125,7 @@ fn run_campaign(
 
     let started = Instant::now();
     let campaign = run_within_limits(experiment, started, stop, || {
-        campaign::run(experiment, seeds, output.threads(), stop, (&|_| (), &on_run))
+        campaign::run(experiment, seeds, output.threads(), stop, &|_| (), &on_run)
     });
     bar.finish_and_clear();
 

@@ -22,7 +22,8 @@ impl VerdictProcessor {
     /// Records a signal from the event at `index` of `batch`, unless an alert would be dropped.
     pub fn add_weak_signal(
         &mut self,
-        (batch, index): (&EventBatch, u32),
+        batch: &EventBatch,
+        index: u32,
         signal: WeakSignal,
         finalized: &FinalizedBatch,
     ) {

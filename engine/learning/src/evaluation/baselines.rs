@@ -47,7 +47,8 @@ impl Baseline {
 /// Fits PCA and k-means on the benign rows of `train`, and a logistic regression if it also has
 /// attacks. `false_rate` is the share of benign rows that each may flag.
 pub fn score_baselines(
-    (train, is_attack): (ArrayView2<'_, f32>, &[bool]),
+    train: ArrayView2<'_, f32>,
+    is_attack: &[bool],
     test: ArrayView2<'_, f32>,
     false_rate: f64,
     seed: u64,

@@ -41,7 +41,8 @@ pub(super) fn services(
     let vault = VaultService::new(Arc::clone(&data.vault), log.clone(), Arc::clone(&data.store));
     let privacy = PrivacyService::new(
         data,
-        (log.clone(), running.member.me().clone()),
+        log.clone(),
+        running.member.me().clone(),
         config.retention,
         Arc::clone(clock),
     );

@@ -88,7 +88,7 @@ impl ClusterClient {
         let packed = &compress(text);
         let upload = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move {
-                client::put_document(&self.transport, &address, (name, expected_version), packed)
+                client::put_document(&self.transport, &address, name, expected_version, packed)
                     .await
             })
         };

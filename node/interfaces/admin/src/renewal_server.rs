@@ -92,7 +92,7 @@ impl RenewalHandler {
         verified.map_err(|_| "the membership check timed out")?.map_err(|e| e.to_string())?;
 
         let key = read(&self.dir.join("ca.key")).map_err(|e| e.to_string())?;
-        sign(&key, &caller.identity, &public_key, (now(), self.lifetime)).map_err(|e| e.to_string())
+        sign(&key, &caller.identity, &public_key, now(), self.lifetime).map_err(|e| e.to_string())
     }
 }
 

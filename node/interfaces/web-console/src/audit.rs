@@ -28,9 +28,15 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     });
     let (before, entries, count) = read.unwrap_or_default();
 
-    let counts = (count, entries.len() as u64, api.spooled_audit() as u64);
-    let head =
-        crate::widgets::audit::head(request.param("q"), counts, chain_error(&entries, before));
+    let retained = entries.len() as u64;
+    let spooled = api.spooled_audit() as u64;
+    let head = crate::widgets::audit::head(
+        request.param("q"),
+        count,
+        retained,
+        spooled,
+        chain_error(&entries, before),
+    );
 
     let entries = changes::outcomes(entries, |chained| &chained.entry);
     PageContent::single_column("Audit", head, vec![entry_table(request, &entries, api.wall())])

@@ -59,7 +59,8 @@ pub struct CountScope {
 pub fn records(
     findings: &[Finding],
     hits: &[FindingHit],
-    (source, end): (&str, u64),
+    source: &str,
+    end: u64,
     scope: Option<CountScope>,
     known: &Replication,
 ) -> Vec<ReplicatedFinding> {

@@ -228,7 +228,8 @@ impl DataPath {
     /// sender with low priority are only archived, and are analyzed later.
     pub async fn receive(
         &self,
-        (sender, site): (&str, Option<&str>),
+        sender: &str,
+        site: Option<&str>,
         durability: message::Durability,
         received: Received<'_>,
     ) -> Result<(), DataPathUnavailable> {

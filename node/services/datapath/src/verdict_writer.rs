@@ -183,9 +183,14 @@ impl VerdictWriter {
 
         for (job, receipts) in with_receipts(state.jobs_of(record), &record.receipts) {
             let hits = finding_hits(job, receipts);
-            let log = (&*job.source, job.range.end);
-            let changed =
-                finding_counts::records(&record.findings, &hits, log, job.scope, &self.findings);
+            let changed = finding_counts::records(
+                &record.findings,
+                &hits,
+                &job.source,
+                job.range.end,
+                job.scope,
+                &self.findings,
+            );
 
             if !changed.is_empty() {
                 arrivals.push(job.origin.received_at);

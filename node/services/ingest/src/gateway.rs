@@ -279,8 +279,8 @@ impl Gateway {
                 let notes = &decoder.take_notes().shifted(start.offset);
                 if must_analyze {
                     let received = Received { source: &start.stream, batches: &batches, notes };
-                    let sender = (request.source, request.site);
-                    data.receive(sender, request.durability, received).await?;
+                    data.receive(request.source, request.site, request.durability, received)
+                        .await?;
                     self.stats.quality.observe_pushed(request.source, &batches);
                 }
             }

@@ -117,7 +117,8 @@ impl PrivacyService {
     /// Creates the service and sets the filters, before any peer can send erased data.
     pub fn new(
         data: NodeData,
-        (log, me): (ControlLogReader, LocalNode),
+        log: ControlLogReader,
+        me: LocalNode,
         retention: RetentionConfig,
         clock: Arc<dyn Clock>,
     ) -> Arc<Self> {

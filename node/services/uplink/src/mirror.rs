@@ -139,7 +139,7 @@ impl Mirror<'_> {
             }
             Step::PutDocument { name, expected, hash } => {
                 let bytes = self.cluster.download(hash).await?;
-                let put = client::put_document(transport, address, (&name, expected), &bytes);
+                let put = client::put_document(transport, address, &name, expected, &bytes);
                 put.await.map_err(|error| format!("{name}: {error}"))
             }
             Step::RegisterBundle(hash) => {

@@ -6,7 +6,9 @@ use maud::{Markup, html};
 
 pub fn head(
     filter: &str,
-    (count, retained, spooled): (u64, u64, u64),
+    count: u64,
+    retained: u64,
+    spooled: u64,
     broken: Option<String>,
 ) -> Markup {
     let headline = match (&broken, count) {

@@ -36,8 +36,7 @@ async fn account_verdicts_sum_across_workloads_without_duplicates() {
         let finding = misuse();
         let hits = |offset: &u64| FindingHit { finding: finding.id, slice, offset: *offset };
         let hits: Vec<FindingHit> = offsets.iter().map(hits).collect();
-        let records =
-            finding_counts::records(&[misuse()], &hits, ("log", end), None, &node.findings);
+        let records = finding_counts::records(&[misuse()], &hits, "log", end, None, &node.findings);
         node.findings.merge(records).await.unwrap();
         node.findings.get(finding.id).unwrap().verdicts()
     };
@@ -76,7 +75,8 @@ async fn owners_that_know_nothing_of_each_other_count_each_verdict_once() {
             let records = finding_counts::records(
                 changed,
                 &hits,
-                ("log", request[1]),
+                "log",
+                request[1],
                 Some(scope),
                 &node.findings,
             );

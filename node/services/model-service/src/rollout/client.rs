@@ -118,7 +118,8 @@ pub fn download<'a>(
 pub fn put_document<'a>(
     transport: &'a Transport,
     address: &'a str,
-    (name, expected): (&'a str, Option<u64>),
+    name: &'a str,
+    expected: Option<u64>,
     bytes: &'a [u8],
 ) -> BoxFuture<'a, Result<(), Error>> {
     Box::pin(async move {

@@ -323,7 +323,7 @@ async fn rules_document_is_applied_on_all_nodes() {
     let us = cluster.start("us-1", None, 1, "eu-1").await;
     let (operator, id) = (cluster.operator(), us.status().node);
     let put = async |known, text: &str| {
-        client::put_document(&operator, "us-1", (RULES, known), &compress(text.as_bytes())).await
+        client::put_document(&operator, "us-1", RULES, known, &compress(text.as_bytes())).await
     };
     let version =
         || eu.running.member.read(|log| log.documents().all().get(RULES).map(|d| d.version)).1;
@@ -343,21 +343,16 @@ async fn rules_document_is_applied_on_all_nodes() {
     assert!(conflict.to_string().contains("modified concurrently"), "{conflict}");
     us.shutdown().await;
     put(version(), &rule("Second")).await.unwrap_err();
-    client::put_document(
-        &operator,
-        "eu-1",
-        (RULES, version()),
-        &compress(rule("Second").as_bytes()),
-    )
-    .await
-    .unwrap();
+    client::put_document(&operator, "eu-1", RULES, version(), &compress(rule("Second").as_bytes()))
+        .await
+        .unwrap();
     wait_until("eu loads the new rule", || titles(&eu) == ["Second"]).await;
     let us = cluster.start("us-1", Some(id), 2, "eu-1").await;
     wait_until("us loads the new rule", || titles(&us) == ["Second"]).await;
     // An invalid document is rejected. One that is committed anyway changes nothing and is
     // reported.
     let bad = compress(b"title: No rule");
-    client::put_document(&operator, "eu-1", (RULES, version()), &bad).await.unwrap_err();
+    client::put_document(&operator, "eu-1", RULES, version(), &bad).await.unwrap_err();
     assert_eq!(titles(&eu), ["Second"]);
     let hash = Some(*blake3::hash(&bad).as_bytes());
     eu.rollout.core.get().unwrap().put_blob(bad).await.unwrap();
@@ -402,14 +397,14 @@ async fn channel_secrets_are_deleted_with_the_channel() {
     let version =
         || eu.running.member.read(|log| log.documents().all().get(name).map(|d| d.version)).1;
     let [first, refused, second] = ["first", "refused", "second"].map(compressed);
-    client::put_document(&operator, "eu-1", (name, None), &first).await.unwrap();
+    client::put_document(&operator, "eu-1", name, None, &first).await.unwrap();
     wait_until("the blob is stored", || {
         DocumentStore::open(&cluster.dir.path().join("eu-1")).private_hashes().count() == 1
     })
     .await;
     assert!(blob(&first).is_some());
-    client::put_document(&operator, "eu-1", (name, None), &refused).await.unwrap_err();
-    client::put_document(&operator, "eu-1", (name, version()), &second).await.unwrap();
+    client::put_document(&operator, "eu-1", name, None, &refused).await.unwrap_err();
+    client::put_document(&operator, "eu-1", name, version(), &second).await.unwrap();
     wait_until("the other blobs are removed", || {
         blob(&first).is_none() && blob(&refused).is_none()
     })
