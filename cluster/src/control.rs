@@ -34,10 +34,10 @@ pub enum ControlRequest {
     /// Returns the node's status. The control log's `digest` reads the entire state.
     Status { digest: bool },
     /// Reserves an id for a new node that will listen on `address`. Leader only.
-    Id { address: String },
+    ReserveNodeId { address: String },
     /// Admits a listening node that has an id, or readmits it after a restart. With `votes`, it
     /// becomes a voter. Leader only.
-    Arrive { id: u64, address: String, incarnation: u64, votes: bool },
+    Join { id: u64, address: String, incarnation: u64, votes: bool },
     /// Proposes a command. Followers forward it to the leader.
     Propose(Box<CommandRequest>),
     /// Makes the named member a voter. Leader only.
@@ -51,31 +51,31 @@ pub enum ControlRequest {
     /// Returns the control log's flags: the local, possibly stale ones unless `linearizable`.
     Flags { linearizable: bool },
     /// Lists findings from the node's replica.
-    Threats(Box<FindingQuery>),
+    ListFindings(Box<FindingQuery>),
     /// Applies a triage update to a finding, on any node.
-    Handle { id: FindingId, update: Box<TriageUpdate> },
+    Triage { id: FindingId, update: Box<TriageUpdate> },
     /// Delivers a heartbeat.
-    Beat(Box<Heartbeat>),
+    Heartbeat(Box<Heartbeat>),
     /// Renews leases. Leader only.
-    Renew(Vec<LeaseRenewal>),
+    RenewLeases(Vec<LeaseRenewal>),
     /// Releases leases, given as `(workload, epoch)`. Leader only.
-    Release(Vec<(u32, u64)>),
+    ReleaseLeases(Vec<(u32, u64)>),
     /// Returns the node's view of regions, workloads and leases.
-    Regions,
-    /// Like [`Self::Regions`], but leader only.
-    LeaderRegions,
+    PlacementStatus,
+    /// Like [`Self::PlacementStatus`], but leader only.
+    LeaderPlacementStatus,
     /// Plans the moves that setting or clearing a region's directive would cause. Leader only.
-    WouldMove { region: String, order: Option<RegionDirective> },
+    PreviewMoves { region: String, order: Option<RegionDirective> },
     /// A call in the format of older releases; see [`crate::rpc`].
-    Models(Vec<u8>),
+    LegacyModelsCall(Vec<u8>),
     /// Lists the barred names. Leader only.
     Barred,
     /// Lists the findings that an analyst has classified, from the node's replica.
-    Labelled(Box<FindingQuery>),
+    ListLabelledFindings(Box<FindingQuery>),
     /// A call of the service `actors` in the format of older releases.
-    Actors(Vec<u8>),
+    LegacyActorsCall(Vec<u8>),
     /// Exchanges the names of the Raft timing profiles of caller and callee.
-    Profile(String),
+    CompareTimingProfile(String),
     /// Lists the exceptions. Leader only.
     Exceptions,
     /// Lists the users and tokens. Leader only.
@@ -84,18 +84,18 @@ pub enum ControlRequest {
     Audit { after: u64 },
     /// Lists the findings in the node's replica that a log contributed to from offset `start`.
     /// `source` is a [`coordination::findings::SourceCount::source`].
-    FoundIn { source: u64, start: u64, query: Box<FindingQuery> },
+    ListFindingsFromSource { source: u64, start: u64, query: Box<FindingQuery> },
     /// Lists the region scopes of users and tokens. Leader only.
-    Reach,
+    RegionScopes,
     /// The node's release and feature level. See [`capabilities`].
     Capabilities,
-    /// As [`Self::Handle`], unless the finding's triage has changed since the caller read `seen`.
+    /// As [`Self::Triage`], unless the finding's triage has changed since the caller read `seen`.
     /// Only nodes send it; any node passes it on to the leader.
-    HandleIf { seen: Box<ReplicatedFinding>, update: Box<TriageUpdate> },
+    TriageIfUnchanged { seen: Box<ReplicatedFinding>, update: Box<TriageUpdate> },
     /// Calls a service of the node; see [`crate::rpc`].
     Call { service: String, body: Vec<u8> },
     /// Delivers a node's measurements. It is sent only once all members support sites.
-    Load(Box<LoadReport>),
+    LoadReport(Box<LoadReport>),
     /// Returns the node's view of the sites.
     Sites,
     /// Lists the revoked certificates. Leader only.
@@ -121,18 +121,18 @@ pub enum ControlResponse {
     Refused(String),
     /// The outcome is unknown.
     Unknown(String),
-    Threats(Box<FindingPage>),
+    Findings(Box<FindingPage>),
     /// The finding after an update.
-    Threat(Box<ReplicatedFinding>),
+    Finding(Box<ReplicatedFinding>),
     /// The leader's applied index, and its decision on each renewal.
     Renewed(u64, Vec<(LeaseRenewal, lease::RenewalDecision)>),
-    Regions(Box<PlacementStatus>),
-    Moves(Box<MovePreview>),
-    /// The opaque response to [`ControlRequest::Models`].
+    PlacementStatus(Box<PlacementStatus>),
+    MovePreview(Box<MovePreview>),
+    /// The opaque response to [`ControlRequest::LegacyModelsCall`].
     Models(Vec<u8>),
     /// The barred node names and the barred operator names.
     Barred(Vec<String>, Vec<String>),
-    /// The opaque response to [`ControlRequest::Actors`].
+    /// The opaque response to [`ControlRequest::LegacyActorsCall`].
     Actors(Vec<u8>),
     /// The name of the node's Raft timing profile.
     Profile(String),
@@ -141,11 +141,11 @@ pub enum ControlResponse {
     Access(Box<AccessControl>),
     /// The hash that precedes the first entry, and the entries with their numbers and hashes.
     Audit(audit::ChainHash, Vec<(u64, audit::AuditEntry, audit::ChainHash)>),
-    Reach(Box<RegionScopes>),
+    RegionScopes(Box<RegionScopes>),
     Capabilities(Capabilities),
     /// The result of a [`ControlRequest::Call`].
-    Return(Vec<u8>),
-    /// The condition of a [`ControlRequest::HandleIf`] failed.
+    CallResult(Vec<u8>),
+    /// The condition of a [`ControlRequest::TriageIfUnchanged`] failed.
     Conflict,
     Sites(Box<SitesView>),
     Revocations(coordination::control_log::Revocations),
@@ -301,7 +301,8 @@ pub fn capabilities<'a>(
 
         // The last request that level 2 added. Even a refusal shows that the node decoded it.
         let left = deadline.saturating_duration_since(Instant::now());
-        let response = call_node(transport, address, node, &ControlRequest::Reach, left).await?;
+        let response =
+            call_node(transport, address, node, &ControlRequest::RegionScopes, left).await?;
         let level =
             if response.is_undecodable() { FeatureLevel::BASE } else { FeatureLevel::LEGACY };
         Ok(Capabilities { release: None, level })

@@ -199,7 +199,7 @@ pub fn reserve_node_id<'a>(
     within: Duration,
 ) -> BoxFuture<'a, Result<u64, Error>> {
     Box::pin(async move {
-        let request = ControlRequest::Id { address: address.to_owned() };
+        let request = ControlRequest::ReserveNodeId { address: address.to_owned() };
         match control::call_leader(transport, seeds, &request, within).await? {
             ControlResponse::Id(id) => Ok(id),
             ControlResponse::Refused(reason) => Err(Error::Refused(reason)),

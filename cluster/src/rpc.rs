@@ -157,7 +157,7 @@ fn call_raw<'a>(
         }
 
         match response {
-            ControlResponse::Return(body) => Ok(body),
+            ControlResponse::CallResult(body) => Ok(body),
             older if older.is_undecodable() => Err(Error::Unsupported(address.to_owned())),
             ControlResponse::Refused(reason) => Err(Error::from_reason(reason)),
             ControlResponse::Unknown(cause) => Err(Error::OutcomeUnknown(cause)),

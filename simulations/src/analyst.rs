@@ -132,9 +132,9 @@ async fn set_status(
     status: Option<TriageStatus>,
 ) -> Option<ReplicatedFinding> {
     let update = Box::new(TriageUpdate { status, ..TriageUpdate::default() });
-    let request = ControlRequest::Handle { id, update };
+    let request = ControlRequest::Triage { id, update };
     match control::call(client.transport, client.address, &request, REQUEST_TIMEOUT).await {
-        Ok(ControlResponse::Threat(record)) => Some(*record),
+        Ok(ControlResponse::Finding(record)) => Some(*record),
         _ => None,
     }
 }

@@ -101,7 +101,7 @@ pub fn prepare_bundles(nodes: &[u64]) -> Vec<Command> {
     for version in 1..=3 {
         commands.push(Command::RegisterBundle { hash: [version as u8; 32], evidence: evidence() });
         commands.push(Command::ShadowBundle { version, evidence: evidence() });
-        let ready = |&node| Command::ReadyBundle { version, node, evidence: evidence() };
+        let ready = |&node| Command::MarkBundleReady { version, node, evidence: evidence() };
         commands.extend(nodes.iter().map(ready));
     }
     commands

@@ -156,7 +156,7 @@ async fn remove(name: &str, common: &ClusterArgs) -> Result<()> {
     }
 
     for (id, _) in keys {
-        cluster.propose(Command::EndPass(*id)).await?;
+        cluster.propose(Command::RevokeToken(*id)).await?;
     }
     cluster.set_flag(&uplink::status_flag(name), None).await?;
     emit(common.output, &json!({ "removed": name }), || format!("removed edge node {name}"))

@@ -265,7 +265,7 @@ async fn apply_list(
     }
     for erasure in list.erasures {
         match cluster.change_privacy(PrivacyChange::Erase(erasure.clone())).await {
-            Err(admin::Error::Refused(held @ Rejection::Held(_))) => {
+            Err(admin::Error::Refused(held @ Rejection::UnderLegalHold(_))) => {
                 eprintln!("watchfire: skipped; apply the list again after the release: {held}");
             }
             result => applied.push(result.map(|_| erasure)?),

@@ -235,8 +235,8 @@ async fn grant(args: &GuestArgs, role: Option<Role>) -> Result<()> {
 
     let name = guest_name(&args.user);
     let command = match role {
-        Some(role) => Command::PutPerson { name, role, locked: false, now: admin::now() },
-        None => Command::RemovePerson(name),
+        Some(role) => Command::PutUser { name, role, locked: false, now: admin::now() },
+        None => Command::RemoveUser(name),
     };
     for tenant in &args.tenants {
         cluster.propose(command.in_tenant(tenant)).await.with_context(|| visible(tenant))?;

@@ -37,7 +37,7 @@ impl Inner {
             detail: Text::from(&detail[..end]),
         };
 
-        if let Err(error) = self.command(Command::Note(Box::new(entry))).await {
+        if let Err(error) = self.command(Command::AppendAuditEntry(Box::new(entry))).await {
             self.failed_audit_entries.fetch_add(1, Ordering::Relaxed);
             tracing::warn!(who, change, outcome, %error, "failed to commit audit entry");
             return false;

@@ -94,8 +94,8 @@ pub(super) const fn is_join_request(request: &ControlRequest) -> bool {
         request,
         ControlRequest::Status { .. }
             | ControlRequest::Capabilities
-            | ControlRequest::Id { .. }
-            | ControlRequest::Arrive { .. }
+            | ControlRequest::ReserveNodeId { .. }
+            | ControlRequest::Join { .. }
     )
 }
 
@@ -173,7 +173,7 @@ mod tests {
             incarnation: 1,
         };
         let region = Command::AddRegion { region: "eu".into() };
-        let all = [region, join(1, "eu-1"), join(2, "eu-2"), Command::LeaveNode { node: 2 }];
+        let all = [region, join(1, "eu-1"), join(2, "eu-2"), Command::RemoveNode { node: 2 }];
         for (sequence, command) in (1..).zip(all) {
             let reply = log
                 .apply(sequence, &CommandRequest { client: Client::default(), sequence, command });

@@ -221,7 +221,7 @@ impl Inner {
             return Err(HandlerError::Refused(format!("region {region} not found")));
         }
         let preview = |reply| CoordinatorMessage::Preview { region, directive, reply };
-        Ok(ControlResponse::Moves(Box::new(self.coordination.call(preview).await?)))
+        Ok(ControlResponse::MovePreview(Box::new(self.coordination.call(preview).await?)))
     }
 
     /// Returns the id of the member whose name and region are in the caller's certificate.

@@ -145,14 +145,16 @@ fn outcome(response: &ControlResponse) -> String {
     match response {
         ControlResponse::Refused(reason) => format!("refused, {reason}"),
         ControlResponse::Unknown(reason) => format!("outcome unknown, {reason}"),
-        ControlResponse::Reply(CommandReply::Refused(rejection)) => format!("refused, {rejection}"),
+        ControlResponse::Reply(CommandReply::Rejected(rejection)) => {
+            format!("refused, {rejection}")
+        }
         ControlResponse::Reply(CommandReply::Unchanged) => "unchanged".into(),
         _ => "done".into(),
     }
 }
 
 fn findings_response(page: FindingPage) -> ControlResponse {
-    ControlResponse::Threats(Box::new(page))
+    ControlResponse::Findings(Box::new(page))
 }
 
 /// Builds a joining node's identity from its certificate. A node may join only under its own id.
@@ -274,7 +276,9 @@ impl Inner {
             return Err(format!("{} is not a cluster member", caller.identity));
         }
         // It carries a whole finding, which is merged into the replicated state.
-        if peer_kind == PeerKind::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
+        if peer_kind == PeerKind::Operator
+            && matches!(request, ControlRequest::TriageIfUnchanged { .. })
+        {
             return Err("only nodes may send this triage request; use the HTTP API".into());
         }
 
@@ -308,32 +312,34 @@ impl Inner {
                 let (applied, flags) = self.read(flags);
                 ControlResponse::Flags(applied, flags)
             }
-            ControlRequest::Threats(query) => {
+            ControlRequest::ListFindings(query) => {
                 findings_response(self.replication.list(&query).await)
             }
-            ControlRequest::Labelled(query) => {
+            ControlRequest::ListLabelledFindings(query) => {
                 findings_response(self.replication.labelled(&query).await)
             }
-            ControlRequest::FoundIn { source, start, query } => {
+            ControlRequest::ListFindingsFromSource { source, start, query } => {
                 findings_response(self.replication.found_in(source, start, &query).await)
             }
-            ControlRequest::Handle { id, update } => self.apply_triage(id, &update).await,
-            ControlRequest::HandleIf { seen, update } => self.triage_if(seen, update).await?,
-            ControlRequest::Call { service, body } => {
-                ControlResponse::Return(self.call(&service, caller, &body).await?)
+            ControlRequest::Triage { id, update } => self.apply_triage(id, &update).await,
+            ControlRequest::TriageIfUnchanged { seen, update } => {
+                self.triage_if(seen, update).await?
             }
-            ControlRequest::Models(body) => self.call_nested(caller, &body).await?,
-            ControlRequest::Actors(body) => {
+            ControlRequest::Call { service, body } => {
+                ControlResponse::CallResult(self.call(&service, caller, &body).await?)
+            }
+            ControlRequest::LegacyModelsCall(body) => self.call_nested(caller, &body).await?,
+            ControlRequest::LegacyActorsCall(body) => {
                 ControlResponse::Actors(self.call("actors", caller, &body).await?)
             }
-            ControlRequest::Profile(theirs) => self.compare_profile(caller, &theirs),
+            ControlRequest::CompareTimingProfile(theirs) => self.compare_profile(caller, &theirs),
             ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
             ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
-            ControlRequest::Beat(beat) => self.on_heartbeat(caller, *beat),
-            ControlRequest::Load(report) => self.on_load_report(caller, *report),
-            ControlRequest::Regions => self.regions(),
+            ControlRequest::Heartbeat(beat) => self.on_heartbeat(caller, *beat),
+            ControlRequest::LoadReport(report) => self.on_load_report(caller, *report),
+            ControlRequest::PlacementStatus => self.regions(),
             ControlRequest::Sites => ControlResponse::Sites(Box::new(self.sites_view())),
-            ControlRequest::Arrive { id, address, incarnation, votes: is_voter } => {
+            ControlRequest::Join { id, address, incarnation, votes: is_voter } => {
                 let node = joining_node(caller, id, address, incarnation, is_voter)?;
                 self.on_join_request(node).await?
             }
@@ -343,9 +349,9 @@ impl Inner {
             ControlRequest::Flags { .. } => self.committed_flags().await?,
             ControlRequest::Exceptions
             | ControlRequest::Access
-            | ControlRequest::Reach
+            | ControlRequest::RegionScopes
             | ControlRequest::Audit { .. } => self.read_committed(&request).await?,
-            ControlRequest::Id { address } => {
+            ControlRequest::ReserveNodeId { address } => {
                 ControlResponse::Id(self.reserve_id(caller, address).await?)
             }
             ControlRequest::Promote(name) => done(self.set_voter(&name, true).await?),
@@ -353,12 +359,12 @@ impl Inner {
             ControlRequest::Remove(name) => done(self.remove(&name).await?),
             ControlRequest::Revocations => self.revocations(),
             ControlRequest::Barred => self.barred(),
-            ControlRequest::LeaderRegions => self.regions(),
-            ControlRequest::WouldMove { region, order } => {
+            ControlRequest::LeaderPlacementStatus => self.regions(),
+            ControlRequest::PreviewMoves { region, order } => {
                 self.preview_moves(region, order).await?
             }
-            ControlRequest::Release(released) => self.on_release(caller, released),
-            ControlRequest::Renew(renewals) => self.on_renew(caller, renewals).await?,
+            ControlRequest::ReleaseLeases(released) => self.on_release(caller, released),
+            ControlRequest::RenewLeases(renewals) => self.on_renew(caller, renewals).await?,
         })
     }
 
@@ -369,7 +375,7 @@ impl Inner {
     }
 
     fn regions(&self) -> ControlResponse {
-        ControlResponse::Regions(Box::new(self.placement_status()))
+        ControlResponse::PlacementStatus(Box::new(self.placement_status()))
     }
 
     /// Serves a service call in the legacy encoding, which nests it in a rollout request.
@@ -401,7 +407,9 @@ impl Inner {
             ControlRequest::Access => {
                 ControlResponse::Access(Box::new(log.access().without_passwords()))
             }
-            ControlRequest::Reach => ControlResponse::Reach(Box::new(log.region_scopes().clone())),
+            ControlRequest::RegionScopes => {
+                ControlResponse::RegionScopes(Box::new(log.region_scopes().clone()))
+            }
             ControlRequest::Audit { after } => {
                 let (before, entries) = log.audit().after(*after);
                 let entries = entries.map(|(number, entry, hash)| (number, entry.clone(), *hash));
@@ -421,7 +429,7 @@ impl Inner {
         update: &TriageUpdate,
     ) -> ControlResponse {
         match self.replication.apply_triage(id, update).await {
-            Ok(record) => ControlResponse::Threat(Box::new(record)),
+            Ok(record) => ControlResponse::Finding(Box::new(record)),
             Err(replication::Error::Stopped) => {
                 ControlResponse::Unknown("this node is shutting down".into())
             }
@@ -440,11 +448,11 @@ impl Inner {
         }
         request.command = self.confine(request.command);
 
-        if let Command::RaiseLevel(_) = request.command {
+        if let Command::RaiseFeatureLevel(_) = request.command {
             return Err(HandlerError::Refused("only the leader can set the feature level".into()));
         }
-        if let Command::Bar { name, operator: false }
-        | Command::Revoke { name, operator: false, is_barred: true, .. } = &request.command
+        if let Command::BarName { name, operator: false }
+        | Command::SetBarred { name, operator: false, is_barred: true, .. } = &request.command
         {
             let voters = self.consensus.status().voters;
             self.consensus.with_log(|log| check_quorum_without(log, &voters, name))?;
@@ -453,19 +461,19 @@ impl Inner {
         request.command = self.with_revocation(request.command);
         match self.propose(request).await? {
             // As text, which older nodes and command lines can decode.
-            CommandReply::Refused(rejection @ Rejection::Unsupported(_)) => Err(rejection.into()),
+            CommandReply::Rejected(rejection @ Rejection::Unsupported(_)) => Err(rejection.into()),
             reply => Ok(reply),
         }
     }
 
     /// Adds the time to a change of the deny list, once all members can record it.
     fn with_revocation(&self, command: Command) -> Command {
-        let is_barred = matches!(command, Command::Bar { .. });
+        let is_barred = matches!(command, Command::BarName { .. });
         match command {
-            Command::Bar { name, operator } | Command::Unbar { name, operator }
+            Command::BarName { name, operator } | Command::UnbarName { name, operator }
                 if self.supports(Feature::Revocation) =>
             {
-                Command::Revoke { name, operator, is_barred, now: self.replication.time() }
+                Command::SetBarred { name, operator, is_barred, now: self.replication.time() }
             }
             other => other,
         }
@@ -595,7 +603,7 @@ impl Inner {
 
     async fn commit(&self, command: Command) -> Result<(), HandlerError> {
         match self.command(command).await? {
-            CommandReply::Refused(rejection) => Err(rejection.into()),
+            CommandReply::Rejected(rejection) => Err(rejection.into()),
             _ => Ok(()),
         }
     }
@@ -641,7 +649,7 @@ impl Inner {
 
         let _drained = self.drain(id).await;
         let _guard = self.membership_lock.lock().await;
-        self.commit(Command::LeaveNode { node: id }).await?;
+        self.commit(Command::RemoveNode { node: id }).await?;
         if self.consensus.status().members.contains_key(&id) {
             self.consensus.remove_learners(BTreeSet::from([id])).await?;
         }

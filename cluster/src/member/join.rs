@@ -38,7 +38,7 @@ pub(super) async fn run(inner: Arc<Inner>) {
 pub(super) async fn join_cluster(inner: &Inner) {
     let me = &inner.me;
     let LocalNode { id, address, incarnation, is_voter: votes, .. } = me.clone();
-    let request = ControlRequest::Arrive { id, address, incarnation, votes };
+    let request = ControlRequest::Join { id, address, incarnation, votes };
     let throttle = LogThrottle::new(LOG_INTERVAL);
 
     let mut tries = 0;
@@ -81,7 +81,7 @@ pub(super) async fn join_cluster(inner: &Inner) {
 /// too late. Older releases reject this request.
 async fn compare_profiles(inner: &Inner) {
     let ours = inner.profile.name();
-    let request = ControlRequest::Profile(ours.to_owned());
+    let request = ControlRequest::CompareTimingProfile(ours.to_owned());
     for (id, address) in inner.consensus.status().members {
         if id == inner.me.id {
             continue;

@@ -144,7 +144,7 @@ impl Inner {
         }
 
         // Never forwarded: another leader may have admitted an older node.
-        let request = self.new_request(Command::RaiseLevel(level));
+        let request = self.new_request(Command::RaiseFeatureLevel(level));
         let reply = self.consensus.propose(request, COMMIT_TIMEOUT).await?;
         if !self.renew_if_evicted(&reply) {
             tracing::info!(target: "audit", feature_level = %level, "cluster feature level raised");

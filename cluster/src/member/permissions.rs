@@ -12,7 +12,7 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
         | ControlRequest::Demote(_)
         | ControlRequest::Remove(_)
         | ControlRequest::Snapshot => Resource::Members,
-        ControlRequest::Handle { .. } => Resource::Threats,
+        ControlRequest::Triage { .. } => Resource::Threats,
         // The registry checks the permissions of calls to services.
         _ => return Permission::Read,
     })
@@ -22,10 +22,12 @@ pub(super) fn required(request: &ControlRequest) -> Permission {
 pub(super) fn attribute(command: &mut Command, name: &str) {
     match command {
         Command::RequestApproval { requester, .. } => *requester = name.into(),
-        Command::Decide { person: user, .. } => *user = name.into(),
+        Command::DecideApproval { person: user, .. } => *user = name.into(),
         Command::AddException(exception) => exception.by = name.into(),
-        Command::AddPass { pass, .. } | Command::AddPassIn { pass, .. } => pass.by = name.into(),
-        Command::Note(entry) => entry.actor = name.into(),
+        Command::AddToken { pass, .. } | Command::AddScopedToken { pass, .. } => {
+            pass.by = name.into()
+        }
+        Command::AppendAuditEntry(entry) => entry.actor = name.into(),
         Command::PutDocument { by, .. } => *by = name.into(),
         Command::RegisterBundle { evidence, .. }
         | Command::ShadowBundle { evidence, .. }

@@ -35,7 +35,7 @@ impl Inner {
     /// Returns whether `reply` shows that this client was evicted, and if so switches to a new one.
     /// Eviction is routine, because each operator command is a separate client.
     pub(super) fn renew_if_evicted(&self, reply: &CommandReply) -> bool {
-        let CommandReply::Refused(Rejection::ForgottenClient(evicted)) = reply else {
+        let CommandReply::Rejected(Rejection::ClientEvicted(evicted)) = reply else {
             return false;
         };
 
@@ -87,7 +87,7 @@ impl Inner {
 
             let attempt = async {
                 match self.check_feature(request.command.feature()).await? {
-                    Some(rejection) => Ok(CommandReply::Refused(rejection)),
+                    Some(rejection) => Ok(CommandReply::Rejected(rejection)),
                     None => self.consensus.propose(request.clone(), left).await,
                 }
             };
@@ -100,7 +100,7 @@ impl Inner {
                 Err(consensus::Error::NotLeader { .. }) => {}
                 // Only the leader gets here, so a forwarded command is counted once.
                 Ok(
-                    reply @ CommandReply::Refused(Rejection::Full(..) | Rejection::TooLarge(..)),
+                    reply @ CommandReply::Rejected(Rejection::Full(..) | Rejection::TooLarge(..)),
                 ) => {
                     self.over_limit.fetch_add(1, Ordering::Relaxed);
                     return Ok(reply);
@@ -126,7 +126,7 @@ impl Inner {
         match response {
             ControlResponse::Reply(reply) => Some(reply),
             ControlResponse::Refused(reason) if reason.starts_with(UNSUPPORTED) => {
-                Some(CommandReply::Refused(Rejection::Unsupported(reason.into())))
+                Some(CommandReply::Rejected(Rejection::Unsupported(reason.into())))
             }
             _ => None,
         }

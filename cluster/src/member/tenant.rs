@@ -123,35 +123,35 @@ pub(super) const fn is_open_to_tenants(request: &ControlRequest) -> bool {
         Request::Status { .. }
         | Request::Propose(_)
         | Request::Flags { .. }
-        | Request::Threats(_)
-        | Request::Handle { .. }
-        | Request::Regions
-        | Request::LeaderRegions
-        | Request::Models(_)
+        | Request::ListFindings(_)
+        | Request::Triage { .. }
+        | Request::PlacementStatus
+        | Request::LeaderPlacementStatus
+        | Request::LegacyModelsCall(_)
         | Request::Barred
         | Request::Revocations
-        | Request::Labelled(_)
-        | Request::Actors(_)
+        | Request::ListLabelledFindings(_)
+        | Request::LegacyActorsCall(_)
         | Request::Exceptions
         | Request::Access
         | Request::Audit { .. }
-        | Request::FoundIn { .. }
-        | Request::Reach
+        | Request::ListFindingsFromSource { .. }
+        | Request::RegionScopes
         | Request::Capabilities
-        | Request::HandleIf { .. }
+        | Request::TriageIfUnchanged { .. }
         | Request::Call { .. }
         | Request::Sites => true,
-        Request::Id { .. }
-        | Request::Arrive { .. }
+        Request::ReserveNodeId { .. }
+        | Request::Join { .. }
         | Request::Promote(_)
         | Request::Demote(_)
         | Request::Remove(_)
         | Request::Snapshot
-        | Request::Beat(_)
-        | Request::Renew(_)
-        | Request::Release(_)
-        | Request::WouldMove { .. }
-        | Request::Profile(_)
-        | Request::Load(_) => false,
+        | Request::Heartbeat(_)
+        | Request::RenewLeases(_)
+        | Request::ReleaseLeases(_)
+        | Request::PreviewMoves { .. }
+        | Request::CompareTimingProfile(_)
+        | Request::LoadReport(_) => false,
     }
 }

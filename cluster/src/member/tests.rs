@@ -107,7 +107,7 @@ async fn node_with_evicted_client_can_still_propose() {
     }
     let known = eu.inner.new_request(flag("node"));
     let refused = eu.inner.propose(known).await.unwrap();
-    assert!(matches!(refused, CommandReply::Refused(Rejection::ForgottenClient(_))), "{refused:?}");
+    assert!(matches!(refused, CommandReply::Rejected(Rejection::ClientEvicted(_))), "{refused:?}");
     assert_eq!(eu.propose(flag("node")).await.unwrap(), CommandReply::Done);
     // A new node starts with an empty log, so its first client is already too old.
     let us = world.join("us-1", "eu-1").await;
@@ -126,7 +126,7 @@ async fn members_are_promoted_demoted_and_removed_by_name() {
     assert!(matches!(&refused, Err(Error::Refused(r)) if r.contains("cluster remove us-1")));
     // An operator cannot join. The error for an unknown name lists the members.
     assert!(matches!(
-        world.call_leader(&["us-1"], ControlRequest::Id { address: "x".into() }).await,
+        world.call_leader(&["us-1"], ControlRequest::ReserveNodeId { address: "x".into() }).await,
         ControlResponse::Refused(_)
     ));
     let ControlResponse::Refused(reason) =

@@ -20,12 +20,13 @@ impl Inner {
             Err(error) => return Ok(ControlResponse::Unknown(error.to_string())),
         };
 
-        let request = ControlRequest::HandleIf { seen: seen.clone(), update: update.clone() };
+        let request =
+            ControlRequest::TriageIfUnchanged { seen: seen.clone(), update: update.clone() };
         Ok(match control::call(&self.transport, &leader, &request, COMMIT_TIMEOUT).await {
-            Ok(ControlResponse::Threat(record)) => {
+            Ok(ControlResponse::Finding(record)) => {
                 // Lets the caller read its own change here. Gossip delivers it if this fails.
                 let _ = self.replication.merge(vec![(*record).clone()]).await;
-                ControlResponse::Threat(record)
+                ControlResponse::Finding(record)
             }
             // A leader of an older release: the condition holds at this node only.
             Ok(response) if response.is_undecodable() => {

@@ -61,7 +61,7 @@ impl Replication {
         let now = self.time();
         let shared = lock(&self.shared);
         let floor = shared.state.next_floor(now, self.retention, &view.members(), &reachable)?;
-        Some(Command::RaiseFloor { expected: shared.state.floor(), floor })
+        Some(Command::RaiseGcFloor { expected: shared.state.floor(), floor })
     }
 
     /// Returns the interval at which to call [`Self::next_floor_command`].

@@ -65,7 +65,7 @@ impl Replication {
             }
 
             // Cannot fail for records within their limits.
-            let Ok(body) = wire::encode(&GossipRequest::Records { floor, records }) else { return };
+            let Ok(body) = wire::encode(&GossipRequest::Push { floor, records }) else { return };
             for (&id, peer) in peers {
                 if lock(&self.links).try_reserve(id) {
                     tasks.spawn(Arc::clone(self).push_batch(
@@ -122,11 +122,11 @@ impl Replication {
         // Taken once the replicas turn out to differ, and held until the round ends.
         let mut repair_permit = None;
         while let Some(message) = session.next_message() {
-            let body = wire::encode(&GossipRequest::Compare { floor, message })?;
+            let body = wire::encode(&GossipRequest::Sync { floor, message })?;
             bytes += body.len();
             let response = self.call(id, address, body, RPC_TIMEOUT).await?;
             bytes += response.len();
-            let GossipResponse::Compared(reply) = decode_response(&response)? else {
+            let GossipResponse::SyncReply(reply) = decode_response(&response)? else {
                 return Err(Error::UnexpectedResponse);
             };
 
@@ -209,7 +209,7 @@ impl Replication {
 fn decode_response(bytes: &[u8]) -> Result<GossipResponse, Error> {
     match wire::decode(bytes)? {
         GossipResponse::Refused(reason) => Err(Error::Refused(reason)),
-        GossipResponse::OtherFloor => Err(Error::FloorMismatch),
+        GossipResponse::FloorMismatch => Err(Error::FloorMismatch),
         response => Ok(response),
     }
 }

@@ -35,13 +35,11 @@ impl Replication {
 
     async fn dispatch(&self, caller: &Caller, request: &[u8]) -> GossipResponse {
         match wire::decode(request) {
-            Ok(GossipRequest::Records { floor, records }) => {
-                self.merge_pushed(floor, records).await
-            }
-            Ok(GossipRequest::Compare { floor, message }) => {
+            Ok(GossipRequest::Push { floor, records }) => self.merge_pushed(floor, records).await,
+            Ok(GossipRequest::Sync { floor, message }) => {
                 lock(&self.links).on_peer_sync(caller.node, self.uptime());
                 match self.process_sync_message(floor, message).await {
-                    Ok(reply) => GossipResponse::Compared(reply),
+                    Ok(reply) => GossipResponse::SyncReply(reply),
                     Err(Error::FloorMismatch) => self.floor_mismatch(),
                     Err(error) => GossipResponse::Refused(error.to_string()),
                 }
@@ -55,7 +53,7 @@ impl Replication {
 
     fn floor_mismatch(&self) -> GossipResponse {
         self.counters.floor_mismatches.fetch_add(1, Ordering::Relaxed);
-        GossipResponse::OtherFloor
+        GossipResponse::FloorMismatch
     }
 
     fn is_member(&self, caller: &Caller) -> bool {

@@ -12,9 +12,9 @@ const VERSION: u8 = 3;
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum GossipRequest {
     /// Pushes records to merge. The response is sent once they are durable.
-    Records { floor: Option<Timestamp>, records: Vec<ReplicatedFinding> },
+    Push { floor: Option<Timestamp>, records: Vec<ReplicatedFinding> },
     /// One anti-entropy message. The response is sent once the receiver's state is durable.
-    Compare { floor: Option<Timestamp>, message: SyncMessage },
+    Sync { floor: Option<Timestamp>, message: SyncMessage },
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -22,11 +22,11 @@ pub(super) enum GossipResponse {
     /// The records are durable, except those dropped by a full replica or refused as invalid.
     Stored { no_room: u64, refused: u64 },
     /// The reply to an anti-entropy message.
-    Compared(SyncReply),
+    SyncReply(SyncReply),
     /// The request was rejected for this reason.
     Refused(String),
     /// The floors differ. The node with the lower one lags behind the control log.
-    OtherFloor,
+    FloorMismatch,
 }
 
 pub(super) fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {

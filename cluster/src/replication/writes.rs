@@ -107,7 +107,7 @@ impl Replication {
         let floor = lock(&self.shared).state.floor();
         let mut frames = Vec::new();
         for batch in split_batches(records) {
-            frames.push(wire::encode(&GossipRequest::Records { floor, records: batch.to_vec() })?);
+            frames.push(wire::encode(&GossipRequest::Push { floor, records: batch.to_vec() })?);
         }
         Ok(frames)
     }

@@ -21,9 +21,9 @@ const ACTORS_REFUSED: u32 = 1;
 /// Returns the request for an older node, or `None` if such nodes lack the service.
 pub(super) fn wrap_request(service: &str, body: Vec<u8>) -> Option<ControlRequest> {
     Some(match service {
-        "actors" => ControlRequest::Actors(body),
-        "models" => ControlRequest::Models(body),
-        _ => ControlRequest::Models(nest(service, &body)?),
+        "actors" => ControlRequest::LegacyActorsCall(body),
+        "models" => ControlRequest::LegacyModelsCall(body),
+        _ => ControlRequest::LegacyModelsCall(nest(service, &body)?),
     })
 }
 
@@ -45,7 +45,7 @@ pub(super) fn unwrap_response(response: ControlResponse) -> Result<Vec<u8>, Erro
     }
 }
 
-/// Returns the service and the body of a [`ControlRequest::Models`] or its response.
+/// Returns the service and the body of a [`ControlRequest::LegacyModelsCall`] or its response.
 pub(crate) fn unnest(body: &[u8]) -> (&'static str, &[u8]) {
     if let Ok((tag, inner)) = framing::decode::<u32>(VERSION, body)
         && let Some((service, _)) = NESTED.iter().find(|(_, known)| *known == tag)
@@ -70,7 +70,9 @@ mod tests {
     #[test]
     fn nested_request_has_the_released_bytes() {
         let request = wrap_request("notify", b"\"list\"".to_vec());
-        assert!(matches!(request, Some(ControlRequest::Models(body)) if body == LIST_CHANNELS));
+        assert!(
+            matches!(request, Some(ControlRequest::LegacyModelsCall(body)) if body == LIST_CHANNELS)
+        );
         assert_eq!(unnest(LIST_CHANNELS), ("notify", &b"\"list\""[..]));
         assert!(wrap_request("archive", Vec::new()).is_none());
     }

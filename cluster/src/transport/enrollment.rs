@@ -122,7 +122,7 @@ struct EnrollRequest {
 
 #[derive(Serialize, Deserialize)]
 enum EnrollResponse {
-    Welcome(Box<Enrollment>),
+    Enrolled(Box<Enrollment>),
     Refused(TokenRejection),
 }
 
@@ -229,7 +229,9 @@ impl Inviter {
         // Validate the key first, so that a malformed one cannot claim the invitation.
         authority::check_public_key(&request.public_key)?;
         let response = match self.admit(&request) {
-            Ok(()) => EnrollResponse::Welcome(Box::new(self.enrollment(&request.public_key, now)?)),
+            Ok(()) => {
+                EnrollResponse::Enrolled(Box::new(self.enrollment(&request.public_key, now)?))
+            }
             Err(rejection) => EnrollResponse::Refused(rejection),
         };
 
@@ -337,7 +339,7 @@ async fn request_certificate(
     let bytes = frame::read_bytes(&mut stream, MAX_RESPONSE_BYTES).await?;
     let bytes = bytes.ok_or_else(|| unreachable(token, "connection closed"))?;
     match codec::decode(FORMAT, &bytes)? {
-        EnrollResponse::Welcome(enrollment) => Ok((*enrollment, PendingEnrollment(stream))),
+        EnrollResponse::Enrolled(enrollment) => Ok((*enrollment, PendingEnrollment(stream))),
         EnrollResponse::Refused(rejection) => Err(Error::Refused(rejection)),
     }
 }

@@ -114,7 +114,7 @@ impl ControlLog {
             return reply;
         }
 
-        let reply = self.execute(index, &request.command).unwrap_or_else(CommandReply::Refused);
+        let reply = self.execute(index, &request.command).unwrap_or_else(CommandReply::Rejected);
         self.update_tenants(&request.command);
         self.clients.insert(index, client, sequence, reply.clone());
         reply
@@ -244,10 +244,10 @@ impl ControlLog {
             | Command::RemoveRegion { .. }
             | Command::JoinNode { .. }
             | Command::AdmitNode { .. }
-            | Command::LeaveNode { .. }
-            | Command::Bar { .. }
-            | Command::Unbar { .. }
-            | Command::Revoke { .. } => self.on_membership(command),
+            | Command::RemoveNode { .. }
+            | Command::BarName { .. }
+            | Command::UnbarName { .. }
+            | Command::SetBarred { .. } => self.on_membership(command),
             Command::DefineWorkload { .. }
             | Command::PlaceWorkload { .. }
             | Command::RehomeWorkload { .. }
@@ -256,29 +256,31 @@ impl ControlLog {
             | Command::AddSite { .. }
             | Command::UpdateSite { .. }
             | Command::RemoveSite { .. } => self.on_workload(command),
-            Command::BindKey { key, site } => self.sites.bind_key(*key, site, &self.access),
+            Command::BindApiKey { key, site } => self.sites.bind_key(*key, site, &self.access),
             Command::PublishPlaybook { name, version, hash } => {
                 self.playbooks.publish(name, *version, *hash)
             }
             Command::ActivatePlaybook { name, version } => self.playbooks.activate(name, *version),
             Command::WithdrawPlaybook { name } => self.playbooks.withdraw(name),
             Command::SetFlag { name, value } => self.settings.set_flag(name, value.as_ref()),
-            Command::RaiseFloor { expected, floor } => self.settings.raise_floor(*expected, floor),
+            Command::RaiseGcFloor { expected, floor } => {
+                self.settings.raise_floor(*expected, floor)
+            }
             Command::WrapKey { key, node, wrapped } => {
                 self.settings.wrap_key(key, *node, wrapped, &self.nodes)
             }
             Command::DropKey { key } => self.settings.drop_key(key),
             Command::AddException(exception) => self.exceptions.add(index, exception),
             Command::RemoveException(id) => self.exceptions.remove(index, *id),
-            Command::PutPerson { .. }
-            | Command::RemovePerson(_)
+            Command::PutUser { .. }
+            | Command::RemoveUser(_)
             | Command::SetPassword { .. }
-            | Command::AddPass { .. }
-            | Command::EndPass(_)
-            | Command::UseLink { .. }
-            | Command::PutPersonIn { .. }
-            | Command::AddPassIn { .. } => self.on_access(command),
-            Command::Note(entry) => self.audit.append(entry),
+            | Command::AddToken { .. }
+            | Command::RevokeToken(_)
+            | Command::RedeemSignInLink { .. }
+            | Command::PutScopedUser { .. }
+            | Command::AddScopedToken { .. } => self.on_access(command),
+            Command::AppendAuditEntry(entry) => self.audit.append(entry),
             Command::PutDocument { name, expected, hash, by } => {
                 self.documents.put(index, name, *expected, *hash, by)
             }
@@ -290,14 +292,14 @@ impl ControlLog {
             Command::PutTenant { name, settings } => self.put_tenant(name, settings),
             Command::RemoveTenant { name } => self.remove_tenant(name),
             Command::InTenant { tenant, command } => self.execute_in(tenant, index, command),
-            Command::Privacy(change) => self.privacy.apply(change),
-            Command::RaiseLevel(level) => Ok(self.raise_level(*level)),
+            Command::ChangePrivacy(change) => self.privacy.apply(change),
+            Command::RaiseFeatureLevel(level) => Ok(self.raise_level(*level)),
             Command::RequestApproval { .. }
-            | Command::Decide { .. }
+            | Command::DecideApproval { .. }
             | Command::ExpireApproval { .. } => self.on_approval(index, command),
             Command::RegisterBundle { .. }
             | Command::ShadowBundle { .. }
-            | Command::ReadyBundle { .. }
+            | Command::MarkBundleReady { .. }
             | Command::CanaryBundle { .. }
             | Command::ActivateBundle { .. }
             | Command::RollbackBundle { .. }
@@ -337,10 +339,10 @@ impl ControlLog {
                 self.nodes.join(*node, member)
             }
             Command::AdmitNode { node } => self.nodes.admit(*node),
-            Command::LeaveNode { node } => self.leave(*node),
-            Command::Bar { name, operator } => self.barred.bar(name, *operator),
-            Command::Unbar { name, operator } => self.barred.unbar(name, *operator),
-            Command::Revoke { name, operator, is_barred, now } => {
+            Command::RemoveNode { node } => self.leave(*node),
+            Command::BarName { name, operator } => self.barred.bar(name, *operator),
+            Command::UnbarName { name, operator } => self.barred.unbar(name, *operator),
+            Command::SetBarred { name, operator, is_barred, now } => {
                 self.revocations.apply(&mut self.barred, name, *operator, *is_barred, *now)
             }
             _ => Ok(CommandReply::Unchanged),
@@ -416,14 +418,14 @@ impl ControlLog {
         let Self { access, reach: scopes, .. } = self;
 
         match command {
-            Command::PutPerson { name, role, locked, now } => {
+            Command::PutUser { name, role, locked, now } => {
                 access.put_user(name, *role, *locked, *now, max_users)
             }
-            Command::RemovePerson(name) => access.remove_user(name),
+            Command::RemoveUser(name) => access.remove_user(name),
             Command::SetPassword { name, hash, keep } => access.set_password(name, hash, *keep),
-            Command::AddPass { id, pass } => access.add_token(*id, pass),
-            Command::EndPass(id) => access.revoke(*id),
-            Command::UseLink { link, session, now, until } => {
+            Command::AddToken { id, pass } => access.add_token(*id, pass),
+            Command::RevokeToken(id) => access.revoke(*id),
+            Command::RedeemSignInLink { link, session, now, until } => {
                 let regions = scopes.for_token(link);
                 let name = access.tokens().get(link).map(|pass| pass.name.clone());
                 let new_user = name.filter(|name| !access.users().contains_key(name));
@@ -434,14 +436,14 @@ impl ControlLog {
                 }
                 Ok(reply)
             }
-            Command::PutPersonIn { name, role, regions, locked, now } => {
+            Command::PutScopedUser { name, role, regions, locked, now } => {
                 RegionScopes::check(regions, &self.nodes)?;
                 let is_locked = access.users().get(name).is_some_and(|person| person.locked);
                 let reply =
                     access.put_user(name, *role, locked.unwrap_or(is_locked), *now, max_users)?;
                 Ok(if scopes.set_user(name, regions) { CommandReply::Done } else { reply })
             }
-            Command::AddPassIn { id, pass, regions } => {
+            Command::AddScopedToken { id, pass, regions } => {
                 RegionScopes::check(regions, &self.nodes)?;
                 let reply = access.add_token(*id, pass)?;
                 scopes.set_token(*id, regions);
@@ -458,7 +460,7 @@ impl ControlLog {
             Command::ShadowBundle { version, evidence } => {
                 bundles.shadow(index, *version, evidence)
             }
-            Command::ReadyBundle { version, node, evidence } => {
+            Command::MarkBundleReady { version, node, evidence } => {
                 bundles.mark_ready(*version, *node, evidence, &self.nodes)
             }
             Command::CanaryBundle { version, region, evidence } => {
@@ -496,7 +498,7 @@ impl ControlLog {
                 };
                 self.approvals.request(*id, new, *now)
             }
-            Command::Decide { id, person, approve, now } => {
+            Command::DecideApproval { id, person, approve, now } => {
                 self.approvals.decide(*id, person, *approve, *now)
             }
             Command::ExpireApproval { id, now } => self.approvals.expire(*id, *now),

@@ -125,7 +125,7 @@ impl Planner<'_> {
                 Some(NodeHealth::Failed(_)) if is_live(Mutant::FailedNodesKeepWork) => continue,
                 Some(NodeHealth::Failed(subject)) => MoveReason::Failed(subject),
                 Some(NodeHealth::Draining(subject)) => MoveReason::Draining(subject),
-                Some(NodeHealth::Gone) => MoveReason::Gone,
+                Some(NodeHealth::Gone) => MoveReason::OwnerLeft,
                 None => MoveReason::NoOwner,
             };
             let Some(assignment) = self.pick_owner(number, workload, reason.clone()) else {
@@ -199,7 +199,7 @@ impl Planner<'_> {
 
             self.placement.apply_move(number, Some(owner), node);
             let earlier = self.assignments.remove(&number);
-            let reason = earlier.map_or(MoveReason::Home, |assignment| assignment.reason);
+            let reason = earlier.map_or(MoveReason::Failback, |assignment| assignment.reason);
             let assignment = Assignment { owner: node, failover: None, reason, fill };
             self.assignments.insert(number, assignment);
             moved = true;

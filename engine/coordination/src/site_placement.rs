@@ -59,8 +59,8 @@ pub fn plan(
         let Some(reason) = move_reason(&placement, number, workload) else { continue };
         let Workload { home, failover, .. } = workload;
         let regions = match reason {
-            MoveReason::Home if conditions.recovering.contains(home) => continue,
-            MoveReason::Home => vec![home],
+            MoveReason::Failback if conditions.recovering.contains(home) => continue,
+            MoveReason::Failback => vec![home],
             _ => [home, failover].into_iter().chain(nearest(&placement, number, latency)).collect(),
         };
 
@@ -70,7 +70,7 @@ pub fn plan(
             .find_map(|region| Some((least_loaded(&placement, region, demand)?, region)));
         let Some((node, region)) = target else {
             // A site that cannot return home still has a healthy owner.
-            if reason != MoveReason::Home {
+            if reason != MoveReason::Failback {
                 plan.unplaced.insert(number, reason);
             }
             continue;
@@ -204,7 +204,7 @@ fn move_within_region<'a>(
 /// Returns why a site should leave its owner, if it should.
 fn move_reason(placement: &Placement<'_>, number: u32, workload: &Workload) -> Option<MoveReason> {
     let Some(owner) = workload.owner else { return Some(MoveReason::NoOwner) };
-    let Some(region) = placement.region(owner) else { return Some(MoveReason::Gone) };
+    let Some(region) = placement.region(owner) else { return Some(MoveReason::OwnerLeft) };
     let allowed = &placement.log.sites().all().get(&number)?.settings.failover;
     match placement.health(owner) {
         _ if *region != workload.home && !allowed.allows(region) => Some(MoveReason::Residency),
@@ -214,8 +214,8 @@ fn move_reason(placement: &Placement<'_>, number: u32, workload: &Workload) -> O
         }
         NodeHealth::Failed(subject) => Some(MoveReason::Failed(subject)),
         NodeHealth::Draining(subject) => Some(MoveReason::Draining(subject)),
-        NodeHealth::Gone => Some(MoveReason::Gone),
-        NodeHealth::Healthy => (*region != workload.home).then_some(MoveReason::Home),
+        NodeHealth::Gone => Some(MoveReason::OwnerLeft),
+        NodeHealth::Healthy => (*region != workload.home).then_some(MoveReason::Failback),
     }
 }
 

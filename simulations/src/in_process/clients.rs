@@ -160,7 +160,7 @@ impl Client {
             let id = *findings.get(key as usize % findings.len().max(1))?;
             let update = triage_update(drawn);
             let closes = update.status == Some(TriageStatus::Closed);
-            let message = ControlRequest::Handle { id, update: Box::new(update) };
+            let message = ControlRequest::Triage { id, update: Box::new(update) };
             return Some((message, Operation::Triage { finding: id, closes }));
         }
 
@@ -199,7 +199,7 @@ impl Client {
         }
 
         match response {
-            Ok(ControlResponse::Threat(record)) => {
+            Ok(ControlResponse::Finding(record)) => {
                 let Some(stamp) = record.triage().and_then(TriageState::last_stamp) else {
                     return AttemptResult::Done(OperationResult::Failed);
                 };

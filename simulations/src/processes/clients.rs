@@ -99,7 +99,7 @@ impl Client {
                 let update = Box::new(triage_update(drawn));
                 let closes = update.status == Some(TriageStatus::Closed);
                 record_invocation(Operation::Triage { finding: id, closes });
-                self.triage(ControlRequest::Handle { id, update }).await
+                self.triage(ControlRequest::Triage { id, update }).await
             }
         };
         self.shared.recorder.record(subject, JournalEvent::Completed { op, result });
@@ -171,7 +171,7 @@ impl Client {
         for attempt in 0..self.addresses.len() as u64 {
             let node = pick_node(&self.plan, self.number, attempt);
             match call(&self.transport, &self.addresses[node], &request, REQUEST_TIMEOUT).await {
-                Ok(ControlResponse::Threat(record)) => {
+                Ok(ControlResponse::Finding(record)) => {
                     let last = record.triage().and_then(TriageState::last_stamp);
                     let stamp = last.unwrap_or(MIN_STAMP);
                     return OperationResult::Triaged { stamp, is_latest: last.is_some(), node };

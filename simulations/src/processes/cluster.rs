@@ -229,8 +229,8 @@ async fn poll_readiness(transport: &Transport, addresses: &[String], voters: usi
             readiness.ready += 1;
         }
 
-        let response = call(transport, address, &ControlRequest::Regions, timeout).await;
-        if let Ok(ControlResponse::Regions(view)) = response {
+        let response = call(transport, address, &ControlRequest::PlacementStatus, timeout).await;
+        if let Ok(ControlResponse::PlacementStatus(view)) = response {
             readiness.acting += super::watch::active_workloads(&view) as usize;
         }
     }

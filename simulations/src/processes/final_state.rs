@@ -149,9 +149,9 @@ async fn query_triage(
 ) -> Result<(), String> {
     let mut query = FindingQuery::default();
     loop {
-        let request = ControlRequest::Threats(Box::new(query.clone()));
+        let request = ControlRequest::ListFindings(Box::new(query.clone()));
         let page = match call_with_retry(transport, address, &request).await? {
-            ControlResponse::Threats(page) => page,
+            ControlResponse::Findings(page) => page,
             other => return Err(format!("expected findings, got {other:?}")),
         };
         for record in &page.records {

@@ -36,15 +36,17 @@ pub async fn watch(
         let response = send(ControlRequest::Status { digest: false }).await;
         let Ok(ControlResponse::Status(status)) = response else { continue };
         record_status(&shared, index, &status);
-        if let Ok(ControlResponse::Regions(view)) = send(ControlRequest::Regions).await {
+        if let Ok(ControlResponse::PlacementStatus(view)) =
+            send(ControlRequest::PlacementStatus).await
+        {
             record_placement(&shared, index, &view);
         }
 
         polls += 1;
         if polls % 4 == 1 {
             let query = FindingQuery { limit: MAX_FINDINGS, ..FindingQuery::default() };
-            let response = send(ControlRequest::Threats(Box::new(query))).await;
-            if let Ok(ControlResponse::Threats(page)) = response
+            let response = send(ControlRequest::ListFindings(Box::new(query))).await;
+            if let Ok(ControlResponse::Findings(page)) = response
                 && !page.records.is_empty()
             {
                 shared.observed().findings = page.records.iter().map(|record| record.id).collect();

@@ -116,7 +116,7 @@ impl VirtualWorld<'_> {
         let answering = run.gossip.links.reachable();
         let now = self.wall(run);
         let floor = run.findings.next_floor(now, retention, &members, &answering)?;
-        Some(Command::RaiseFloor { expected: run.findings.floor(), floor })
+        Some(Command::RaiseGcFloor { expected: run.findings.floor(), floor })
     }
 
     /// Sends changed records and starts due anti-entropy sessions.

@@ -22,7 +22,7 @@ pub fn describe(request: &ControlRequest) -> String {
         ControlRequest::Demote(node) => ("Demote", format!("make node {node} a learner")),
         ControlRequest::Remove(node) => ("Remove", format!("remove node {node}")),
         ControlRequest::Snapshot => ("Snapshot", "take a snapshot of the control log".into()),
-        ControlRequest::Handle { id, update } => {
+        ControlRequest::Triage { id, update } => {
             ("Handle", format!("triage finding {id}: {}", describe_triage(update)))
         }
         // The others need no write permission, so they are not audited here.
@@ -51,8 +51,8 @@ fn describe_command(command: &Command) -> String {
             format!("activate version {version} of playbook {name}")
         }
         Command::SetFlag { name, value } => describe_flag(name, value.as_deref()),
-        Command::Bar { name, operator } => format!("bar {} {name}", kind(operator)),
-        Command::Unbar { name, operator } => format!("unbar {} {name}", kind(operator)),
+        Command::BarName { name, operator } => format!("bar {} {name}", kind(operator)),
+        Command::UnbarName { name, operator } => format!("unbar {} {name}", kind(operator)),
         Command::AddException(exception) => {
             let id = exception.id();
             let scope = exception.scope();
@@ -60,16 +60,16 @@ fn describe_command(command: &Command) -> String {
             format!("add exception {id} for {scope} until {until} ({})", exception.reason)
         }
         Command::RemoveException(id) => format!("remove exception {id}"),
-        Command::PutPerson { name, role, locked, .. } => {
+        Command::PutUser { name, role, locked, .. } => {
             let state = if *locked { "locked" } else { "unlocked" };
             format!("set user {name} to role {role}, {state}")
         }
         Command::SetPassword { name, .. } => format!("set the password of user {name}"),
-        Command::AddPass { id, pass } => format!("{} (ID {id})", describe_token(pass, None)),
-        Command::AddPassIn { id, pass, regions } => {
+        Command::AddToken { id, pass } => format!("{} (ID {id})", describe_token(pass, None)),
+        Command::AddScopedToken { id, pass, regions } => {
             format!("{} (ID {id})", describe_token(pass, Some(regions)))
         }
-        Command::BindKey { key, site } => format!("bind API key {key} to site {site}"),
+        Command::BindApiKey { key, site } => format!("bind API key {key} to site {site}"),
         Command::AddSite { name, home, parent, settings } => {
             let parent =
                 parent.as_ref().map(|site| format!(", dividing {site}")).unwrap_or_default();
@@ -88,11 +88,11 @@ fn describe_command(command: &Command) -> String {
             };
             format!("in tenant {tenant}, {phrase}")
         }
-        Command::RemovePerson(name) => format!("remove user {name}"),
-        Command::EndPass(id) => format!("revoke API key or invitation {id}"),
+        Command::RemoveUser(name) => format!("remove user {name}"),
+        Command::RevokeToken(id) => format!("revoke API key or invitation {id}"),
         Command::PutDocument { name, hash: Some(_), .. } => format!("update {name}"),
         Command::PutDocument { name, hash: None, .. } => format!("remove {name}"),
-        Command::Privacy(change) => describe_privacy(change),
+        Command::ChangePrivacy(change) => describe_privacy(change),
         // The CLI does not send the others, so they are recorded in full.
         other => describe_in_full(other),
     }
@@ -206,7 +206,7 @@ mod tests {
             (ControlRequest::Demote("eu-2".into()), "Demote"),
             (ControlRequest::Remove("eu-2".into()), "Remove"),
             (ControlRequest::Snapshot, "Snapshot"),
-            (ControlRequest::Handle { id, update: Box::default() }, "Handle"),
+            (ControlRequest::Triage { id, update: Box::default() }, "Handle"),
         ];
         for (request, name) in requests {
             assert_eq!(describe(&request).split(' ').next(), Some(name));
@@ -215,9 +215,12 @@ mod tests {
 
     #[test]
     fn command_without_a_phrase_is_recorded_under_its_released_name() {
-        assert_eq!(describe_command(&Command::LeaveNode { node: 2 }), "send LeaveNode { node: 2 }");
+        assert_eq!(
+            describe_command(&Command::RemoveNode { node: 2 }),
+            "send LeaveNode { node: 2 }"
+        );
 
-        let raise = Command::RaiseLevel(coordination::features::FeatureLevel(3));
+        let raise = Command::RaiseFeatureLevel(coordination::features::FeatureLevel(3));
         assert_eq!(describe_command(&raise), "send RaiseLevel(FeatureLevel(3))");
     }
 

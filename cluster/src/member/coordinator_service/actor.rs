@@ -277,7 +277,7 @@ impl RegionCoordinator {
         let now = state.clock.now();
         let beat =
             inner.consensus.with_log(|log| lock(&state.coordinator).next_heartbeat(now, log));
-        let request = Arc::new(ControlRequest::Beat(Box::new(beat)));
+        let request = Arc::new(ControlRequest::Heartbeat(Box::new(beat)));
 
         for peer in peers(inner) {
             self.spawn(send_heartbeat(Arc::clone(inner), peer, Arc::clone(&request)));
@@ -294,7 +294,7 @@ impl RegionCoordinator {
             return;
         }
 
-        let request = Arc::new(ControlRequest::Load(Box::new(report)));
+        let request = Arc::new(ControlRequest::LoadReport(Box::new(report)));
         for peer in peers(inner) {
             let inner = Arc::clone(inner);
             let request = Arc::clone(&request);
@@ -417,7 +417,7 @@ async fn request_grants(inner: &Inner, renewals: Vec<LeaseRenewal>) -> Option<Gr
         Leader::Remote(leader) => leader,
     };
 
-    let request = ControlRequest::Renew(renewals);
+    let request = ControlRequest::RenewLeases(renewals);
     match leader.call(inner, &request, LeaseTerms::default().length).await {
         Ok(ControlResponse::Renewed(applied, decisions)) => Some(Grants { applied, decisions }),
         _ => None,
@@ -430,7 +430,7 @@ async fn send_release(inner: Arc<Inner>, released: Vec<(u32, u64)>) {
         None => {}
         Some(Leader::ThisNode) => inner.coordination.notify(CoordinatorMessage::Release(released)),
         Some(Leader::Remote(leader)) => {
-            let request = ControlRequest::Release(released);
+            let request = ControlRequest::ReleaseLeases(released);
             let _ = leader.call(&inner, &request, LeaseTerms::default().length).await;
         }
     }

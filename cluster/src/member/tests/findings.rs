@@ -86,10 +86,10 @@ async fn findings_replicate_and_survive_restart() {
         classification: Some(Some(::domain::Classification::FalsePositive)),
         ..update
     };
-    let Ok(ControlResponse::Threat(updated)) = control::call(
+    let Ok(ControlResponse::Finding(updated)) = control::call(
         &world.operator(),
         "ap-1",
-        &ControlRequest::Handle { id, update: Box::new(update.clone()) },
+        &ControlRequest::Triage { id, update: Box::new(update.clone()) },
         TIMEOUT,
     )
     .await
@@ -100,7 +100,7 @@ async fn findings_replicate_and_survive_restart() {
     wait_converged(&[eu, us, ap], 100).await;
     assert_eq!(us.replication().get(id).unwrap(), *updated);
     // An unknown id is rejected, and listings are sorted.
-    let request = ControlRequest::Handle { id: FindingId(5), update: Box::new(update) };
+    let request = ControlRequest::Triage { id: FindingId(5), update: Box::new(update) };
     let refused = control::call(&world.operator(), "ap-1", &request, TIMEOUT).await;
     assert!(
         matches!(&refused, Ok(ControlResponse::Refused(r)) if r.contains("not found on this node")),
@@ -108,8 +108,8 @@ async fn findings_replicate_and_survive_restart() {
     );
     let query =
         FindingQuery { severity: Some(Severity::High), open: true, ..FindingQuery::default() };
-    let request = ControlRequest::Threats(Box::new(query));
-    let Ok(ControlResponse::Threats(page)) =
+    let request = ControlRequest::ListFindings(Box::new(query));
+    let Ok(ControlResponse::Findings(page)) =
         control::call(&world.operator(), "us-1", &request, TIMEOUT).await
     else {
         panic!("no page")

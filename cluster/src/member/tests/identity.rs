@@ -63,11 +63,11 @@ async fn propose(world: &World, to: &str, command: Command) -> ControlResponse {
 }
 
 fn bar(name: &str, operator: bool) -> Command {
-    Command::Bar { name: name.into(), operator }
+    Command::BarName { name: name.into(), operator }
 }
 
 fn unbar(name: &str, operator: bool) -> Command {
-    Command::Unbar { name: name.into(), operator }
+    Command::UnbarName { name: name.into(), operator }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -90,8 +90,7 @@ async fn forged_id_is_rejected_on_every_lane() {
     // A member that impersonates another over its own connection.
     let member = world.transport(&node("us", "us-1"));
     member.set_node_id(2);
-    let arrive =
-        ControlRequest::Arrive { id: 3, address: "x".into(), incarnation: 99, votes: true };
+    let arrive = ControlRequest::Join { id: 3, address: "x".into(), incarnation: 99, votes: true };
     let response = control::call(&member, "eu-1", &arrive, TIMEOUT).await.unwrap();
     assert!(
         matches!(&response, ControlResponse::Refused(r) if r.contains("cannot join as node 3")),

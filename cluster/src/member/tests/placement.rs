@@ -191,10 +191,11 @@ async fn full_partition_expires_leases_but_keeps_owners() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn drain_and_failback_match_preview() {
     let three = ThreeRegions::start().await;
-    let request = |directive| ControlRequest::WouldMove { region: "us".into(), order: directive };
+    let request =
+        |directive| ControlRequest::PreviewMoves { region: "us".into(), order: directive };
     let planned = async |directive| match three.world.call_leader(&NAMES, request(directive)).await
     {
-        ControlResponse::Moves(moves) => moves,
+        ControlResponse::MovePreview(moves) => moves,
         other => panic!("{other:?}"),
     };
     let owners = || {
@@ -204,7 +205,7 @@ async fn drain_and_failback_match_preview() {
     assert!(matches!(
         three
             .world
-            .call_leader(&NAMES, ControlRequest::WouldMove { region: "xx".into(), order: None })
+            .call_leader(&NAMES, ControlRequest::PreviewMoves { region: "xx".into(), order: None })
             .await,
         ControlResponse::Refused(_)
     ));

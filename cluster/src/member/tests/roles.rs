@@ -61,7 +61,8 @@ async fn operator_commands_are_authorized_and_attributed() {
         expires: Timestamp::from_micros(1_000),
         now,
     };
-    let decide = |user: &str| Command::Decide { id, person: user.into(), approve: true, now };
+    let decide =
+        |user: &str| Command::DecideApproval { id, person: user.into(), approve: true, now };
     propose(&world, ("ann", Role::Responder), request).await.unwrap();
     let own = propose(&world, ("ann", Role::Responder), decide("bob")).await.unwrap();
     assert!(own.rejection().is_some(), "requesters cannot approve: {own:?}");

@@ -142,7 +142,7 @@ impl AccessControl {
         now: Timestamp,
         max_users: usize,
     ) -> ApplyResult {
-        check_name(ObjectKind::Person, name)?;
+        check_name(ObjectKind::User, name)?;
         if let Some(user) = self.people.get_mut(name) {
             let changed = user.role != role || user.locked != locked;
             user.role = role;
@@ -150,14 +150,14 @@ impl AccessControl {
             return Ok(CommandReply::done_if(changed));
         }
 
-        check_capacity(ObjectKind::Person, self.people.len(), max_users)?;
+        check_capacity(ObjectKind::User, self.people.len(), max_users)?;
         self.people.insert(name.clone(), User { role, locked, password: None, since: now });
         Ok(CommandReply::Done)
     }
 
     /// Removes a user with their links and sessions. API keys remain.
     pub(super) fn remove_user(&mut self, name: &Text) -> ApplyResult {
-        self.people.remove(name).ok_or_else(|| unknown(ObjectKind::Person, name))?;
+        self.people.remove(name).ok_or_else(|| unknown(ObjectKind::User, name))?;
         self.passes.retain(|_, token| token.kind == TokenKind::Key || token.name != *name);
         Ok(CommandReply::Done)
     }
@@ -170,7 +170,7 @@ impl AccessControl {
         keep: Option<TokenId>,
     ) -> ApplyResult {
         check_size(ObjectKind::Password, hash.len(), MAX_PASSWORD_HASH_BYTES)?;
-        let user = self.people.get_mut(name).ok_or_else(|| unknown(ObjectKind::Person, name))?;
+        let user = self.people.get_mut(name).ok_or_else(|| unknown(ObjectKind::User, name))?;
         user.password = Some(hash.clone());
         self.passes.retain(|id, token| {
             token.kind != TokenKind::Session || token.name != *name || Some(*id) == keep
@@ -180,13 +180,13 @@ impl AccessControl {
 
     /// Adds a token and prunes the expired ones.
     pub(super) fn add_token(&mut self, id: TokenId, token: &AccessToken) -> ApplyResult {
-        check_name(ObjectKind::Pass, &token.name)?;
-        check_size(ObjectKind::Pass, token.by.len(), super::limits::MAX_NAME_BYTES)?;
+        check_name(ObjectKind::Token, &token.name)?;
+        check_size(ObjectKind::Token, token.by.len(), super::limits::MAX_NAME_BYTES)?;
         if token.until <= token.since {
             return Err(Rejection::AlreadyExpired);
         }
         if self.passes.contains_key(&id) {
-            return Err(Rejection::Exists(ObjectKind::Pass, id.to_string().into()));
+            return Err(Rejection::Exists(ObjectKind::Token, id.to_string().into()));
         }
 
         let check_room = |limit| {
@@ -194,13 +194,13 @@ impl AccessControl {
                 .passes
                 .values()
                 .filter(|existing| token.since < existing.until && existing.kind == token.kind);
-            check_capacity(ObjectKind::Pass, unexpired.count(), limit)
+            check_capacity(ObjectKind::Token, unexpired.count(), limit)
         };
         match token.kind {
             TokenKind::Link => check_room(MAX_SIGN_IN_LINKS)?,
             TokenKind::Key => check_room(MAX_API_KEYS)?,
             TokenKind::Session if self.people.get(&token.name).is_none_or(|user| user.locked) => {
-                return Err(unknown(ObjectKind::Person, &token.name));
+                return Err(unknown(ObjectKind::User, &token.name));
             }
             TokenKind::Session => self.evict_oldest_sessions(&token.name),
         }
@@ -248,7 +248,7 @@ impl AccessControl {
             return Err(Rejection::AlreadyExpired);
         }
         if self.passes.contains_key(&session) {
-            return Err(Rejection::Exists(ObjectKind::Pass, session.to_string().into()));
+            return Err(Rejection::Exists(ObjectKind::Token, session.to_string().into()));
         }
 
         if !self.people.contains_key(&name) {

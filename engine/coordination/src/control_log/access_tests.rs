@@ -21,12 +21,12 @@ const fn at(seconds: i64) -> Timestamp {
 fn add(kind: TokenKind, name: &str, secret: &[u8], until: i64) -> Command {
     let (name, by) = (name.into(), "ann".into());
     let pass = AccessToken { kind, name, role: Role::Analyst, by, since: at(1), until: at(until) };
-    Command::AddPass { id: TokenId::from_secret(secret), pass: Box::new(pass) }
+    Command::AddToken { id: TokenId::from_secret(secret), pass: Box::new(pass) }
 }
 
 fn exchange(link: &[u8], session: &[u8], now: i64) -> Command {
     let (link, session) = (TokenId::from_secret(link), TokenId::from_secret(session));
-    Command::UseLink { link, session, now: at(now), until: at(now + 100) }
+    Command::RedeemSignInLink { link, session, now: at(now), until: at(now + 100) }
 }
 
 /// Returns a log in which `bob` has signed in through a link.
@@ -47,12 +47,12 @@ fn link_works_once_before_expiry() {
     assert_eq!(role(&log, b"browser", 102), None, "the actor has stopped");
     assert_eq!(role(&log, b"link", 3), None);
     let again = run(&mut log, exchange(b"link", b"other", 3));
-    assert_eq!(again, CommandReply::Refused(Rejection::LinkUsed));
+    assert_eq!(again, CommandReply::Rejected(Rejection::LinkUsed));
     run(&mut log, add(TokenKind::Link, "eve", b"late", 10));
     assert_eq!(role(&log, b"late", 3), None, "a link is not a session");
     assert_eq!(
         run(&mut log, exchange(b"late", b"x", 10)),
-        CommandReply::Refused(Rejection::LinkUsed)
+        CommandReply::Rejected(Rejection::LinkUsed)
     );
     assert!(!log.access().users().contains_key("eve"));
 }
@@ -65,7 +65,7 @@ fn user_changes_apply_to_existing_sessions() {
             .authenticate(&TokenId::from_secret(b"browser"), at(3))
             .map(|caller| caller.role)
     };
-    let put = |role, locked| Command::PutPerson { name: "bob".into(), role, locked, now: at(3) };
+    let put = |role, locked| Command::PutUser { name: "bob".into(), role, locked, now: at(3) };
     run(&mut log, put(Role::Viewer, false));
     assert_eq!(role(&log), Some(Role::Viewer));
     run(&mut log, put(Role::Viewer, true));
@@ -83,7 +83,7 @@ fn user_changes_apply_to_existing_sessions() {
     run(&mut log, Command::SetPassword { name, hash: "hash".into(), keep });
     assert_eq!(role(&log), None);
     assert!(log.access().authenticate(&TokenId::from_secret(b"new"), at(5)).is_some());
-    run(&mut log, Command::RemovePerson("bob".into()));
+    run(&mut log, Command::RemoveUser("bob".into()));
     assert!(log.access().tokens().is_empty());
 }
 
@@ -100,7 +100,10 @@ fn sessions_are_capped_and_keys_have_own_role() {
     run(&mut log, add(TokenKind::Key, "backup", b"key", 50));
     let caller = log.access().authenticate(&TokenId::from_secret(b"key"), at(3)).unwrap();
     assert_eq!((&*caller.name, caller.role), ("backup", Role::Analyst));
-    assert_eq!(run(&mut log, Command::EndPass(TokenId::from_secret(b"key"))), CommandReply::Done);
+    assert_eq!(
+        run(&mut log, Command::RevokeToken(TokenId::from_secret(b"key"))),
+        CommandReply::Done
+    );
     assert_eq!(log.access().authenticate(&TokenId::from_secret(b"key"), at(3)), None);
     assert!(run(&mut log, add(TokenKind::Session, "nobody", b"x", 50)).rejection().is_some());
 }
@@ -112,23 +115,26 @@ fn region_scope_survives_other_user_changes() {
         run(&mut log, Command::AddRegion { region: region.into() });
     }
     let add = |kind, name: &str, secret: &[u8], region: &str| {
-        let Command::AddPass { id, pass } = add(kind, name, secret, 50) else { unreachable!() };
-        Command::AddPassIn { id, pass, regions: [region.into()].into() }
+        let Command::AddToken { id, pass } = add(kind, name, secret, 50) else { unreachable!() };
+        Command::AddScopedToken { id, pass, regions: [region.into()].into() }
     };
     let regions = |log: &ControlLog, secret: &[u8]| {
         let caller = log.authenticate(&TokenId::from_secret(secret), at(3)).unwrap();
         caller.regions.into_iter().collect::<Vec<_>>().join(" ")
     };
     let wrong = run(&mut log, add(TokenKind::Key, "backup", b"key", "moon"));
-    assert_eq!(wrong, CommandReply::Refused(Rejection::Unknown(ObjectKind::Region, "moon".into())));
+    assert_eq!(
+        wrong,
+        CommandReply::Rejected(Rejection::NotFound(ObjectKind::Region, "moon".into()))
+    );
     run(&mut log, add(TokenKind::Key, "backup", b"key", "eu"));
     run(&mut log, add(TokenKind::Link, "bob", b"link", "us"));
     run(&mut log, exchange(b"link", b"browser", 2));
     assert_eq!((&*regions(&log, b"key"), &*regions(&log, b"browser")), ("eu", "us"));
-    // `PutPerson`, which older nodes send, has no region scope and must preserve the existing one.
+    // `PutUser`, which older nodes send, has no region scope and must preserve the existing one.
     let (name, role) = (Text::from("bob"), Role::Admin);
-    run(&mut log, Command::PutPerson { name: name.clone(), role, locked: true, now: at(3) });
-    let put = |regions: &[&str]| Command::PutPersonIn {
+    run(&mut log, Command::PutUser { name: name.clone(), role, locked: true, now: at(3) });
+    let put = |regions: &[&str]| Command::PutScopedUser {
         name: name.clone(),
         role,
         regions: regions.iter().map(|region| Text::from(*region)).collect(),
@@ -141,14 +147,14 @@ fn region_scope_survives_other_user_changes() {
         log.authenticate(&TokenId::from_secret(b"browser"), at(3)).is_none(),
         "a locked user is rejected"
     );
-    run(&mut log, Command::PutPerson { name: name.clone(), role, locked: false, now: at(3) });
+    run(&mut log, Command::PutUser { name: name.clone(), role, locked: false, now: at(3) });
     assert_eq!(regions(&log, b"browser"), "eu us");
 
     // Once no scopes remain, snapshots return to the format that older releases read.
     let bytes = log.encode().unwrap();
     assert_eq!((bytes[0], ControlLog::decode(&bytes).unwrap()), (FORMAT_WITH_SCOPES, log.clone()));
     run(&mut log, put(&[]));
-    run(&mut log, Command::EndPass(TokenId::from_secret(b"key")));
+    run(&mut log, Command::RevokeToken(TokenId::from_secret(b"key")));
     let bytes = log.encode().unwrap();
     assert_eq!((bytes[0], ControlLog::decode(&bytes).unwrap()), (FORMAT_BASE, log.clone()));
     assert_eq!(log.digest().unwrap(), *blake3::hash(&codec::encode(4, &log).unwrap()).as_bytes());
@@ -165,7 +171,10 @@ fn audit_entries_form_hash_chain() {
     };
     let mut link = [0; 32];
     for n in 1..=MAX_AUDIT_ENTRIES + 10 {
-        assert_eq!(run(&mut log, Command::Note(Box::new(entry(n)))), CommandReply::Done);
+        assert_eq!(
+            run(&mut log, Command::AppendAuditEntry(Box::new(entry(n)))),
+            CommandReply::Done
+        );
         link = entry(n).chain_hash(&link);
     }
     let count = (MAX_AUDIT_ENTRIES + 10) as u64;

@@ -78,8 +78,8 @@ impl Approvals {
 
     /// Adds `new`, which must be open and have no approvers.
     pub(super) fn request(&mut self, id: ApprovalId, new: Approval, now: Timestamp) -> ApplyResult {
-        check_name(ObjectKind::Person, &new.requester)?;
-        check_size(ObjectKind::Subject, new.subject.len(), MAX_SUBJECT_BYTES)?;
+        check_name(ObjectKind::User, &new.requester)?;
+        check_size(ObjectKind::ApprovalSubject, new.subject.len(), MAX_SUBJECT_BYTES)?;
         if new.quorum == 0 {
             return Err(Rejection::Empty(ObjectKind::Quorum));
         }
@@ -117,7 +117,7 @@ impl Approvals {
         approve: bool,
         now: Timestamp,
     ) -> ApplyResult {
-        check_name(ObjectKind::Person, user)?;
+        check_name(ObjectKind::User, user)?;
         let approval = self.0.get_mut(&id).ok_or_else(|| unknown(ObjectKind::Approval, id))?;
 
         // The first late decision changes the state, so it gets a reply. Later ones are rejected.
@@ -125,7 +125,7 @@ impl Approvals {
             return Ok(CommandReply::Approval(approval.state));
         }
         if !approval.is_open() {
-            return Err(Rejection::Decided(approval.state));
+            return Err(Rejection::AlreadyDecided(approval.state));
         }
 
         if !approve {

@@ -71,11 +71,11 @@ impl AuditLog {
     }
 
     pub(super) fn append(&mut self, entry: &AuditEntry) -> ApplyResult {
-        check_name(ObjectKind::Person, &entry.actor)?;
+        check_name(ObjectKind::User, &entry.actor)?;
         let size = entry.action.len() + entry.detail.len();
-        check_size(ObjectKind::Entry, size, MAX_AUDIT_ENTRY_BYTES)?;
+        check_size(ObjectKind::AuditEntry, size, MAX_AUDIT_ENTRY_BYTES)?;
         if entry.action.is_empty() {
-            return Err(Rejection::Empty(ObjectKind::Entry));
+            return Err(Rejection::Empty(ObjectKind::AuditEntry));
         }
 
         let before = self.entries.back().map_or(self.before, |(_, hash)| *hash);

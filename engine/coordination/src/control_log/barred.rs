@@ -46,7 +46,7 @@ impl BarredNames {
 }
 
 const fn name_kind(operator: bool) -> ObjectKind {
-    if operator { ObjectKind::Person } else { ObjectKind::Node }
+    if operator { ObjectKind::User } else { ObjectKind::Node }
 }
 
 /// The time up to which the certificates of each name are revoked, even after its bar is lifted.

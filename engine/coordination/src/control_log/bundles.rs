@@ -61,7 +61,7 @@ impl BundleRecord {
     }
 
     fn wrong_stage(&self, version: u64) -> Rejection {
-        Rejection::Stage { version, stage: self.stage.clone() }
+        Rejection::WrongStage { version, stage: self.stage.clone() }
     }
 
     fn enter_stage(&mut self, index: u64, stage: BundleStage, evidence: &Text) {

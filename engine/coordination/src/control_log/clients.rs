@@ -42,14 +42,15 @@ impl ReplyCache {
                 return Some(reply.clone());
             }
             let is_evicted = session.forgotten.is_some_and(|forgotten| sequence <= forgotten);
-            return is_evicted.then_some(CommandReply::Refused(Rejection::Forgotten { sequence }));
+            return is_evicted
+                .then_some(CommandReply::Rejected(Rejection::ReplyEvicted { sequence }));
         }
 
         if client.opened > index {
-            return Some(CommandReply::Refused(Rejection::FutureClient(client)));
+            return Some(CommandReply::Rejected(Rejection::FutureClient(client)));
         }
         let may_be_evicted = self.forgotten.is_some_and(|forgotten| client.opened <= forgotten);
-        may_be_evicted.then_some(CommandReply::Refused(Rejection::ForgottenClient(client)))
+        may_be_evicted.then_some(CommandReply::Rejected(Rejection::ClientEvicted(client)))
     }
 
     pub(super) fn insert(

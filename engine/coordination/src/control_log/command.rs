@@ -55,7 +55,7 @@ pub enum Command {
     /// Allows a joined node to own workloads.
     AdmitNode { node: u64 },
     /// Removes a node permanently. It must not own any workloads.
-    LeaveNode { node: u64 },
+    RemoveNode { node: u64 },
     /// Creates a workload from one or more shards that no other workload contains.
     DefineWorkload { workload: u32, shards: BTreeSet<u32>, home: Text, failover: Text },
     /// Changes a workload's regions. The owner remains until the next assignment.
@@ -69,7 +69,7 @@ pub enum Command {
     /// Starts scoring with a bundle alongside the active one, without affecting results.
     ShadowBundle { version: u64, evidence: Text },
     /// Records that a node has fetched, verified and tested a bundle, with the self-test result.
-    ReadyBundle { version: u64, node: u64, evidence: Text },
+    MarkBundleReady { version: u64, node: u64, evidence: Text },
     /// Puts a shadow bundle into use in one region, in which at least one node must be ready.
     CanaryBundle { version: u64, region: Text, evidence: Text },
     /// Activates a canary bundle in all regions under a new epoch. The expected epoch is that of
@@ -102,7 +102,7 @@ pub enum Command {
         now: Timestamp,
     },
     /// Records a user's decision on an approval. A single `false` denies the request.
-    Decide { id: ApprovalId, person: Text, approve: bool, now: Timestamp },
+    DecideApproval { id: ApprovalId, person: Text, approve: bool, now: Timestamp },
     /// Marks an approval as expired if its deadline has passed.
     ExpireApproval { id: ApprovalId, now: Timestamp },
     /// Changes a workload's regions if its regions and epoch are as expected. The owner remains
@@ -117,34 +117,34 @@ pub enum Command {
     },
     /// Bars the name of an operator or a node, which need not be a member: its certificates are
     /// rejected, and no node may join under it.
-    Bar { name: Text, operator: bool },
+    BarName { name: Text, operator: bool },
     /// Lifts a bar.
-    Unbar { name: Text, operator: bool },
+    UnbarName { name: Text, operator: bool },
     /// Raises the garbage collection floor for closed findings above the current one.
-    RaiseFloor { expected: Option<Timestamp>, floor: GcFloor },
+    RaiseGcFloor { expected: Option<Timestamp>, floor: GcFloor },
     /// Adds an exception that suppresses verdicts, replacing any with the same id.
     AddException(Box<Exception>),
     /// Removes an exception.
     RemoveException(ExceptionId),
     /// Creates a user, or updates their role and whether sign-in is blocked.
-    PutPerson { name: Text, role: Role, locked: bool, now: Timestamp },
+    PutUser { name: Text, role: Role, locked: bool, now: Timestamp },
     /// Removes a user with their links and sessions.
-    RemovePerson(Text),
+    RemoveUser(Text),
     /// Sets a user's password hash and revokes their sessions except `keep`.
     SetPassword { name: Text, hash: Text, keep: Option<TokenId> },
     /// Adds a sign-in link, session or API key.
-    AddPass { id: TokenId, pass: Box<AccessToken> },
+    AddToken { id: TokenId, pass: Box<AccessToken> },
     /// Revokes a sign-in link, session or API key.
-    EndPass(TokenId),
+    RevokeToken(TokenId),
     /// Redeems a sign-in link for a session that expires at `until`.
-    UseLink { link: TokenId, session: TokenId, now: Timestamp, until: Timestamp },
+    RedeemSignInLink { link: TokenId, session: TokenId, now: Timestamp, until: Timestamp },
     /// Appends an audit entry.
-    Note(Box<AuditEntry>),
+    AppendAuditEntry(Box<AuditEntry>),
     /// Writes a cluster-wide document, or removes it if `hash` is `None`. The expected version is
     /// `None` for a new document.
     PutDocument { name: Text, expected: Option<u64>, hash: Option<Hash>, by: Text },
     /// Creates or updates a user with a region scope.
-    PutPersonIn {
+    PutScopedUser {
         name: Text,
         role: Role,
         /// The regions in which the user may make changes. Empty means all.
@@ -154,7 +154,7 @@ pub enum Command {
         now: Timestamp,
     },
     /// Adds a sign-in link or API key whose holder may make changes only in `regions`.
-    AddPassIn { id: TokenId, pass: Box<AccessToken>, regions: BTreeSet<Text> },
+    AddScopedToken { id: TokenId, pass: Box<AccessToken>, regions: BTreeSet<Text> },
     /// Starts a playbook run or records its progress.
     PutRun {
         id: Text,
@@ -167,7 +167,7 @@ pub enum Command {
         lasts: Timestamp,
     },
     /// Records that every member supports this feature level. Only the leader proposes it.
-    RaiseLevel(FeatureLevel),
+    RaiseFeatureLevel(FeatureLevel),
     /// Creates a site and its workload. With a `parent`, the site is a division of that site.
     AddSite { name: Text, home: Text, parent: Option<Text>, settings: SiteSettings },
     /// Replaces the settings of a site.
@@ -175,16 +175,16 @@ pub enum Command {
     /// Removes a site and its workload.
     RemoveSite { name: Text },
     /// Assigns all logs that are sent with an API key to a site.
-    BindKey { key: TokenId, site: Text },
+    BindApiKey { key: TokenId, site: Text },
     /// Changes the erasures, the legal holds or the roles that see pseudonyms.
-    Privacy(Box<super::privacy::PrivacyChange>),
+    ChangePrivacy(Box<super::privacy::PrivacyChange>),
     /// Adds a tenant, or replaces its settings.
     PutTenant { name: Text, settings: Box<TenantSettings> },
     /// Removes a tenant. The nodes then delete its data.
     RemoveTenant { name: Text },
     /// Applies a command to a tenant's own log; see [`Self::in_tenant`].
     InTenant { tenant: Text, command: NestedCommand },
-    /// Like `Bar` or `Unbar`, but the certificates from before the bar stay revoked. Nodes propose
-    /// it in place of those two.
-    Revoke { name: Text, operator: bool, is_barred: bool, now: Timestamp },
+    /// Like `BarName` or `UnbarName`, but the certificates from before the bar stay revoked. Nodes
+    /// propose it in place of those two.
+    SetBarred { name: Text, operator: bool, is_barred: bool, now: Timestamp },
 }

@@ -82,14 +82,14 @@ impl Command {
             Self::RemoveRegion { .. } => cluster("RemoveRegion", Base, Regions).watched(),
             Self::JoinNode { .. } => cluster("JoinNode", Base, Members).watched(),
             Self::AdmitNode { .. } => cluster("AdmitNode", Base, Members).watched(),
-            Self::LeaveNode { .. } => cluster("LeaveNode", Base, Members).watched(),
+            Self::RemoveNode { .. } => cluster("LeaveNode", Base, Members).watched(),
             Self::DefineWorkload { .. } => cluster("DefineWorkload", Base, Regions).watched(),
             Self::PlaceWorkload { .. } => cluster("PlaceWorkload", Base, Regions).watched(),
             Self::AssignWorkload { .. } => cluster("AssignWorkload", Base, Regions).watched(),
             Self::RemoveWorkload { .. } => cluster("RemoveWorkload", Base, Regions).watched(),
             Self::RegisterBundle { .. } => tenant("RegisterBundle", Base, Bundles).watched(),
             Self::ShadowBundle { .. } => tenant("ShadowBundle", Base, Bundles).watched(),
-            Self::ReadyBundle { .. } => tenant("ReadyBundle", Base, Bundles).watched(),
+            Self::MarkBundleReady { .. } => tenant("ReadyBundle", Base, Bundles).watched(),
             Self::CanaryBundle { .. } => tenant("CanaryBundle", Base, Bundles).watched(),
             Self::ActivateBundle { .. } => tenant("ActivateBundle", Base, Bundles).watched(),
             Self::RollbackBundle { .. } => tenant("RollbackBundle", Base, Bundles).watched(),
@@ -101,43 +101,45 @@ impl Command {
             Self::WrapKey { .. } => cluster("WrapKey", Base, Keys),
             Self::DropKey { .. } => cluster("DropKey", Base, Keys),
             Self::RequestApproval { .. } => tenant("RequestApproval", Base, Approvals),
-            Self::Decide { .. } => tenant("Decide", Base, Approvals),
+            Self::DecideApproval { .. } => tenant("Decide", Base, Approvals),
             Self::ExpireApproval { .. } => tenant("ExpireApproval", Base, Approvals),
             Self::RehomeWorkload { .. } => cluster("RehomeWorkload", Base, Regions).watched(),
-            Self::Bar { .. } => cluster("Bar", Base, Members).watched(),
-            Self::Unbar { .. } => cluster("Unbar", Base, Members).watched(),
-            Self::RaiseFloor { .. } => tenant("RaiseFloor", Base, Keys).watched(),
+            Self::BarName { .. } => cluster("Bar", Base, Members).watched(),
+            Self::UnbarName { .. } => cluster("Unbar", Base, Members).watched(),
+            Self::RaiseGcFloor { .. } => tenant("RaiseFloor", Base, Keys).watched(),
             Self::AddException(exception) => {
                 tenant("AddException", exception_feature(exception), Threats)
             }
             Self::RemoveException(_) => tenant("RemoveException", Exceptions, Threats),
-            Self::PutPerson { role, .. } => tenant("PutPerson", role_feature(*role), People),
-            Self::RemovePerson(_) => tenant("RemovePerson", Access, People),
+            Self::PutUser { role, .. } => tenant("PutPerson", role_feature(*role), People),
+            Self::RemoveUser(_) => tenant("RemovePerson", Access, People),
             Self::SetPassword { .. } => tenant("SetPassword", Access, People),
-            Self::AddPass { pass, .. } => tenant("AddPass", token_feature(pass), People),
-            Self::EndPass(_) => tenant("EndPass", Access, People),
-            Self::UseLink { .. } => tenant("UseLink", Access, People),
-            Self::Note(_) => tenant("Note", Access, People),
+            Self::AddToken { pass, .. } => tenant("AddPass", token_feature(pass), People),
+            Self::RevokeToken(_) => tenant("EndPass", Access, People),
+            Self::RedeemSignInLink { .. } => tenant("UseLink", Access, People),
+            Self::AppendAuditEntry(_) => tenant("Note", Access, People),
             Self::PutDocument { name, hash, .. } => {
                 tenant("PutDocument", document_feature(name, hash.as_ref()), Playbooks).watched()
             }
-            Self::PutPersonIn { role, .. } => tenant("PutPersonIn", role_feature(*role), People),
-            Self::AddPassIn { pass, .. } => tenant("AddPassIn", token_feature(pass), People),
+            Self::PutScopedUser { role, .. } => tenant("PutPersonIn", role_feature(*role), People),
+            Self::AddScopedToken { pass, .. } => tenant("AddPassIn", token_feature(pass), People),
             // A run's state determines its external effects, so only nodes should write it.
             Self::PutRun { .. } => tenant("PutRun", Feature::Runs, Keys),
-            Self::RaiseLevel(_) => cluster("RaiseLevel", Feature::Negotiation, Keys).watched(),
+            Self::RaiseFeatureLevel(_) => {
+                cluster("RaiseLevel", Feature::Negotiation, Keys).watched()
+            }
             // Sites decide where raw events may go, which the right to drain a region does not
             // cover.
             Self::AddSite { .. } => cluster("AddSite", Sites, Members).watched(),
             Self::UpdateSite { .. } => cluster("UpdateSite", Sites, Members).watched(),
             Self::RemoveSite { .. } => cluster("RemoveSite", Sites, Members).watched(),
-            Self::BindKey { .. } => tenant("BindKey", Sites, People).watched(),
-            Self::Privacy(_) => tenant("Privacy", Feature::Privacy, People).watched(),
+            Self::BindApiKey { .. } => tenant("BindKey", Sites, People).watched(),
+            Self::ChangePrivacy(_) => tenant("Privacy", Feature::Privacy, People).watched(),
             Self::PutTenant { .. } => cluster("PutTenant", Tenants, People).watched(),
             Self::RemoveTenant { .. } => cluster("RemoveTenant", Tenants, People).watched(),
             // The nested command is not decoded here, because deep nesting would exhaust the stack.
             Self::InTenant { .. } => cluster("InTenant", Tenants, People),
-            Self::Revoke { .. } => cluster("Revoke", Feature::Revocation, Members).watched(),
+            Self::SetBarred { .. } => cluster("Revoke", Feature::Revocation, Members).watched(),
         }
     }
 }

@@ -48,7 +48,7 @@ impl Documents {
             return Ok(CommandReply::Unchanged);
         }
         if current.map(|current| current.version) != expected {
-            return Err(Rejection::Overtaken(ObjectKind::Document, truncate_name(name)));
+            return Err(Rejection::ConcurrentChange(ObjectKind::Document, truncate_name(name)));
         }
 
         let Some(hash) = hash else {

@@ -224,7 +224,7 @@ mod tests {
 
     fn put_user(role: Role) -> Command {
         let now = Timestamp::from_micros(1);
-        Command::PutPerson { name: "ann".into(), role, locked: false, now }
+        Command::PutUser { name: "ann".into(), role, locked: false, now }
     }
 
     #[test]
@@ -256,12 +256,12 @@ mod tests {
         let add_users = |bench: &mut Bench| {
             for number in 0..300 {
                 let (name, now) = (format!("user{number}").into(), domain::Timestamp::default());
-                bench.try_run(Command::PutPerson { name, role: Role::Viewer, locked: false, now });
+                bench.try_run(Command::PutUser { name, role: Role::Viewer, locked: false, now });
             }
             bench.log.access().users().len()
         };
         assert_eq!(add_users(&mut bench), 256);
-        bench.run(Command::RaiseLevel(FeatureLevel::CURRENT));
+        bench.run(Command::RaiseFeatureLevel(FeatureLevel::CURRENT));
         assert_eq!(add_users(&mut bench), 300);
     }
 
@@ -277,8 +277,14 @@ mod tests {
     #[test]
     fn recorded_level_never_falls() {
         let mut bench = Bench::default();
-        assert_eq!(bench.run(Command::RaiseLevel(FeatureLevel::CURRENT)), CommandReply::Done);
-        assert_eq!(bench.run(Command::RaiseLevel(FeatureLevel::LEGACY)), CommandReply::Unchanged);
+        assert_eq!(
+            bench.run(Command::RaiseFeatureLevel(FeatureLevel::CURRENT)),
+            CommandReply::Done
+        );
+        assert_eq!(
+            bench.run(Command::RaiseFeatureLevel(FeatureLevel::LEGACY)),
+            CommandReply::Unchanged
+        );
         assert_eq!(bench.log.level(), FeatureLevel::CURRENT);
     }
 
@@ -286,7 +292,7 @@ mod tests {
     fn snapshot_format_changes_only_when_a_level_is_recorded() {
         let mut bench = Bench::with_nodes(&[(1, "eu")]);
         assert_eq!(bench.log.encode().unwrap()[0], 4, "the format of level 2");
-        bench.run(Command::RaiseLevel(FeatureLevel::CURRENT));
+        bench.run(Command::RaiseFeatureLevel(FeatureLevel::CURRENT));
         let snapshot = bench.log.encode().unwrap();
         assert_eq!(snapshot[0], 7);
         assert_eq!(ControlLog::decode(&snapshot).unwrap(), bench.log);

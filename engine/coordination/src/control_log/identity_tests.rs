@@ -44,7 +44,7 @@ fn node_id_is_permanently_bound_to_name_and_region() {
         assert!(matches!(refused(reply), Rejection::Exists(ObjectKind::Node, _)), "{node} {name}");
     }
     assert_eq!(log.nodes(), &before);
-    assert_eq!(run(&mut log, Command::LeaveNode { node: 1 }), CommandReply::Done);
+    assert_eq!(run(&mut log, Command::RemoveNode { node: 1 }), CommandReply::Done);
     assert_eq!(refused(run(&mut log, join(1, "new", "a"))), Rejection::NodeLeft(1));
 }
 
@@ -74,8 +74,8 @@ fn exception_replaces_one_with_same_id() {
 #[test]
 fn barred_name_cannot_join_until_unbarred() {
     let mut log = two_regions();
-    let bar = |name: &str, operator| Command::Bar { name: name.into(), operator };
-    let unbar = |name: &str, operator| Command::Unbar { name: name.into(), operator };
+    let bar = |name: &str, operator| Command::BarName { name: name.into(), operator };
+    let unbar = |name: &str, operator| Command::UnbarName { name: name.into(), operator };
     assert_eq!(run(&mut log, bar("n3", true)), CommandReply::Done);
     // Operator names and node names are separate namespaces.
     assert_eq!(run(&mut log, join(3, "a", 0)), CommandReply::Done);
@@ -105,7 +105,7 @@ fn legacy_snapshots_decode() {
     let bytes = codec::encode(1, &legacy).unwrap();
     assert_eq!(ControlLog::decode(&bytes).unwrap(), log);
     assert!(ControlLog::decode(&codec::encode(FORMAT_WITH_SITES, &legacy).unwrap()).is_err());
-    run(&mut log, Command::Bar { name: "n9".into(), operator: false });
+    run(&mut log, Command::BarName { name: "n9".into(), operator: false });
     let legacy = (
         (log.applied, log.epoch, &log.nodes, &log.workloads, &log.bundles),
         (&log.playbooks, &log.settings, &log.approvals, &log.clients, &log.barred),
@@ -141,12 +141,15 @@ fn document_update_requires_current_version() {
         panic!("not created")
     };
     assert_eq!(run(&mut log, put(None, Some(1))), CommandReply::Unchanged);
-    assert!(matches!(refused(run(&mut log, put(None, Some(2)))), Rejection::Overtaken(..)));
+    assert!(matches!(refused(run(&mut log, put(None, Some(2)))), Rejection::ConcurrentChange(..)));
     let CommandReply::Version(second) = run(&mut log, put(Some(first), Some(2))) else {
         panic!("not changed")
     };
     assert!(second > first && log.documents().all()["rules"].hash == [2; 32]);
-    assert!(matches!(refused(run(&mut log, put(Some(first), None))), Rejection::Overtaken(..)));
+    assert!(matches!(
+        refused(run(&mut log, put(Some(first), None))),
+        Rejection::ConcurrentChange(..)
+    ));
     assert_eq!(run(&mut log, put(Some(second), None)), CommandReply::Done);
     assert!(log.documents().all().is_empty());
 }
@@ -170,7 +173,7 @@ fn only_one_concurrent_run_update_succeeds() {
     for late in [None, Some(first)] {
         assert!(matches!(
             refused(run(&mut log, put("a", late, 3, None))),
-            Rejection::Overtaken(..)
+            Rejection::ConcurrentChange(..)
         ));
     }
     assert_eq!(log.runs().all()["a"].state, [2]);

@@ -67,7 +67,7 @@ impl Privacy {
             PrivacyChange::Hold(hold) => self.hold(hold)?,
             PrivacyChange::Release(id) => {
                 if self.holds.remove(id).is_none() {
-                    return Err(Rejection::Unknown(ObjectKind::Hold, id.to_string().into()));
+                    return Err(Rejection::NotFound(ObjectKind::Hold, id.to_string().into()));
                 }
                 true
             }
@@ -122,7 +122,7 @@ impl Privacy {
         }
 
         if self.holds.contains_key(&id) {
-            return Err(Rejection::Held(id.to_string().into()));
+            return Err(Rejection::UnderLegalHold(id.to_string().into()));
         }
         self.erasures.insert(id, merged);
         Ok(true)

@@ -42,10 +42,14 @@ fn placement() -> impl Strategy<Value = Command> {
             Command::JoinNode { node, name, region, address: "h:1".into(), incarnation }
         }),
         1 => (name(), any::<bool>(), any::<bool>()).prop_map(|(name, operator, lift)| {
-            if lift { Command::Unbar { name, operator } } else { Command::Bar { name, operator } }
+            if lift {
+                Command::UnbarName { name, operator }
+            } else {
+                Command::BarName { name, operator }
+            }
         }),
         3 => number().prop_map(|node| Command::AdmitNode { node }),
-        1 => number().prop_map(|node| Command::LeaveNode { node }),
+        1 => number().prop_map(|node| Command::RemoveNode { node }),
         3 => (workload(), prop::collection::btree_set(0u32..6, 0..3), name(), name()).prop_map(
             |(workload, shards, home, failover)| Command::DefineWorkload {
                 workload, shards, home, failover,
@@ -81,7 +85,7 @@ fn rollout() -> impl Strategy<Value = Command> {
             version, evidence,
         }),
         2 => (number(), number(), evidence()).prop_map(|(version, node, evidence)| {
-            Command::ReadyBundle { version, node, evidence }
+            Command::MarkBundleReady { version, node, evidence }
         }),
         2 => (number(), name(), evidence()).prop_map(|(version, region, evidence)| {
             Command::CanaryBundle { version, region, evidence }
@@ -122,7 +126,7 @@ fn settings() -> impl Strategy<Value = Command> {
             }
         ),
         (id(), name(), any::<bool>(), time()).prop_map(|(id, person, approve, now)| {
-            Command::Decide { id, person, approve, now }
+            Command::DecideApproval { id, person, approve, now }
         }),
         (id(), time()).prop_map(|(id, now)| Command::ExpireApproval { id, now }),
         (name(), evidence(), time()).prop_map(|(host, reason, until)| {
@@ -167,20 +171,22 @@ fn access() -> impl Strategy<Value = Command> {
         });
     prop_oneof![
         (name(), role(), any::<bool>(), time())
-            .prop_map(|(name, role, locked, now)| Command::PutPerson { name, role, locked, now }),
-        name().prop_map(Command::RemovePerson),
+            .prop_map(|(name, role, locked, now)| Command::PutUser { name, role, locked, now }),
+        name().prop_map(Command::RemoveUser),
         (name(), evidence(), prop::option::of(id()))
             .prop_map(|(name, hash, keep)| Command::SetPassword { name, hash, keep }),
-        (id(), pass).prop_map(|(id, pass)| Command::AddPass { id, pass: Box::new(pass) }),
-        id().prop_map(Command::EndPass),
-        (id(), id(), time(), time()).prop_map(|(link, session, now, until)| Command::UseLink {
-            link,
-            session,
-            now,
-            until
+        (id(), pass).prop_map(|(id, pass)| Command::AddToken { id, pass: Box::new(pass) }),
+        id().prop_map(Command::RevokeToken),
+        (id(), id(), time(), time()).prop_map(|(link, session, now, until)| {
+            Command::RedeemSignInLink { link, session, now, until }
         }),
         (time(), name(), evidence()).prop_map(|(at, actor, action)| {
-            Command::Note(Box::new(AuditEntry { at, actor, action, detail: Text::default() }))
+            Command::AppendAuditEntry(Box::new(AuditEntry {
+                at,
+                actor,
+                action,
+                detail: Text::default(),
+            }))
         }),
     ]
 }
@@ -329,7 +335,7 @@ fn largest_state_fits_in_snapshot() {
     for nonce in 0..MAX_CLIENTS as u64 {
         for sequence in 0..MAX_REPLIES_PER_CLIENT as u64 {
             let client = Client { opened: 0, nonce };
-            clients.insert(1, client, sequence, CommandReply::Refused(refusal.clone()));
+            clients.insert(1, client, sequence, CommandReply::Rejected(refusal.clone()));
         }
     }
     let replies = codec::encode(1, &clients).unwrap().len();

@@ -20,7 +20,7 @@ pub enum CommandReply {
     /// The approval's resulting state.
     Approval(ApprovalState),
     /// The command was rejected and changed nothing.
-    Refused(Rejection),
+    Rejected(Rejection),
 }
 
 impl CommandReply {
@@ -29,7 +29,7 @@ impl CommandReply {
     }
 
     pub const fn rejection(&self) -> Option<&Rejection> {
-        if let Self::Refused(rejection) = self { Some(rejection) } else { None }
+        if let Self::Rejected(rejection) = self { Some(rejection) } else { None }
     }
 }
 
@@ -48,15 +48,15 @@ pub enum ObjectKind {
     Flag,
     Key,
     Approval,
-    Person,
+    User,
     /// The description of an approval.
-    Subject,
+    ApprovalSubject,
     Quorum,
     Exception,
     /// A sign-in link, session or API key.
-    Pass,
+    Token,
     Password,
-    Entry,
+    AuditEntry,
     Document,
     Run,
     Site,
@@ -80,13 +80,13 @@ impl std::fmt::Display for ObjectKind {
             Self::Flag => "flag",
             Self::Key => "key",
             Self::Approval => "approval",
-            Self::Person => "user",
-            Self::Subject => "subject",
+            Self::User => "user",
+            Self::ApprovalSubject => "subject",
             Self::Quorum => "quorum",
             Self::Exception => "exception",
-            Self::Pass => "sign-in link, session or API key",
+            Self::Token => "sign-in link, session or API key",
             Self::Password => "password",
-            Self::Entry => "audit entry",
+            Self::AuditEntry => "audit entry",
             Self::Document => "document",
             Self::Run => "run",
             Self::Site => "site",
@@ -101,7 +101,7 @@ impl std::fmt::Display for ObjectKind {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Rejection {
     #[error("{0} {1} not found")]
-    Unknown(ObjectKind, Text),
+    NotFound(ObjectKind, Text),
     #[error("{0} {1} already exists with different content")]
     Exists(ObjectKind, Text),
     #[error("{0} must not be empty")]
@@ -127,7 +127,7 @@ pub enum Rejection {
     #[error("shard {shard} belongs to workload {workload}")]
     ShardTaken { shard: u32, workload: u32 },
     #[error("operation not allowed while bundle {version} is in stage `{}`", stage.name())]
-    Stage { version: u64, stage: BundleStage },
+    WrongStage { version: u64, stage: BundleStage },
     #[error("bundle {0} is already in the canary stage; activate it or roll it back first")]
     CanaryBusy(u64),
     #[error("no node in region {region} has loaded bundle {version}")]
@@ -135,28 +135,28 @@ pub enum Rejection {
     #[error("playbook version {given} must be greater than the newest version, {newest}")]
     OldVersion { given: u64, newest: u64 },
     #[error("the approval request has already been decided or has expired")]
-    Decided(ApprovalState),
+    AlreadyDecided(ApprovalState),
     #[error("requesters cannot approve their own requests")]
     OwnRequest,
     #[error("the expiry time must be in the future")]
     AlreadyExpired,
     /// The cached reply is evicted. An earlier attempt may have been applied, but not this one.
     #[error("request {sequence} was retried too late; check whether the first attempt took effect")]
-    Forgotten { sequence: u64 },
+    ReplyEvicted { sequence: u64 },
     /// The client is unknown and no newer than an evicted client.
     #[error("the control log session has expired; run the command again")]
-    ForgottenClient(Client),
+    ClientEvicted(Client),
     #[error("this command's session is newer than the cluster's state; run the command again")]
     FutureClient(Client),
     /// A concurrent change moved the workload. Reread the state and retry.
     #[error("another change moved the workload (home region {home}, failover {failover}); retry")]
-    Placed { home: Text, failover: Text },
+    WorkloadMoved { home: Text, failover: Text },
     #[error("{0} is on the deny list; run `watchfire cluster unbar {0}` to restore access")]
     Barred(Text),
     #[error("{0} {1} is managed by the cluster and cannot be set manually")]
-    Own(ObjectKind, Text),
+    ManagedByCluster(ObjectKind, Text),
     #[error("{0} {1} was modified concurrently; retry")]
-    Overtaken(ObjectKind, Text),
+    ConcurrentChange(ObjectKind, Text),
     #[error(transparent)]
     Exception(domain::exception::Error),
     #[error("the sign-in link has expired or was already used; request a new one")]
@@ -170,7 +170,7 @@ pub enum Rejection {
     #[error(
         "subject {0} is under a legal hold, which takes precedence; see `watchfire privacy list`"
     )]
-    Held(Text),
+    UnderLegalHold(Text),
     #[error(
         "role {0} cannot be limited to pseudonyms; only viewer, auditor, analyst and responder can"
     )]
@@ -189,11 +189,11 @@ const fn size_unit(kind: ObjectKind) -> &'static str {
 /// one kind and are distinguished by their limits.
 fn describe_full(kind: ObjectKind, limit: u64) -> String {
     match kind {
-        ObjectKind::Pass if limit == super::limits::MAX_API_KEYS as u64 => {
+        ObjectKind::Token if limit == super::limits::MAX_API_KEYS as u64 => {
             "API keys. Revoke unused ones with `watchfire access revoke`; many shippers can share \
              one key"
         }
-        ObjectKind::Pass => "unused sign-in links. Revoke some with `watchfire access revoke`",
+        ObjectKind::Token => "unused sign-in links. Revoke some with `watchfire access revoke`",
         ObjectKind::Run => {
             "unfinished playbook runs. Approve or stop some; see `watchfire respond list`"
         }
@@ -221,7 +221,7 @@ pub(super) fn check_capacity(kind: ObjectKind, len: usize, limit: usize) -> Resu
 }
 
 pub(super) fn unknown(kind: ObjectKind, name: impl ToString) -> Rejection {
-    Rejection::Unknown(kind, truncate_name(name))
+    Rejection::NotFound(kind, truncate_name(name))
 }
 
 /// Rejects the removal of an object on which another one, the `user`, depends.

@@ -84,7 +84,7 @@ impl Runs {
         check_size(ObjectKind::Run, run.state.len(), MAX_RUN_BYTES)?;
         check_size(ObjectKind::Run, outcome.map_or(0, Text::len), MAX_OUTCOME_BYTES)?;
         if self.runs.get(id).map(|current| current.version) != expected {
-            return Err(Rejection::Overtaken(ObjectKind::Run, truncate_name(id)));
+            return Err(Rejection::ConcurrentChange(ObjectKind::Run, truncate_name(id)));
         }
 
         if expected.is_none() {

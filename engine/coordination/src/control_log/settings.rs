@@ -61,9 +61,9 @@ pub struct GcFloor {
 }
 
 impl GcFloor {
-    /// The control log flag that stores the floor. Only [`Command::RaiseFloor`] may set it.
+    /// The control log flag that stores the floor. Only [`Command::RaiseGcFloor`] may set it.
     ///
-    /// [`Command::RaiseFloor`]: crate::control_log::Command::RaiseFloor
+    /// [`Command::RaiseGcFloor`]: crate::control_log::Command::RaiseGcFloor
     pub const FLAG: &str = "threats.floor";
 
     /// Returns the committed floor, if any.
@@ -108,7 +108,7 @@ impl ClusterSettings {
     pub(super) fn set_flag(&mut self, name: &Text, value: Option<&Text>) -> ApplyResult {
         check_name(ObjectKind::Flag, name)?;
         if **name == *GcFloor::FLAG {
-            return Err(Rejection::Own(ObjectKind::Flag, name.clone()));
+            return Err(Rejection::ManagedByCluster(ObjectKind::Flag, name.clone()));
         }
         self.put_flag(name, value)
     }
@@ -123,7 +123,7 @@ impl ClusterSettings {
         let name = Text::from(GcFloor::FLAG);
         let current = GcFloor::from_settings(self).map(|current| current.at);
         if current != expected || current >= Some(floor.at) {
-            return Err(Rejection::Overtaken(ObjectKind::Flag, name));
+            return Err(Rejection::ConcurrentChange(ObjectKind::Flag, name));
         }
         self.put_flag(&name, Some(&floor.to_flag_value()))
     }

@@ -257,9 +257,9 @@ impl ControlLog {
     ) -> ApplyResult {
         let command = command.decode().ok_or_else(|| invalid("the command is malformed"))?;
         // Requests are routed by their token, so a copy of its ID would divert them.
-        if let Command::AddPass { id, .. }
-        | Command::AddPassIn { id, .. }
-        | Command::UseLink { session: id, .. } = &command
+        if let Command::AddToken { id, .. }
+        | Command::AddScopedToken { id, .. }
+        | Command::RedeemSignInLink { session: id, .. } = &command
             && (self.access.tokens().contains_key(id)
                 || self.tenants.issuer_of(id).is_some_and(|issuer| issuer != tenant))
         {
@@ -273,7 +273,7 @@ impl ControlLog {
                 Err(invalid("this change affects the whole cluster; only the provider can make it"))
             }
             // Otherwise a tenant could act under the name of the provider's analyst.
-            Command::AddPass { pass, .. } | Command::AddPassIn { pass, .. }
+            Command::AddToken { pass, .. } | Command::AddScopedToken { pass, .. }
                 if pass.name.ends_with(GUEST_SUFFIX) =>
             {
                 let name = truncate_name(&pass.name);
@@ -291,12 +291,12 @@ impl ControlLog {
         for Tenant { settings: tenant_settings, log } in tenants.all.values_mut() {
             log.applied = self.applied;
             match command {
-                Command::LeaveNode { node } if nodes.has_left(*node) => {
+                Command::RemoveNode { node } if nodes.has_left(*node) => {
                     log.bundles.node_left(*node)
                 }
                 // A later user with the same name must not inherit the role.
-                Command::RemovePerson(name) => {
-                    _ = log.on_access(&Command::RemovePerson(guest_name(name)));
+                Command::RemoveUser(name) => {
+                    _ = log.on_access(&Command::RemoveUser(guest_name(name)));
                 }
                 _ => {}
             }

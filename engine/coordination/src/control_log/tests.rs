@@ -41,7 +41,7 @@ impl Bench {
         let CommandReply::Version(version) = self.run(register) else { panic!("no version") };
         let steps = [
             Command::ShadowBundle { version, evidence: evidence.clone() },
-            Command::ReadyBundle { version, node: 1, evidence: evidence.clone() },
+            Command::MarkBundleReady { version, node: 1, evidence: evidence.clone() },
             Command::CanaryBundle { version, region: "a".into(), evidence },
         ];
         for step in steps {
@@ -86,7 +86,7 @@ fn assignment_with_stale_epoch_is_rejected() {
     assert_eq!(bench.run(assign(Some(1), 0)), CommandReply::Epoch(1));
     // A proposer with a stale view.
     let stale = Rejection::StaleEpoch { expected: 0, current: 1 };
-    assert_eq!(bench.run(assign(Some(2), 0)), CommandReply::Refused(stale));
+    assert_eq!(bench.run(assign(Some(2), 0)), CommandReply::Rejected(stale));
     assert_eq!(bench.run(assign(Some(2), 1)), CommandReply::Epoch(2));
     assert_eq!(bench.run(assign(None, 2)), CommandReply::Epoch(3));
     // Epochs are not reused after the workload is removed and redefined.
@@ -113,10 +113,10 @@ fn rehome_requires_expected_placement() {
         })
     };
     let stale = Rejection::StaleEpoch { expected: 5, current: 0 };
-    assert_eq!(rehome("b", "a", ("a", "b"), 5), CommandReply::Refused(stale));
+    assert_eq!(rehome("b", "a", ("a", "b"), 5), CommandReply::Rejected(stale));
     assert_eq!(rehome("b", "a", ("a", "b"), 0), CommandReply::Done);
-    let placed = Rejection::Placed { home: "b".into(), failover: "a".into() };
-    assert_eq!(rehome("b", "b", ("a", "b"), 0), CommandReply::Refused(placed));
+    let placed = Rejection::WorkloadMoved { home: "b".into(), failover: "a".into() };
+    assert_eq!(rehome("b", "b", ("a", "b"), 0), CommandReply::Rejected(placed));
 }
 
 #[test]
@@ -140,14 +140,14 @@ fn workloads_go_to_admitted_nodes_of_their_regions() {
 fn node_leaves_only_when_unused_and_cannot_rejoin() {
     let mut bench = Bench::with_workload();
     bench.run(assign(Some(1), 0));
-    let leave = bench.run(Command::LeaveNode { node: 1 });
+    let leave = bench.run(Command::RemoveNode { node: 1 });
     assert_eq!(refused(&leave).to_string(), "node 1 is in use by workload 7");
     let region = bench.run(Command::RemoveRegion { region: "b".into() });
     assert_eq!(refused(&region).to_string(), "region b is in use by workload 7");
     bench.run(Command::WrapKey { key: "sign".into(), node: 1, wrapped: vec![1] });
     assert_eq!(bench.log.settings().wrapped("sign", 1), Some(&[1][..]));
     bench.run(assign(Some(2), 1));
-    assert_eq!(bench.run(Command::LeaveNode { node: 1 }), CommandReply::Done);
+    assert_eq!(bench.run(Command::RemoveNode { node: 1 }), CommandReply::Done);
     assert_eq!(bench.log.settings().wrapped("sign", 1), None);
     assert_eq!(refused(&bench.run(join(1, "a", 2))), &Rejection::NodeLeft(1));
 }
@@ -204,7 +204,7 @@ fn bundle_activates_and_rolls_back() {
     assert_eq!(bench.log.bundles().active(), Some(second));
     let retire = bench.run(Command::RetireBundle { version: first });
     assert!(
-        matches!(refused(&retire), Rejection::Stage { .. }),
+        matches!(refused(&retire), Rejection::WrongStage { .. }),
         "a rollback target cannot be retired"
     );
     let late = Command::RollbackBundle { version: second, expected_epoch: 3, evidence: "".into() };
@@ -224,9 +224,9 @@ fn bundle_cannot_skip_stages() {
     let mut bench = Bench::two_regions();
     bench.run(Command::RegisterBundle { hash: [1; 32], evidence: "".into() });
     let version = 1;
-    let ready = Command::ReadyBundle { version, node: 1, evidence: "".into() };
+    let ready = Command::MarkBundleReady { version, node: 1, evidence: "".into() };
     let canary = |r: &str| Command::CanaryBundle { version, region: r.into(), evidence: "".into() };
-    let registered = Rejection::Stage { version, stage: BundleStage::Registered };
+    let registered = Rejection::WrongStage { version, stage: BundleStage::Registered };
     assert_eq!(refused(&bench.run(ready.clone())), &registered);
     assert_eq!(refused(&bench.run(canary("a"))), &registered);
     assert_eq!(refused(&bench.activate(version)), &registered);
@@ -272,7 +272,7 @@ fn approval_requires_quorum_before_deadline() {
         expires: at(expires),
         now: at(0),
     };
-    let decide = |id, user: &str, approve, now| Command::Decide {
+    let decide = |id, user: &str, approve, now| Command::DecideApproval {
         id: ApprovalId(id),
         person: user.into(),
         approve,
@@ -287,10 +287,10 @@ fn approval_requires_quorum_before_deadline() {
         bench.run(decide(1, "eve", true, 9)),
         CommandReply::Approval(ApprovalState::Granted)
     );
-    let decided = Rejection::Decided(ApprovalState::Granted);
+    let decided = Rejection::AlreadyDecided(ApprovalState::Granted);
     assert_eq!(refused(&bench.run(decide(1, "tom", false, 9))), &decided);
     bench.run(request(2, 1, 10));
-    let expired = Rejection::Decided(ApprovalState::Expired);
+    let expired = Rejection::AlreadyDecided(ApprovalState::Expired);
     let late = bench.run(decide(2, "bob", true, 10));
     assert_eq!(late, CommandReply::Approval(ApprovalState::Expired));
     assert_eq!(refused(&bench.run(decide(2, "bob", true, 5))), &expired, "a slow clock");
@@ -341,8 +341,8 @@ fn evicted_client_is_rejected() {
     }
     assert_eq!(log.client_count(), MAX_CLIENTS);
     let gone = Client { opened: 0, nonce: 0 };
-    let forgotten = Rejection::ForgottenClient(gone);
-    assert_eq!(log.apply(2_000, &request(0, 0, 1)), CommandReply::Refused(forgotten));
+    let forgotten = Rejection::ClientEvicted(gone);
+    assert_eq!(log.apply(2_000, &request(0, 0, 1)), CommandReply::Rejected(forgotten));
     assert!(matches!(
         log.apply(2_000, &request(2_001, 0, 1)).rejection(),
         Some(Rejection::FutureClient(_))
@@ -360,6 +360,6 @@ fn retry_with_evicted_reply_is_rejected() {
     let command = Command::SetFlag { name: "x".into(), value: Some("0".into()) };
     let old = CommandRequest { client: Client::default(), sequence: 1, command };
     let reply = bench.log.apply(999, &old);
-    assert_eq!(reply, CommandReply::Refused(Rejection::Forgotten { sequence: 1 }));
+    assert_eq!(reply, CommandReply::Rejected(Rejection::ReplyEvicted { sequence: 1 }));
     assert_eq!(bench.log.settings().flags()["x"].as_str(), MAX_REPLIES_PER_CLIENT.to_string());
 }

@@ -127,7 +127,7 @@ impl Workloads {
         let current = self.all.get(&number).ok_or_else(|| unknown(ObjectKind::Workload, number))?;
         check_epoch(epoch, current.epoch)?;
         if current.home != *home || current.failover != *failover {
-            return Err(Rejection::Placed {
+            return Err(Rejection::WorkloadMoved {
                 home: current.home.clone(),
                 failover: current.failover.clone(),
             });

@@ -13,10 +13,10 @@ pub enum MoveReason {
     /// The owner or its whole region is being drained.
     Draining(Subject),
     /// The owner has left the cluster.
-    Gone,
+    OwnerLeft,
     NoOwner,
     /// The home region can take the workload again.
-    Home,
+    Failback,
     /// The site may no longer be in the owner's region.
     Residency,
 }
@@ -26,9 +26,9 @@ impl Display for MoveReason {
         match self {
             Self::Failed(subject) => write!(f, "{subject} has failed"),
             Self::Draining(subject) => write!(f, "{subject} is being drained"),
-            Self::Gone => f.write_str("its node left the cluster"),
+            Self::OwnerLeft => f.write_str("its node left the cluster"),
             Self::NoOwner => f.write_str("the workload has no owner"),
-            Self::Home => f.write_str("home region is available again"),
+            Self::Failback => f.write_str("home region is available again"),
             Self::Residency => f.write_str("the site may not be in its owner's region"),
         }
     }

@@ -76,7 +76,7 @@ fn failed_region_fails_over_and_back_after_catching_up() {
     assert!(plan(&bench.log, &conditions, policy).is_empty());
     conditions.recovering.clear();
     let home = plan(&bench.log, &conditions, policy);
-    assert_eq!(home.steps[0].reason, MoveReason::Home);
+    assert_eq!(home.steps[0].reason, MoveReason::Failback);
     assert!(home.to_string().contains(" is 10000 events behind"));
     apply(&mut bench, &home);
     assert_eq!(owner(&bench, 7), Some(1));

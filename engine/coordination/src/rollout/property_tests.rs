@@ -87,7 +87,7 @@ impl World {
                     BundleStage::Registered | BundleStage::RolledBack
                 ) {
                     let (node, evidence) = (*node, "".into());
-                    self.bench.run(Command::ReadyBundle { version, node, evidence });
+                    self.bench.run(Command::MarkBundleReady { version, node, evidence });
                 }
             }
             Event::Rows { node, rows } => {

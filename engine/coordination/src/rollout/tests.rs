@@ -21,7 +21,7 @@ fn register(bench: &mut Bench, hash: u8, auto: bool) -> u64 {
 fn shadow(bench: &mut Bench, version: u64) {
     bench.run(Command::ShadowBundle { version, evidence: "".into() });
     for node in 1..=5 {
-        bench.run(Command::ReadyBundle { version, node, evidence: "".into() });
+        bench.run(Command::MarkBundleReady { version, node, evidence: "".into() });
     }
 }
 
@@ -71,7 +71,7 @@ fn good_bundle_is_promoted_once_evidence_suffices() {
     assert_eq!(stage(&bench, version), BundleStage::Shadow);
     assert_eq!(step(&mut controller, 1, &mut bench, &reports), 0, "no node is ready");
     for node in [1, 3, 5] {
-        bench.run(Command::ReadyBundle { version, node, evidence: "".into() });
+        bench.run(Command::MarkBundleReady { version, node, evidence: "".into() });
     }
     let good =
         PairedCounts { rows: SHADOW_ROWS, both: 3, new: 1, gone: 1, ..PairedCounts::default() };

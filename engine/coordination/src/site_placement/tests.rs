@@ -14,7 +14,7 @@ impl Cluster {
     fn new(nodes: &[(u64, &str)]) -> Self {
         let mut bench = Bench::with_nodes(nodes);
         assert_eq!(missing_sites(&bench.log), [], "older nodes may be members");
-        bench.run(Command::RaiseLevel(FeatureLevel::CURRENT));
+        bench.run(Command::RaiseFeatureLevel(FeatureLevel::CURRENT));
         let capacity = nodes.iter().map(|(id, _)| (*id, 1_000)).collect();
         let conditions = ClusterConditions { capacity, ..ClusterConditions::default() };
         let mut cluster = Self { bench, conditions, latency: RegionLatency::default() };

@@ -109,7 +109,7 @@ async fn run_client(transport: Arc<Links>, load: LoadConfig, client: usize) -> C
         let sent_at = Instant::now();
         loop {
             match call(&transport, &to, &request, timeout).await {
-                Ok(ControlResponse::Reply(CommandReply::Refused(refusal))) => panic!("{refusal}"),
+                Ok(ControlResponse::Reply(CommandReply::Rejected(refusal))) => panic!("{refusal}"),
                 Ok(ControlResponse::Reply(_)) => break,
                 _ if Instant::now() > load.deadline + timeout => return stats,
                 // Retry with the same sequence number, possibly on another node.

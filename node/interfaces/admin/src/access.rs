@@ -33,7 +33,7 @@ pub fn issue_token(kind: TokenKind, name: &str, role: Role, by: &str, seconds: f
     let id = TokenId::from_secret(secret.as_bytes());
     let until = since.plus_secs(seconds);
     let token = AccessToken { kind, name: name.into(), role, by: by.into(), since, until };
-    IssuedToken { secret, id, until, command: Command::AddPass { id, pass: Box::new(token) } }
+    IssuedToken { secret, id, until, command: Command::AddToken { id, pass: Box::new(token) } }
 }
 
 impl IssuedToken {
@@ -41,8 +41,8 @@ impl IssuedToken {
     #[must_use]
     pub fn limited_to(self, regions: &[String]) -> Self {
         let command = match self.command {
-            Command::AddPass { id, pass: token } if !regions.is_empty() => {
-                Command::AddPassIn { id, pass: token, regions: region_set(regions) }
+            Command::AddToken { id, pass: token } if !regions.is_empty() => {
+                Command::AddScopedToken { id, pass: token, regions: region_set(regions) }
             }
             command => command,
         };
@@ -85,8 +85,8 @@ impl ClusterClient {
     }
 
     pub async fn region_scopes(&self) -> Result<RegionScopes, Error> {
-        match self.call_leader(&ControlRequest::Reach).await {
-            Ok(ControlResponse::Reach(scopes)) => Ok(*scopes),
+        match self.call_leader(&ControlRequest::RegionScopes).await {
+            Ok(ControlResponse::RegionScopes(scopes)) => Ok(*scopes),
             Ok(other) => unexpected(&other),
             // An older release does not know this request, and has no region scopes.
             Err(Error::Declined(_)) => Ok(RegionScopes::default()),
@@ -111,7 +111,7 @@ impl ClusterClient {
     /// Revokes the link or API key whose ID starts with `prefix`.
     pub async fn revoke(&self, prefix: &str) -> Result<(TokenId, AccessToken), Error> {
         let (id, token) = find_token(&self.access().await?, prefix)?;
-        self.propose(Command::EndPass(id)).await?;
+        self.propose(Command::RevokeToken(id)).await?;
         Ok((id, token))
     }
 
@@ -122,7 +122,7 @@ impl ClusterClient {
         let user = users.get(name).ok_or_else(|| Error::unknown("user", name, users.keys()))?;
         let role = user.role;
         let now = wall();
-        self.propose(Command::PutPerson { name: name.into(), role, locked, now }).await
+        self.propose(Command::PutUser { name: name.into(), role, locked, now }).await
     }
 
     /// Returns the audit entries after number `after` that the control log still retains, and the

@@ -91,7 +91,7 @@ mod tests {
         let (mut log, now) = (ControlLog::default(), Timestamp::default());
         for (sequence, name) in (1..).zip(["ann", "ann~01", "bo~02", "cy~03", "cy~04"]) {
             let command =
-                Command::PutPerson { name: name.into(), role: Role::Analyst, locked: false, now };
+                Command::PutUser { name: name.into(), role: Role::Analyst, locked: false, now };
             log.apply(sequence, &CommandRequest { client: Client::default(), sequence, command });
         }
         let resolve = |name| resolve_assignee(log.access(), name, "operator", now, |_| ());

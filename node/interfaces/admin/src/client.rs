@@ -229,10 +229,10 @@ impl ClusterClient {
         for _ in 0..MAX_ATTEMPTS {
             match call(&self.transport, &address, &request, CHANGE_TIMEOUT).await {
                 // The log has forgotten the outcome of an earlier attempt.
-                Ok(ControlResponse::Reply(CommandReply::Refused(
-                    Rejection::Forgotten { .. } | Rejection::ForgottenClient(_),
+                Ok(ControlResponse::Reply(CommandReply::Rejected(
+                    Rejection::ReplyEvicted { .. } | Rejection::ClientEvicted(_),
                 ))) if !last_error.is_empty() => break,
-                Ok(ControlResponse::Reply(CommandReply::Refused(refusal))) => {
+                Ok(ControlResponse::Reply(CommandReply::Rejected(refusal))) => {
                     return Err(Error::Refused(refusal));
                 }
                 Ok(ControlResponse::Reply(CommandReply::Unchanged)) => {

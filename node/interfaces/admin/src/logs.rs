@@ -17,7 +17,7 @@ impl ClusterClient {
         let source = hash_bytes(start.stream.as_bytes());
         let start = start.offset;
         let request = |node: NodeClient| async move {
-            let request = |query| ControlRequest::FoundIn { source, start, query };
+            let request = |query| ControlRequest::ListFindingsFromSource { source, start, query };
             node.pages(FindingQuery::default(), request).await
         };
 

@@ -106,8 +106,8 @@ impl ClusterClient {
 
     /// Returns the leader and the nodes that it has recent heartbeats from. Empty without a leader.
     async fn live_nodes(&self) -> Result<BTreeSet<u64>, Error> {
-        let view = match self.call_leader(&ControlRequest::LeaderRegions).await {
-            Ok(ControlResponse::Regions(view)) => view,
+        let view = match self.call_leader(&ControlRequest::LeaderPlacementStatus).await {
+            Ok(ControlResponse::PlacementStatus(view)) => view,
             Ok(other) => return unexpected(&other),
             Err(_) => return Ok(BTreeSet::new()),
         };
@@ -156,7 +156,7 @@ impl ClusterClient {
                 .collect();
             client.nodes.sort_unstable();
             client.nodes.dedup();
-            client.propose(Command::Bar { name: name.into(), operator: false }).await?;
+            client.propose(Command::BarName { name: name.into(), operator: false }).await?;
         }
 
         match client.call_leader(&request).await {
@@ -232,9 +232,9 @@ impl ClusterClient {
     ) -> Result<CommitOutcome, Error> {
         let name = name.into();
         let command = if denied {
-            Command::Bar { name, operator }
+            Command::BarName { name, operator }
         } else {
-            Command::Unbar { name, operator }
+            Command::UnbarName { name, operator }
         };
         self.propose(command).await
     }

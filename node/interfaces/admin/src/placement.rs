@@ -45,8 +45,8 @@ impl PlacementSnapshot {
     pub async fn fetch(cluster: &ClusterClient) -> Result<Self, Error> {
         let request = |node: NodeClient| async move {
             let status = status(&node.transport, &node.address, false).await?;
-            match node.call(&ControlRequest::Regions, NODE_TIMEOUT).await? {
-                ControlResponse::Regions(view) => Ok((status, *view)),
+            match node.call(&ControlRequest::PlacementStatus, NODE_TIMEOUT).await? {
+                ControlResponse::PlacementStatus(view) => Ok((status, *view)),
                 other => unexpected(&other),
             }
         };

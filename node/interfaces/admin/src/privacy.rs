@@ -95,6 +95,6 @@ impl ClusterClient {
     }
 
     pub async fn change_privacy(&self, change: PrivacyChange) -> Result<CommitOutcome, Error> {
-        self.propose(Command::Privacy(change.into())).await
+        self.propose(Command::ChangePrivacy(change.into())).await
     }
 }

@@ -162,9 +162,9 @@ impl ClusterClient {
         region: &str,
         order: Option<RegionDirective>,
     ) -> Result<MovePreview, Error> {
-        let request = ControlRequest::WouldMove { region: region.to_owned(), order };
+        let request = ControlRequest::PreviewMoves { region: region.to_owned(), order };
         match self.call_leader(&request).await {
-            Ok(ControlResponse::Moves(moves)) => Ok(*moves),
+            Ok(ControlResponse::MovePreview(moves)) => Ok(*moves),
             Ok(other) => unexpected(&other),
             Err(Error::Declined(reason)) => {
                 let known = self.regions().await?.regions;

@@ -285,10 +285,10 @@ impl ClusterClient {
     /// Binds a new API key to a site. A key that cannot be bound is revoked, because its logs would
     /// go to the wrong site.
     pub async fn bind_new_key(&self, key: TokenId, site: &str) -> Result<(), Error> {
-        let bound = self.propose(Command::BindKey { key, site: site.into() }).await;
+        let bound = self.propose(Command::BindApiKey { key, site: site.into() }).await;
         if bound.is_err() {
             // If this fails too, the key is harmless: its secret is never shown.
-            let _ = self.propose(Command::EndPass(key)).await;
+            let _ = self.propose(Command::RevokeToken(key)).await;
         }
         bound.map(drop)
     }

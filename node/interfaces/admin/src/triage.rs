@@ -102,12 +102,12 @@ impl NodeClient {
     /// Returns up to [`FindingQuery::limit`] findings that match `query`, fetching as many pages as
     /// needed.
     pub async fn list_findings(&self, query: FindingQuery) -> Result<FindingList, Error> {
-        self.pages(query, ControlRequest::Threats).await
+        self.pages(query, ControlRequest::ListFindings).await
     }
 
     /// Like [`Self::list_findings`], but only for findings that an analyst has classified.
     pub async fn labelled(&self, query: FindingQuery) -> Result<FindingList, Error> {
-        self.pages(query, ControlRequest::Labelled).await
+        self.pages(query, ControlRequest::ListLabelledFindings).await
     }
 
     pub(super) async fn pages(
@@ -133,7 +133,7 @@ impl NodeClient {
 
     async fn page(&self, request: ControlRequest) -> Result<FindingPage, Error> {
         match self.call(&request, NODE_TIMEOUT).await? {
-            ControlResponse::Threats(page) => Ok(*page),
+            ControlResponse::Findings(page) => Ok(*page),
             other => unexpected(&other),
         }
     }
@@ -147,9 +147,9 @@ impl NodeClient {
         id: FindingId,
         update: &TriageUpdate,
     ) -> Result<ReplicatedFinding, Error> {
-        let request = ControlRequest::Handle { id, update: Box::new(update.clone()) };
+        let request = ControlRequest::Triage { id, update: Box::new(update.clone()) };
         match self.send_triage(&request).await? {
-            ControlResponse::Threat(record) => Ok(*record),
+            ControlResponse::Finding(record) => Ok(*record),
             other => unexpected(&other),
         }
     }
@@ -161,10 +161,12 @@ impl NodeClient {
         seen: ReplicatedFinding,
         update: &TriageUpdate,
     ) -> Result<Option<ReplicatedFinding>, Error> {
-        let request =
-            ControlRequest::HandleIf { seen: Box::new(seen), update: Box::new(update.clone()) };
+        let request = ControlRequest::TriageIfUnchanged {
+            seen: Box::new(seen),
+            update: Box::new(update.clone()),
+        };
         match self.send_triage(&request).await? {
-            ControlResponse::Threat(record) => Ok(Some(*record)),
+            ControlResponse::Finding(record) => Ok(Some(*record)),
             ControlResponse::Conflict => Ok(None),
             other => unexpected(&other),
         }

@@ -33,7 +33,7 @@ impl ClusterClient {
             for (_, command) in steps(&snapshot, workload, to)? {
                 match self.propose(command).await {
                     Err(Error::Refused(
-                        Rejection::StaleEpoch { .. } | Rejection::Placed { .. },
+                        Rejection::StaleEpoch { .. } | Rejection::WorkloadMoved { .. },
                     )) if attempts_left > 0 => {
                         overtaken = true;
                         break;

@@ -225,7 +225,11 @@ impl ApiState {
         may_spool: bool,
     ) -> Result<(), Problem> {
         let Some(spool) = self.audit_spool.as_ref().filter(|_| may_spool) else {
-            return self.control.propose(Command::Note(Box::new(entry))).await.map(drop);
+            return self
+                .control
+                .propose(Command::AppendAuditEntry(Box::new(entry)))
+                .await
+                .map(drop);
         };
         spool.record(entry, self.control.has_quorum()).await.map_err(Problem::unavailable)
     }

@@ -86,7 +86,7 @@ async fn join(
     api.audit(&caller, "POST /api/v1/uplink/join", format!("joined with key {id}")).await?;
     // Of concurrent requests, only the one that ends the invitation gets a key.
     let invitation = TokenId::from_secret(invitation.as_bytes());
-    if api.control.propose(Command::EndPass(invitation)).await? != CommandReply::Done {
+    if api.control.propose(Command::RevokeToken(invitation)).await? != CommandReply::Done {
         return Err(Problem::conflict("the token has already been used"));
     }
 
@@ -100,7 +100,7 @@ async fn join(
         since,
         until: since.plus_secs(lifetime),
     };
-    api.control.propose(Command::AddPass { id, pass: Box::new(pass) }).await?;
+    api.control.propose(Command::AddToken { id, pass: Box::new(pass) }).await?;
     api.wait_for_applied(|log| log.authenticate(&id, since)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -213,9 +213,9 @@ async fn update_user(api: &ApiState, issuer: &Issuer, claims: &Value) -> Result<
         let now = api.clock.wall();
         // Prefer the command that nodes on the previous release can also read.
         let command = if current_regions.is_empty() && regions.is_empty() {
-            Command::PutPerson { name, role, locked: false, now }
+            Command::PutUser { name, role, locked: false, now }
         } else {
-            Command::PutPersonIn { name, role, regions, locked: None, now }
+            Command::PutScopedUser { name, role, regions, locked: None, now }
         };
         api.control.propose(command).await?;
     }
@@ -247,9 +247,9 @@ async fn update_guest_roles(
         let name = name.clone();
         let command = match wanted {
             Some((role, regions)) => {
-                Command::PutPersonIn { name, role, regions, locked: None, now }
+                Command::PutScopedUser { name, role, regions, locked: None, now }
             }
-            None => Command::RemovePerson(name),
+            None => Command::RemoveUser(name),
         };
         Some((command.in_tenant(tenant), current.is_none()))
     };

@@ -210,8 +210,8 @@ pub async fn change_person(
     let now = api.clock.wall();
     let UpdateUserRequest { role, locked, regions } = request;
     let command = match regions.map(|regions| region_set(&regions)) {
-        None => Command::PutPerson { name, role, locked, now },
-        Some(regions) => Command::PutPersonIn { name, role, regions, locked: Some(locked), now },
+        None => Command::PutUser { name, role, locked, now },
+        Some(regions) => Command::PutScopedUser { name, role, regions, locked: Some(locked), now },
     };
     api.control.propose(command).await?;
     Ok(StatusCode::NO_CONTENT)
@@ -243,7 +243,7 @@ pub async fn remove_person(
     Path(name): Path<String>,
 ) -> Result<StatusCode, Problem> {
     api.control.read(|log| protect_last_admin(log, &name))??;
-    api.control.propose(Command::RemovePerson(name.into())).await?;
+    api.control.propose(Command::RemoveUser(name.into())).await?;
     Ok(StatusCode::NO_CONTENT)
 }
 
@@ -315,10 +315,10 @@ pub async fn make_key(
     api.control.propose(issued.command).await?;
 
     if let Some(site) = request.site {
-        let bind = Command::BindKey { key: issued.id, site: site.into() };
+        let bind = Command::BindApiKey { key: issued.id, site: site.into() };
         if let Err(problem) = api.control.propose(bind).await {
             // If this fails too, the key is harmless: its secret is never shown.
-            let _ = api.control.propose(Command::EndPass(issued.id)).await;
+            let _ = api.control.propose(Command::RevokeToken(issued.id)).await;
             return Err(problem);
         }
     }
@@ -339,6 +339,6 @@ pub async fn make_key(
 )]
 pub async fn revoke_key(api: SharedState, Path(id): Path<String>) -> Result<StatusCode, Problem> {
     let (id, _) = api.control.read(|log| find_token(log.access(), &id))??;
-    api.control.propose(Command::EndPass(id)).await?;
+    api.control.propose(Command::RevokeToken(id)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -172,7 +172,8 @@ async fn start_session(
             let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
             let link = TokenId::from_secret(link.as_bytes());
             let now = api.clock.wall();
-            let redeem = Command::UseLink { link, session: session.id, now, until: session.until };
+            let redeem =
+                Command::RedeemSignInLink { link, session: session.id, now, until: session.until };
             (SESSION_TTL_SECS, IssuedToken { command: redeem, ..session })
         }
         SignInRequest::Code { code, state } => {
@@ -225,7 +226,7 @@ pub async fn sign_out(
         return Err(Problem::conflict(detail));
     }
 
-    api.control.propose(Command::EndPass(TokenId::from_secret(secret.as_bytes()))).await?;
+    api.control.propose(Command::RevokeToken(TokenId::from_secret(secret.as_bytes()))).await?;
     let cookie = build_cookie(&api, &api.cookie, "", 0.0);
     Ok((StatusCode::NO_CONTENT, AppendHeaders([(SET_COOKIE, cookie)])))
 }

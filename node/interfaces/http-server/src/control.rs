@@ -121,7 +121,7 @@ impl ControlLogHandle {
         };
 
         match reply {
-            CommandReply::Refused(refusal) => Err(Error::Refused(refusal).into()),
+            CommandReply::Rejected(refusal) => Err(Error::Refused(refusal).into()),
             reply => Ok(reply),
         }
     }

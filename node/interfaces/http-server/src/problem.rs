@@ -85,7 +85,7 @@ impl From<Error> for Problem {
     fn from(error: Error) -> Self {
         let status = match &error {
             Error::Unknown { .. } | Error::FindingNotFound { .. } => StatusCode::NOT_FOUND,
-            Error::Refused(Rejection::Unknown(..)) => StatusCode::NOT_FOUND,
+            Error::Refused(Rejection::NotFound(..)) => StatusCode::NOT_FOUND,
             Error::Incident(
                 incidents::Error::UnknownIncident(_)
                 | incidents::Error::UnknownComment(_)

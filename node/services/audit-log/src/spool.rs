@@ -122,7 +122,7 @@ impl AuditSpool {
                     let id = self.next_request();
                     sent = Some(id);
                     match self.send(id, &entry).await {
-                        Proposal::Refused(Rejection::ForgottenClient(_)) => {}
+                        Proposal::Refused(Rejection::ClientEvicted(_)) => {}
                         reply => return matches!(reply, Proposal::Committed),
                     }
                 }
@@ -182,7 +182,7 @@ impl AuditSpool {
         match self.send(id, &noted).await {
             Proposal::Committed => {}
             // No request with this ID can be applied any more, so the chain has the answer.
-            Proposal::Refused(Rejection::Forgotten { .. } | Rejection::ForgottenClient(_)) => {
+            Proposal::Refused(Rejection::ReplyEvicted { .. } | Rejection::ClientEvicted(_)) => {
                 let seeds = [self.address.clone()];
                 let request = ControlRequest::Audit { after: 0 };
                 let response =
@@ -223,13 +223,13 @@ impl AuditSpool {
 
     async fn send(&self, id: RequestId, entry: &AuditEntry) -> Proposal {
         let (client, sequence) = id;
-        let command = Command::Note(Box::new(entry.clone()));
+        let command = Command::AppendAuditEntry(Box::new(entry.clone()));
         let request = Box::new(CommandRequest { client, sequence, command });
         let request = ControlRequest::Propose(request);
 
         match control::call(&self.transport, &self.address, &request, CALL_TIMEOUT).await {
-            Ok(ControlResponse::Reply(CommandReply::Refused(rejection))) => {
-                if matches!(rejection, Rejection::ForgottenClient(_)) {
+            Ok(ControlResponse::Reply(CommandReply::Rejected(rejection))) => {
+                if matches!(rejection, Rejection::ClientEvicted(_)) {
                     lock(&self.last_request).take_if(|(current, _)| *current == client);
                 }
                 Proposal::Refused(rejection)

@@ -204,7 +204,7 @@ impl ResponseService {
                 }
                 Ok(version)
             }
-            Ok(CommandReply::Refused(Rejection::Overtaken(..))) => Err(Error::Conflict),
+            Ok(CommandReply::Rejected(Rejection::ConcurrentChange(..))) => Err(Error::Conflict),
             Ok(other) => Err(Error::Refused(
                 other.rejection().map_or_else(|| format!("{other:?}"), ToString::to_string),
             )),

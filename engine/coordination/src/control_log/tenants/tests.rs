@@ -18,13 +18,13 @@ fn bench() -> Bench {
 }
 
 fn put_user(name: &str, role: Role) -> Command {
-    Command::PutPerson { name: name.into(), role, locked: false, now: NOW }
+    Command::PutUser { name: name.into(), role, locked: false, now: NOW }
 }
 
 fn add_token(id: u8, kind: TokenKind, name: &str) -> Command {
     let (name, until) = (name.into(), NOW.plus_secs(60.0));
     let pass = AccessToken { kind, name, role: Role::Admin, by: "".into(), since: NOW, until };
-    Command::AddPass { id: TokenId([id; 32]), pass: Box::new(pass) }
+    Command::AddToken { id: TokenId([id; 32]), pass: Box::new(pass) }
 }
 
 fn set_flag(name: &str) -> Command {
@@ -32,7 +32,7 @@ fn set_flag(name: &str) -> Command {
 }
 
 fn is_refused(bench: &mut Bench, command: Command) -> bool {
-    matches!(bench.try_run(command), CommandReply::Refused(Rejection::InvalidTenant(_)))
+    matches!(bench.try_run(command), CommandReply::Rejected(Rejection::InvalidTenant(_)))
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn tenant_changes_only_its_own_log_and_follows_the_cluster() {
     assert_eq!(flags(&bench, None), ["private", "vault.scope"]);
     assert_eq!(bench.log.of_tenant(Some("acme")).unwrap().nodes(), bench.log.nodes());
     for command in [
-        Command::LeaveNode { node: 1 },
+        Command::RemoveNode { node: 1 },
         set_flag("vault.scope"),
         set_flag("own").in_tenant("globex"),
         Command::RemoveTenant { name: "globex".into() },
@@ -88,7 +88,7 @@ fn only_a_session_with_a_granted_role_crosses_tenants() {
     assert_eq!(roles(&bench, 1), [Some(Role::Admin), Some(Role::Viewer), None]);
     assert_eq!(roles(&bench, 2), [Some(Role::Admin), None, None]);
     assert_eq!(roles(&bench, 3), [None, Some(Role::Admin), None]);
-    bench.run(Command::RemovePerson("ann".into()));
+    bench.run(Command::RemoveUser("ann".into()));
     bench.run(put_user("ann", Role::Viewer));
     bench.run(add_token(4, TokenKind::Session, "ann"));
     assert_eq!(roles(&bench, 4), [Some(Role::Viewer), None, None]);

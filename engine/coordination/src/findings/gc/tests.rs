@@ -172,7 +172,7 @@ fn next_floor_waits_only_for_reachable_members() {
 #[test]
 fn raising_floor_requires_current_floor() {
     let mut bench = Bench::with_nodes(&[(1, "a")]);
-    let raise = |expected: Option<i64>, to: i64, away: &[u64]| Command::RaiseFloor {
+    let raise = |expected: Option<i64>, to: i64, away: &[u64]| Command::RaiseGcFloor {
         expected: expected.map(at),
         floor: floor(to, away),
     };
@@ -182,9 +182,9 @@ fn raising_floor_requires_current_floor() {
     bench.run(raise(Some(5), 9, &[2, 30]));
     assert_eq!(GcFloor::from_settings(bench.log.settings()), Some(floor(9, &[2, 30])));
     for stale in [raise(Some(5), 20, &[]), raise(None, 20, &[]), raise(Some(9), 9, &[])] {
-        assert!(matches!(bench.try_run(stale), CommandReply::Refused(_)));
+        assert!(matches!(bench.try_run(stale), CommandReply::Rejected(_)));
     }
     let by_hand = Command::SetFlag { name: GcFloor::FLAG.into(), value: None };
-    assert!(matches!(bench.try_run(by_hand), CommandReply::Refused(_)));
+    assert!(matches!(bench.try_run(by_hand), CommandReply::Rejected(_)));
     assert_eq!(GcFloor::from_settings(bench.log.settings()), Some(floor(9, &[2, 30])));
 }

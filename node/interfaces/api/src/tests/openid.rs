@@ -74,7 +74,7 @@ impl Fixture {
 
     async fn put_user(&self, name: &str, role: Role, locked: bool) {
         let now = Timestamp::from_micros(0);
-        let command = Command::PutPerson { name: name.into(), role, locked, now };
+        let command = Command::PutUser { name: name.into(), role, locked, now };
         self.server.api.state.control.propose(command).await.unwrap();
     }
 }

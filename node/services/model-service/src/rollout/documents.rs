@@ -318,7 +318,7 @@ impl RolloutCore {
             Command::PutDocument { name: name.into(), expected, hash: Some(hash), by: by.into() };
         match self.deps.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
             CommandReply::Version(version) => Ok(ModelResponse::Version(version)),
-            CommandReply::Refused(refusal) => {
+            CommandReply::Rejected(refusal) => {
                 // A duplicate request may have committed it, so cleanup checks the log first.
                 let mut documents = self.documents().await;
                 if is_secret {

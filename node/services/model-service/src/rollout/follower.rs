@@ -155,7 +155,7 @@ impl RolloutCore {
             let pending = self.pending_announcements(&announced)?;
             for Announcement { version, level, evidence } in pending {
                 let node = self.deps.me.id;
-                let command = Command::ReadyBundle { version, node, evidence };
+                let command = Command::MarkBundleReady { version, node, evidence };
                 // Retry only without a response: a refusal means that the bundle changed stage.
                 if self.deps.view.propose(command).await.is_ok() {
                     announced.insert(version, level);

@@ -138,7 +138,7 @@ impl RolloutCore {
     async fn propose_step(&self, command: Command, step: &str) {
         match self.deps.view.propose(command).await {
             // A concurrent change won. The next step sees the new state.
-            Ok(CommandReply::Refused(refusal)) => {
+            Ok(CommandReply::Rejected(refusal)) => {
                 tracing::info!(%refusal, step, "rollout step rejected");
             }
             Ok(_) => tracing::info!(step, "rollout step committed"),

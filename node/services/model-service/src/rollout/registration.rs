@@ -91,7 +91,7 @@ impl RolloutCore {
 
     pub(super) async fn commit(&self, command: Command) -> Result<CommandReply, rpc::Error> {
         match self.deps.view.propose(command).await {
-            Ok(CommandReply::Refused(refusal)) => Err(rpc::Error::rejected(refusal)),
+            Ok(CommandReply::Rejected(refusal)) => Err(rpc::Error::rejected(refusal)),
             Ok(reply) => Ok(reply),
             Err(error) => Err(rpc::Error::outcome_unknown(error)),
         }
