@@ -89,7 +89,7 @@ fn check_name(name: &str) -> Result<()> {
 async fn edge_nodes(cluster: &ClusterClient) -> Result<Vec<EdgeStatus>> {
     let access = cluster.access().await?;
     let (_, flags) = cluster.flags(true).await?;
-    Ok(uplink::list(&access, |name| flags.get(name).map(String::as_str), admin::now()))
+    Ok(uplink::list(&access, &flags, admin::now()))
 }
 
 async fn invite(args: &InviteArgs) -> Result<()> {
@@ -158,6 +158,6 @@ async fn remove(name: &str, common: &ClusterArgs) -> Result<()> {
     for (id, _) in keys {
         cluster.propose(Command::RevokeToken(*id)).await?;
     }
-    cluster.set_flag(&uplink::status_flag(name), None).await?;
+    cluster.propose(uplink::status_flag(name).clear()).await?;
     emit(common.output, &json!({ "removed": name }), || format!("removed edge node {name}"))
 }

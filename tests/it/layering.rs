@@ -157,8 +157,8 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("compact_str", &["domain"], "short texts of events without an allocation each"),
     (
         "serde_json",
-        &["search", "domain", "parsers", "indicators", "detection", "response"],
-        "JSON records and lists in, fields of rules, playbooks",
+        &["coordination", "search", "domain", "parsers", "indicators", "detection", "response"],
+        "JSON records and lists in, fields of rules, playbooks, flags",
     ),
     ("base64", &["response"], "commands that playbooks hold in it"),
     ("csv", &["indicators", "enrichment"], "quoted cells of tables"),

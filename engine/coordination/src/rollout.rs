@@ -26,6 +26,11 @@ pub type TrialReports = BTreeMap<u64, Vec<TrialReport>>;
 /// The prefix of the evidence of an automatic step.
 const AUTO_EVIDENCE_PREFIX: &str = "{\"auto\":true";
 
+/// Returns whether a bundle is promoted without an operator.
+pub fn is_automatic(log: &ControlLog, version: u64) -> bool {
+    log.settings().flags().contains_key(&auto_flag(version))
+}
+
 pub fn auto_flag(version: u64) -> Text {
     Text::from(format!("{AUTO_FLAG_PREFIX}{version}"))
 }
@@ -144,7 +149,7 @@ impl Trial<'_> {
         let flags = self.log.settings().flags();
         // A model that is turned off raises no alarms, so the trial would prove nothing.
         let is_ml_off = flags.keys().any(|name| ModelScope::from_flag(name).is_some());
-        if is_ml_off || !flags.contains_key(&auto_flag(version)) {
+        if is_ml_off || !is_automatic(self.log, version) {
             return None;
         }
 

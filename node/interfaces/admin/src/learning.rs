@@ -5,7 +5,7 @@ use cluster::{BoxFuture, rpc};
 use detection::tally::NewDevice;
 use model_service::retraining::Retraining;
 use model_service::retraining::cluster_state::{
-    FEDERATED, LearningMode, MODE, REQUESTED, SCHEDULE, set,
+    FEDERATED, LearningMode, MODE, REQUESTED, SCHEDULE,
 };
 use model_service::retraining::message::{
     LearningRequest, LearningStatus, ModelInsights, NewDevices, ScoreRequest, ScoreResponse,
@@ -92,7 +92,7 @@ impl ClusterClient {
     /// Requests a training cycle, or joins the one in progress. Returns its number.
     pub async fn retrain(&self) -> Result<u64, Error> {
         let number = self.retraining_status().await?.state.next_cycle();
-        self.propose(set(REQUESTED, Some(number))).await.map(|_| number)
+        self.propose(REQUESTED.set(&number)).await.map(|_| number)
     }
 
     /// Updates the retraining settings and returns the resulting status.
@@ -119,18 +119,19 @@ impl ClusterClient {
         }
 
         if *schedule != before {
-            self.propose(set(SCHEDULE, Some(schedule))).await?;
+            self.propose(SCHEDULE.set(schedule)).await?;
         }
         if let Some(federated) = update.federated {
-            self.propose(set(FEDERATED, federated.then_some(true))).await?;
+            let command = if federated { FEDERATED.set(&true) } else { FEDERATED.clear() };
+            self.propose(command).await?;
             status.state.federated = federated;
         }
         if let Some(mode) = update.mode {
-            self.propose(set(MODE, Some(mode))).await?;
+            self.propose(MODE.set(&mode)).await?;
             status.state.mode = mode;
         }
         if update.mode == Some(LearningMode::Paused) {
-            self.propose(set(REQUESTED, None::<u64>)).await?;
+            self.propose(REQUESTED.clear()).await?;
         }
         Ok(status)
     }

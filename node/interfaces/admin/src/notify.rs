@@ -95,7 +95,7 @@ impl ClusterClient {
 
         // A later channel of the same name must not inherit these.
         let (_, flags) = self.flags(false).await?;
-        for flag in [pause_flag(name), replay_flag(name)] {
+        for flag in [pause_flag(name), replay_flag(name).name().to_owned()] {
             if flags.contains_key(&flag) {
                 self.set_flag(&flag, None).await?;
             }
@@ -113,8 +113,7 @@ impl ClusterClient {
     pub async fn replay_channel(&self, name: &str, since: Timestamp) -> Result<(), Error> {
         self.require_channel(name).await?;
         let replay = Replay { since: since.millis(), requested_at: wall().millis() };
-        let value = serde_json::json!(replay).to_string();
-        self.set_flag(&replay_flag(name), Some(&value)).await.map(drop)
+        self.propose(replay_flag(name).set(&replay)).await.map(drop)
     }
 
     async fn require_channel(&self, name: &str) -> Result<(), Error> {

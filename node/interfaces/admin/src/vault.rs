@@ -2,7 +2,9 @@
 
 use super::{ClusterClient, CommitOutcome, Error, NodeClient, NodeResults};
 use cluster::rpc;
-use encryption::{GENERATION_FLAG, SCOPE_FLAG, Scope, VaultRequest, VaultService, VaultStatus};
+use encryption::{
+    GENERATION_FLAG, SCOPE_FLAG, Scope, VaultRequest, VaultService, VaultStatus, required_scope,
+};
 use model_service::rollout::signatures::{Signer, signer_flag};
 use std::time::Duration;
 use vault::signing::PublicKey;
@@ -48,7 +50,7 @@ impl ClusterClient {
     pub async fn enable_vault(&self, scope: Scope) -> Result<(), Error> {
         self.prepare_vaults().await?;
         let (_, flags) = self.flags(false).await?;
-        if flags.get(SCOPE_FLAG).is_none_or(|current| current != Scope::All.name()) {
+        if required_scope(&flags) != Scope::All {
             self.set_flag(SCOPE_FLAG, Some(scope.name())).await?;
         }
         Ok(())
@@ -68,11 +70,11 @@ impl ClusterClient {
 
         let applied = self.prepare_vaults().await?.into_iter().map(|status| status.generation);
         let (_, flags) = self.flags(false).await?;
-        let committed = flags.get(GENERATION_FLAG).and_then(|value| value.parse().ok());
+        let committed = GENERATION_FLAG.get(&flags);
         let next = applied.chain(committed).max().unwrap_or(0) + 1;
         let generation = next.max(super::now().secs().unsigned_abs());
 
-        self.set_flag(GENERATION_FLAG, Some(&generation.to_string())).await?;
+        self.propose(GENERATION_FLAG.set(&generation)).await?;
         Ok(generation)
     }
 

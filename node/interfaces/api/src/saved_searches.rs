@@ -6,8 +6,8 @@ use super::{ApiState, SharedState};
 use axum::Json;
 use axum::extract::Path;
 use axum::http::StatusCode;
-use coordination::control_log::Command;
 use coordination::control_log::limits::{MAX_FLAG_BYTES, MAX_NAME_BYTES};
+use coordination::flags::Flag;
 use search::{Search, SearchRequest};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
@@ -51,22 +51,20 @@ impl SavedSearch {
     }
 }
 
+fn search_flag(name: &str) -> Flag<SavedSearch> {
+    Flag::new(format!("{FLAG_PREFIX}{name}"))
+}
+
 impl ApiState {
     /// Returns the saved searches by name.
     pub fn saved_searches(&self) -> Result<BTreeMap<String, SavedSearch>, Problem> {
         self.control.read(|log| {
-            let searches = log.settings().flags().iter().filter_map(|(flag, value)| {
+            let searches = log.settings().flags().keys().filter_map(|flag| {
                 let name = flag.strip_prefix(FLAG_PREFIX)?;
-                Some((name.to_owned(), serde_json::from_str(value).ok()?))
+                Some((name.to_owned(), search_flag(name).get(log)?))
             });
             searches.collect()
         })
-    }
-
-    async fn store_search(&self, name: &str, value: Option<String>) -> Result<StatusCode, Problem> {
-        let name = format!("{FLAG_PREFIX}{name}").into();
-        self.control.propose(Command::SetFlag { name, value: value.map(Into::into) }).await?;
-        Ok(StatusCode::NO_CONTENT)
     }
 }
 
@@ -119,7 +117,8 @@ async fn save_search(
             "{MAX_SEARCHES} searches are saved; delete one first"
         )));
     }
-    api.store_search(&name, Some(value)).await
+    api.control.propose(search_flag(&name).set(&search)).await?;
+    Ok(StatusCode::NO_CONTENT)
 }
 
 /// Delete a saved search
@@ -135,5 +134,6 @@ async fn delete_search(api: SharedState, Path(name): Path<String>) -> Result<Sta
     if !api.saved_searches()?.contains_key(&name) {
         return Err(Problem::not_found(format!("there is no saved search {name:?}")));
     }
-    api.store_search(&name, None).await
+    api.control.propose(search_flag(&name).clear()).await?;
+    Ok(StatusCode::NO_CONTENT)
 }

@@ -15,7 +15,9 @@ mod service;
 pub use adapters::keys::{create_key_file, default_key_file, read_key_file};
 pub use config::VaultConfig;
 pub use local::{NodeVault, TenantFiles, VaultSetup};
-pub use service::{GENERATION_FLAG, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus};
+pub use service::{
+    GENERATION_FLAG, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus, required_scope,
+};
 pub use vault::Scope;
 
 /// A failure to load the master keys or to migrate the data.

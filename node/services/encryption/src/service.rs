@@ -8,6 +8,7 @@ use cluster::member::ControlLogReader;
 use cluster::transport::{Caller, Permission, Resource};
 use cluster::{BoxFuture, rpc};
 use coordination::control_log::{ControlLog, Hash};
+use coordination::flags::{Flag, Flags};
 use domain::lock;
 use observability::{Metrics, Reporter, gauge};
 use pipeline::adapters::documents::is_private;
@@ -20,7 +21,7 @@ use store::Store;
 use vault::Scope;
 
 pub const SCOPE_FLAG: &str = "vault.scope";
-pub const GENERATION_FLAG: &str = "vault.generation";
+pub const GENERATION_FLAG: Flag<u64> = Flag::from_static("vault.generation");
 
 const INTERVAL: Duration = Duration::from_millis(500);
 /// The pause after a failure, which may have run the key command.
@@ -61,14 +62,16 @@ pub struct VaultService {
     error: Mutex<Option<String>>,
 }
 
+/// Returns the scope that the cluster's flags demand.
+pub fn required_scope(flags: &impl Flags) -> Scope {
+    let name = flags.flag_text(SCOPE_FLAG);
+    let scope = [Scope::Secrets, Scope::All].into_iter().find(|scope| Some(scope.name()) == name);
+    scope.unwrap_or_default()
+}
+
 /// Returns the scope and the generation that the cluster's flags demand.
 fn target(log: &ControlLog) -> (Scope, u64) {
-    let flag = |name: &str| log.settings().flags().get(name).map(|value| value.as_str());
-    let scope = [Scope::Secrets, Scope::All]
-        .into_iter()
-        .find(|scope| Some(scope.name()) == flag(SCOPE_FLAG));
-    let generation = flag(GENERATION_FLAG).and_then(|value| value.parse().ok());
-    (scope.unwrap_or_default(), generation.unwrap_or(0))
+    (required_scope(log), GENERATION_FLAG.get(log).unwrap_or(0))
 }
 
 /// Returns the blobs that hold a tenant's credentials.

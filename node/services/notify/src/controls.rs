@@ -5,6 +5,7 @@ use super::delivery_state::DeliveryState;
 use super::notifier::Notifier;
 use cluster::replication::ReplicatedFinding;
 use coordination::control_log::CHANNEL_FLAG_PREFIX;
+use coordination::flags::Flag;
 use domain::entity::hash_bytes;
 use serde::{Deserialize, Serialize};
 
@@ -26,9 +27,8 @@ pub fn pause_flag(channel: &str) -> String {
     flag(channel, "paused")
 }
 
-/// Returns the name of the flag that holds a [`Replay`] as JSON.
-pub fn replay_flag(channel: &str) -> String {
-    flag(channel, "replay")
+pub fn replay_flag(channel: &str) -> Flag<Replay> {
+    Flag::new(flag(channel, "replay"))
 }
 
 impl Notifier {
@@ -45,10 +45,7 @@ impl Notifier {
         applied: &mut Replay,
         state: &mut DeliveryState,
     ) -> bool {
-        let name = replay_flag(channel);
-        let stored =
-            self.deps.view.read(|log| log.settings().flags().get(&*name).cloned()).flatten();
-        let replay = stored.and_then(|text| serde_json::from_str::<Replay>(&text).ok());
+        let replay = self.deps.view.read(|log| replay_flag(channel).get(log)).flatten();
         let Some(replay) = replay.filter(|replay| replay != applied) else { return false };
 
         let visit = |record: &ReplicatedFinding| {

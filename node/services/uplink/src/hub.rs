@@ -5,7 +5,7 @@ use crate::status::{self, EdgeState, EdgeStatus, LastReport, status_flag};
 use cluster::member::ControlLogReader;
 use cluster::replication::{self, ReplicatedFinding, Replication};
 use cluster::topology::ClusterView;
-use coordination::control_log::{Command, Hash};
+use coordination::control_log::Hash;
 use coordination::findings::TriageStatus;
 use domain::entity::hash_bytes;
 use domain::limits::MAX_FINDING_EXAMPLES;
@@ -111,18 +111,16 @@ impl EdgeHub {
         let health =
             EdgeHealth { version: clip(&health.version, MAX_VERSION_BYTES), warning, ..health };
 
-        let name = status_flag(edge);
-        let last =
-            self.log.read(|log| serde_json::from_str(log.settings().flags().get(&*name)?).ok());
-        let is_due = last.flatten().is_none_or(|last: LastReport| {
+        let flag = status_flag(edge);
+        let last = self.log.read(|log| flag.get(log));
+        let is_due = last.flatten().is_none_or(|last| {
             let interval =
                 if last.health == health { STATUS_INTERVAL_SECS } else { MIN_STATUS_INTERVAL_SECS };
             at.since(last.at).abs() >= interval
         });
 
         if is_due {
-            let value = serde_json::to_string(&LastReport { at, health }).ok().map(Into::into);
-            let command = Command::SetFlag { name: name.into(), value };
+            let command = flag.set(&LastReport { at, health });
             let log = self.log.clone();
             // The next report repeats a failed update.
             tokio::spawn(async move { drop(log.propose(command).await) });
@@ -139,10 +137,7 @@ impl EdgeHub {
     }
 
     pub fn list(&self) -> Vec<EdgeStatus> {
-        let list = self.log.read(|log| {
-            let flags = log.settings().flags();
-            status::list(log.access(), |name| flags.get(name).map(|value| value.as_str()), wall())
-        });
+        let list = self.log.read(|log| status::list(log.access(), log, wall()));
         list.unwrap_or_default()
     }
 }

@@ -3,6 +3,7 @@
 use crate::EdgeToken;
 use crate::protocol::EdgeHealth;
 use coordination::control_log::AccessControl;
+use coordination::flags::{Flag, Flags};
 use coordination::roles::Role;
 use domain::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -12,13 +13,13 @@ use utoipa::ToSchema;
 /// The time without a report after which an edge node counts as offline.
 const OFFLINE_SECS: f64 = 300.0;
 
-pub fn status_flag(name: &str) -> String {
-    format!("edge.{name}")
+pub fn status_flag(name: &str) -> Flag<LastReport> {
+    Flag::new(format!("edge.{name}"))
 }
 
 /// The value of an edge node's flag.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct LastReport {
+pub struct LastReport {
     pub at: Timestamp,
     pub health: EdgeHealth,
 }
@@ -49,19 +50,14 @@ pub struct EdgeStatus {
 }
 
 /// Returns the edge nodes, which are the holders of keys with the role `edge`.
-pub fn list<'a>(
-    access: &AccessControl,
-    flag: impl Fn(&str) -> Option<&'a str>,
-    now: Timestamp,
-) -> Vec<EdgeStatus> {
+pub fn list(access: &AccessControl, flags: &impl Flags, now: Timestamp) -> Vec<EdgeStatus> {
     let keys = access.tokens().values().filter(|key| key.role == Role::Edge && now < key.until);
     let names: BTreeSet<&str> =
         keys.map(|key| key.name.trim_end_matches(EdgeToken::KEY_SUFFIX)).collect();
-    names.into_iter().map(|name| edge_status(name, flag(&status_flag(name)), now)).collect()
+    names.into_iter().map(|name| edge_status(name, status_flag(name).get(flags), now)).collect()
 }
 
-fn edge_status(name: &str, flag: Option<&str>, now: Timestamp) -> EdgeStatus {
-    let last = flag.and_then(|json| serde_json::from_str::<LastReport>(json).ok());
+fn edge_status(name: &str, last: Option<LastReport>, now: Timestamp) -> EdgeStatus {
     let seen_at = last.as_ref().map(|report| report.at);
     let state = match seen_at {
         None => EdgeState::Invited,

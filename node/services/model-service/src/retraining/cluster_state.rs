@@ -2,23 +2,23 @@
 //! release can apply and retain.
 
 use coordination::control_log::{BundleRecord, BundleStage, Command, ControlLog};
-use coordination::rollout::{LEARNING_FLAG_PREFIX, auto_flag};
+use coordination::flags::Flag;
+use coordination::rollout::{LEARNING_FLAG_PREFIX, is_automatic};
 use domain::{EventClass, Timestamp};
 use learning::cycle::{ClassOutcome, ORIGIN};
 use learning::schedule::{CycleTrigger, Schedule};
-use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 /// The number of cycles retained: about a week's.
 const MAX_CYCLES: u64 = 8;
 
-pub const MODE: &str = "mode";
+pub const MODE: Flag<LearningMode> = Flag::from_static("learning.mode");
 /// Not part of the schedule, because an older client would drop it when it changes that.
-pub const FEDERATED: &str = "federated";
-pub const SCHEDULE: &str = "schedule";
+pub const FEDERATED: Flag<bool> = Flag::from_static("learning.federated");
+pub const SCHEDULE: Flag<Schedule> = Flag::from_static("learning.schedule");
 /// The flag that holds the number of a requested cycle, which makes the request idempotent.
-pub const REQUESTED: &str = "asked";
+pub const REQUESTED: Flag<u64> = Flag::from_static("learning.asked");
 
 /// Controls automatic retraining and rollout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -70,7 +70,7 @@ pub struct LearningState {
 
 impl LearningState {
     pub fn from_log(log: &ControlLog) -> Self {
-        let slots = (0..MAX_CYCLES).filter_map(|slot| get(log, &format!("cycle.{slot}")));
+        let slots = (0..MAX_CYCLES).filter_map(|slot| cycle_flag(slot).get(log));
         let mut cycles: Vec<CycleRecord> = slots.collect();
         cycles.sort_by_key(|cycle| std::cmp::Reverse(cycle.number));
         let classes = cycles.first().into_iter().flat_map(|cycle| &cycle.classes);
@@ -83,16 +83,15 @@ impl LearningState {
             .is_some_and(|bundle| !is_from_cycle(bundle));
         let default_mode = if is_manual { LearningMode::Pinned } else { LearningMode::On };
         let rolling_out = bundles.iter().find(|(version, bundle)| {
-            matches!(bundle.stage, BundleStage::Canary(_))
-                || log.settings().flags().contains_key(&auto_flag(**version))
+            matches!(bundle.stage, BundleStage::Canary(_)) || is_automatic(log, **version)
         });
 
         Self {
-            mode: get(log, MODE).unwrap_or(default_mode),
-            schedule: get(log, SCHEDULE).unwrap_or_default(),
-            federated: get(log, FEDERATED).unwrap_or(false),
-            requested: get(log, REQUESTED) > cycles.first().map(|cycle| cycle.number),
-            tried: classes.filter_map(|class| get(log, &class_flag(*class))).collect(),
+            mode: MODE.get(log).unwrap_or(default_mode),
+            schedule: SCHEDULE.get(log).unwrap_or_default(),
+            federated: FEDERATED.get(log).unwrap_or(false),
+            requested: REQUESTED.get(log) > cycles.first().map(|cycle| cycle.number),
+            tried: classes.filter_map(|class| class_flag(*class).get(log)).collect(),
             active,
             rolling_out: rolling_out.map(|(version, _)| *version),
             cycles,
@@ -115,23 +114,16 @@ pub fn is_from_cycle(bundle: &BundleRecord) -> bool {
 /// Returns the commands that record a cycle. The last one marks it as complete.
 pub fn record_commands(cycle: &CycleRecord, tried: &[ClassOutcome]) -> Vec<Command> {
     let mut commands: Vec<_> =
-        tried.iter().map(|outcome| set(&class_flag(outcome.class), Some(outcome))).collect();
+        tried.iter().map(|outcome| class_flag(outcome.class).set(outcome)).collect();
     let slot = cycle.number % MAX_CYCLES;
-    commands.push(set(&format!("cycle.{slot}"), Some(cycle)));
+    commands.push(cycle_flag(slot).set(cycle));
     commands
 }
 
-fn class_flag(class: EventClass) -> String {
-    format!("class.{}", class.name())
+fn class_flag(class: EventClass) -> Flag<ClassOutcome> {
+    Flag::new(format!("{LEARNING_FLAG_PREFIX}class.{}", class.name()))
 }
 
-fn get<T: DeserializeOwned>(log: &ControlLog, name: &str) -> Option<T> {
-    let flag = format!("{LEARNING_FLAG_PREFIX}{name}");
-    serde_json::from_str(log.settings().flags().get(&*flag)?).ok()
-}
-
-/// Returns the command that sets or clears a flag.
-pub fn set(name: &str, value: Option<impl Serialize>) -> Command {
-    let value = value.and_then(|value| serde_json::to_string(&value).ok()).map(Into::into);
-    Command::SetFlag { name: format!("{LEARNING_FLAG_PREFIX}{name}").into(), value }
+fn cycle_flag(slot: u64) -> Flag<CycleRecord> {
+    Flag::new(format!("{LEARNING_FLAG_PREFIX}cycle.{slot}"))
 }

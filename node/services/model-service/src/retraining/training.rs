@@ -11,7 +11,7 @@ use crate::rollout::signatures::Provenance;
 use actors::gate::Gate;
 use coordination::control_log::limits::MAX_BUNDLES;
 use coordination::control_log::{BundleStage, Command, ControlLog};
-use coordination::rollout::auto_flag;
+use coordination::rollout::is_automatic;
 use detection::bundle::Bundle;
 use formatting::truncate;
 use host::usage;
@@ -233,7 +233,7 @@ fn cleanup_command(log: &ControlLog, mode: LearningMode) -> Option<Command> {
     let from_cycles = || bundles.all().iter().filter(|(_, bundle)| is_from_cycle(bundle));
     let automatic = from_cycles().find(|(version, bundle)| {
         matches!(bundle.stage, BundleStage::Shadow | BundleStage::Canary(_))
-            && log.settings().flags().contains_key(&auto_flag(**version))
+            && is_automatic(log, **version)
     });
     if mode != LearningMode::On
         && let Some((&version, _)) = automatic

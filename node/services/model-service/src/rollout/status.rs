@@ -3,7 +3,7 @@
 use super::message::{BundleView, PlaybookView, RolloutStatus};
 use super::{BundleState, RolloutCore, lock};
 use coordination::control_log::{BundleRecord, BundleStage, ControlLog};
-use coordination::rollout::auto_flag;
+use coordination::rollout::is_automatic;
 use formatting::hex;
 
 fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleView {
@@ -24,7 +24,7 @@ fn bundle_view(log: &ControlLog, version: u64, bundle: &BundleRecord) -> BundleV
             BundleStage::Canary(region) => Some(region.to_string()),
             _ => None,
         },
-        auto: log.settings().flags().contains_key(&auto_flag(version)),
+        auto: is_automatic(log, version),
         steps: bundle.steps.iter().map(step).collect(),
         ready: ready.collect(),
     }
