@@ -1,4 +1,6 @@
-//! The properties of each command: its name, feature, permission, scope and effect on watchers.
+//! The description of each command: its name, feature, permission, scope and audit text.
+
+mod audit_text;
 
 use super::features::Feature::{self, Access, Base, Exceptions, Sites, Tenants};
 use super::features::{
@@ -68,6 +70,11 @@ impl Command {
     /// makes every node recheck everything it watches.
     pub fn is_watched(&self) -> bool {
         self.describe().is_watched || self.nested().is_some_and(|nested| nested.is_watched())
+    }
+
+    /// Returns an imperative phrase for the audit log, such as `remove site lab`.
+    pub fn audit_text(&self) -> String {
+        audit_text::describe_command(self)
     }
 
     fn nested(&self) -> Option<Self> {
