@@ -14,6 +14,7 @@ mod tables;
 use super::document::head;
 use super::forecasts;
 use super::model::{RunReport, RunState};
+use crate::graphics::FLAME;
 use formatting::{duration, number, percent, span, time, visible};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use std::io::BufWriter;
@@ -102,10 +103,6 @@ fn table_head(columns: &[Column]) -> Markup {
         } }
     }
 }
-
-/// SVG path of the logo's flame, in a 24 x 24 box.
-const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
-                     C10 8.5 10.5 5 12 2z";
 
 fn logo() -> Markup {
     html! {

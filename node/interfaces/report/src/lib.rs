@@ -15,6 +15,7 @@ pub mod evidence;
 pub mod explanation;
 pub mod forecasting;
 pub mod forecasts;
+pub mod graphics;
 mod html;
 pub mod model;
 pub mod summary;

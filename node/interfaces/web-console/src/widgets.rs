@@ -18,6 +18,7 @@ pub mod summary;
 pub mod tenants;
 
 pub use indicators::{freshness, not_allowed, slow_freshness};
+pub use report::graphics::badge;
 
 use domain::{Classification, Incident, Severity, Text, Timestamp};
 use formatting::{duration, number, severity_key, time, visible};
@@ -44,10 +45,6 @@ pub fn yes_no(value: bool) -> Markup {
 
 pub fn severity_tag(severity: Severity) -> Markup {
     html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
-}
-
-pub fn badge(severity: Severity) -> Markup {
-    html! { span class={ "badge " (severity_key(severity)) } { (severity.name()) } }
 }
 
 /// Renders a freshness indicator: a plain dot, or the age once the data is stale.

@@ -2,8 +2,9 @@
 //! the raw record and model versions.
 
 use super::Column::{Left, Right};
-use super::incidents::{anchor, badge, technique};
+use super::incidents::{anchor, technique};
 use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, table_head};
+use crate::graphics::badge;
 use crate::model::RunReport;
 use crate::words::{absence, abstention};
 use domain::findings::Indicators;

@@ -1,11 +1,12 @@
 //! Incident cards: attackers, targets, time range, volume and the recommended action.
 
 use crate::attack_picture::attack_picture;
+use crate::graphics::badge;
 use crate::model::{RunReport, RunState, rank};
 use crate::timeline::{self, TimelineStep};
 use detection::features::first_seen::facts::FirstSeen;
 use detection::incidents::target_call;
-use domain::{Finding, FindingId, Incident, Severity, Text};
+use domain::{Finding, FindingId, Incident, Text};
 use formatting::{duration, number, plural, severity_key, time, visible};
 use maud::{Markup, html};
 use std::cmp::Reverse;
@@ -22,10 +23,6 @@ const MAX_LINKS: usize = 3;
 
 /// Maximum number of incidents that get a card of about 3 kB. The rest get one line each.
 const MAX_CARDS: usize = 200;
-
-pub(super) fn badge(severity: Severity) -> Markup {
-    html! { span class=(format!("badge {}", severity_key(severity))) { (severity.name()) } }
-}
 
 /// Renders a technique as a link to MITRE ATT&CK. The page itself makes no request.
 pub(super) fn technique(id: &str) -> Markup {

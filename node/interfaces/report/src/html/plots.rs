@@ -2,6 +2,7 @@
 //! its baseline. The same information is available as text for screen readers.
 
 use super::coordinate;
+use crate::graphics::BaselinePlot;
 use domain::Contribution;
 use formatting::value;
 use maud::{Markup, html};
@@ -40,12 +41,6 @@ pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, is_flagged: bool
     }
 }
 
-/// Returns the signed logarithm. Byte counts and durations span many orders of magnitude, so they
-/// are compared on this scale.
-fn signed_log(value: f32) -> f32 {
-    value.signum() * value.abs().ln_1p()
-}
-
 pub(super) fn describe_baseline(contribution: &Contribution) -> String {
     match contribution.baseline {
         Some([low, mid, high]) => {
@@ -79,25 +74,16 @@ pub(super) fn baseline(contribution: &Contribution) -> Markup {
 }
 
 fn range(observed: f32, base: [f32; 3], usual: &str) -> Markup {
-    let [low, mid, high] = base.map(signed_log);
-    let dot = signed_log(observed);
-    let from = low.min(dot);
-    let to = high.max(dot);
-    let pad = ((to - from) * 0.08).max(0.05);
-    let x = |value: f32| {
-        MARGIN + (value - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 2.0 * MARGIN)
-    };
-
-    let outside = observed < base[0] || observed > base[2];
+    let plot = BaselinePlot::new(observed, base, WIDTH, MARGIN);
+    let dot_class = if plot.is_outside { "dot hot" } else { "dot" };
     let label = format!("observed {}; baseline {usual}", value(observed));
     html! {
         svg.baseline viewBox="0 0 180 18" width="180" height="18" role="img" aria-label=(label) {
             line.axis x1="7" x2="173" y1="9" y2="9" {}
-            rect.band x=(coordinate(x(low))) y="4" height="10" rx="2"
-                width=(coordinate((x(high) - x(low)).max(2.0))) {}
-            line.median x1=(coordinate(x(mid))) x2=(coordinate(x(mid))) y1="3" y2="15" {}
-            circle class=(if outside { "dot hot" } else { "dot" }) cx=(coordinate(x(dot))) cy="9"
-                r="4.5" {}
+            rect.band x=(coordinate(plot.band_start)) y="4" height="10" rx="2"
+                width=(coordinate(plot.band_width)) {}
+            line.median x1=(coordinate(plot.median)) x2=(coordinate(plot.median)) y1="3" y2="15" {}
+            circle class=(dot_class) cx=(coordinate(plot.dot)) cy="9" r="4.5" {}
         }
     }
 }

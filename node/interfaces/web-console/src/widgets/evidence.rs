@@ -8,6 +8,7 @@ use domain::{Ballot, Contribution, Example, RuleHit, Vote};
 use formatting::{number, truncate, value, visible};
 use maud::{Markup, html};
 use pipeline::explanation::{ExplainedVerdict, ModelExplanation};
+use report::graphics::BaselinePlot;
 use report::words::{absence, abstention};
 
 /// Features beyond this many hardly affect a score.
@@ -163,11 +164,6 @@ fn observed_text(contribution: &Contribution) -> String {
         .map_or_else(|| visible(&truncate(&contribution.observed, MAX_VALUE_CHARS)), value)
 }
 
-/// Returns a signed logarithm, since values span many orders of magnitude.
-fn signed_log(value: f32) -> f32 {
-    value.signum() * value.abs().ln_1p()
-}
-
 /// Renders a value against its baseline: a band from the 5th to the 95th percentile, with the
 /// median.
 fn range(contribution: &Contribution) -> Markup {
@@ -178,21 +174,16 @@ fn range(contribution: &Contribution) -> Markup {
         return html! {};
     }
 
-    let [low, middle, high] = base.map(signed_log);
-    let dot = signed_log(observed);
-    let from = low.min(dot);
-    let to = high.max(dot);
-    let pad = ((to - from) * 0.08).max(0.05);
-    let x = |value: f32| 5.0 + (value - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 10.0);
-    let class = if observed < base[0] || observed > base[2] { "odd" } else { "v" };
+    let plot = BaselinePlot::new(observed, base, WIDTH, 5.0);
+    let class = if plot.is_outside { "odd" } else { "v" };
 
     html! {
         svg.range viewBox="0 0 104 12" aria-hidden="true" {
             path.t d="M2 6h100" {}
-            rect.usual x=(format!("{:.1}", x(low))) y="2.5" height="7"
-                width=(format!("{:.1}", (x(high) - x(low)).max(2.0))) {}
-            path.med d=(format!("M{:.1} 2.5v7", x(middle))) {}
-            circle class=(class) cx=(format!("{:.1}", x(dot))) cy="6" r="3.4" {}
+            rect.usual x=(format!("{:.1}", plot.band_start)) y="2.5" height="7"
+                width=(format!("{:.1}", plot.band_width)) {}
+            path.med d=(format!("M{:.1} 2.5v7", plot.median)) {}
+            circle class=(class) cx=(format!("{:.1}", plot.dot)) cy="6" r="3.4" {}
         }
     }
 }

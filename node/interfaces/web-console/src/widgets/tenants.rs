@@ -7,10 +7,7 @@ use domain::{Text, Timestamp};
 use formatting::{number, visible};
 use incidents::IncidentRecord;
 use maud::{Markup, html};
-
-/// The SVG path of the logo's flame, in a 24 by 24 box.
-const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
-                     C10 8.5 10.5 5 12 2z";
+use report::graphics::FLAME;
 
 /// Renders the logo and name of a tenant, or else those of the product.
 pub fn brand(tenant: Option<&str>, brand: &Brand) -> Markup {
