@@ -23,18 +23,15 @@ const LAYERS: &[&[&str]] = &[
     &["store"],
     &["actors", "cluster"],
     &["observability", "pipeline", "incident-service"],
-    &["report", "archive", "mcp", "experiment-runner", "encryption"],
+    &["archive", "experiment-runner", "encryption", "audit-log", "report"],
+    // A test of the data path compares its findings with those of a standalone run.
     &["standalone"],
     &["datapath", "notify", "response-service", "model-service"],
-    &["privacy"],
-    &["ingest", "rulebook", "export", "capacity"],
-    &["tenancy"],
-    &["node-config"],
-    &["uplink"],
-    &["node-health"],
+    &["ingest", "rulebook", "privacy", "capacity"],
+    &["node-config", "tenancy"],
+    &["uplink", "node-health"],
     &["actor-admin"],
-    &["audit-log"],
-    &["admin"],
+    &["admin", "export", "mcp"],
     &["http-server", "compliance"],
     &["shipper", "api"],
     &["web-console"],
@@ -220,6 +217,28 @@ fn members_depend_only_on_lower_layers() {
             let is_forbidden =
                 !is_test && (forbidden.contains(&other) || leaves_engine || other == "testkit");
             assert!(is_below && !is_forbidden, "{name} must not use {other}");
+        }
+    }
+}
+
+#[test]
+fn services_do_not_depend_on_interfaces() {
+    let graph = DependencyGraph::read();
+    let members = graph.members();
+    let members_in = |directory: &str| -> Vec<&str> {
+        let inside = members
+            .iter()
+            .filter(|(_, package)| package.manifest_path.as_str().contains(directory));
+        inside.map(|(name, _)| *name).collect()
+    };
+    let services = members_in("node/services/");
+    let interfaces = members_in("node/interfaces/");
+    assert!(services.contains(&"datapath") && interfaces.contains(&"report"));
+
+    for service in services {
+        let reached = graph.transitive_dependencies(service);
+        for interface in &interfaces {
+            assert!(!reached.contains(*interface), "{service} must not use {interface}");
         }
     }
 }
