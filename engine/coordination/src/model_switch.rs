@@ -9,6 +9,13 @@ use std::fmt;
 
 const PREFIX: &str = "ml-off";
 
+/// A name that no model has.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("unknown model {name:?}: use {}", DetectorKind::ALL.map(DetectorKind::name).join(", "))]
+pub struct UnknownModel {
+    pub name: String,
+}
+
 /// The models and regions to which a flag applies. `None` means all.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct ModelScope {
@@ -31,11 +38,9 @@ impl ModelScope {
         Some(Self { model, region })
     }
 
-    pub fn parse_model(name: &str) -> Result<DetectorKind, String> {
-        DetectorKind::ALL.into_iter().find(|kind| kind.name() == name).ok_or_else(|| {
-            let known = DetectorKind::ALL.map(DetectorKind::name).join(", ");
-            format!("unknown model {name:?}: use {known}")
-        })
+    pub fn parse_model(name: &str) -> Result<DetectorKind, UnknownModel> {
+        let found = DetectorKind::ALL.into_iter().find(|kind| kind.name() == name);
+        found.ok_or_else(|| UnknownModel { name: name.to_owned() })
     }
 
     pub fn flag(&self) -> String {

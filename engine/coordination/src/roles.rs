@@ -63,17 +63,24 @@ impl fmt::Display for Permission {
     }
 }
 
-impl FromStr for Permission {
-    type Err = String;
+/// A name that no permission has.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("unknown permission {name:?}")]
+pub struct UnknownPermission {
+    pub name: String,
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl FromStr for Permission {
+    type Err = UnknownPermission;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         Role::ALL
             .iter()
             .flat_map(|(.., writes)| *writes)
             .map(|resource| Self::Write(*resource))
             .chain([Self::Read, Self::Search, Self::Own])
             .find(|permission| permission.to_string() == text)
-            .ok_or_else(|| format!("unknown permission {text:?}"))
+            .ok_or_else(|| UnknownPermission { name: text.to_owned() })
     }
 }
 
@@ -168,15 +175,24 @@ impl fmt::Display for Role {
     }
 }
 
-impl FromStr for Role {
-    type Err = String;
+/// A name that no role has.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("unknown role {name:?}; valid roles: {}", role_names())]
+pub struct UnknownRole {
+    pub name: String,
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+fn role_names() -> String {
+    let names: Vec<&str> = Role::ALL.iter().map(|(_, name, _)| *name).collect();
+    names.join(", ")
+}
+
+impl FromStr for Role {
+    type Err = UnknownRole;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         let found = Self::ALL.iter().find(|(_, name, _)| *name == text);
-        found.map(|(role, ..)| *role).ok_or_else(|| {
-            let names: Vec<&str> = Self::ALL.iter().map(|(_, name, _)| *name).collect();
-            format!("unknown role {text:?}; valid roles: {}", names.join(", "))
-        })
+        found.map(|(role, ..)| *role).ok_or_else(|| UnknownRole { name: text.to_owned() })
     }
 }
 
@@ -194,7 +210,7 @@ mod tests {
                 assert_eq!(role.allows(Permission::Write(*resource)), writes.contains(resource));
             }
         }
-        assert!("root".parse::<Role>().unwrap_err().contains("analyst"));
+        assert!("root".parse::<Role>().unwrap_err().to_string().contains("analyst"));
         for permission in [Permission::Read, Permission::Own, Permission::Write(Resource::People)] {
             assert_eq!(permission.to_string().parse(), Ok(permission));
         }
