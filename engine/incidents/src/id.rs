@@ -62,12 +62,21 @@ impl fmt::Display for IncidentId {
     }
 }
 
-impl FromStr for IncidentId {
-    type Err = String;
+/// A text that is not the expected kind of ID.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ParseIdError {
+    #[error("{text:?} is not an incident ID such as inc-3fa92b01c770")]
+    Incident { text: String },
+    #[error("{text:?} is not a comment ID")]
+    Comment { text: String },
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl FromStr for IncidentId {
+    type Err = ParseIdError;
+
+    fn from_str(text: &str) -> Result<Self, ParseIdError> {
         let id = parse_digits(text.strip_prefix("inc-").unwrap_or(text)).map(Self);
-        id.ok_or_else(|| format!("{text:?} is not an incident ID such as inc-3fa92b01c770"))
+        id.ok_or_else(|| ParseIdError::Incident { text: text.to_owned() })
     }
 }
 
@@ -84,9 +93,9 @@ impl From<IncidentId> for Text {
 }
 
 impl TryFrom<String> for IncidentId {
-    type Error = String;
+    type Error = ParseIdError;
 
-    fn try_from(text: String) -> Result<Self, String> {
+    fn try_from(text: String) -> Result<Self, ParseIdError> {
         text.parse()
     }
 }
@@ -109,10 +118,10 @@ impl fmt::Display for CommentId {
 }
 
 impl FromStr for CommentId {
-    type Err = String;
+    type Err = ParseIdError;
 
-    fn from_str(text: &str) -> Result<Self, String> {
-        parse_digits(text).map(Self).ok_or_else(|| format!("{text:?} is not a comment ID"))
+    fn from_str(text: &str) -> Result<Self, ParseIdError> {
+        parse_digits(text).map(Self).ok_or_else(|| ParseIdError::Comment { text: text.to_owned() })
     }
 }
 
@@ -123,9 +132,9 @@ impl From<CommentId> for String {
 }
 
 impl TryFrom<String> for CommentId {
-    type Error = String;
+    type Error = ParseIdError;
 
-    fn try_from(text: String) -> Result<Self, String> {
+    fn try_from(text: String) -> Result<Self, ParseIdError> {
         text.parse()
     }
 }

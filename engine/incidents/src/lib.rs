@@ -29,7 +29,7 @@ pub use annotation::{Annotation, PinnedEvent};
 pub use assessment::Assessment;
 pub use coordination::findings::TriageStatus;
 pub use history::{Activity, HistoryItem};
-pub use id::{CommentId, IncidentId};
+pub use id::{CommentId, IncidentId, ParseIdError};
 pub use reach::Reach;
 pub use record::{
     AttachmentKind, Change, ClosingReason, MAX_COMMENT_BYTES, Record, RecordKey, ResponseNote,

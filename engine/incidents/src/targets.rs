@@ -100,17 +100,25 @@ pub struct ResponseTimes {
     pub missed: u64,
 }
 
+/// A target that is not a positive, finite time.
+#[derive(Debug, thiserror::Error)]
+#[error("use minutes above 0, or leave the key out for no target")]
+pub struct InvalidTarget {
+    pub severity: Severity,
+    pub milestone: Milestone,
+}
+
 impl ResponseTargets {
     /// The severities that can have targets, highest first.
     pub const SEVERITIES: [Severity; 4] =
         [Severity::Critical, Severity::High, Severity::Medium, Severity::Low];
 
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InvalidTarget> {
         for severity in Self::SEVERITIES {
             for milestone in Milestone::ALL {
                 let Some(secs) = self.seconds(severity, milestone) else { continue };
                 if !secs.is_finite() || secs <= 0.0 {
-                    return Err("use minutes above 0, or leave the key out for no target".into());
+                    return Err(InvalidTarget { severity, milestone });
                 }
             }
         }

@@ -257,8 +257,8 @@ pub enum Error {
     Value { field: &'static str, reason: String },
 }
 
-fn invalid(field: &'static str, reason: String) -> Error {
-    Error::Value { field, reason }
+fn invalid(field: &'static str, reason: impl ToString) -> Error {
+    Error::Value { field, reason: reason.to_string() }
 }
 
 fn lan() -> String {
@@ -362,7 +362,7 @@ impl NodeConfig {
         let is_usable =
             |urls: &[String]| !urls.is_empty() && urls.iter().all(|url| host::http::is_safe(url));
         if self.uplink.as_ref().is_some_and(|uplink| !is_usable(&uplink.urls)) {
-            return Err(invalid("uplink.urls", "list at least one URL, and use HTTPS".into()));
+            return Err(invalid("uplink.urls", "list at least one URL, and use HTTPS"));
         }
 
         self.proxy.check().map_err(|reason| invalid("proxy", reason))?;
@@ -379,7 +379,7 @@ impl NodeConfig {
 
     fn check_periods(&self) -> Result<(), Error> {
         if self.sources.min_silence_secs == 0 {
-            return Err(invalid("sources.min_silence_secs", "use at least 1 second".into()));
+            return Err(invalid("sources.min_silence_secs", "use at least 1 second"));
         }
 
         let days = self.findings.retention_days;

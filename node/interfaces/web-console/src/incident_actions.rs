@@ -123,7 +123,8 @@ async fn plan_one(submission: &Submission<'_>) -> ActionPlan {
         "untag" => submission.change_tags(false),
         "pin" => submission.pin(),
         "unpin" => {
-            let id: CommentId = form.get("pin").unwrap_or_default().parse()?;
+            let id = form.get("pin").unwrap_or_default();
+            let id = id.parse::<CommentId>().map_err(|error| error.to_string())?;
             submission
                 .call("DELETE", &format!("/pins/{id}"), Value::Null)
                 .confirmed_by("Event unpinned")
@@ -151,7 +152,8 @@ fn resolve<'a>(
     snapshot: &'a FindingSnapshot,
     id: Option<&str>,
 ) -> Result<&'a IncidentRecord, String> {
-    let id: IncidentId = id.unwrap_or_default().trim().parse()?;
+    let id = id.unwrap_or_default().trim();
+    let id = id.parse::<IncidentId>().map_err(|error| error.to_string())?;
     snapshot.records.resolve(id).ok_or_else(|| Error::UnknownIncident(id).to_string())
 }
 
@@ -303,7 +305,8 @@ impl Submission<'_> {
 
     /// Edits a comment, or erases it if `text` is `None`.
     async fn change_comment(&self, text: Option<&str>) -> ActionPlan {
-        let id: CommentId = self.form.get("comment").unwrap_or_default().parse()?;
+        let id = self.form.get("comment").unwrap_or_default();
+        let id = id.parse::<CommentId>().map_err(|error| error.to_string())?;
         let history = self.api.findings().incident_history(self.incident.id).await;
         let history = history.map_err(|error| error.to_string())?;
 
@@ -351,7 +354,8 @@ impl Submission<'_> {
     }
 
     fn separate(&self) -> ActionPlan {
-        let alias: IncidentId = self.form.get("other").unwrap_or_default().parse()?;
+        let alias = self.form.get("other").unwrap_or_default();
+        let alias = alias.parse::<IncidentId>().map_err(|error| error.to_string())?;
         let separate = self.call("DELETE", &format!("/aliases/{alias}"), Value::Null);
         let undo = self.call("POST", "/aliases", json!({ "id": alias }));
         Ok((vec![separate], format!("Separated {alias}"), vec![undo]))
