@@ -3,7 +3,7 @@
 
 use clap::Args;
 use host::clock::{self, Clock as _, SystemClock};
-use host::timezone::Timezone;
+use host::timezone::{Timezone, UnknownTimezone};
 use parsers::{DateOrder, Parsers};
 
 #[derive(Args, Default)]
@@ -46,7 +46,7 @@ fn parse_date_order(text: &str) -> Result<DateOrder, String> {
     DateOrder::parse(text).ok_or_else(|| "expected dmy (day first) or mdy (month first)".to_owned())
 }
 
-fn parse_timezone(text: &str) -> Result<Timezone, String> {
+fn parse_timezone(text: &str) -> Result<Timezone, UnknownTimezone> {
     text.parse()
 }
 

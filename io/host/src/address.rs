@@ -70,6 +70,34 @@ fn classify_embedded_v4(high: u16, low: u16) -> AddressClass {
     classify(IpAddr::V4(Ipv4Addr::from_bits(bits)))
 }
 
+/// The reason why a destination is refused.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum EgressError {
+    #[error(
+        "{address} is not an allowed destination: unroutable, link-local and cloud metadata \
+         addresses are always blocked"
+    )]
+    Forbidden { address: IpAddr },
+    #[error(
+        "{address} is a loopback or private address: add the channel with --internal to allow \
+         it, for which a tenant needs host access from its provider"
+    )]
+    Internal { address: IpAddr },
+    #[error("{host:?} is not a valid host name or IP address")]
+    InvalidHost { host: String },
+    #[error(
+        "connecting to {host} without TLS is not allowed: use https, or add the channel with \
+         --plain to send unencrypted"
+    )]
+    Unencrypted { host: String },
+    #[error("{server:?} is not HOST:PORT")]
+    InvalidServer { server: String },
+    #[error("invalid URL: expected https:// followed by a host")]
+    InvalidUrl,
+    #[error("the URL must not contain a user name or password")]
+    CredentialsInUrl,
+}
+
 /// The exceptions that a user has granted to a channel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct EgressPolicy {
@@ -80,22 +108,16 @@ pub struct EgressPolicy {
 }
 
 impl EgressPolicy {
-    pub fn check(self, address: IpAddr) -> Result<(), String> {
+    pub fn check(self, address: IpAddr) -> Result<(), EgressError> {
         match classify(address) {
-            AddressClass::Forbidden => Err(format!(
-                "{address} is not an allowed destination: unroutable, link-local and cloud \
-                 metadata addresses are always blocked"
-            )),
-            AddressClass::Internal if !self.internal => Err(format!(
-                "{address} is a loopback or private address: add the channel with --internal to \
-                 allow it, for which a tenant needs host access from its provider"
-            )),
+            AddressClass::Forbidden => Err(EgressError::Forbidden { address }),
+            AddressClass::Internal if !self.internal => Err(EgressError::Internal { address }),
             _ => Ok(()),
         }
     }
 
     /// Checks a host without resolving it. A name's addresses are checked before each connection.
-    pub fn check_host(self, host: &str, is_plain: bool) -> Result<(), String> {
+    pub fn check_host(self, host: &str, is_plain: bool) -> Result<(), EgressError> {
         let bare = host.trim_matches(['[', ']']);
         let address = bare.parse::<IpAddr>().ok();
 
@@ -103,7 +125,7 @@ impl EgressPolicy {
         let last = bare.trim_end_matches('.').rsplit('.').next().unwrap_or_default();
         let is_number = last.starts_with("0x") || last.bytes().all(|b| b.is_ascii_digit());
         if address.is_none() && is_number {
-            return Err(format!("{host:?} is not a valid host name or IP address"));
+            return Err(EgressError::InvalidHost { host: host.to_owned() });
         }
 
         let is_local = match address {
@@ -111,38 +133,34 @@ impl EgressPolicy {
             None => bare.eq_ignore_ascii_case("localhost"),
         };
         if is_plain && !is_local && !self.plain {
-            return Err(format!(
-                "connecting to {host} without TLS is not allowed: use https, or add the channel \
-                 with --plain to send unencrypted"
-            ));
+            return Err(EgressError::Unencrypted { host: host.to_owned() });
         }
 
         address.map_or(Ok(()), |address| self.check(address))
     }
 
-    pub fn check_server(self, server: &str, is_plain: bool) -> Result<(), String> {
+    pub fn check_server(self, server: &str, is_plain: bool) -> Result<(), EgressError> {
         let is_port = |port: &str| port.parse::<u16>().is_ok_and(|port| port > 0);
         match server.rsplit_once(':') {
             Some((host, port)) if !host.is_empty() && is_port(port) => {
                 self.check_host(host, is_plain)
             }
-            _ => Err(format!("{server:?} is not HOST:PORT")),
+            _ => Err(EgressError::InvalidServer { server: server.to_owned() }),
         }
     }
 
     /// Checks a URL. Errors never repeat its secret parts.
-    pub fn check_url(self, url: &str) -> Result<(), String> {
-        let invalid = || "invalid URL: expected https:// followed by a host".to_owned();
-        let uri: Uri = url.parse().map_err(|_| invalid())?;
-        let host = uri.host().filter(|host| !host.is_empty()).ok_or_else(invalid)?;
+    pub fn check_url(self, url: &str) -> Result<(), EgressError> {
+        let uri: Uri = url.parse().map_err(|_| EgressError::InvalidUrl)?;
+        let host = uri.host().filter(|host| !host.is_empty()).ok_or(EgressError::InvalidUrl)?;
         if uri.authority().is_some_and(|authority| authority.as_str().contains('@')) {
-            return Err("the URL must not contain a user name or password".into());
+            return Err(EgressError::CredentialsInUrl);
         }
 
         match uri.scheme_str() {
             Some("https") => self.check_host(host, false),
             Some("http") => self.check_host(host, true),
-            _ => Err(invalid()),
+            _ => Err(EgressError::InvalidUrl),
         }
     }
 }
@@ -223,7 +241,7 @@ mod tests {
             "https:///a",
             "",
         ] {
-            let error = none.check_url(refused).unwrap_err();
+            let error = none.check_url(refused).unwrap_err().to_string();
             assert!(!error.contains("secret"), "{error}");
         }
         assert!(internal.check_url("http://10.0.0.1").is_err(), "without TLS");

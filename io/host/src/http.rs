@@ -6,7 +6,7 @@ mod simulated;
 
 pub use proxy::ProxyConfig;
 
-use crate::address::EgressPolicy;
+use crate::address::{EgressError, EgressPolicy};
 use crate::tls::TlsOptions;
 use connectors::{AddressGuard, TlsConnector};
 use std::time::Duration;
@@ -62,6 +62,12 @@ impl ClientOptions {
         let connector = connector.chain(TcpConnector::default()).chain(tls);
         Ok(ureq::Agent::with_parts(config, connector, DefaultResolver::default()))
     }
+}
+
+/// Returns the refusal if a request failed because its [`EgressPolicy`] disallows the address.
+pub fn egress_error(error: &ureq::Error) -> Option<&EgressError> {
+    let ureq::Error::Io(error) = error else { return None };
+    error.get_ref()?.downcast_ref::<EgressError>()
 }
 
 /// Returns whether `address` uses HTTPS, or HTTP on loopback.

@@ -44,25 +44,33 @@ impl Default for Timezone {
     }
 }
 
-impl FromStr for Timezone {
-    type Err = String;
+/// A text that is neither an offset nor the name of an installed time zone.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error(
+    "unknown time zone {name:?}: use an offset such as -05:00, or a name such as \
+     America/New_York (names need the tzdata package)"
+)]
+pub struct UnknownTimezone {
+    pub name: String,
+}
 
-    fn from_str(name: &str) -> Result<Self, String> {
+impl FromStr for Timezone {
+    type Err = UnknownTimezone;
+
+    fn from_str(name: &str) -> Result<Self, UnknownTimezone> {
         let fixed = parse_offset(name).and_then(|seconds| Offset::from_seconds(seconds).ok());
-        let rules = fixed.map(TimeZone::fixed).or_else(|| zone_rules(name)).ok_or_else(|| {
-            format!(
-                "unknown time zone {name:?}: use an offset such as -05:00, or a name such as \
-                 America/New_York (names need the tzdata package)"
-            )
-        })?;
+        let rules = fixed
+            .map(TimeZone::fixed)
+            .or_else(|| zone_rules(name))
+            .ok_or_else(|| UnknownTimezone { name: name.to_owned() })?;
         Ok(Self { name: name.to_owned(), rules, is_configured: true })
     }
 }
 
 impl TryFrom<String> for Timezone {
-    type Error = String;
+    type Error = UnknownTimezone;
 
-    fn try_from(name: String) -> Result<Self, String> {
+    fn try_from(name: String) -> Result<Self, UnknownTimezone> {
         name.parse()
     }
 }

@@ -43,7 +43,7 @@ impl Connector<()> for AddressGuard {
         let resolve = || details.resolver.resolve(details.uri, details.config, details.timeout);
         let proxied = details.addrs.is_empty().then(resolve).and_then(Result::ok);
         for address in proxied.as_ref().unwrap_or(&details.addrs).iter() {
-            policy.check(address.ip()).map_err(refused)?;
+            policy.check(address.ip()).map_err(|error| Error::Io(io::Error::other(error)))?;
         }
         Ok(None)
     }

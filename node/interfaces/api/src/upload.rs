@@ -205,7 +205,7 @@ impl Upload {
     async fn read(&mut self, parts: &Parts, body: Body) -> Result<(), Problem> {
         if let Some(name) = query_parameter(parts, "timezone") {
             // A plus sign that was not escaped arrives as a space.
-            let timezone: Result<_, String> = name.replace(' ', "+").parse();
+            let timezone = name.replace(' ', "+").parse();
             self.timezone = timezone.map_err(Problem::bad_request)?;
         }
 

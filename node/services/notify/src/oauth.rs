@@ -30,6 +30,6 @@ impl OAuthClient {
         if self.client_id.is_empty() || self.client_secret.expose().is_empty() {
             return Err("OAuth requires a client ID and a client secret".into());
         }
-        policy.check_url(&self.token_url)
+        policy.check_url(&self.token_url).map_err(|error| error.to_string())
     }
 }

@@ -116,7 +116,7 @@ impl ChannelClient {
     /// no other acknowledgement.
     fn send_stream(&self, stream: &StreamPayload) -> Result<(), String> {
         let StreamPayload { server, tls, bytes } = stream;
-        self.allowed.check_server(server, !tls)?;
+        self.allowed.check_server(server, !tls).map_err(|error| error.to_string())?;
         let mut socket = self.connect(server)?;
 
         let sent = if *tls {
@@ -135,13 +135,15 @@ impl ChannelClient {
         let addresses = server.to_socket_addrs().map_err(|error| error.to_string())?;
         let addresses: Vec<SocketAddr> = addresses.collect();
         for address in &addresses {
-            self.allowed.check(address.ip())?;
+            self.allowed.check(address.ip()).map_err(|error| error.to_string())?;
         }
         Ok(addresses)
     }
 
     fn send_email(&self, email: &Email) -> Result<ChannelResponse, String> {
-        self.allowed.check_server(&email.server, email.tls == SmtpTls::None)?;
+        self.allowed
+            .check_server(&email.server, email.tls == SmtpTls::None)
+            .map_err(|error| error.to_string())?;
         let server = SmtpServer {
             addresses: self.resolve(&email.server)?,
             host: host_of(&email.server),
@@ -201,7 +203,7 @@ impl ChannelClient {
         agent: &ureq::Agent,
         request: &HttpRequest,
     ) -> Result<ChannelResponse, String> {
-        self.allowed.check_url(&request.url)?;
+        self.allowed.check_url(&request.url).map_err(|error| error.to_string())?;
         let mut built = Request::builder().method(request.method).uri(&request.url);
         for (name, value) in &request.headers {
             built = built.header(*name, value);

@@ -159,7 +159,7 @@ impl NotificationChannel for CaepChannel {
     }
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        policy.check_url(self.url.expose())?;
+        policy.check_url(self.url.expose()).map_err(|error| error.to_string())?;
         if !self.issuer.starts_with("https://") || self.audience.is_empty() {
             return Err(
                 "the issuer must be an https URL, and the audience must not be empty".into()

@@ -90,7 +90,7 @@ impl NotificationChannel for ElasticChannel {
         if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
             return Err("invalid index name: use a-z, 0-9 and - _ . (no leading dot)".into());
         }
-        policy.check_url(&self.url)
+        policy.check_url(&self.url).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

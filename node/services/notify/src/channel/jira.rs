@@ -220,7 +220,7 @@ impl NotificationChannel for JiraChannel {
         if self.fields.get("labels").is_some_and(|labels| !labels.is_array()) {
             return Err("the field `labels` must be a JSON array".into());
         }
-        policy.check_url(&self.url)
+        policy.check_url(&self.url).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

@@ -141,7 +141,7 @@ impl NotificationChannel for MailChannel {
         if self.oauth.is_some() && self.user.is_none() {
             return Err("OAuth requires the user whose mailbox sends the messages".into());
         }
-        policy.check_server(&self.server, self.tcp)
+        policy.check_server(&self.server, self.tcp).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

@@ -98,7 +98,7 @@ impl NotificationChannel for PagerDutyChannel {
         if self.key.expose().is_empty() {
             return Err("a PagerDuty integration key is required".into());
         }
-        policy.check_url(&self.url)
+        policy.check_url(&self.url).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

@@ -103,7 +103,7 @@ impl NotificationChannel for SentinelChannel {
         if !is_valid(self.stream()) || !is_valid(&self.tenant) {
             return Err("invalid stream or tenant: use letters, digits and - _ .".into());
         }
-        policy.check_url(&self.url)
+        policy.check_url(&self.url).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

@@ -70,7 +70,7 @@ impl NotificationChannel for SplunkChannel {
         if self.token.expose().is_empty() {
             return Err("an HTTP Event Collector token is required".into());
         }
-        policy.check_url(&self.url)
+        policy.check_url(&self.url).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

@@ -81,7 +81,7 @@ impl NotificationChannel for SyslogChannel {
     }
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        policy.check_server(&self.server, self.tcp)
+        policy.check_server(&self.server, self.tcp).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

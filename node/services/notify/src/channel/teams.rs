@@ -59,7 +59,7 @@ impl NotificationChannel for TeamsChannel {
     }
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        policy.check_url(self.url.expose())
+        policy.check_url(self.url.expose()).map_err(|error| error.to_string())
     }
 
     fn destination(&self) -> String {

@@ -136,7 +136,7 @@ impl NotificationChannel for WebhookChannel {
     }
 
     fn check(&self, policy: EgressPolicy) -> Result<(), String> {
-        policy.check_url(self.url.expose())?;
+        policy.check_url(self.url.expose()).map_err(|error| error.to_string())?;
         let is_unknown =
             |pattern: &&String| !EVENTS.iter().any(|event| matches_event(pattern, event));
         if let Some(event) = self.events.iter().find(is_unknown) {

@@ -4,8 +4,8 @@ use crate::ResponseIo;
 use cluster::BoxFuture;
 use cluster::member::ControlLogReader;
 use coordination::control_log::Hash;
-use host::address::EgressPolicy;
-use host::http::ClientOptions;
+use host::address::{EgressError, EgressPolicy};
+use host::http::{ClientOptions, egress_error};
 use host::tls::TlsOptions;
 use pipeline::adapters::documents::{DocumentStore, RESPONSE_CONFIG};
 use platform::task::{spawn_blocking, spawn_waiting};
@@ -30,6 +30,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The largest output that is read: a table of tens of thousands of blocked addresses.
 const MAX_OUTPUT_BYTES: u64 = 8 << 20;
+
+const HOST_ACCESS_ADVICE: &str =
+    "the provider can allow it with `watchfire tenants set --host-access true`";
 
 /// Executes response actions on this node's host.
 pub struct HostExecutor {
@@ -80,19 +83,19 @@ pub fn perform(request: &IoRequest, tls: TlsOptions) -> IoReply {
 
 /// Performs a request for a tenant without host access: only HTTP, to public addresses.
 fn perform_in_public(request: &IoRequest, tls: TlsOptions) -> IoReply {
-    const ADVICE: &str =
-        "the provider can allow it with `watchfire tenants set --host-access true`";
     let IoRequest::Http { method, url, headers, body, .. } = request else {
-        return IoReply::Unsent(format!("this tenant may not run programs or SSH; {ADVICE}"));
+        return IoReply::Unsent(format!(
+            "this tenant may not run programs or SSH; {HOST_ACCESS_ADVICE}"
+        ));
     };
 
     let allowed = EgressPolicy { internal: false, plain: true };
-    match send_http(method, url, headers, body, tls, allowed) {
-        IoReply::Unsent(reason) | IoReply::Lost(reason) if reason.contains("private address") => {
-            IoReply::Unsent(format!("this tenant may not reach private addresses; {ADVICE}"))
-        }
-        reply => reply,
-    }
+    send_http(method, url, headers, body, tls, allowed)
+}
+
+/// Reports a refused private address, which only a tenant without host access can run into.
+fn private_address_refusal() -> IoReply {
+    IoReply::Unsent(format!("this tenant may not reach private addresses; {HOST_ACCESS_ADVICE}"))
 }
 
 fn run_program(argv: &[String], input: &str) -> IoReply {
@@ -163,8 +166,10 @@ fn send_http(
     tls: TlsOptions,
     allowed: EgressPolicy,
 ) -> IoReply {
-    if let Err(reason) = allowed.check_url(url) {
-        return IoReply::Unsent(reason);
+    match allowed.check_url(url) {
+        Ok(()) => {}
+        Err(EgressError::Internal { .. }) => return private_address_refusal(),
+        Err(error) => return IoReply::Unsent(error.to_string()),
     }
 
     let mut request = ureq::http::Request::builder().method(method).uri(url);
@@ -183,6 +188,9 @@ fn send_http(
     };
     let mut response = match agent.run(request) {
         Ok(response) => response,
+        Err(error) if matches!(egress_error(&error), Some(EgressError::Internal { .. })) => {
+            return private_address_refusal();
+        }
         Err(error) if was_not_sent(&error) => return IoReply::Unsent(error.to_string()),
         Err(error) => return IoReply::Lost(error.to_string()),
     };
