@@ -27,7 +27,7 @@ mod writer;
 pub use client::{RegionDelay, Transport};
 pub use coordination::roles::{Permission, Resource, Role};
 pub use error::Error;
-pub use hello::{Caller, PeerAuthorizer};
+pub use hello::{Caller, PeerAuthorizer, PermissionDenied};
 pub use identity::{Identity, Principal};
 pub use lane::Lane;
 #[cfg(any(test, feature = "sim"))]

@@ -291,7 +291,7 @@ impl Inner {
         if is_open && caller.authorize(Permission::Write(Resource::Events)).is_ok() {
             return Ok(());
         }
-        caller.authorize(needed)
+        caller.authorize(needed).map_err(|error| error.to_string())
     }
 
     async fn dispatch(

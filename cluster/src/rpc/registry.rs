@@ -73,7 +73,7 @@ impl<S: Service> Handler for S {
 
             let result = async {
                 let request = request?;
-                caller.authorize(S::permission(&request)).map_err(Error::Rejected)?;
+                caller.authorize(S::permission(&request)).map_err(Error::rejected)?;
                 self.handle(caller, request).await?.encode()
             };
             Handled { change, result: result.await }

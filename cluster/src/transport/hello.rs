@@ -76,13 +76,13 @@ impl Caller {
 
     /// Checks that an operator's role grants `permission`. Nodes have no role and always pass;
     /// their requests are checked individually.
-    pub fn authorize(&self, permission: Permission) -> Result<(), String> {
+    pub fn authorize(&self, permission: Permission) -> Result<(), PermissionDenied> {
         match &self.identity.principal {
             Principal::Operator { name, role } if !role.allows(permission) => {
-                Err(format!("{name} has role {role}, which lacks the permission {permission}"))
+                Err(PermissionDenied::Role { name: name.clone(), role: *role, permission })
             }
             Principal::Operator { .. } if self.tenant.is_some() && permission.is_cluster_wide() => {
-                Err(format!("only the provider has the permission {permission}"))
+                Err(PermissionDenied::ProviderOnly { permission })
             }
             _ => Ok(()),
         }
@@ -95,6 +95,15 @@ impl Caller {
             Principal::Node { .. } => None,
         }
     }
+}
+
+/// The reason why an operator lacks a permission.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PermissionDenied {
+    #[error("{name} has role {role}, which lacks the permission {permission}")]
+    Role { name: String, role: Role, permission: Permission },
+    #[error("only the provider has the permission {permission}")]
+    ProviderOnly { permission: Permission },
 }
 
 /// A policy against peers that have a valid certificate but are barred or claim a false id.

@@ -130,7 +130,7 @@ async fn serve(admin: &ActorAdmin, call: &[u8]) -> Result<ActorAdminResponse, Er
     let identity = call.caller.parse().map_err(Error::rejected)?;
     let caller =
         Caller { identity, issued: Default::default(), node: 0, lane: Lane::Control, tenant: None };
-    caller.authorize(call.request.permission()).map_err(Error::Rejected)?;
+    caller.authorize(call.request.permission()).map_err(Error::rejected)?;
     if let Some(reason) = admin.deps()?.transport.rejection_reason(&caller) {
         return Err(Error::Rejected(reason));
     }

@@ -170,7 +170,9 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
         DataRequest::Append { .. }
         | DataRequest::MultiAppend { .. }
         | DataRequest::SortedAppend { .. }
-        | DataRequest::MarkAnalyzed { .. } => caller.authorize(Permission::Write(Resource::Events)),
+        | DataRequest::MarkAnalyzed { .. } => {
+            caller.authorize(Permission::Write(Resource::Events)).map_err(|error| error.to_string())
+        }
         DataRequest::Part { .. }
         | DataRequest::Parts { .. }
         | DataRequest::SiteParts { .. }
@@ -194,7 +196,7 @@ fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
             Err("only nodes may send this request".into())
         }
         DataRequest::Filings { .. } | DataRequest::HourHeads { .. } | DataRequest::Hours(_) => {
-            caller.authorize(Permission::Read)
+            caller.authorize(Permission::Read).map_err(|error| error.to_string())
         }
         _ => Ok(()),
     }

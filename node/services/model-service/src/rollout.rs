@@ -346,7 +346,7 @@ impl rpc::Service for Rollout {
                 ModelRequest::Upload { .. } => {
                     can_write(Resource::Playbooks)
                         .or_else(|_| can_write(Resource::Bundles))
-                        .map_err(rpc::Error::Rejected)?;
+                        .map_err(rpc::Error::rejected)?;
                 }
                 _ => {}
             }
