@@ -19,9 +19,6 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The start of the audit text of a request that must fail unless it is recorded.
-pub(crate) const EXPORT: &str = "Export";
-
 /// A subsystem that handles requests from operators and other nodes.
 pub trait Service: Send + Sync + 'static {
     /// The name on the wire. A released name never changes.
@@ -36,8 +33,12 @@ pub trait Service: Send + Sync + 'static {
 
     /// Returns the audit log's text for a request that changes something. Only an operator's
     /// requests are audited here: those of a node came through its API, which has audited them.
-    /// If the text begins with `Export`, the response is withheld unless the entry is committed.
     fn audit(request: &Self::Request) -> Option<String>;
+
+    /// Returns whether an audited request's response is withheld unless its entry is committed.
+    fn is_export(_request: &Self::Request) -> bool {
+        false
+    }
 
     /// Handles a request whose caller has the required permission.
     fn handle(

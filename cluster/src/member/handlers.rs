@@ -252,7 +252,7 @@ impl Inner {
             let outcome = result.as_ref().err().map_or("done", String::as_str);
             let is_audited = self.audit(operator, &change, outcome).await;
             // Unlike a change, an export can still be withheld.
-            if !is_audited && change.starts_with(crate::rpc::EXPORT) {
+            if !is_audited && handled.is_export {
                 return Err(HandlerError::Refused("exports need a quorum, to be audited".into()));
             }
         }

@@ -42,7 +42,11 @@ impl Registry {
         let handler = lock(&self.services).get(service).cloned();
         let Some(handler) = handler else {
             let reason = format!("service {service} is unavailable or still starting; retry");
-            return Handled { change: None, result: Err(Error::Rejected(reason)) };
+            return Handled {
+                change: None,
+                is_export: false,
+                result: Err(Error::Rejected(reason)),
+            };
         };
         handler.call(caller, body).await
     }
@@ -51,6 +55,7 @@ impl Registry {
 /// The result of a call, and its text for the audit log if it is a change.
 pub(crate) struct Handled {
     pub change: Option<String>,
+    pub is_export: bool,
     pub result: Result<Vec<u8>, Error>,
 }
 
@@ -70,13 +75,14 @@ impl<S: Service> Handler for S {
         Box::pin(async move {
             let request = S::Request::decode(body);
             let change = request.as_ref().ok().and_then(S::audit);
+            let is_export = request.as_ref().is_ok_and(S::is_export);
 
             let result = async {
                 let request = request?;
                 caller.authorize(S::permission(&request)).map_err(Error::rejected)?;
                 self.handle(caller, request).await?.encode()
             };
-            Handled { change, result: result.await }
+            Handled { change, is_export, result: result.await }
         })
     }
 }

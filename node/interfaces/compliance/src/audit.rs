@@ -142,6 +142,10 @@ impl rpc::Service for AuditService {
         (*after == 0).then(|| format!("ExportEvidence export a node's audit evidence for {period}"))
     }
 
+    fn is_export(_: &Self::Request) -> bool {
+        true
+    }
+
     fn permission(_: &Self::Request) -> Permission {
         Permission::Read
     }

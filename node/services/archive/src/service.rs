@@ -278,6 +278,10 @@ impl rpc::Service for Archive {
         }
     }
 
+    fn is_export(request: &ArchiveRequest) -> bool {
+        matches!(request, ArchiveRequest::Export { .. })
+    }
+
     fn audit(request: &ArchiveRequest) -> Option<String> {
         match request {
             ArchiveRequest::Export { range, .. } => Some(export_audit_entry(*range)),

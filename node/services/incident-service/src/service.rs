@@ -476,6 +476,10 @@ impl rpc::Service for IncidentService {
         }
     }
 
+    fn is_export(request: &IncidentRequest) -> bool {
+        matches!(request, IncidentRequest::Timeline { .. })
+    }
+
     fn audit(request: &IncidentRequest) -> Option<String> {
         match request {
             IncidentRequest::Act { id, action, .. } => {

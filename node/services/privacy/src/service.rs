@@ -362,6 +362,10 @@ impl rpc::Service for PrivacyService {
         }
     }
 
+    fn is_export(request: &PrivacyRequest) -> bool {
+        matches!(request, PrivacyRequest::Export(_))
+    }
+
     fn audit(request: &PrivacyRequest) -> Option<String> {
         let PrivacyRequest::Export(subject) = request else { return None };
         Some(format!("ExportSubject export the data of subject {}", subject.id))
