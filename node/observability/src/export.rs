@@ -41,16 +41,25 @@ fn default_share() -> f64 {
     1.0
 }
 
+/// An invalid setting in `[traces]`.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum TracesConfigError {
+    #[error("invalid URL {url:?}: expected http://HOST:4318")]
+    Endpoint { url: String },
+    #[error("`share` (sampling ratio) must be 0 to 1, not {share}")]
+    Share { share: f64 },
+}
+
 impl TracesConfig {
     /// Validates the settings without contacting the collector.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), TracesConfigError> {
         let rest =
             ["http://", "https://"].iter().find_map(|scheme| self.endpoint.strip_prefix(scheme));
         if rest.is_none_or(str::is_empty) {
-            return Err(format!("invalid URL {:?}: expected http://HOST:4318", self.endpoint));
+            return Err(TracesConfigError::Endpoint { url: self.endpoint.clone() });
         }
         if !(0.0..=1.0).contains(&self.share) {
-            return Err(format!("`share` (sampling ratio) must be 0 to 1, not {}", self.share));
+            return Err(TracesConfigError::Share { share: self.share });
         }
         Ok(())
     }
