@@ -22,19 +22,30 @@ pub struct VaultConfig {
     pub seal: Option<Scope>,
 }
 
+/// An invalid setting in `[vault]`.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum VaultConfigError {
+    #[error("set only one of `key_file`, `credential` and `command`")]
+    SeveralSources,
+    #[error("`seal` must be `secrets` or `all`")]
+    NothingSealed,
+    #[error("`credential` must be a name, as in `LoadCredential=`")]
+    InvalidCredential,
+}
+
 impl VaultConfig {
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), VaultConfigError> {
         let problem = if self.sources() > 1 {
-            "set only one of `key_file`, `credential` and `command`"
+            VaultConfigError::SeveralSources
         } else if self.seal == Some(Scope::Nothing) {
-            "`seal` must be `secrets` or `all`"
+            VaultConfigError::NothingSealed
         } else if self.credential.as_ref().is_some_and(|name| name.is_empty() || name.contains('/'))
         {
-            "`credential` must be a name, as in `LoadCredential=`"
+            VaultConfigError::InvalidCredential
         } else {
             return Ok(());
         };
-        Err(problem.into())
+        Err(problem)
     }
 
     pub(crate) fn sources(&self) -> usize {

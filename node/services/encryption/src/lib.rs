@@ -13,7 +13,7 @@ mod local;
 mod service;
 
 pub use adapters::keys::{create_key_file, default_key_file, read_key_file};
-pub use config::VaultConfig;
+pub use config::{VaultConfig, VaultConfigError};
 pub use local::{NodeVault, TenantFiles, VaultSetup};
 pub use service::{
     GENERATION_FLAG, SCOPE_FLAG, VaultRequest, VaultService, VaultStatus, required_scope,
