@@ -104,45 +104,76 @@ fn default_scopes() -> String {
     "profile email".into()
 }
 
+/// An invalid setting in `[api.openid]`.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum OidcConfigError {
+    #[error("invalid issuer {issuer:?}: must start with https://")]
+    InvalidIssuer { issuer: String },
+    #[error("set `audience` for access tokens, or `client_id` for user sign-in")]
+    NoAudienceOrClient,
+    #[error("`audience` and `client_id` must differ")]
+    AudienceIsClient,
+    #[error("`url` must be a URL such as https://watchfire.example.com")]
+    InvalidUrl,
+    #[error("no group has access; add a role mapping under [[api.openid.groups]]")]
+    NoGroups,
+}
+
 impl OidcConfig {
     /// Validates the configuration without contacting the issuer.
-    pub fn validate(&self) -> Result<(), String> {
+    pub fn validate(&self) -> Result<(), OidcConfigError> {
         if !is_safe(&self.issuer) {
-            let issuer = &self.issuer;
-            return Err(format!("invalid issuer {issuer:?}: must start with https://"));
+            return Err(OidcConfigError::InvalidIssuer { issuer: self.issuer.clone() });
         }
         if self.audience.is_none() && self.client_id.is_none() {
-            return Err("set `audience` for access tokens, or `client_id` for user sign-in".into());
+            return Err(OidcConfigError::NoAudienceOrClient);
         }
         if self.audience == self.client_id {
             // Otherwise an ID token would also be accepted as an access token.
-            return Err("`audience` and `client_id` must differ".into());
+            return Err(OidcConfigError::AudienceIsClient);
         }
         if self.url.as_ref().is_some_and(|url| !is_safe(url)) {
-            return Err("`url` must be a URL such as https://watchfire.example.com".into());
+            return Err(OidcConfigError::InvalidUrl);
         }
         if self.groups.is_empty() {
-            return Err(
-                "no group has access; add a role mapping under [[api.openid.groups]]".into()
-            );
+            return Err(OidcConfigError::NoGroups);
         }
         Ok(())
     }
 }
 
+/// An invalid setting in `[api]`.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ApiConfigError {
+    #[error("{text:?} is neither an IP address nor a network")]
+    InvalidProxy { text: String },
+    #[error("invalid origin {origin:?}: expected https://HOST in lower case, without a path")]
+    InvalidOrigin { origin: String },
+    #[error("`certificate` and `key` must be set together")]
+    IncompleteTls,
+    #[error("{text:?} is neither IP:PORT, such as 127.0.0.1:8300, nor \"{}\"", OFF)]
+    InvalidAddress { text: String },
+    #[error(
+        "{address} is not a loopback address and requires TLS; set `certificate` and `key`, or \
+         listen on 127.0.0.1:{}",
+        .address.port()
+    )]
+    TlsRequired { address: SocketAddr },
+}
+
 impl ApiConfig {
     /// Parses `trusted_proxies`.
-    pub fn proxy_networks(&self) -> Result<Vec<IpNet>, String> {
+    pub fn proxy_networks(&self) -> Result<Vec<IpNet>, ApiConfigError> {
         let parse = |text: &String| {
             text.parse()
                 .or_else(|_| text.parse::<IpAddr>().map(IpNet::from))
-                .map_err(|_| format!("{text:?} is neither an IP address nor a network"))
+                .map_err(|_| ApiConfigError::InvalidProxy { text: text.clone() })
         };
         self.trusted_proxies.iter().map(parse).collect()
     }
 
     /// Checks that each origin is written as browsers send it.
-    pub fn check_origins(&self) -> Result<(), String> {
+    pub fn check_origins(&self) -> Result<(), ApiConfigError> {
         let is_valid = |origin: &str| {
             let host = origin.strip_prefix("https://").or(origin.strip_prefix("http://"));
             let is_host_byte =
@@ -150,34 +181,28 @@ impl ApiConfig {
             host.is_some_and(|host| !host.is_empty() && host.bytes().all(is_host_byte))
         };
         match self.cors_origins.iter().find(|origin| !is_valid(origin)) {
-            Some(origin) => Err(format!(
-                "invalid origin {origin:?}: expected https://HOST in lower case, without a path"
-            )),
+            Some(origin) => Err(ApiConfigError::InvalidOrigin { origin: origin.clone() }),
             None => Ok(()),
         }
     }
 
     /// Returns the API's listen address for a node whose peer address is `node`, or `None` if the
     /// API is disabled.
-    pub fn address(&self, node: &str) -> Result<Option<SocketAddr>, String> {
+    pub fn address(&self, node: &str) -> Result<Option<SocketAddr>, ApiConfigError> {
         if self.certificate.is_some() != self.key.is_some() {
-            return Err("`certificate` and `key` must be set together".into());
+            return Err(ApiConfigError::IncompleteTls);
         }
 
-        let address = match self.listen.as_deref() {
+        let address: SocketAddr = match self.listen.as_deref() {
             Some(OFF) => return Ok(None),
-            Some(text) => text.parse().map_err(|_| {
-                format!("{text:?} is neither IP:PORT, such as 127.0.0.1:8300, nor \"{OFF}\"")
-            })?,
+            Some(text) => text
+                .parse()
+                .map_err(|_| ApiConfigError::InvalidAddress { text: text.to_owned() })?,
             None => SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), default_api_port(node)),
         };
 
         if !address.ip().is_loopback() && self.certificate.is_none() {
-            return Err(format!(
-                "{address} is not a loopback address and requires TLS; set `certificate` and \
-                 `key`, or listen on 127.0.0.1:{}",
-                address.port()
-            ));
+            return Err(ApiConfigError::TlsRequired { address });
         }
         Ok(Some(address))
     }
@@ -212,9 +237,11 @@ mod tests {
         assert_eq!(at(None, false, "127.0.0.1:0"), loopback(0));
         assert_eq!(at(Some("off"), false, "a:1"), Ok(None));
         assert_eq!(at(Some("[::1]:9"), false, "a:1"), Ok(Some("[::1]:9".into())));
-        assert!(at(Some("0.0.0.0:80"), false, "a:1").unwrap_err().contains("`certificate`"));
+        assert!(
+            at(Some("0.0.0.0:80"), false, "a:1").unwrap_err().to_string().contains("`certificate`")
+        );
         assert_eq!(at(Some("0.0.0.0:80"), true, "a:1"), Ok(Some("0.0.0.0:80".into())));
-        assert!(at(Some("here"), true, "a:1").unwrap_err().contains("127.0.0.1:8300"));
+        assert!(at(Some("here"), true, "a:1").unwrap_err().to_string().contains("127.0.0.1:8300"));
         let key_only = ApiConfig { key: Some("a".into()), ..ApiConfig::default() };
         assert!(key_only.address("a:1").is_err());
     }
@@ -233,12 +260,12 @@ mod tests {
             ("\"c\"", "\"b\"", "must differ"),
             ("\"c\"", "\"c\"\nurl = \"a\"", "https://watchfire.example.com"),
         ] {
-            let error = check(&good.replace(from, to)).unwrap_err();
+            let error = check(&good.replace(from, to)).unwrap_err().to_string();
             assert!(error.contains(expected), "{to}: {error}");
         }
         let no_groups = "issuer = \"https://a.example\"\ngroups = []\n";
-        assert!(check(no_groups).unwrap_err().contains("`client_id` for user sign-in"));
+        assert!(check(no_groups).unwrap_err().to_string().contains("`client_id` for user sign-in"));
         let no_groups = format!("{no_groups}audience = \"b\"");
-        assert!(check(&no_groups).unwrap_err().contains("no group has access"));
+        assert!(check(&no_groups).unwrap_err().to_string().contains("no group has access"));
     }
 }
