@@ -337,8 +337,7 @@ async fn comment(args: &CommentArgs) -> Result<()> {
 
 async fn list(args: &ListArgs) -> Result<()> {
     let assignee = args.assignee.clone().or(args.unassigned.then(String::new));
-    let mut wanted =
-        IncidentSelection::new(args.status.as_deref(), assignee).map_err(anyhow::Error::msg)?;
+    let mut wanted = IncidentSelection::new(args.status.as_deref(), assignee)?;
     let search =
         admin::query::Query::parse(args.search.as_deref().unwrap_or_default(), admin::now())?;
     let (source, _) = args.common.open().await?;

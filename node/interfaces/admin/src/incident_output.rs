@@ -21,10 +21,17 @@ pub struct IncidentSelection {
     pub findings: Option<BTreeSet<FindingId>>,
 }
 
+/// A status by which incidents cannot be selected.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("unknown status {name:?}; use open, in-progress, closed or all")]
+pub struct UnknownStatus {
+    pub name: String,
+}
+
 impl IncidentSelection {
     /// Without a `status`, selects the incidents that are not closed. An empty `assignee` selects
     /// the unassigned ones.
-    pub fn new(status: Option<&str>, assignee: Option<String>) -> Result<Self, String> {
+    pub fn new(status: Option<&str>, assignee: Option<String>) -> Result<Self, UnknownStatus> {
         use TriageStatus::{Closed, InProgress, Open};
         let statuses: &[TriageStatus] = match status {
             None => &[Open, InProgress],
@@ -32,11 +39,7 @@ impl IncidentSelection {
             Some("in-progress") => &[InProgress],
             Some("closed") => &[Closed],
             Some("all") => &[Open, InProgress, Closed],
-            Some(other) => {
-                return Err(format!(
-                    "unknown status {other:?}; use open, in-progress, closed or all"
-                ));
-            }
+            Some(other) => return Err(UnknownStatus { name: other.to_owned() }),
         };
         Ok(Self { statuses, assignee, is_folded: None, findings: None })
     }

@@ -78,8 +78,8 @@ pub use findings::{
     FindingSource, TriageResult, assignee, group_incidents, id_ranges, incidents, label_of,
 };
 pub use incident_output::{
-    HistoryEntry, IncidentSelection, IncidentView, PinnedEventView, incident_history_json,
-    incident_record_json,
+    HistoryEntry, IncidentSelection, IncidentView, PinnedEventView, UnknownStatus,
+    incident_history_json, incident_record_json,
 };
 pub use members::{DenyList, MembershipChange, MembershipPlan};
 pub use placement::WorkloadStatus;
