@@ -4,7 +4,7 @@ mod connectors;
 mod proxy;
 mod simulated;
 
-pub use proxy::ProxyConfig;
+pub use proxy::{ProxyConfig, ProxyError};
 
 use crate::address::{EgressError, EgressPolicy};
 use crate::tls::TlsOptions;
@@ -39,7 +39,7 @@ impl ClientOptions {
     }
 
     /// Creates the client. Fails if the environment names an invalid proxy.
-    pub fn build(self) -> Result<ureq::Agent, String> {
+    pub fn build(self) -> Result<ureq::Agent, ProxyError> {
         let proxy = proxy::current()?;
         let has_proxy = proxy.is_some();
         let config = ureq::Agent::config_builder()

@@ -45,6 +45,23 @@ impl fmt::Debug for TlsOptions {
     }
 }
 
+/// The reason why TLS settings cannot be used. It contains no secrets.
+#[derive(Clone, Debug, PartialEq, thiserror::Error)]
+pub enum TlsError {
+    #[error("`key` holds no private key in PEM")]
+    NoKey,
+    #[error("a client `certificate` and its `key` must be set together")]
+    IncompleteIdentity,
+    #[error("`pin` must be a SHA-256 fingerprint: 64 hexadecimal digits")]
+    InvalidPin,
+    #[error("`{field}` holds no certificate in PEM")]
+    NoCertificate { field: &'static str },
+    #[error("invalid client certificate or key: {0}")]
+    InvalidIdentity(rustls::Error),
+    #[error("{0}")]
+    Versions(rustls::Error),
+}
+
 impl TlsOptions {
     /// Reads the PEM files of the CAs, the client certificate and its key.
     pub fn from_files(paths: [Option<&Path>; 3]) -> Result<Self, files::Error> {
@@ -68,34 +85,34 @@ impl TlsOptions {
     }
 
     /// Validates the settings. Errors contain no secrets.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), TlsError> {
         // The system's CAs are slow to load and irrelevant here.
         Self { is_exclusive: true, ..self.clone() }.client_config().map(drop)
     }
 
-    pub fn client_config(&self) -> Result<ClientConfig, String> {
+    pub fn client_config(&self) -> Result<ClientConfig, TlsError> {
         let verifier = self.verifier()?;
         let builder = ClientConfig::builder_with_provider(Arc::clone(&verifier.provider))
             .with_safe_default_protocol_versions()
-            .map_err(|error| error.to_string())?
+            .map_err(TlsError::Versions)?
             .dangerous()
             .with_custom_certificate_verifier(Arc::new(verifier));
 
         match (&self.certificate, &self.key) {
             (None, None) => Ok(builder.with_no_client_auth()),
             (Some(chain), Some(key)) => {
-                let key = PrivateKeyDer::from_pem_slice(key.as_bytes())
-                    .map_err(|_| "`key` holds no private key in PEM")?;
+                let key =
+                    PrivateKeyDer::from_pem_slice(key.as_bytes()).map_err(|_| TlsError::NoKey)?;
                 builder
                     .with_client_auth_cert(parse_certificates("certificate", chain)?, key)
-                    .map_err(|error| format!("invalid client certificate or key: {error}"))
+                    .map_err(TlsError::InvalidIdentity)
             }
-            _ => Err("a client `certificate` and its `key` must be set together".into()),
+            _ => Err(TlsError::IncompleteIdentity),
         }
     }
 
     /// Returns the fingerprints of the server certificates that need no CA.
-    pub fn trusted_fingerprints(&self) -> Result<Vec<String>, String> {
+    pub fn trusted_fingerprints(&self) -> Result<Vec<String>, TlsError> {
         let Some(pin) = &self.pin else {
             // A self-signed certificate is marked as a CA, so path validation would refuse it.
             return Ok(self.parse_authorities()?.iter().map(|der| fingerprint(der)).collect());
@@ -104,17 +121,17 @@ impl TlsOptions {
         // OpenSSL prints `sha256 Fingerprint=AB:CD:…`.
         let digits = pin.rsplit('=').next().unwrap_or_default().trim().replace(':', "");
         if digits.len() != 64 || !digits.bytes().all(|digit| digit.is_ascii_hexdigit()) {
-            return Err("`pin` must be a SHA-256 fingerprint: 64 hexadecimal digits".into());
+            return Err(TlsError::InvalidPin);
         }
         Ok(vec![digits.to_ascii_lowercase()])
     }
 
-    pub fn parse_authorities(&self) -> Result<Vec<CertificateDer<'static>>, String> {
+    pub fn parse_authorities(&self) -> Result<Vec<CertificateDer<'static>>, TlsError> {
         let parse = |pem| parse_certificates("authorities", pem);
         self.authorities.as_deref().map_or(Ok(Vec::new()), parse)
     }
 
-    fn verifier(&self) -> Result<Verifier, String> {
+    fn verifier(&self) -> Result<Verifier, TlsError> {
         let provider = Arc::new(rustls::crypto::ring::default_provider());
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(self.parse_authorities()?);
@@ -136,11 +153,14 @@ pub fn fingerprint(certificate: &[u8]) -> String {
     formatting::hex(digest(&SHA256, certificate).as_ref())
 }
 
-fn parse_certificates(field: &str, pem: &str) -> Result<Vec<CertificateDer<'static>>, String> {
+fn parse_certificates(
+    field: &'static str,
+    pem: &str,
+) -> Result<Vec<CertificateDer<'static>>, TlsError> {
     let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect();
     match parsed {
         Ok(certificates) if !certificates.is_empty() => Ok(certificates),
-        _ => Err(format!("`{field}` holds no certificate in PEM")),
+        _ => Err(TlsError::NoCertificate { field }),
     }
 }
 
@@ -245,7 +265,9 @@ mod tests {
         let pinned = |pin: String| TlsOptions { pin: Some(pin), ..TlsOptions::default() };
         let printed = format!("sha256 Fingerprint={}AB\n", "AB:".repeat(31));
         assert_eq!(pinned(printed).trusted_fingerprints(), Ok(vec!["ab".repeat(32)]));
-        assert!(pinned("ab".repeat(20)).check().unwrap_err().contains("64 hexadecimal"));
+        assert!(
+            pinned("ab".repeat(20)).check().unwrap_err().to_string().contains("64 hexadecimal")
+        );
     }
 
     #[test]

@@ -119,7 +119,7 @@ fn read_archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, 
 pub fn fetch(url: &str) -> Result<Vec<u8>> {
     let options = http::ClientOptions::new(DOWNLOAD_TIMEOUT);
     let agent = http::ClientOptions { redirects: MAX_REDIRECTS, ..options }.build();
-    let mut response = agent.map_err(anyhow::Error::msg)?.get(url).call()?;
+    let mut response = agent?.get(url).call()?;
     if !response.status().is_success() {
         bail!("the server returned HTTP {}", response.status());
     }

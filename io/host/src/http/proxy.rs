@@ -28,11 +28,20 @@ pub struct ProxyConfig {
     pub bypass: Option<Vec<String>>,
 }
 
+/// An invalid proxy setting, from the configuration or the environment.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ProxyError {
+    #[error("invalid proxy URL: expected http://HOST:PORT or https://HOST:PORT")]
+    InvalidUrl,
+    #[error("invalid entry {entry:?} in `bypass`: only IPv4 has networks")]
+    InvalidBypass { entry: String },
+}
+
 impl ProxyConfig {
     /// Validates the settings. Errors do not repeat the URL, which may hold a password.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), ProxyError> {
         if let Some(network) = self.bypass.iter().flatten().find(|host| patterns(host).is_empty()) {
-            return Err(format!("invalid entry {network:?} in `bypass`: only IPv4 has networks"));
+            return Err(ProxyError::InvalidBypass { entry: network.clone() });
         }
         self.url.as_deref().map_or(Ok(()), |url| build(url, &[]).map(drop))
     }
@@ -68,7 +77,7 @@ fn patterns(entry: &str) -> Vec<String> {
     network.subnets(octets * 8).into_iter().flatten().map(pattern).collect()
 }
 
-pub(super) fn current() -> Result<Option<Proxy>, String> {
+pub(super) fn current() -> Result<Option<Proxy>, ProxyError> {
     let ProxyConfig { url, bypass } = lock(&CONFIGURED.get()).clone();
     let bypass = bypass.unwrap_or_else(|| {
         let list = variables(&["NO_PROXY", "no_proxy"]).next().unwrap_or_default();
@@ -83,11 +92,10 @@ pub(super) fn current() -> Result<Option<Proxy>, String> {
     url.map(|url| build(&url, &bypass)).transpose()
 }
 
-fn build(url: &str, bypass: &[String]) -> Result<Proxy, String> {
-    let invalid = || "invalid proxy URL: expected http://HOST:PORT or https://HOST:PORT".to_owned();
+fn build(url: &str, bypass: &[String]) -> Result<Proxy, ProxyError> {
     let is_http =
         |proxy: &Proxy| matches!(proxy.protocol(), ProxyProtocol::Http | ProxyProtocol::Https);
-    let parsed = Proxy::new(url).ok().filter(is_http).ok_or_else(invalid)?;
+    let parsed = Proxy::new(url).ok().filter(is_http).ok_or(ProxyError::InvalidUrl)?;
 
     let mut proxy = Proxy::builder(parsed.protocol()).host(parsed.host()).port(parsed.port());
     if let Some(user) = parsed.username() {
@@ -98,7 +106,7 @@ fn build(url: &str, bypass: &[String]) -> Result<Proxy, String> {
             proxy = proxy.no_proxy(&pattern);
         }
     }
-    proxy.build().map_err(|_| invalid())
+    proxy.build().map_err(|_| ProxyError::InvalidUrl)
 }
 
 #[cfg(test)]
@@ -117,6 +125,6 @@ mod tests {
         assert!(is_direct("172.31.0.1") && !is_direct("172.32.0.1"));
         assert!(is_direct("192.0.2.11") && !is_direct("192.0.2.110"));
         assert!(!is_direct("notcorp.example") && !is_direct("hooks.slack.com"));
-        assert!(!build("socks5://u:secret@proxy", &[]).unwrap_err().contains("secret"));
+        assert!(!build("socks5://u:secret@proxy", &[]).unwrap_err().to_string().contains("secret"));
     }
 }

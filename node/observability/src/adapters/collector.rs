@@ -37,7 +37,8 @@ fn queue_size() -> usize {
 
 fn otlp_exporter(endpoint: &str, losses: Losses) -> Result<SpanExporter, String> {
     let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
-    let agent = http::ClientOptions::new(EXPORT_TIMEOUT).build()?;
+    let agent =
+        http::ClientOptions::new(EXPORT_TIMEOUT).build().map_err(|error| error.to_string())?;
     let client = Client { agent, url: url.clone(), failing: AtomicBool::default(), losses };
     SpanExporter::builder()
         .with_http()

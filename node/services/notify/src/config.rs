@@ -101,7 +101,7 @@ impl ChannelSpec {
     /// Returns a description that contains no secrets.
     pub fn check(&self) -> Result<(), String> {
         self.filter.check()?;
-        self.tls.check()?;
+        self.tls.check().map_err(|error| error.to_string())?;
 
         let is_risk = matches!(self.target, Channel::Caep(_));
         if is_risk && (!self.filter.is_by_name() || self.batch_size.is_some()) {

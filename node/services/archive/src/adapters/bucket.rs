@@ -61,7 +61,11 @@ impl Bucket {
             .with_checksum_algorithm(Checksum::SHA256)
             // The caller retries, and reports the failure meanwhile.
             .with_retry(RetryConfig { max_retries: 0, ..RetryConfig::default() })
-            .with_http_connector(Client(host::http::ClientOptions::new(REQUEST_TIMEOUT).build()?));
+            .with_http_connector(Client(
+                host::http::ClientOptions::new(REQUEST_TIMEOUT)
+                    .build()
+                    .map_err(|error| error.to_string())?,
+            ));
         if let Ok(token) = variable("AWS_SESSION_TOKEN") {
             builder = builder.with_token(token);
         }

@@ -18,5 +18,5 @@ pub fn tls_config(
     key: &Option<PathBuf>,
 ) -> Result<ClientConfig, String> {
     let options = TlsOptions::from_files([authorities, certificate, key].map(Option::as_deref));
-    options.map_err(|error| error.to_string())?.client_config()
+    options.map_err(|error| error.to_string())?.client_config().map_err(|error| error.to_string())
 }

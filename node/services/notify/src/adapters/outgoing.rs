@@ -50,7 +50,9 @@ struct CachedToken {
 }
 
 fn http_client(allowed: EgressPolicy, tls: TlsOptions) -> Result<ureq::Agent, String> {
-    ClientOptions { tls, policy: Some(allowed), ..ClientOptions::new(RESPONSE_TIMEOUT) }.build()
+    ClientOptions { tls, policy: Some(allowed), ..ClientOptions::new(RESPONSE_TIMEOUT) }
+        .build()
+        .map_err(|error| error.to_string())
 }
 
 impl ChannelClient {
@@ -122,7 +124,8 @@ impl ChannelClient {
         let sent = if *tls {
             let host = host_of(server);
             let name = host.to_owned().try_into().map_err(|_| format!("invalid host {host:?}"))?;
-            let session = ClientConnection::new(Arc::new(self.tls.client_config()?), name);
+            let config = self.tls.client_config().map_err(|error| error.to_string())?;
+            let session = ClientConnection::new(Arc::new(config), name);
             write_tls(session.map_err(|error| error.to_string())?, socket, bytes)
         } else {
             socket.write_all(bytes).and_then(|()| finish(socket, |_| Ok(())))

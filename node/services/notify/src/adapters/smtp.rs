@@ -102,7 +102,9 @@ impl SmtpServer<'_> {
 
     fn check_pin(&self, connection: &SmtpConnection) -> Result<(), Error> {
         let seen = fingerprint(&connection.peer_certificate()?);
-        if self.tls.trusted_fingerprints().map_err(Error::Other)?.contains(&seen) {
+        let trusted =
+            self.tls.trusted_fingerprints().map_err(|error| Error::Other(error.to_string()))?;
+        if trusted.contains(&seen) {
             return Ok(());
         }
         Err(Error::Other(format!(
@@ -142,7 +144,9 @@ impl SmtpServer<'_> {
         let mut builder = TlsParameters::builder(self.host.into())
             .dangerous_accept_invalid_certs(self.tls.pin.is_some())
             .dangerous_accept_invalid_hostnames(self.tls.pin.is_some());
-        for authority in self.tls.parse_authorities().map_err(Error::Other)? {
+        let authorities =
+            self.tls.parse_authorities().map_err(|error| Error::Other(error.to_string()))?;
+        for authority in authorities {
             builder = builder.add_root_certificate(Certificate::from_der(authority.to_vec())?);
         }
         if let (Some(chain), Some(key)) = (&self.tls.certificate, &self.tls.key) {

@@ -184,7 +184,7 @@ fn send_http(
     let options = ClientOptions { tls, policy: Some(allowed), ..ClientOptions::new(HTTP_TIMEOUT) };
     let agent = match options.build() {
         Ok(agent) => agent,
-        Err(reason) => return IoReply::Unsent(reason),
+        Err(error) => return IoReply::Unsent(error.to_string()),
     };
     let mut response = match agent.run(request) {
         Ok(response) => response,

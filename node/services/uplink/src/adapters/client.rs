@@ -39,8 +39,10 @@ impl ApiClient {
             authorities,
             ..TlsOptions::default()
         };
-        tls.check()?;
-        let agent = ClientOptions { tls, ..ClientOptions::new(DOWNLOAD_TIMEOUT) }.build()?;
+        tls.check().map_err(|error| error.to_string())?;
+        let agent = ClientOptions { tls, ..ClientOptions::new(DOWNLOAD_TIMEOUT) }
+            .build()
+            .map_err(|error| error.to_string())?;
         Ok(Self { agent, urls, key, current: AtomicUsize::new(0) })
     }
 

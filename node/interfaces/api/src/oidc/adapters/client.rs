@@ -70,5 +70,5 @@ fn agent(address: &str) -> Result<ureq::Agent, Error> {
     if !is_safe(address) {
         return Err(Error::Client(format!("{address:?} needs HTTPS")));
     }
-    ClientOptions::new(REQUEST_TIMEOUT).build().map_err(Error::Client)
+    ClientOptions::new(REQUEST_TIMEOUT).build().map_err(|error| Error::Client(error.to_string()))
 }
