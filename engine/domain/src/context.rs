@@ -177,6 +177,19 @@ pub struct Selector {
     value: Text,
 }
 
+/// The reason why a text is not a valid [`Selector`].
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum SelectorError {
+    #[error("invalid condition {text}: the key must be one of {}", searchable_keys())]
+    UnknownKey { text: String },
+    #[error("invalid condition {text}: expected {expected}")]
+    InvalidValue { text: String, expected: &'static str },
+}
+
+fn searchable_keys() -> String {
+    Attribute::SEARCHABLE.map(|(_, key, _)| key).join(", ")
+}
+
 impl Selector {
     /// Parses `KEY=VALUE`. Returns `None` for other text, including an unknown key.
     pub fn parse(text: &str) -> Option<Self> {
@@ -187,13 +200,12 @@ impl Selector {
     }
 
     /// Checks a condition on a host or address, so that a typo does not silently match nothing.
-    pub fn check(text: &str) -> Result<(), String> {
+    pub fn check(text: &str) -> Result<(), SelectorError> {
         let Some(Self { attribute, value }) = Self::parse(text) else {
-            let keys = Attribute::SEARCHABLE.map(|(_, key, _)| key).join(", ");
-            return Err(format!("invalid condition {text}: the key must be one of {keys}"));
+            return Err(SelectorError::UnknownKey { text: text.to_owned() });
         };
         check_value(attribute, &value)
-            .map_err(|expected| format!("invalid condition {text}: expected {expected}"))
+            .map_err(|expected| SelectorError::InvalidValue { text: text.to_owned(), expected })
     }
 
     pub fn matches(&self, event: &Event, party: Party) -> bool {

@@ -216,7 +216,7 @@ pub fn check_conditions(exception: &Exception) -> Result<(), Error> {
     let (selectors, hosts): (Vec<_>, Vec<_>) = hosts.partition(|text| text.contains('='));
     let account = exception.account.iter().filter(|text| Selector::parse(text).is_some());
     for selector in account.chain(selectors) {
-        Selector::check(selector).map_err(Error::Declined)?;
+        Selector::check(selector).map_err(|error| Error::Declined(error.to_string()))?;
     }
 
     if let Some(text) =

@@ -100,7 +100,7 @@ impl ChannelFilter {
         let (selectors, names): (Vec<_>, Vec<_>) =
             self.about.iter().partition(|entry| Selector::parse(entry).is_some());
         for selector in selectors {
-            Selector::check(selector)?;
+            Selector::check(selector).map_err(|error| error.to_string())?;
         }
         for name in names {
             if name.trim().is_empty() || (name.contains('/') && net(name).is_none()) {
