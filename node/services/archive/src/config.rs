@@ -66,27 +66,44 @@ impl Default for ArchiveConfig {
     }
 }
 
+/// An invalid setting in `[archive]`.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ArchiveConfigError {
+    #[error("`retention_days` and `seal_secs` must be at least 1")]
+    ZeroPeriod,
+    #[error("`seal_mb` must be between 1 and 64")]
+    SealSize,
+    #[error("`max_gb` must be positive")]
+    MaxSize,
+    #[error("`low_priority` needs an enabled archive")]
+    LowPriorityWithoutArchive,
+    #[error("`bucket.url` must have the form s3://BUCKET/PREFIX")]
+    BucketUrl,
+    #[error("`bucket.endpoint` must use HTTPS, unless it is on this machine")]
+    UnencryptedEndpoint,
+}
+
 impl ArchiveConfig {
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), ArchiveConfigError> {
         let bucket = self.bucket.as_ref();
         let endpoint = bucket.and_then(|bucket| bucket.endpoint.as_deref());
 
         let problem = if self.retention_days == 0 || self.seal_secs == 0 {
-            "`retention_days` and `seal_secs` must be at least 1"
+            ArchiveConfigError::ZeroPeriod
         } else if !(1..=MAX_SEAL_MB).contains(&self.seal_mb) {
-            "`seal_mb` must be between 1 and 64"
+            ArchiveConfigError::SealSize
         } else if self.max_gb.is_some_and(|size| size.is_nan() || size <= 0.0) {
-            "`max_gb` must be positive"
+            ArchiveConfigError::MaxSize
         } else if !self.enabled && !self.low_priority.is_empty() {
-            "`low_priority` needs an enabled archive"
+            ArchiveConfigError::LowPriorityWithoutArchive
         } else if bucket.is_some_and(|bucket| bucket.location().is_none()) {
-            "`bucket.url` must have the form s3://BUCKET/PREFIX"
+            ArchiveConfigError::BucketUrl
         } else if endpoint.is_some_and(|endpoint| !host::http::is_safe(endpoint)) {
-            "`bucket.endpoint` must use HTTPS, unless it is on this machine"
+            ArchiveConfigError::UnencryptedEndpoint
         } else {
             return Ok(());
         };
-        Err(problem.into())
+        Err(problem)
     }
 
     pub(crate) fn is_low_priority(&self, source: &str) -> bool {

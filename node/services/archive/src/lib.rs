@@ -33,7 +33,7 @@ mod survey;
 mod writer;
 
 pub use adapters::bucket::{Bucket, Download, MAX_OBJECT_BYTES, StoredObject};
-pub use config::{ArchiveConfig, BucketConfig, MAX_SEAL_MB};
+pub use config::{ArchiveConfig, ArchiveConfigError, BucketConfig, MAX_SEAL_MB};
 pub use frame::Received;
 pub use maintenance::Analyzer;
 
