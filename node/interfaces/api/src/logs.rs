@@ -77,8 +77,10 @@ pub async fn send(
     upload: Upload,
 ) -> Result<Json<IngestResponse>, Problem> {
     let durability = query.durability.as_deref().unwrap_or(Durability::Local.name());
-    let invalid = |reason: String| upload.refuse(Problem::bad_request(reason));
-    let outcome = analyze(&upload, durability.parse().map_err(invalid)?).await?;
+    let durability = durability
+        .parse::<Durability>()
+        .map_err(|error| upload.refuse(Problem::bad_request(error)))?;
+    let outcome = analyze(&upload, durability).await?;
 
     Ok(Json(IngestResponse {
         events: outcome.counts.events,

@@ -53,12 +53,19 @@ impl Durability {
     }
 }
 
-impl std::str::FromStr for Durability {
-    type Err = String;
+/// A name that no durability level has.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("invalid durability {name:?}: use local, region or global")]
+pub struct UnknownDurability {
+    pub name: String,
+}
 
-    fn from_str(text: &str) -> Result<Self, String> {
+impl std::str::FromStr for Durability {
+    type Err = UnknownDurability;
+
+    fn from_str(text: &str) -> Result<Self, UnknownDurability> {
         let found = Self::ALL.into_iter().find(|durability| durability.name() == text);
-        found.ok_or_else(|| format!("invalid durability {text:?}: use local, region or global"))
+        found.ok_or_else(|| UnknownDurability { name: text.to_owned() })
     }
 }
 
