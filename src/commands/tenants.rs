@@ -2,7 +2,7 @@
 
 use crate::prompt::{ClusterArgs, emit};
 use admin::ClusterClient;
-use anyhow::{Context as _, Result, anyhow, bail};
+use anyhow::{Context as _, Result, bail};
 use bootstrap::{Command, Role};
 use clap::{Args, Subcommand};
 use coordination::control_log::limits::MAX_LOGO_BYTES;
@@ -159,7 +159,7 @@ fn read_logo(path: &Path) -> Result<Vec<u8>> {
         bail!("{} exceeds the limit of 32 KiB; scale the image down", bytes(size));
     }
     let png = std::fs::read(path)?;
-    export::Logo::decode(&png).map_err(|reason| anyhow!(reason))?;
+    export::Logo::decode(&png)?;
     Ok(png)
 }
 

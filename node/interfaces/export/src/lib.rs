@@ -8,7 +8,7 @@ mod text_formats;
 
 pub use pdf::MAX_LISTED_IN_PDF;
 pub use pdf::evidence::evidence_pdf;
-pub use pdf::logo::Logo;
+pub use pdf::logo::{Logo, LogoError};
 pub use pdf::summary::summary_pdf;
 pub use text_formats::evidence_csv;
 

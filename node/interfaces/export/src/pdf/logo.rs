@@ -16,27 +16,37 @@ pub struct Logo {
     pub(super) pixels: Vec<u8>,
 }
 
+/// The reason why a file cannot serve as a logo.
+#[derive(Debug, thiserror::Error)]
+pub enum LogoError {
+    #[error("not a valid PNG image: {0}")]
+    InvalidPng(png::DecodingError),
+    #[error("a logo has at most {MAX_SIDE} by {MAX_SIDE} pixels")]
+    TooLarge { width: u32, height: u32 },
+    #[error("{0}")]
+    Compression(std::io::Error),
+}
+
 impl Logo {
     /// Decodes a PNG file, or returns the reason why it cannot serve as a logo.
-    pub fn decode(png: &[u8]) -> Result<Self, String> {
-        let invalid = |error| format!("not a valid PNG image: {error}");
+    pub fn decode(png: &[u8]) -> Result<Self, LogoError> {
         let mut decoder = Decoder::new(Cursor::new(png));
         decoder
             .set_transformations(Transformations::normalize_to_color8() | Transformations::ALPHA);
-        let mut reader = decoder.read_info().map_err(invalid)?;
+        let mut reader = decoder.read_info().map_err(LogoError::InvalidPng)?;
         let (width, height) = reader.info().size();
         if width.max(height) > MAX_SIDE {
-            return Err(format!("a logo has at most {MAX_SIDE} by {MAX_SIDE} pixels"));
+            return Err(LogoError::TooLarge { width, height });
         }
 
         let mut samples = vec![0; reader.output_buffer_size().unwrap_or_default()];
-        let frame = reader.next_frame(&mut samples).map_err(invalid)?;
+        let frame = reader.next_frame(&mut samples).map_err(LogoError::InvalidPng)?;
         let rgb: Vec<u8> =
             samples.chunks(frame.color_type.samples()).flat_map(blend_onto_white).collect();
 
         let mut encoder = ZlibEncoder::new(Vec::new(), Compression::default());
         let pixels = encoder.write_all(&rgb).and_then(|()| encoder.finish());
-        Ok(Self { width, height, pixels: pixels.map_err(|error| error.to_string())? })
+        Ok(Self { width, height, pixels: pixels.map_err(LogoError::Compression)? })
     }
 }
 
