@@ -3,7 +3,7 @@
 use crate::exit;
 use crate::prompt::{ClusterArgs, emit};
 use admin::FindingSource;
-use anyhow::{Error, Result};
+use anyhow::Result;
 use clap::Args;
 use compliance::Period;
 use report::controls::Framework;
@@ -43,8 +43,7 @@ pub struct Arguments {
 
 pub async fn run(args: &Arguments) -> Result<ExitCode> {
     let now = admin::now();
-    let period =
-        Period::parse(args.from.as_deref(), args.to.as_deref(), now).map_err(Error::msg)?;
+    let period = Period::parse(args.from.as_deref(), args.to.as_deref(), now)?;
     let source = FindingSource::connect(&args.common.cluster, None).await?;
     let evidence = compliance::collect(&source, args.controls, period, now).await?;
 

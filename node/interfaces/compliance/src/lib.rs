@@ -14,7 +14,7 @@ use admin::{Error, FindingSource, NodeResults};
 use domain::Timestamp;
 use formatting::time;
 use report::controls::{ControlEvidence, DISCLAIMER, Framework};
-use search::TimeRange;
+use search::{QueryError, TimeRange};
 
 const MAX_DAYS: f64 = 400.0;
 const DEFAULT_DAYS: f64 = 30.0;
@@ -27,12 +27,29 @@ pub struct Period {
     to: Timestamp,
 }
 
+/// The reason why two bounds do not form a [`Period`].
+#[derive(Debug, thiserror::Error)]
+pub enum PeriodError {
+    #[error("{0}")]
+    InvalidTime(QueryError),
+    #[error("the period must begin before its end, and in the past")]
+    Empty,
+    #[error("the period exceeds {MAX_DAYS} days")]
+    TooLong,
+}
+
 impl Period {
     /// Parses two times, dates or ages. A date as the end includes that day. The default is the
     /// last 30 days.
-    pub fn parse(from: Option<&str>, to: Option<&str>, now: Timestamp) -> Result<Self, String> {
+    pub fn parse(
+        from: Option<&str>,
+        to: Option<&str>,
+        now: Timestamp,
+    ) -> Result<Self, PeriodError> {
         let parse = |text| {
-            TimeRange::parse(Some(text), None, now).map(|range| range.from).map_err(|error| error.0)
+            TimeRange::parse(Some(text), None, now)
+                .map(|range| range.from)
+                .map_err(PeriodError::InvalidTime)
         };
         let is_date =
             |text: &str| text.len() == "2026-01-31".len() && text.matches('-').count() == 2;
@@ -48,10 +65,10 @@ impl Period {
 
         let length = to.since(from);
         if length <= 0.0 {
-            return Err("the period must begin before its end, and in the past".into());
+            return Err(PeriodError::Empty);
         }
         if length > MAX_DAYS * DAY_SECS {
-            return Err(format!("the period exceeds {MAX_DAYS} days"));
+            return Err(PeriodError::TooLong);
         }
         Ok(Self { from, to })
     }
