@@ -13,5 +13,5 @@ mod service;
 
 pub use export::{Preview, subject};
 pub use node_data::NodeData;
-pub use retention::{RetentionConfig, RetentionRule};
+pub use retention::{InvalidRetention, RetentionConfig, RetentionRule};
 pub use service::{ErasureList, PrivacyRequest, PrivacyResponse, PrivacyService, PrivacyStatus};

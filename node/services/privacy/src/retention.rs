@@ -39,13 +39,20 @@ pub struct RetentionRule {
     pub erasable: bool,
 }
 
+/// A retention period that is out of range.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{days} days is not between 1 and {MAX_DAYS}")]
+pub struct InvalidRetention {
+    pub days: u32,
+}
+
 impl RetentionConfig {
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InvalidRetention> {
         let Self { findings_days, archive_days, labels_days, samples_days, deliveries_days } =
             *self;
         let periods = [findings_days, archive_days, labels_days, samples_days, deliveries_days];
         match periods.into_iter().flatten().find(|days| !(1..=MAX_DAYS).contains(days)) {
-            Some(days) => Err(format!("{days} days is not between 1 and {MAX_DAYS}")),
+            Some(days) => Err(InvalidRetention { days }),
             None => Ok(()),
         }
     }
