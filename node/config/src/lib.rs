@@ -350,9 +350,9 @@ impl NodeConfig {
         }
 
         for (name, inputs) in &self.tenants {
-            let checked =
-                check_tenant_name(name).map_err(|error| error.to_string()).and(inputs.check());
-            checked.map_err(|reason| invalid("tenants", format!("{name}: {reason}")))?;
+            check_tenant_name(name)
+                .map_err(|reason| invalid("tenants", format!("{name}: {reason}")))?;
+            inputs.check().map_err(|reason| invalid("tenants", format!("{name}: {reason}")))?;
         }
         Ok(())
     }

@@ -2,7 +2,7 @@
 //! from those of its node.
 
 use super::{LogsConfig, NodeConfig};
-use ingest::{kafka, nats, netflow, s3, syslog};
+use ingest::{InputConfigError, kafka, nats, netflow, s3, syslog};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -38,7 +38,7 @@ pub struct TenantConfig {
 }
 
 impl TenantConfig {
-    pub(crate) fn check(&self) -> Result<(), String> {
+    pub(crate) fn check(&self) -> Result<(), InputConfigError> {
         self.syslog.iter().try_for_each(|input| input.check())?;
         self.netflow.iter().try_for_each(|input| input.check())?;
         self.nats.iter().try_for_each(|input| input.check())?;

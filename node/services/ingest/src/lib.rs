@@ -5,6 +5,7 @@
 //! routing are left to `datapath`, and the HTTP routes to `api`. Start with [`gateway`].
 
 pub mod adapters;
+mod config_error;
 pub mod gateway;
 pub mod kafka;
 pub mod nats;
@@ -15,3 +16,5 @@ pub mod s3;
 mod senders;
 pub mod syslog;
 mod totals;
+
+pub use config_error::InputConfigError;

@@ -4,6 +4,7 @@
 //! template, and counts the flows for which its queue has no room.
 
 use crate::adapters::udp::DatagramSocket;
+use crate::config_error::InputConfigError;
 use crate::gateway::{Gateway, IngestPosition, PushRequest, QueuedRecords};
 use crate::senders::{check_senders, parse_network};
 use ::netflow::Collector;
@@ -53,9 +54,9 @@ pub struct NetflowConfig {
 
 impl NetflowConfig {
     /// Validates the settings without opening sockets.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InputConfigError> {
         if self.listen.parse::<SocketAddr>().is_err() {
-            return Err(format!("invalid listen address {:?}: expected IP:PORT", self.listen));
+            return Err(InputConfigError::ListenAddress { address: self.listen.clone() });
         }
         check_senders(&self.senders)
     }

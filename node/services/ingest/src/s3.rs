@@ -3,6 +3,7 @@
 //! Keys are not ordered by arrival, so the bucket is listed and read in the order of upload times.
 //! Each version of an object is a stream of the ledger.
 
+use crate::config_error::InputConfigError;
 use crate::gateway::{Gateway, IngestPosition};
 use crate::poller::{self, PolledSource, PollerDeps, Sink};
 use actors::service::Service;
@@ -76,17 +77,17 @@ impl S3Config {
     }
 
     /// Validates the settings without contacting the service.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InputConfigError> {
         let problem = if self.bucket().location().is_none() {
-            "`url` must have the form s3://BUCKET/PREFIX"
+            InputConfigError::S3Url
         } else if self.endpoint.as_deref().is_some_and(|endpoint| !host::http::is_safe(endpoint)) {
-            "`endpoint` must use HTTPS, unless it is on this machine"
+            InputConfigError::S3Endpoint
         } else if !(1..=86_400).contains(&self.interval_secs) {
-            "`interval_secs` must be 1 to 86400"
+            InputConfigError::S3Interval
         } else {
             return Ok(());
         };
-        Err(problem.into())
+        Err(problem)
     }
 }
 

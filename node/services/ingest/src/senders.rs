@@ -1,5 +1,6 @@
 //! The addresses from which a UDP listener accepts datagrams.
 
+use crate::config_error::InputConfigError;
 use ipnet::IpNet;
 use std::net::IpAddr;
 
@@ -8,12 +9,12 @@ pub fn parse_network(text: &str) -> Option<IpNet> {
 }
 
 /// Validates a list of senders. It is required, because anyone can send a datagram.
-pub fn check_senders(senders: &[String]) -> Result<(), String> {
+pub fn check_senders(senders: &[String]) -> Result<(), InputConfigError> {
     if senders.is_empty() {
-        return Err("`senders` is empty: list the addresses or networks that may send".into());
+        return Err(InputConfigError::NoSenders);
     }
     match senders.iter().find(|sender| parse_network(sender).is_none()) {
-        Some(sender) => Err(format!("invalid sender {sender:?}: expected IP or IP/PREFIX")),
+        Some(sender) => Err(InputConfigError::Sender { sender: sender.clone() }),
         None => Ok(()),
     }
 }

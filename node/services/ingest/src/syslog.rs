@@ -6,6 +6,7 @@
 mod datagrams;
 mod framing;
 
+use crate::config_error::InputConfigError;
 use crate::gateway::{Gateway, IngestPosition, PushRequest, QueuedRecords};
 use crate::senders::check_senders;
 use crate::totals::with_totals;
@@ -83,24 +84,24 @@ pub struct SyslogConfig {
 
 impl SyslogConfig {
     /// Validates the settings without opening files or sockets.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InputConfigError> {
         if self.listen.parse::<std::net::SocketAddr>().is_err() {
-            return Err(format!("invalid listen address {:?}: expected IP:PORT", self.listen));
+            return Err(InputConfigError::ListenAddress { address: self.listen.clone() });
         }
 
         match self.protocol {
             SyslogProtocol::Udp if self.certificate.is_some() => {
-                return Err("TLS requires the protocol `tcp`".into());
+                return Err(InputConfigError::TlsWithUdp);
             }
             SyslogProtocol::Udp => check_senders(&self.senders)?,
             SyslogProtocol::Tcp if self.senders.is_empty() => {}
-            SyslogProtocol::Tcp => return Err("`senders` applies only to UDP".into()),
+            SyslogProtocol::Tcp => return Err(InputConfigError::SendersWithTcp),
         }
 
         match (&self.certificate, &self.key, &self.clients) {
             (Some(_), Some(_), _) | (None, None, None) => Ok(()),
-            (None, None, Some(_)) => Err("`clients` requires `certificate` and `key`".into()),
-            _ => Err("`certificate` and `key` must be set together".into()),
+            (None, None, Some(_)) => Err(InputConfigError::ClientsWithoutTls),
+            _ => Err(InputConfigError::IncompleteIdentity),
         }
     }
 

@@ -8,6 +8,7 @@ mod topic;
 
 pub use topic::{PartitionError, Topic};
 
+use crate::config_error::InputConfigError;
 use host::timezone::Timezone;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
@@ -85,21 +86,21 @@ impl KafkaConfig {
     }
 
     /// Validates the settings without contacting a broker.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InputConfigError> {
         let has_brokers =
             !self.brokers.is_empty() && self.brokers.iter().all(|broker| is_address(broker));
         let problem = if !has_brokers {
-            "`brokers` must list addresses as HOST:PORT"
+            InputConfigError::KafkaBrokers
         } else if !is_name(&self.topic) || !is_name(self.name()) {
-            "`topic` and `name` must consist of letters, digits and - _ ."
+            InputConfigError::KafkaName
         } else if self.user.is_some() != self.password.is_some() {
-            "`user` and `password` must be set together"
+            InputConfigError::IncompleteLogin
         } else if self.certificate.is_some() != self.key.is_some() {
-            "`certificate` and `key` must be set together"
+            InputConfigError::IncompleteIdentity
         } else {
             return Ok(());
         };
-        Err(problem.into())
+        Err(problem)
     }
 }
 

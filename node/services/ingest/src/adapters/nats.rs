@@ -1,6 +1,7 @@
 //! A NATS JetStream pull consumer, built on the JetStream API's plain NATS requests.
 
 use super::credentials::{read_secret, tls_config};
+use crate::config_error::InputConfigError;
 use async_nats::{Client, ConnectOptions, StatusCode, Subscriber};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -122,28 +123,28 @@ impl NatsConfig {
     }
 
     /// Validates the settings without contacting the server.
-    pub fn check(&self) -> Result<(), String> {
+    pub fn check(&self) -> Result<(), InputConfigError> {
         let rest = ["nats://", "tls://"].iter().find_map(|scheme| self.server.strip_prefix(scheme));
         if rest.is_none_or(str::is_empty) {
             let server = self.display_address();
-            return Err(format!("invalid server {server:?}: expected nats://HOST:4222"));
+            return Err(InputConfigError::NatsServer { server: server.to_owned() });
         }
 
         if self.user.is_some() != self.password.is_some() {
-            return Err("`user` and `password` must be set together".into());
+            return Err(InputConfigError::IncompleteLogin);
         }
         if self.certificate.is_some() != self.key.is_some() {
-            return Err("`certificate` and `key` must be set together".into());
+            return Err(InputConfigError::IncompleteIdentity);
         }
         let methods = [&self.credentials, &self.password, &self.token, &self.nkey];
         if methods.into_iter().flatten().count() > 1 {
-            return Err("set only one of `credentials`, `password`, `token` and `nkey`".into());
+            return Err(InputConfigError::SeveralNatsLogins);
         }
 
         let names = [("stream", &self.stream), ("consumer", &self.consumer)];
         let is_invalid = |name: &str| name.is_empty() || name.contains(['.', '*', '>', ' ', '/']);
         match names.into_iter().find(|(_, name)| is_invalid(name)) {
-            Some((kind, name)) => Err(format!("invalid {kind} name {name:?}")),
+            Some((kind, name)) => Err(InputConfigError::NatsName { kind, name: name.clone() }),
             None => Ok(()),
         }
     }
