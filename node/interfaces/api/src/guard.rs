@@ -339,14 +339,14 @@ impl Guard {
 /// `Sec-Fetch-Site`, and pass.
 pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
-    let is_same_site = text("sec-fetch-site")
-        .is_none_or(|is_same_site| matches!(is_same_site, "same-origin" | "none"));
+    let is_same_origin =
+        text("sec-fetch-site").is_none_or(|site| matches!(site, "same-origin" | "none"));
     let is_same_host = text(ORIGIN.as_str()).is_none_or(|origin| {
         let host = origin.split_once("://").map(|(_, host)| host);
         host.is_some() && host == text(HOST.as_str())
     });
 
-    if is_same_site && is_same_host {
+    if is_same_origin && is_same_host {
         return Ok(());
     }
     Err(Problem::forbidden("cross-site requests are not allowed"))

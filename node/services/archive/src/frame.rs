@@ -185,11 +185,11 @@ pub(crate) struct Contents<'a> {
 /// Splits a journal. A frame that is cut off at the end was never acknowledged, and is ignored.
 pub(crate) fn decode(mut journal: &[u8]) -> Contents<'_> {
     let mut contents = Contents::default();
+    // A crash can leave zeros at the end of a file, which look like an empty frame.
     while let Some(length) = take_u32(&mut journal)
-&& let Some(checksum) = take_u32(&mut journal)
-&& let Some(payload) = journal.split_off(..length as usize)
-// A crash can leave zeros at the end of a file.
-&& !payload.is_empty()
+        && let Some(checksum) = take_u32(&mut journal)
+        && let Some(payload) = journal.split_off(..length as usize)
+        && !payload.is_empty()
     {
         let mut rows = &payload[1..];
         let is_intact = payload[0] == VERSION && crc32fast::hash(payload) == checksum;

@@ -285,7 +285,7 @@ fn votes(report: &RunReport, example: &Example) -> Markup {
     }
 }
 
-/// Renders the cells of one vote. `top` is the largest tail score in the table.
+/// Renders the cells of one vote. `top` is the largest tail score or threshold in the table.
 fn ballot_cells(ballot: &Ballot, threshold: Option<f32>, top: f32) -> Markup {
     let no_score = html! { td.r { "–" } td.r { "–" } td.r { "–" } td {} };
 
