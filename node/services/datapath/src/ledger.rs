@@ -47,6 +47,10 @@ impl Ledger {
         Self { store, write_lock: Mutex::default() }
     }
 
+    pub const fn store(&self) -> &Arc<Store> {
+        &self.store
+    }
+
     /// Returns the offset up to which a source's events in a slice have local verdicts.
     pub fn end(&self, slice: u32, source: &str) -> Result<u64, store::Error> {
         self.store.view()?.ledger_end(&ledger_key(slice, source))

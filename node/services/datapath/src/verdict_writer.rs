@@ -11,16 +11,16 @@ use actors::timings::Latencies;
 use cluster::replication::{self, Replication};
 use cluster::topology::ClusterView;
 use coordination::findings::{ReplicatedFinding, TriageStatus};
-use domain::{Finding, lock};
+use domain::{Finding, FindingId, lock};
 use observability::FindingTraces;
 use pipeline::adapters::output::FindingsOutput;
 use pipeline::recorder::{CommitBuilder, HourlyCounter, ReportingMode, writers};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use store::{Commit, LedgerEntry};
+use store::{Commit, HitList, LedgerEntry};
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// The checkpoint key that holds the last job of a record.
@@ -203,6 +203,30 @@ impl VerdictWriter {
         ChangedFindings { by_job, arrivals }
     }
 
+    /// Durably stores the offsets that a record's findings are about to count.
+    async fn store_hits(&self, record: &DetectionRecord) -> Result<(), Error> {
+        let store = Arc::clone(self.ledger.store());
+        let erasures = store.erasures();
+        let is_erased = |finding: &&Finding| {
+            erasures.covers_finding(
+                &finding.entity,
+                finding.targets.counts.keys(),
+                finding.first_seen,
+            )
+        };
+        let erased: BTreeSet<FindingId> =
+            record.findings.iter().filter(is_erased).map(|finding| finding.id).collect();
+
+        let hits = lock(&self.state).hit_lists(record, |id| !erased.contains(&id));
+        if hits.is_empty() {
+            return Ok(());
+        }
+
+        let commit = Commit { hits, durable: true, ..Commit::default() };
+        let stored = self.threads.run_blocking(move || store.commit(&commit).map(drop)).await;
+        stored.map_err(|error| Error::Panicked(error.to_string()))?.map_err(storage_error)
+    }
+
     /// Durably merges a record's changed findings into the replicated set, and returns them by job.
     async fn merge_findings(
         &self,
@@ -277,21 +301,31 @@ fn storage_error(error: store::Error) -> Error {
 }
 
 impl WriterState {
+    /// Returns the offsets that a record adds to ranges, for the findings that `is_kept` accepts.
+    fn hit_lists(
+        &self,
+        record: &DetectionRecord,
+        is_kept: impl Fn(FindingId) -> bool,
+    ) -> Vec<HitList> {
+        let mut lists = Vec::new();
+        for (job, receipts) in with_receipts(self.jobs_of(record), &record.receipts) {
+            let Some(scope) = job.scope else { continue };
+            let mut hits = finding_hits(job, receipts);
+            hits.retain(|hit| is_kept(hit.finding));
+            lists.extend(finding_counts::hit_lists(hits, &job.source, scope.part));
+        }
+        lists
+    }
+
     /// Returns a record's commit, and the ledger entries in it by job.
     fn build_commit(
         &mut self,
         mut record: DetectionRecord,
         ledger: &LedgerGuard<'_>,
     ) -> Result<(Commit, Vec<Vec<LedgerEntry>>), Error> {
-        let mut hits = Vec::new();
         let mut ledger_by_job = Vec::new();
         let mut names = BTreeMap::new();
         for (job, receipts) in with_receipts(self.jobs_of(&record), &record.receipts) {
-            if let Some(scope) = job.scope {
-                let own = finding_hits(job, receipts);
-                hits.extend(finding_counts::hit_lists(own, &job.source, scope.part));
-            }
-
             let entries = ledger.entries_for(job, receipts).map_err(storage_error)?;
             // Events already in the ledger were counted by another node.
             if !entries.is_empty()
@@ -308,7 +342,7 @@ impl WriterState {
 
         let name = |id| names.get(&id).cloned().unwrap_or_default();
         let commit = self.commits.build(record, ledger_by_job.concat(), name)?;
-        Ok((Commit { hits, ..commit }, ledger_by_job))
+        Ok((commit, ledger_by_job))
     }
 
     fn take_jobs_through(&mut self, number: u64) -> BTreeMap<u64, DispatchedJob> {
@@ -373,7 +407,10 @@ impl Recorder for WriterHandle {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
             lock(&this.state).sort_by_job(&mut record);
-            // Findings first: a ledger entry implies that its findings are stored.
+
+            // The order matters after a crash: a counter implies that its offsets are stored, and a
+            // ledger entry that its findings are.
+            this.store_hits(&record).await?;
             let findings = this.merge_findings(&record).await?;
             let writer = Arc::clone(&this);
             let written = this.threads.run_blocking(move || writer.write(record, findings)).await;
