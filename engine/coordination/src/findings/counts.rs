@@ -178,12 +178,17 @@ pub(super) fn total(counts: &[SourceCount]) -> u64 {
 }
 
 fn source_total(counts: &[SourceCount]) -> u64 {
-    let Some(end) = counts.iter().find_map(SourceCount::recounted_until) else {
+    let Some(recount) = counts.iter().find(|count| count.segment == RECOUNT_SEGMENT) else {
         return estimate(counts);
     };
 
-    // An owner may have extended a range before it received the recount.
-    let is_outdated = counts.iter().filter_map(SourceCount::range).any(|range| range.crosses(end));
+    // A range may have been extended or added without knowledge of the recount.
+    let end = recount.offset;
+    let outdates = |range: RangeCount| {
+        range.crosses(end) || (range.end <= end && range.verdicts > recount.verdicts)
+    };
+    let is_outdated = counts.iter().filter_map(SourceCount::range).any(outdates);
+
     let applies = |count: &SourceCount| match count.range() {
         Some(range) => is_outdated || range.end > end,
         None => !is_outdated || count.segment != RECOUNT_SEGMENT,
@@ -260,6 +265,12 @@ mod tests {
         merge(&mut counts, SourceCount { verdicts: 20, ..range(2, 0, 1, 90) });
         assert_eq!(total(&counts), 30);
         assert_eq!(Overlap::all_in(&counts).next().unwrap().end, 90);
+    }
+
+    #[test]
+    fn recount_does_not_hide_a_larger_range_that_arrives_later() {
+        let recount = Overlap { source: 1, end: 50, ranges: Vec::new() }.recount(7);
+        assert_eq!(total(&merged([recount, range(1, 1, 0, 50)])), 10);
     }
 
     proptest! {

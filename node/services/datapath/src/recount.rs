@@ -34,11 +34,12 @@ type Tasks = BTreeMap<(FindingId, u64), Task>;
 
 struct Task {
     overlap: Overlap,
-    /// The time of the next attempt, or `None` once the finding has the recount.
+    /// The time of the next attempt, or `None` once this process has recounted it.
     due: Option<Duration>,
     delay: Duration,
 }
 
+/// Finds overlapping counts and replaces them with exact ones.
 #[derive(Clone)]
 pub struct Recounter {
     pub transport: Arc<Transport>,
