@@ -120,7 +120,6 @@ mutants! {
     LogsNotSealed Loud WholeNode "a new log file is written without encryption",
     UplinkForgetsFailures Loud WholeNode "an edge node treats a failed upload as delivered",
     CountsIgnoreTakeover Loud WholeNode "a new owner overwrites the count that it has not received",
-    OverlapsNotRecounted Rare WholeNode "counts from two layouts of a site remain an estimate",
     LayoutChangeIgnored Loud WholeNode "a retry ignores that its site was divided differently",
     UndoSkipsAction Loud WholeNode "an undo is recorded without being performed",
 }

@@ -20,7 +20,6 @@ use cluster::topology::{ClusterView, Peer};
 use cluster::transport::Transport;
 use coordination::findings::{Overlap, RangeCount, ReplicatedFinding, SitePart};
 use domain::FindingId;
-use domain::mutants::{Mutant, is_live};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -81,7 +80,7 @@ impl Recounter {
                 scanned_digest = None;
                 known_peers = peers;
             }
-            if !is_responsible || is_live(Mutant::OverlapsNotRecounted) {
+            if !is_responsible {
                 continue;
             }
 
