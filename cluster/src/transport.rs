@@ -23,7 +23,6 @@ mod tls;
 mod validity;
 mod writer;
 
-#[cfg(any(test, feature = "sim"))]
 pub use client::{RegionDelay, Transport};
 pub use coordination::roles::{Permission, Resource, Role};
 pub use error::Error;
