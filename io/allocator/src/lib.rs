@@ -30,6 +30,7 @@ pub struct ReleaseGuard(c_long);
 /// A shorter delay costs CPU time.
 pub fn release_within(delay: Duration) -> ReleaseGuard {
     let millis = c_long::try_from(delay.as_millis()).unwrap_or(c_long::MAX);
+    // mimalloc multiplies the setting by this factor to get the delay of its arenas.
     let setting = millis / mimalloc::option_get(mi_option_arena_purge_mult).max(1);
     mimalloc::collect(true);
     update(|delays| delays.push(setting));

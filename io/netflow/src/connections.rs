@@ -19,7 +19,8 @@ struct Report {
     time: i64,
 }
 
-/// The connections that ASAs have recently reported.
+/// The connections that ASAs have recently reported. They are keyed by a hash of their identity. A
+/// full `current` replaces `previous`, which forgets the oldest connections.
 #[derive(Default)]
 pub(crate) struct Connections {
     current: HashMap<u64, Report>,
@@ -32,6 +33,7 @@ impl Connections {
         use FirewallEvent::{Deleted, Updated};
 
         let Some(event @ (Updated | Deleted)) = record.firewall_event() else { return false };
+        // Only an ASA's records have this field.
         if record.number(&[Field::ASA_EXTENDED_EVENT]).is_none() {
             return false;
         }

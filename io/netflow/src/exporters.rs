@@ -42,8 +42,9 @@ type ExporterKey = (SocketAddr, u32);
 #[derive(Default)]
 struct Exporter {
     templates: VecDeque<Template>,
-    /// The number of its latest message.
+    /// The value of `Exporters::messages` at its latest message.
     last_heard: u64,
+    /// Milliseconds since the epoch.
     boot_time: Option<i64>,
     rates: BTreeMap<SamplingScope, u64>,
     /// The latest rate, for flows that name no known scope.
@@ -110,7 +111,9 @@ pub(crate) struct Exporters {
     all: BTreeMap<ExporterKey, Exporter>,
     /// The keys of `all` by their `last_heard`.
     by_age: BTreeMap<u64, ExporterKey>,
+    /// The number of templates of all exporters.
     templates: usize,
+    /// The number of v9 and IPFIX messages so far, which serves as a clock.
     messages: u64,
     connections: Connections,
 }
@@ -173,6 +176,7 @@ impl Exporters {
         let records = exporter.read_sets(sets, losses);
         self.templates += exporter.templates.len();
 
+        // An IPFIX header has no uptime, so derive it from the announced boot time.
         let since_boot = exporter.boot_time.map(|boot| (header.exported_at - boot) as u32);
         header.uptime = header.uptime.or(since_boot);
         let reports_teardowns = exporter.reports_teardowns;
@@ -185,7 +189,8 @@ impl Exporters {
                 continue;
             };
 
-            // A firewall may be set to export only creations, which must then count.
+            // Skip a connection's creation if its teardown will report it. A firewall may be set to
+            // export only creations, which must then count.
             let is_reported_later = reports_teardowns
                 && record.firewall_event() == Some(FirewallEvent::Created)
                 && !flow.sent.is_seen()

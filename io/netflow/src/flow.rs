@@ -2,6 +2,11 @@
 //!
 //! Most exporters write one record per direction, so a missing response means nothing. Uncertain
 //! cases therefore stay `OTH`, which does not count as a failed attempt.
+//!
+//! The other states are also Zeek's: `S0` unanswered, `REJ` refused, `S1` established, `SF`
+//! completed, `RSTO` or `RSTR` reset by the originator or responder, and `RSTOS0` reset without an
+//! answer. A history lists SYN (`S`), SYN-ACK (`H`), ACK (`A`) and RST (`R`), in lower case for the
+//! responder.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -35,6 +40,7 @@ pub(crate) type PairingKey = (IpAddr, u8, SocketAddr, SocketAddr);
 pub(crate) struct Traffic {
     pub packets: Option<u64>,
     pub bytes: Option<u64>,
+    /// The union of the TCP flags of all packets.
     pub flags: Option<u8>,
     /// Whether an earlier record has counted other packets of this direction.
     pub is_continued: bool,
@@ -81,6 +87,7 @@ impl FlowRecord {
     /// Returns the keys of this record and of its opposite direction, if it can have one.
     pub fn pairing_keys(&self) -> Option<[PairingKey; 2]> {
         let Self { src, mut dst, .. } = *self;
+        // With the opposite type in place of the code, an echo and its reply have mirrored keys.
         if self.is_icmp() {
             dst.set_port(echo_counterpart(src.port())?);
         }
@@ -135,6 +142,7 @@ impl FlowRecord {
             TCP if sent.flags.is_some() => self.state_from_flags(),
             TCP => (self.state_from_counts(), None),
             UDP if received.is_seen() => ("SF", None),
+            // A datagram without payload is taken for a probe, even if replies are not reported.
             UDP if is_empty || received.packets == Some(0) => ("S0", None),
             _ => ("OTH", None),
         }
@@ -154,11 +162,14 @@ impl FlowRecord {
             _ if sent.has(FIN) && received.has(FIN) => ("SF", None),
             _ if sent.has(RST) => ("RSTO", None),
             _ if received.has(RST) => ("RSTR", None),
+            // The responder's FIN may be in a record of its own.
             _ if sent.has(FIN) => ("SF", None),
             _ => ("S1", None),
         }
     }
 
+    /// Guesses the state of a TCP flow whose exporter reports no flags. One packet without data is
+    /// taken for a SYN, and a reply without data for its refusal.
     fn state_from_counts(&self) -> &'static str {
         let Self { sent, received, .. } = *self;
         match (sent.has_payload(), received.has_payload()) {
@@ -185,6 +196,7 @@ impl FlowRecord {
 
     pub fn into_line(mut self) -> String {
         if self.received.is_seen() && !self.is_icmp() {
+            // A record of both directions has only one start time, so time cannot decide.
             self.orient(0, 0);
         }
 

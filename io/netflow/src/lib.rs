@@ -44,6 +44,7 @@ impl Collector {
     /// Returns the pending records as JSON lines, ordered by their start.
     pub fn take_lines(&mut self) -> Vec<u8> {
         let mut flows: Vec<FlowRecord> = Vec::with_capacity(self.flows.len());
+        // The position in `flows` of each one-way record whose opposite direction may still follow.
         let mut unpaired: HashMap<_, usize> = HashMap::new();
         for mut flow in self.flows.drain(..) {
             flow.sampling_rate = self.sampling_rate.map_or(flow.sampling_rate, NonZeroU64::get);

@@ -14,9 +14,11 @@ const MAX_MILLIS: u64 = u32::MAX as u64 * 1_000;
 struct TimeFields {
     milliseconds: Field,
     seconds: Field,
+    /// NTP timestamps: 32 bits of seconds since 1900, and 32 bits of fraction.
     ntp: [Field; 2],
     /// The microseconds before the export.
     age: Field,
+    /// The milliseconds since the exporter booted.
     uptime: Field,
 }
 
@@ -92,6 +94,7 @@ impl Record<'_> {
         let positive = |field| self.number(&[field]).filter(|number| *number > 0);
         let ratio = |all: u64, sampled: u64| (all.saturating_add(sampled / 2) / sampled).max(1);
 
+        // Systematic sampling takes `interval` packets in a row, and then skips `space` packets.
         let systematic = || {
             let sampled = positive(Field::SAMPLING_PACKET_INTERVAL)?;
             // Some exporters put the rate itself into the interval, and omit the space.
@@ -124,6 +127,7 @@ impl Record<'_> {
         }
     }
 
+    /// Reads a time field, capped at `MAX_MILLIS`.
     fn bounded(&self, field: Field) -> Option<i64> {
         Some(self.number(&[field])?.min(MAX_MILLIS) as i64)
     }
@@ -173,6 +177,7 @@ impl Record<'_> {
             (Some(both @ 1..), _) => split(both),
             // Type 0 is an echo reply, whose identifier a firewall gives as the port.
             (_, Some(kind)) => (kind, code),
+            // Without ICMP fields, as in v5, the destination port holds both the type and the code.
             _ if src_port == 0 => split(dst_port),
             _ => (src_port, dst_port),
         }

@@ -159,6 +159,7 @@ impl<'a> Set<'a> {
     pub fn read_template(&mut self) -> Result<Option<Template>, Malformed> {
         let input = &mut self.content;
         let id = input.try_get_u16()?;
+        // The number of fields, or in a v9 options template, the bytes of its scope fields.
         let size = input.try_get_u16()?;
 
         let mut fields = match self.id {
@@ -184,6 +185,8 @@ impl<'a> Set<'a> {
     }
 }
 
+/// Reads `count` fields of a template with their lengths. `has_enterprises` is true for IPFIX, in
+/// which a vendor's own field is followed by the vendor's enterprise number.
 fn read_fields(
     input: &mut &[u8],
     count: u16,
@@ -251,6 +254,7 @@ fn read_record<'a>(fields: &[(Field, u16)], input: &mut &'a [u8]) -> Result<Reco
     let mut values = Vec::with_capacity(fields.len());
     for &(field, length) in fields {
         let length = match length {
+            // The value follows its length: one byte, or 255 and then two bytes.
             VARIABLE_LENGTH => match input.try_get_u8()? {
                 u8::MAX => input.try_get_u16()?,
                 short => short.into(),

@@ -32,6 +32,7 @@ enum RequestKind {
 /// A request that waits for its response.
 struct Request {
     kind: RequestKind,
+    /// Microseconds since the epoch, like all times here.
     time: i64,
     /// Whether the flow's responder sent it, as when two DNS servers use port 53 at both ends.
     is_reversed: bool,
@@ -122,6 +123,7 @@ impl Application {
         }
     }
 
+    /// Finishes the query that `message` answers, or stores `message` if it is a query itself.
     fn add_dns(
         &mut self,
         message: &[u8],
@@ -134,6 +136,7 @@ impl Application {
 
         if dns::is_response(message) {
             let is_query = |request: &Request| {
+                // A response repeats the transaction ID in the first two bytes of its query.
                 let has_id = request.bytes.starts_with(&message[..2]);
                 request.kind == RequestKind::Dns && request.is_reversed != is_reversed && has_id
             };
@@ -188,6 +191,7 @@ impl Application {
             });
         }
 
+        // Segments are not reordered: only the one that directly follows the stored bytes is added.
         if let Some(request) = self.pending.back_mut()
             && request.kind != RequestKind::Dns
             && request.next_sequence == sequence
@@ -203,7 +207,7 @@ impl Application {
 fn dns_message<'a>(packet: &Packet<'a>) -> Option<&'a [u8]> {
     let is_dns = [packet.src, packet.dst].iter().any(|end| DNS_PORTS.contains(&end.port()));
     let candidates = match packet.protocol {
-        // The length prefix may have had its own segment.
+        // Over TCP, a two-byte length precedes the message, unless an earlier segment carried it.
         TCP if is_dns => [packet.payload.get(2..), Some(packet.payload)],
         UDP if is_dns => [Some(packet.payload), None],
         _ => return None,

@@ -22,6 +22,7 @@ struct Statistics {
     min: f64,
     max: f64,
     mean: f64,
+    /// The sum of squared deviations from the mean.
     squares: f64,
 }
 
@@ -50,12 +51,15 @@ impl Statistics {
 pub(crate) struct Connection {
     id: FlowId,
     protocol: u8,
+    /// The time of the first packet, in microseconds since the epoch.
     start: i64,
     end: i64,
     packets: [u64; 2],
     ip_bytes: [u64; 2],
     payload_bytes: [u64; 2],
+    /// The IP lengths of the packets of both directions, in bytes.
     sizes: Statistics,
+    /// The seconds between consecutive packets.
     gaps: Statistics,
     tcp: Option<TcpState>,
     application: Application,
@@ -64,12 +68,15 @@ pub(crate) struct Connection {
 impl Connection {
     /// Creates the flow that `first` belongs to, without adding that packet.
     pub fn new(first: &Packet<'_>, number: u64) -> Self {
+        // The capture may have missed the client's SYN. A SYN-ACK or the ports then reveal the
+        // server.
         let is_from_server = first.tcp.is_some_and(|tcp| {
             let is_to_client =
                 first.src.port() < FIRST_CLIENT_PORT && first.dst.port() >= FIRST_CLIENT_PORT;
             tcp.is_acceptance() || is_to_client && !tcp.is_attempt()
         });
-        // A datagram is never turned around, so that reflected traffic points at its victim.
+        // The sender of a first datagram is always the originator, whatever its port. Unsolicited
+        // replies, as in a reflection attack, then have their victim as the destination.
         let (orig, resp) =
             if is_from_server { (first.dst, first.src) } else { (first.src, first.dst) };
 
@@ -138,6 +145,7 @@ impl Connection {
 
     /// Queues the record of the flow and those of its unanswered requests.
     pub fn finish(mut self, queue: &mut OutputQueue) {
+        // Zeek's states: `SF` is answered, `S0` unanswered, and `OTH` anything else.
         let (protocol, state) = match (self.protocol, &self.tcp) {
             (TCP, tcp) => ("tcp", tcp.as_ref().map_or("OTH", TcpState::conn_state)),
             (UDP, _) => ("udp", if self.packets[1] > 0 { "SF" } else { "S0" }),
@@ -156,6 +164,7 @@ impl Connection {
         if let Some(tcp) = &self.tcp {
             tcp.write(&mut line);
         } else if self.protocol == UDP {
+            // `D` stands for data from the originator, and `d` for data from the responder.
             line.set("history", if self.packets[1] > 0 { "Dd" } else { "D" });
         }
 
@@ -163,6 +172,8 @@ impl Connection {
         self.sizes.write(sizes, &mut line);
         self.gaps.write(["pkt_gap_min", "pkt_gap_max", "pkt_gap_mean", "pkt_gap_std"], &mut line);
 
+        // Records are sorted by their start. A long flow is placed later, because the records from
+        // around its start have already been written.
         queue.push(self.start.max(self.end - MAX_SORTED_DURATION), line);
         self.application.expire(i64::MAX, &self.id, queue);
     }

@@ -50,6 +50,7 @@ struct Interface {
 
 impl Interface {
     fn new(block: &InterfaceDescriptionBlock<'_>, is_big_endian: bool) -> Self {
+        // A tick lasts base^-n seconds. The top bit selects the base, and the other bits are n.
         let base: i128 = if block.if_tsresol & 0x80 == 0 { 10 } else { 2 };
         // The parser reads this option as little-endian in any section.
         let offset = block.if_tsoffset;
@@ -89,6 +90,7 @@ pub(crate) struct CaptureFile<R> {
     format: Format,
     is_big_endian: bool,
     interfaces: Vec<Interface>,
+    /// The bytes read so far of the current pcapng block or pcap record, including its header.
     block: Vec<u8>,
     current: CurrentFrame,
 }
@@ -128,6 +130,8 @@ impl<R: Read> CaptureFile<R> {
                     self.read_record(&header.clone())?;
                     return Ok(true);
                 }
+                // A pcapng file starts with a section header block (SHB). Anything else must be
+                // pcap.
                 Format::Unknown if self.word(0) != SHB_MAGIC => self.read_header()?,
                 _ => {
                     if self.read_block(problems)? {
@@ -194,6 +198,8 @@ impl<R: Read> CaptureFile<R> {
 
         let length = self.word(4) as usize;
         let rest = length.checked_sub(MIN_BLOCK_BYTES).ok_or(Error::Corrupt)? as u64;
+        // Only section headers, interface descriptions and enhanced packet blocks are parsed.
+        // Skipping another block is a problem only if it holds a packet.
         if !matches!(kind, SHB_MAGIC | IDB_MAGIC | EPB_MAGIC) {
             if matches!(kind, SPB_MAGIC | OBSOLETE_PACKET_BLOCK) {
                 problems.add(Problem::BlockType);

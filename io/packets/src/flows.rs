@@ -24,7 +24,9 @@ pub(crate) struct FlowTable {
     open: HashMap<FlowKey, (Timer, Box<Connection>)>,
     /// A timer may be earlier than its flow's deadline, because packets do not postpone it.
     timers: BTreeMap<Timer, FlowKey>,
+    /// The number of flows ever opened, which numbers them.
     opened: u64,
+    /// The estimated memory of the open flows.
     pub bytes: usize,
     max_bytes: usize,
 }
@@ -50,6 +52,7 @@ impl FlowTable {
         flow.add(packet, queue);
         self.bytes += flow.buffered_bytes();
 
+        // This sets a new flow's timer, and advances that of a flow whose timeout has shortened.
         if flow.deadline() < timer.deadline {
             self.timers.remove(timer);
             timer.deadline = flow.deadline();
@@ -64,6 +67,7 @@ impl FlowTable {
         {
             let key = first.remove();
             match self.open.get_mut(&key) {
+                // Packets have arrived since the timer was set, so set it again.
                 Some((timer, flow)) if timer.deadline < flow.deadline() => {
                     timer.deadline = flow.deadline();
                     self.timers.insert(*timer, key);

@@ -45,7 +45,8 @@ pub struct Capture<R> {
     problems: Problems,
     /// The time of the latest packet, in microseconds since the epoch.
     now: i64,
-    /// A packet that is added once the flows that ended before it are written.
+    /// Whether the file's current frame is yet to be added. It waits until the flows that ended
+    /// before it are written.
     is_pending: bool,
     /// Whether all flows must end first, at the end of the file or because time went back.
     is_draining: bool,
@@ -98,6 +99,7 @@ impl<R: Read> Capture<R> {
             return true;
         }
 
+        // Nothing is due any more, so a drain is complete.
         self.is_draining = false;
         if self.flows.evict(&mut self.queue) {
             self.problems.add(Problem::FlowEvicted);

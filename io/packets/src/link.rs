@@ -60,6 +60,7 @@ impl<'a> Layer<'a> {
                 BRIDGED_ETHERNET => typed(bytes, 12, 14),
                 _ if VLAN_TAGS.contains(&ether_type) => typed(bytes, 2, 4),
                 _ if MPLS.contains(&ether_type) => mpls_payload(bytes),
+                // After the PPPoE header comes PPP's protocol: 0x21 for IPv4, or 0x57 for IPv6.
                 PPPOE_SESSION => match bytes.get(6..) {
                     Some([0, 0x21 | 0x57, packet @ ..]) => Some(Self::Ip(packet)),
                     _ => return Err(Problem::NotIp),
@@ -92,7 +93,9 @@ fn mpls_payload(bytes: &[u8]) -> Option<Layer<'_>> {
     }
 }
 
-/// Finds the packet among the attributes of an NFLOG message.
+/// Finds the packet among the attributes of an NFLOG message. They follow a four-byte header. Each
+/// has a 16-bit length that includes its own header, a 16-bit type, and a value padded to four
+/// bytes.
 fn nflog_payload(message: &[u8]) -> Option<&[u8]> {
     let mut attributes = message.get(4..)?;
     loop {

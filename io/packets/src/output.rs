@@ -5,6 +5,7 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::net::SocketAddr;
 
+/// A second in microseconds, the unit of all times here.
 pub(crate) const SECOND: i64 = 1_000_000;
 
 /// Flows up to this duration are ordered by their start. Longer ones are placed this long before
@@ -14,7 +15,7 @@ pub(crate) const MAX_SORTED_DURATION: i64 = 300 * SECOND;
 /// The longest time without a packet after which a flow is still open.
 pub(crate) const MAX_IDLE_TIME: i64 = 300 * SECOND;
 
-/// The time after which no earlier record can follow.
+/// How long a record is held back. By then, every flow that sorts before it has ended.
 pub(crate) const DELAY: i64 = MAX_SORTED_DURATION + MAX_IDLE_TIME;
 
 /// The memory of a queued line apart from its text.
@@ -31,7 +32,7 @@ pub(crate) struct FlowId {
     pub resp: SocketAddr,
 }
 
-/// A JSON object that is being written.
+/// A JSON object that is being written. It gets its closing brace when it leaves the queue.
 pub(crate) struct Line(Vec<u8>);
 
 impl Line {

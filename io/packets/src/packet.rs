@@ -61,12 +61,14 @@ struct FirstFragment {
 
 #[derive(Default)]
 pub(crate) struct PacketDecoder {
+    /// Keyed by the datagram's source, destination and IP identification.
     fragmented: HashMap<(IpAddr, IpAddr, u32), FirstFragment>,
 }
 
 impl PacketDecoder {
-    /// Passes the packets of a frame to `emit`: the innermost one, and those of tunnels with a
-    /// public end. An attacker could otherwise hide a transfer behind an invented header.
+    /// Passes the packets of a frame to `emit`: the innermost one, and the outer packet of each
+    /// tunnel that has a public address at either end. Without the outer one, an attacker could
+    /// hide an upload by wrapping it in a made-up packet between internal addresses.
     pub fn decode<'a>(
         &mut self,
         frame: &Frame<'a>,
@@ -77,6 +79,7 @@ impl PacketDecoder {
             let (mut packet, fragment) = decode_ip(layer, frame.time)?;
             let key = fragment.as_ref().map(|part| (packet.src.ip(), packet.dst.ip(), part.id));
 
+            // Fragments are not reassembled. A later one only counts toward the flow of the first.
             if fragment.is_some_and(|part| !part.is_first) {
                 let first = key.and_then(|key| self.fragmented.get(&key));
                 let first = first.copied().unwrap_or_default();
@@ -217,7 +220,8 @@ fn decode_transport(packet: &mut Packet<'_>) -> Option<()> {
             let udp = UdpSlice::from_slice_lax(bytes).ok()?;
             (udp.source_port(), udp.destination_port(), udp.header_len())
         }
-        // As in Zeek, the ports are the type and the code, or the type that pairs with an echo.
+        // As in Zeek, the ports are the type and the code. For an echo request or reply, the
+        // opposite type replaces the code, so that both belong to one flow.
         ICMP | ICMPV6 => {
             let [kind, code] = *bytes.first_chunk()?;
             let counterpart = match (packet.protocol, kind) {

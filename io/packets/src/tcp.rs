@@ -29,6 +29,7 @@ impl TcpHeader {
 
 #[derive(Default)]
 struct TcpSide {
+    /// The union of the flags of all its segments.
     flags: u8,
     first_sequence: Option<u32>,
     /// The sequence number after the last data.
@@ -48,6 +49,8 @@ impl TcpSide {
         }
         self.flags |= header.flags;
 
+        // An advance includes data that the capture missed, and a retransmission makes none. After
+        // an implausible jump, only the segment itself counts.
         let end = start.wrapping_add(length);
         let advance = end.wrapping_sub(self.next_sequence).cast_signed();
         let is_jump = !(-MAX_GAP_BYTES..=MAX_GAP_BYTES).contains(&advance);
@@ -79,6 +82,7 @@ pub(crate) struct TcpState {
 impl TcpState {
     /// Creates the state of a connection whose first captured packet came from `side`.
     pub fn new(side: usize) -> Self {
+        // Zeek's `^` says that the roles were flipped, because the responder was seen first.
         Self { history: if side == 0 { "" } else { "^" }.to_owned(), ..Self::default() }
     }
 
@@ -120,6 +124,7 @@ impl TcpState {
 
     /// Returns whether a packet from `side` starts another connection between the same ports.
     pub fn is_replaced_by(&self, side: usize, header: TcpHeader) -> bool {
+        // A retransmitted SYN has the sequence number of the first.
         let first = self.sides[side].first_sequence;
         header.is_attempt()
             && (self.is_closed() || first.is_some_and(|first| first != header.sequence))
@@ -129,6 +134,10 @@ impl TcpState {
         self.sides.each_ref().map(|side| side.bytes)
     }
 
+    /// Returns Zeek's name for the outcome: `SF` closed by both, `REJ` refused, `S0` unanswered,
+    /// `S1` still open, `S2` or `S3` closed by one side, and `RSTO` or `RSTR` reset by the
+    /// originator or responder. In `SH`, `SHR`, `RSTOS0` and `RSTRH`, one side's handshake was not
+    /// seen. `OTH` is anything else.
     pub fn conn_state(&self) -> &'static str {
         let [orig, resp] = &self.sides;
         let is_accepted = resp.has(SYN) || resp.bytes > 0;

@@ -31,6 +31,7 @@ pub(crate) const fn is_tunnel_protocol(protocol: u8) -> bool {
     matches!(protocol, IPV4_IN_IP | IPV6_IN_IP | GRE)
 }
 
+/// Returns the Ethernet frame after a header of `offset` bytes.
 fn ethernet(bytes: &[u8], offset: usize) -> Option<Layer<'_>> {
     Some(Layer::Typed(BRIDGED_ETHERNET, bytes.get(offset..)?))
 }
@@ -42,7 +43,7 @@ fn vxlan(bytes: &[u8]) -> Option<Layer<'_>> {
     if bytes.first()? & HAS_NETWORK_ID == 0 { None } else { ethernet(bytes, 8) }
 }
 
-/// RFC 8926.
+/// Skips a Geneve header (RFC 8926): eight bytes with an EtherType at offset 2, then options.
 fn geneve(bytes: &[u8]) -> Option<Layer<'_>> {
     let version = bytes.first()? >> 6;
     let option_bytes = 4 * usize::from(bytes[0] & 0x3f);
@@ -63,6 +64,7 @@ fn gre(bytes: &[u8]) -> Option<Layer<'_>> {
         return None;
     }
 
+    // The header has two bytes of flags, an EtherType, and four bytes per optional field.
     let optional_words = (flags & (HAS_CHECKSUM | HAS_KEY | HAS_SEQUENCE)).count_ones() as usize;
     match typed(bytes, 2, 4 + 4 * optional_words)? {
         // Type I has neither a sequence number nor a header of its own.

@@ -18,7 +18,8 @@ pub fn now() -> SystemTime {
     UNIX_EPOCH + Duration::from_micros(u64::try_from(wall().micros()).unwrap_or_default())
 }
 
-/// Reads the monotonic clock. Subtract two readings, because [`Instant::elapsed`] asks the host.
+/// Reads the monotonic clock. Subtract two readings to measure time, because [`Instant::elapsed`]
+/// reads the host's clock even in a simulation.
 pub fn instant() -> Instant {
     if simulation::is_simulated() { tokio::time::Instant::now().into_std() } else { Instant::now() }
 }

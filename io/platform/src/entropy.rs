@@ -8,6 +8,7 @@ use std::hash::{BuildHasher as _, RandomState};
 pub fn random() -> u64 {
     match simulation::current() {
         Some(simulation) => simulation.random(),
+        // Each `RandomState` has different random keys, so even the hash of nothing is random.
         None => RandomState::new().hash_one(()),
     }
 }

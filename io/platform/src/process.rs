@@ -117,6 +117,7 @@ impl<T: Send + Sync> ProcessLocal<T> {
         };
 
         let mut statics = lock(simulation.statics());
+        // The address of a static identifies it.
         let value = statics.entry(std::ptr::from_ref(self).addr()).or_insert_with(|| create());
         Arc::clone(value).downcast().unwrap_or_else(|_| unreachable!("a static has one type"))
     }

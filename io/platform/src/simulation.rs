@@ -114,7 +114,8 @@ impl Platform {
         EnterGuard { previous: CURRENT.replace(self.clone()) }
     }
 
-    /// Polls `future` on this platform. The tasks that it spawns get that of their runtime.
+    /// Polls `future` on this platform. Tasks that it spawns do not inherit the platform, and use
+    /// that of the thread that polls them.
     pub async fn run<F: Future>(&self, future: F) -> F::Output {
         let mut future = pin!(future);
         poll_fn(|cx| {

@@ -56,6 +56,8 @@ pub fn spawn_waiting<T: Send + 'static>(
 ) -> JoinHandle<T> {
     let Some(simulation) = simulation::current() else { return tokio::task::spawn_blocking(work) };
 
+    // Run as a task, the work would block the simulation's only worker, and with it whatever it
+    // waits for. It gets a thread, and a task relays its result or panic to the `JoinHandle`.
     let (sender, outcome) = oneshot::channel();
     simulation.spawn_thread(Box::new(|| _ = sender.send(catch_unwind(AssertUnwindSafe(work)))));
     tokio::spawn(async {
@@ -115,6 +117,7 @@ impl Runtime {
     }
 
     pub fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
+        // While the guard lives, `block_on` finds this runtime as the thread's current one.
         let _entered = self.0.as_ref().map(tokio::runtime::Runtime::enter);
         block_on(future)
     }

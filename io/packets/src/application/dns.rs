@@ -37,7 +37,7 @@ const TYPES: [(usize, &str); 19] = [
 
 /// Returns whether `message` starts with a header and a readable question.
 pub(super) fn is_message(message: &[u8]) -> bool {
-    // Multicast DNS may ask several questions at once. The first one is logged.
+    // Bytes 4 and 5 count the questions. Multicast DNS may ask several, and the first is logged.
     matches!(message.get(4..6), Some([0, 1..=32])) && read_question(message).is_some()
 }
 
@@ -54,6 +54,7 @@ pub(super) fn write(query: &[u8], response: &[u8], line: &mut Line) {
     }
 
     let Some(Question { rest: mut records, .. }) = read_question(response) else { return };
+    // The header has the response code in the low half of byte 3, and the answer count in 6 and 7.
     let code = usize::from(response[3] & 0x0f);
     line.set("rcode", code).set_some("rcode_name", RESPONSE_CODES.get(code));
     line.set("rejected", code == REFUSED);
@@ -101,7 +102,8 @@ fn read_answer<'a>(cursor: &mut ByteCursor<'a>, message: &'a [u8]) -> Option<Opt
     })
 }
 
-/// Reads a name in lower case, following compression pointers into `message`.
+/// Reads a name in lower case, following compression pointers into `message`. Each label follows
+/// its length, and a zero ends the name: `\x03www\x07example\x00`.
 fn read_name<'a>(cursor: &mut ByteCursor<'a>, message: &'a [u8]) -> Option<String> {
     let mut name = Vec::new();
     // After a pointer, reading continues here, and `cursor` stays behind that pointer.
@@ -111,6 +113,7 @@ fn read_name<'a>(cursor: &mut ByteCursor<'a>, message: &'a [u8]) -> Option<Strin
         let current = jumped.as_mut().unwrap_or(&mut *cursor);
         match current.number(1)? {
             0 => {
+                // Remove the dot after the last label.
                 name.pop();
                 return Some(name.to_ascii_lowercase().escape_ascii().to_string());
             }
@@ -118,6 +121,7 @@ fn read_name<'a>(cursor: &mut ByteCursor<'a>, message: &'a [u8]) -> Option<Strin
                 name.extend_from_slice(current.take(length)?);
                 name.push(b'.');
             }
+            // Two high bits mark a pointer, whose other 14 bits are an offset into the message.
             high @ 0xc0.. => {
                 let offset = ((high & 0x3f) << 8) | current.number(1)?;
                 jumped = Some(ByteCursor(message.get(offset..)?));

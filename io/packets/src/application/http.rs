@@ -16,6 +16,7 @@ pub(super) fn is_request(data: &[u8]) -> bool {
 
 /// Returns whether `data` starts a response other than `100 Continue`.
 pub(super) fn is_final_response(data: &[u8]) -> bool {
+    // In `HTTP/1.1 200 OK`, the status code is at 9..12.
     data.starts_with(b"HTTP/1.") && data.get(9..12) != Some(b"100")
 }
 

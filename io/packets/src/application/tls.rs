@@ -13,6 +13,8 @@ const SUPPORTED_VERSIONS: usize = 43;
 /// Zeek's names of the versions from 3.0 on the wire.
 const VERSIONS: [&str; 5] = ["SSLv3", "TLSv10", "TLSv11", "TLSv12", "TLSv13"];
 
+/// Matches a record header (type, major and minor version, two bytes of length) and the message
+/// type after it.
 fn is_hello(data: &[u8], kind: u8) -> bool {
     matches!(data, [HANDSHAKE_RECORD, 3, _, _, _, found, ..] if *found == kind)
 }
@@ -34,6 +36,8 @@ fn server_name(request: &[u8]) -> Option<String> {
     Some(names.take(length)?.to_ascii_lowercase().escape_ascii().to_string())
 }
 
+/// Returns the version that the server chose. TLS 1.3 leaves 1.2 in the hello's own version field
+/// (`legacy`), and names the real version in an extension.
 fn version(response: &[u8]) -> Option<&'static str> {
     let (legacy, extensions) = read_hello(response, SERVER_HELLO)?;
     let selected =
