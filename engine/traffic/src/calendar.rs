@@ -118,7 +118,8 @@ pub(super) fn activity_level(time: Timestamp) -> f64 {
     0.08 + 0.92 * bump * week
 }
 
-/// One user's working hours.
+/// One user's working hours. `start`, `end` and `lunch` are the usual times, in hours after
+/// midnight.
 #[derive(Clone, Debug)]
 pub(super) struct WorkSchedule {
     seed: u64,
@@ -175,8 +176,10 @@ impl WorkSchedule {
         for date in today..today + 14 {
             let Some((from, to)) = self.hours(date) else { continue };
             let lunch_end = self.lunch + self.lunch_hours;
+            // Work starts in the morning, and again after lunch unless the day is over by then.
             for hour in [from, if lunch_end < to { lunch_end } else { from }] {
                 if at(date, hour) > time {
+                    // The extra millisecond keeps rounding from placing the result too early.
                     return at(date, hour).plus_secs(1e-3);
                 }
             }

@@ -94,6 +94,7 @@ pub(super) struct Client {
     pub campaign: Option<CampaignId>,
     /// Speed relative to a real user. Cache entries expire faster by the same factor.
     pub speedup: f64,
+    /// The last ephemeral port on Windows, which assigns them in sequence. Linux picks at random.
     port: u16,
     /// Expiry times of cached addresses and of open connections, by site.
     names: BTreeMap<usize, Timestamp>,
@@ -245,6 +246,7 @@ impl Client {
         echoes: u64,
         answers: u64,
     ) {
+        // Zeek logs the ICMP types of an echo request (8) and its reply (0) as ports.
         let id = self.connect_from(8, (to, 0), Protocol::Icmp);
         let rtt = self.rtt(to);
         self.emit_conn(net, at, conn::icmp(id, echoes, answers, rtt));
@@ -287,6 +289,7 @@ impl Client {
     ) {
         let Lookup { query, qtype, answer } = lookup;
         let id = self.connect((server, 53), Protocol::Udp);
+        // The header and the question's framing take 18 bytes, and an EDNS record on Linux 11.
         let query_bytes = 18 + query.len() as u64 + 11 * u64::from(self.linux);
         let answer_bytes: usize =
             answer.records.iter().map(|record| 14 + record.len().max(4)).sum();
@@ -386,6 +389,7 @@ impl Client {
         tls: TlsParams,
     ) -> Timestamp {
         let rng = &mut self.rng;
+        // Add the handshake. The server's part is small on resumption, which sends no certificates.
         let hello = between(rng, 500, 680);
         let flight = if tls.resumed { between(rng, 220, 340) } else { between(rng, 2_900, 5_200) };
 
@@ -415,6 +419,7 @@ impl Client {
         let client = mix64(tls.software ^ u64::from(self.linux) << 40);
         let wide = |hash: u64| (u128::from(mix64(hash)) << 64) | u128::from(mix64(hash ^ 0x5a5a));
 
+        // TLS 1.3 hides the negotiated protocol and the certificates from the sensor.
         Ssl {
             id,
             version,

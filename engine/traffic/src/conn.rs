@@ -6,6 +6,10 @@
 //! - A direction has payload if and only if the history contains its letter (`D` or `d`).
 //! - Wire bytes are at least payload plus headers, and fit into the packet count.
 //! - The history matches the state.
+//!
+//! The states are `S0` unanswered, `REJ` refused, `S1` left open, `SF` closed by both sides, `S2`
+//! or `S3` closed by only the originator or responder, and `RSTO` or `RSTR` reset by one of them.
+//! `RSTOS0` and `SH` are an unanswered SYN followed by a RST or FIN.
 
 use super::distributions::{between, lognormal};
 use super::record::{Conn, ConnId};
@@ -104,6 +108,7 @@ pub(super) fn tcp(
         1 + down + acks + lost_down + flags(fin_down, state == ConnState::RSTR) + u64::from(fin_up);
 
     let header = if shape.timestamps { 52 } else { 40 };
+    // The bytes of the options that only a SYN carries.
     let syn = if shape.timestamps { 8 } else { 12 };
     let wire = |bytes: u64, packets: u64, lost: u64| {
         // A retransmission repeats one segment, or the whole payload if that is smaller.
@@ -137,7 +142,8 @@ fn losses(rng: &mut Rng, packets: u64) -> u64 {
     between(rng, 1, 1 + packets / 200)
 }
 
-/// Builds Zeek's history string, in which the originator's letters are upper case.
+/// Builds Zeek's history string, in which the originator's letters are upper case. They stand for
+/// SYN (`S`), SYN-ACK (`H`), ACK (`A`), data (`D`), retransmission (`T`), FIN (`F`) and RST (`R`).
 fn history(
     rng: &mut Rng,
     shape: &FlowShape,
@@ -259,6 +265,7 @@ pub(super) fn udp(
     answered: Datagrams,
     duration: f64,
 ) -> Conn {
+    // The IP header and the eight bytes of the UDP header.
     let header = if id.orig.is_ipv6() { 48 } else { 28 };
     let orig = sent.packets_needed();
     let resp = answered.packets_needed();

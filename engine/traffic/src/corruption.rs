@@ -181,6 +181,7 @@ fn random_position(rng: &mut Rng, line: &[u8], separator: u8) -> Option<usize> {
 
 /// Replaces a random numeric field with `word`. If there is none, prepends `word`.
 fn replace_number(rng: &mut Rng, line: &[u8], word: &[u8]) -> Vec<u8> {
+    // Find the runs of digits and dots that fill a whole field. The line's ends count as tabs.
     let outside = |byte: u8| !(byte.is_ascii_digit() || byte == b'.');
     let mut numbers: Vec<(usize, usize)> = Vec::new();
     let mut start = 0usize;

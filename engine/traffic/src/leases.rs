@@ -40,6 +40,7 @@ impl Leases {
 
     /// Returns the address at `time` of the machine that started with `original`.
     pub(crate) fn address(&self, original: IpAddr, time: Timestamp) -> IpAddr {
+        // The number of nightly changes so far. Each moves a machine to the pool's next address.
         let changes = (time.since(self.first_change) / 86_400.0 + 1.0).max(0.0) as usize;
         let index = self.pool.binary_search(&original);
         let leased = index.map_or(original, |index| self.pool[(index + changes) % self.pool.len()]);

@@ -67,6 +67,7 @@ const SLACK: f64 = 2.0;
 pub struct Traffic {
     net: Network,
     behaviours: Vec<Box<dyn Behaviour>>,
+    /// The next wake time of each behaviour with its index, earliest first.
     agenda: BinaryHeap<Reverse<(Timestamp, u32)>>,
     labels: Vec<Label>,
     /// The actors of each campaign, by their original addresses.
@@ -125,6 +126,7 @@ impl Traffic {
             other => other.clone(),
         });
 
+        // The first record replaces the planned addresses, whose leases may have changed by then.
         if label.records == 0 {
             label.actors = current.collect();
         } else {

@@ -113,6 +113,7 @@ impl Login {
             .collect();
         let tried: f64 = waits.iter().sum();
 
+        // Add the key exchange and the authentication to the session's own traffic.
         let mut shape = FlowShape { server_first: true, ..self.shape };
         shape.turns += 6 + u64::from(self.failures);
         shape.up += 1_900 + 140 * u64::from(self.failures);
@@ -125,6 +126,7 @@ impl Login {
         };
         let (id, end) = client.tcp(net, at, (server.addr, 22), Some("ssh"), state, shape);
 
+        // The host key is an arbitrary but stable function of the server's address.
         let ssh = Ssh {
             id,
             success: Some(self.succeeds),
@@ -163,6 +165,7 @@ impl Login {
             log(now, AuthEvent::InvalidUser { from });
         }
         for (i, wait) in waits.iter().enumerate() {
+            // PAM logs only a connection's first failure, and sshd logs each one after PAM's delay.
             now = now.plus_secs(wait - PAM_DELAY);
             if i == 0 {
                 log(now, AuthEvent::PamFailure { from: client.addr, invalid });
@@ -179,6 +182,7 @@ impl Login {
         }
 
         if self.sssd && self.key.is_none() {
+            // `pam_unix` rejects a directory account before sssd accepts it.
             if waits.is_empty() {
                 log(now, AuthEvent::PamFailure { from: client.addr, invalid });
             }

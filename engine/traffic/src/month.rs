@@ -37,10 +37,12 @@ pub fn day_start(day: u32) -> Timestamp {
 
 /// Returns all connections in time order. Attack records are labelled with their campaign.
 pub fn connections(seed: u64) -> Result<impl Iterator<Item = TrafficRecord>, Error> {
+    // An attack starts at 10:00, which is 14 hours before its day ends.
     let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
     let attacks = ATTACKS.iter().map(attack).collect::<Result<_, _>>()?;
 
     let mut first = office(seed, 1, attacks)?.peekable();
+    // The inverted seed gives the second office different traffic.
     let mut second =
         office(!seed, SECOND_OFFICE_DAY, Vec::new())?.filter_map(to_second_office).peekable();
     let both = std::iter::from_fn(move || {
@@ -85,6 +87,7 @@ fn to_second_office(mut record: TrafficRecord) -> Option<TrafficRecord> {
     let RecordBody::Conn(conn) = &mut record.body else { return None };
     let [network, host] = workstation_octets(conn.id.orig)?;
     conn.id.orig = [10, 30, network, host].into();
+    // The slow link stretches every connection.
     conn.duration = conn.duration.map(|seconds| seconds * 1.5 + 0.18);
     Some(record)
 }
@@ -101,6 +104,7 @@ fn with_application(mut record: TrafficRecord, rng: &mut Rng) -> TrafficRecord {
         conn.id.resp = [10, 20, 0, 120].into();
         conn.id.resp_port = 873;
         conn.service = Some("rsync");
+        // Swapping the directions turns a download into an upload.
         std::mem::swap(&mut conn.orig_bytes, &mut conn.resp_bytes);
         std::mem::swap(&mut conn.orig_ip_bytes, &mut conn.resp_ip_bytes);
         std::mem::swap(&mut conn.orig_packets, &mut conn.resp_packets);

@@ -43,7 +43,8 @@ pub(super) fn user(i: usize) -> Text {
     }
 }
 
-/// Generates a registered domain of rank `i`.
+/// Generates a registered domain for popularity rank `i`. All but the top eight get a number
+/// derived from the rank, as in `bluenews12.example`, which makes duplicates rare.
 pub(super) fn domain(rng: &mut Rng, i: usize) -> String {
     let first = one_of(rng, &FIRST);
     let second = one_of(rng, &SECOND);

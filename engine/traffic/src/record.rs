@@ -313,5 +313,6 @@ pub struct WindowsEvent {
 pub struct AuditEvent {
     /// The logging machine.
     pub host: Text,
+    /// The type of each record, such as `SYSCALL`, and its fields as text.
     pub lines: Vec<(&'static str, String)>,
 }

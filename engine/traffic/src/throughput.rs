@@ -24,6 +24,7 @@ pub fn throughput(seed: u64, events: u64, entities: u32, hot: u32) -> Throughput
     let entities = entities.clamp(1, 1 << 24);
     let hot = hot.min(entities);
     let cold = entities - hot;
+    // The share of events that lets every cold entity appear once.
     let needed = if events == 0 { 0.0 } else { f64::from(cold) / events as f64 };
     let cold_share = match (cold, hot) {
         (0, _) => 0.0,
@@ -56,10 +57,12 @@ pub struct Throughput {
     /// Accumulated fraction of a cold event.
     cold_credit: f64,
     cold_next: u32,
+    /// A seeded offset that is added to every address.
     mask: u32,
 }
 
 impl Throughput {
+    /// Picks the next event's source. Hot entities are numbered from 0, and the cold ones follow.
     fn entity(&mut self) -> u32 {
         self.cold_credit += self.cold_share;
         if self.cold > 0 && self.cold_credit >= 1.0 {
@@ -93,6 +96,7 @@ impl Iterator for Throughput {
         let peer =
             if rng.chance(0.7) { rng.below(64) as u64 } else { u64::from(entity % 65_536) << 3 };
         let peer = mix64(peer);
+        // Peers are in the benchmarking block 198.18.0.0/15.
         let resp =
             IpAddr::from([198, 18 | (peer as u8 & 1), (peer >> 8) as u8, (peer >> 16) as u8]);
 

@@ -28,13 +28,17 @@ pub(super) fn plan(plan: &mut AttackContext<'_>, period: f64, jitter: f64) -> Bo
 
 struct Beacon {
     client: Client,
+    /// Seconds between beacons.
     period: f64,
+    /// The largest deviation from the period, as a fraction of it.
     jitter: f64,
     controller: IpAddr,
     name: Text,
+    /// The time at which the controller's name must be resolved again.
     cached_until: Timestamp,
     /// Exchanges remaining in the current task.
     tasks: u32,
+    /// Determines the implant's TLS fingerprint (JA3).
     software: u64,
 }
 

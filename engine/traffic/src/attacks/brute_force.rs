@@ -53,9 +53,13 @@ pub(super) fn plan(
 struct BruteForce {
     clients: Vec<Client>,
     target: Machine,
+    /// Median seconds between connections, of all clients together.
     gap: f64,
     attempts: u32,
+    /// The number of failed attempts after which `valid_account` logs in.
     guesses: u32,
+    /// The name and UID that are eventually guessed. With `None`, guessing lasts until the campaign
+    /// ends.
     valid_account: Option<(Text, u32)>,
     tool: &'static str,
 }
@@ -66,6 +70,7 @@ impl BruteForce {
         let rng = &mut self.clients[index].rng;
         let root = rng.chance(0.5);
         let user = Text::from(if root { "root" } else { one_of(rng, &ACCOUNTS) });
+        // Only `root` exists on the target. A failed login needs no UID and has no session traffic.
         Login {
             invalid: !root,
             failures: between(rng, 1, 3) as u32,

@@ -42,6 +42,7 @@ impl Tunnel {
         for i in 0..labels {
             let length =
                 if in_burst { between(rng, 48, 62) } else { between(rng, 18, 30) } as usize;
+            // The first label already holds the four digits of the counter.
             name.push_str(&names::base32(rng, if i == 0 { length - 4 } else { length }));
             name.push('.');
         }
@@ -52,6 +53,7 @@ impl Tunnel {
     fn answer(&mut self, qtype: QType, in_burst: bool) -> Text {
         let rng = &mut self.client.rng;
         let length = if in_burst { between(rng, 60, 180) } else { between(rng, 12, 24) } as usize;
+        // A CNAME's data must fit into one label, which has at most 63 characters.
         let data = names::base32(rng, length.min(60));
         match qtype {
             QType::Cname => format!("{data}.{}", self.domain).into(),

@@ -31,8 +31,11 @@ pub(super) fn plan(plan: &mut AttackContext<'_>, slow: bool) -> Box<dyn Behaviou
 /// A series of uploads. The insider campaign also ends with one.
 pub(super) struct Upload {
     pub client: Client,
+    /// Uploads remaining.
     pub chunks: u32,
+    /// Median size of an upload.
     pub bytes: f64,
+    /// Median seconds between uploads.
     pub gap: f64,
     pub to: IpAddr,
     pub name: Text,
@@ -52,6 +55,7 @@ impl Behaviour for Upload {
 
         let up = lognormal(&mut client.rng, self.bytes, 0.5) as u64;
         let mut tls = TlsParams::new(&self.name, up, between(&mut client.rng, 900, 6_000));
+        // An arbitrary ID, which gives the tool a TLS fingerprint (JA3) of its own.
         tls.software = 9;
         tls.shape.turns = between(&mut client.rng, 2, 9);
         let done = client.tls(net, start, (self.to, 443), tls);

@@ -67,6 +67,7 @@ pub(super) fn plan(plan: &mut AttackContext<'_>) -> Box<dyn Behaviour> {
     let upload =
         Upload { client: uploader, chunks: 4, bytes, gap: 30.0, to, name, resolved: false };
 
+    // Allow 220 seconds of the campaign per copy.
     let max_copies = plan.end.since(plan.start) / 220.0;
     Box::new(Insider {
         client,
@@ -84,6 +85,7 @@ struct Insider {
     servers: Vec<Machine>,
     /// Number of copies remaining.
     copies: u32,
+    /// Median size of a copy.
     bytes: f64,
     user: Text,
     uid: u32,

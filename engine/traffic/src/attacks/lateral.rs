@@ -42,6 +42,7 @@ pub(super) fn plan(plan: &mut AttackContext<'_>) -> Box<dyn Behaviour> {
 
 struct LateralMovement {
     client: Client,
+    /// The seconds available per target.
     gap: f64,
     /// Machines not yet reached.
     targets: Vec<Machine>,
@@ -88,7 +89,7 @@ impl Behaviour for LateralMovement {
         let target = self.targets.pop()?;
         let open = target.open_ports();
 
-        // Probe the usual remote access ports first.
+        // Probe the usual remote access ports first: SMB, RDP, WinRM and SSH.
         for port in [445u16, 3_389, 5_985, 22] {
             if !open.contains(&port) && self.client.rng.chance(0.35) {
                 let before = now.plus_secs(0.2 * self.client.rng.unit());

@@ -82,6 +82,7 @@ impl<'a> AttackContext<'a> {
     /// Generates a domain that the attacker registered for this campaign.
     fn attacker_domain(&mut self) -> String {
         loop {
+            // From rank 8 on, a generated name contains a number, unlike those of the top sites.
             let rank = 8 + self.rng.below(1_000);
             let domain = super::names::domain(&mut self.rng, rank);
             if !self.world.sites.iter().any(|site| site.name.ends_with(domain.as_str())) {

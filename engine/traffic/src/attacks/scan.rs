@@ -50,6 +50,7 @@ fn vertical(plan: &mut AttackContext<'_>) -> Vec<(IpAddr, u16)> {
 /// Returns probes for one port on every address of two subnets, in address order.
 fn horizontal(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
     let port = one_of(&mut plan.rng, &SWEEP_PORTS);
+    // Subnet 0 holds the servers, and the workstations start at subnet 32.
     let subnet = |subnet| (1..=254u8).map(move |host| IpAddr::from([10, 20, subnet, host]));
     subnet(0).chain(subnet(32)).filter(|addr| *addr != own).map(|addr| (addr, port)).collect()
 }
@@ -66,6 +67,7 @@ fn slow(plan: &mut AttackContext<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
 
 struct Scan {
     client: Client,
+    /// Mean seconds between probes.
     gap: f64,
     probes: std::vec::IntoIter<(IpAddr, u16)>,
     /// Whether a firewall drops probes to closed ports.
@@ -78,6 +80,7 @@ impl Behaviour for Scan {
         let (addr, port) = to;
         let is_open = net.world.by_addr(addr).map(|machine| machine.open_ports().contains(&port));
 
+        // A closed port refuses (`REJ`). A filtered port or an unused address is silent (`S0`).
         let client = &mut self.client;
         match is_open {
             Some(true) => client.half_open(net, now, to),

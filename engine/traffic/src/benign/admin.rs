@@ -51,6 +51,7 @@ impl Behaviour for Developer {
         }
 
         if self.client.rng.chance(0.7) {
+            // A push to the Git server or, more often, a fetch from it.
             let server = net.world.first_with_role(Role::Build).clone();
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 3_000.0, 0.95, 3e8) as u64;

@@ -26,6 +26,7 @@ pub(super) struct Browser {
     /// The user's machine, if `client` is the proxy.
     behind: Option<Client>,
     person: usize,
+    /// The user's activity relative to normal. Pauses are divided by it.
     scale: f64,
     /// Pages remaining in the current session.
     pages: usize,
@@ -49,6 +50,7 @@ impl Browser {
         if self.client.rng.chance(0.6) {
             return rank;
         }
+        // The last quarter of the sites are only embedded in pages, and never visited directly.
         (rank + net.world.people[self.person].taste) % (net.world.sites.len() * 3 / 4)
     }
 

@@ -74,6 +74,7 @@ impl Behaviour for Installation {
 }
 
 impl Planner<'_> {
+    /// Plans each working day's rollout and new workstations. `scale` is their users' activity.
     pub(super) fn changes(&mut self, scale: f64) {
         let scenario = self.scenario;
         let settled = scenario.start.plus_secs(86_400.0);
@@ -98,6 +99,7 @@ impl Planner<'_> {
     /// Installs a new program on all workstations or, just as often, on a quarter of them.
     fn roll_out(&mut self, start: Timestamp, rng: &mut Rng) {
         let world = self.world;
+        // The name is generated from a popularity rank, here one beyond the existing sites.
         let number = world.sites.len() + day(start) as usize % 1_000;
         let software = Arc::new(Software {
             name: format!("agent.{}", names::domain(rng, number)).into(),

@@ -47,6 +47,7 @@ impl Behaviour for PingSweep {
         let to = machine.addr;
         let on = machine.role != Role::Desk || is_on(to, now);
         if to != self.client.addr {
+            // One echo request, which only a running machine answers.
             self.client.ping(net, now, to, 1, u64::from(on));
         }
         Some(now.plus_secs(interval * self.client.rng.range(0.98, 1.02)))
@@ -71,6 +72,7 @@ impl Behaviour for Agent {
         let (start, addr, name) = self.client.resolve_site(net, now, VENDOR_SITE);
         let rng = &mut self.client.rng;
         let mut tls = TlsParams::new(&name, between(rng, 610, 640), between(rng, 200, 220));
+        // An arbitrary ID, which gives the agent a TLS fingerprint (JA3) of its own.
         tls.software = 5;
         self.client.tls(net, start, (addr, 443), tls);
 
@@ -149,6 +151,7 @@ impl DailyJob {
     fn update(&mut self, net: &mut Network, now: Timestamp, machine: &Machine) {
         let client = &mut self.client;
         let shape = FlowShape { turns: 20, idle: 8.0, ..FlowShape::new(26_000, 9_000) };
+        // The server triggers the update over SSH, with a fixed UID and key, or over WinRM.
         if machine.linux {
             let login = Login::with_key(&Text::const_new("deploy"), 35, 0x5eed_0000_cafe, shape);
             login.run(net, client, now, machine);
@@ -173,6 +176,7 @@ impl DailyJob {
 
     /// Uploads a backup to the same external site every night.
     fn upload_offsite(&mut self, net: &mut Network, now: Timestamp) {
+        /// Index of the storage provider's site.
         const STORE: usize = 21;
         let (start, to, name) = self.client.resolve_site(net, now, STORE);
         let bytes = lognormal(&mut self.client.rng, 4e9, 0.3) as u64;

@@ -36,6 +36,7 @@ impl Behaviour for TimeSync {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let server = net.world.resolver();
         let client = &mut self.client;
+        // The resolver is also the time server, and gets its own time from an external site.
         let to = if server == client.addr { net.world.sites[0].addrs[0] } else { server };
         let exchange = UdpExchange {
             // The reference implementation uses source port 123.
@@ -56,6 +57,7 @@ impl Behaviour for TimeSync {
 pub(super) struct Chatter {
     client: Client,
     role: Role,
+    /// Mean seconds between actions.
     gap: f64,
     /// Index of the vendor site for this machine's telemetry and updates.
     vendor: usize,
@@ -148,6 +150,7 @@ impl Chatter {
 
         let mut tls = TlsParams::new(&name, up, down);
         tls.tls13 = false;
+        // Each arbitrary `software` ID yields a different TLS fingerprint (JA3).
         tls.software = 3;
         tls.resumed = rng.chance(0.5);
         self.client.tls(net, start, (addr, 443), tls);
@@ -203,6 +206,7 @@ impl Chatter {
 impl Behaviour for Chatter {
     fn wake(&mut self, now: Timestamp, net: &mut Network) -> Option<Timestamp> {
         let desk = self.role == Role::Desk;
+        // The ranges are percentages. If a guard fails, a later arm takes that share.
         match self.client.rng.below(100) {
             0..46 => self.announce(net, now),
             46..53 if self.role != Role::Directory => self.lease(net, now),

@@ -74,6 +74,7 @@ impl Planner<'_> {
         self.planned.push((first, Box::new(behaviour)));
     }
 
+    /// Returns an independent random stream for purpose `name` of the `i`-th user, machine or day.
     fn rng(&self, i: usize, name: &str) -> Rng {
         Rng::fork(self.scenario.seed ^ ((i as u64) << 20), name)
     }
@@ -180,6 +181,7 @@ impl Planner<'_> {
         };
         let database = (world.first_with_role(Role::Database).addr, 5_432);
         check(client_on(Role::App, "balancer"), database, 20.0);
+        // The monitoring server checks a SaaS service, and three outside monitors the website.
         check(client_on(Role::Monitor, "rented"), (world.sites[40].addrs[0], 443), 60.0);
         let website = (world.first_with_role(Role::Web).addr, 80);
         for watcher in 0..3 {

@@ -19,6 +19,7 @@ const GAP: f64 = 75.0;
 pub(super) struct Office {
     pub client: Client,
     pub person: usize,
+    /// The user's activity relative to normal. Pauses are divided by it.
     pub scale: f64,
 }
 
@@ -85,6 +86,7 @@ impl Office {
         };
 
         let mut tls = TlsParams::new(&name, up, down);
+        // An arbitrary ID, which gives the mail client a TLS fingerprint (JA3) of its own.
         tls.software = 2;
         tls.resumed = client.rng.chance(0.7);
         tls.shape.turns = between(&mut client.rng, 4, 12);

@@ -103,10 +103,12 @@ impl Behaviour for Backup {
             return None;
         }
 
+        // The first wake-up is at the scenario's start, and usually only schedules the next one.
         if (hour_of_day(now) - self.slot).abs() < 0.02 {
             let rng = &mut self.client.rng;
             let bytes = pareto(rng, 4e8, 1.1, 6e10) as u64;
             let shape = FlowShape { turns: 40, ..FlowShape::new(bytes, bytes / 900) };
+            // Each machine has its own stable SSH key. 34 is the UID of `backup`.
             let key = u128::from(domain::Host::Ip(self.machine.addr).hash64()) << 33;
             let login = Login::with_key(&Text::const_new("backup"), 34, key, shape);
             login.run(net, &mut self.client, now, &backup);
@@ -215,6 +217,7 @@ impl Behaviour for MailRelay {
 /// The organization's own vulnerability scanner, an optional source of benign scans.
 pub(super) struct VulnerabilityScanner {
     pub client: Client,
+    /// Counts through all ports of the first machine, then those of the second, and so on.
     pub probe: usize,
 }
 
@@ -255,6 +258,7 @@ impl Behaviour for VulnerabilityScanner {
             self.client.attempt(net, now, (machine.addr, port), ConnState::REJ);
         }
 
+        // After a full round, rest until 04:00 the next day.
         if self.probe.is_multiple_of(machines * PORTS.len()) {
             return Some(at(day(now) + 1, 4.0));
         }

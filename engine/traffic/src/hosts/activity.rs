@@ -8,7 +8,8 @@ use crate::world::{external_address, is_local};
 use domain::entropy::Rng;
 use std::net::IpAddr;
 
-/// Emits the records of the step `verb`.
+/// Emits the records of the step `verb`. `text` is the rest of its line, and the numbers are
+/// Sysmon's event IDs.
 pub(super) fn run_step(
     runner: &mut StoryRunner<'_>,
     parent: &Process,
@@ -137,8 +138,8 @@ fn process_access(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     runner.sysmon(10, data);
 }
 
-/// Emits a PowerShell script block. In `text`, a pilcrow separates lines, and an optional `path ::
-/// ` prefix gives the script's path.
+/// Emits a PowerShell script block. In `text`, `¶` separates lines, and an optional prefix
+/// `path ::` gives the script's path.
 fn script(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let (path, block) = text.split_once(" :: ").unwrap_or(("", text));
     let id = runner.expand("{{guid}}");
@@ -192,6 +193,7 @@ fn service(runner: &mut StoryRunner<'_>, account: &Account, text: &str) {
     ];
     runner.log("system", 7045, data);
 
+    // Servers also audit the installation. Start type 2 is automatic, and 3 is on demand.
     if runner.host.is_server() {
         let mut data = runner.subject(account);
         let number = if start.starts_with("auto") { "2" } else { "3" };
@@ -251,6 +253,7 @@ pub(super) fn raw_event(
     for pair in words.next().unwrap_or_default().split("; ") {
         if let Some((name, value)) = pair.split_once('=') {
             let value = runner.expand(value);
+            // A story may override the `Subject*` fields filled in above. Others are appended.
             match data.iter_mut().find(|(known, _)| *known == name && name.starts_with("Subject")) {
                 Some((_, default)) => *default = value,
                 None => data.push((name, value)),

@@ -10,7 +10,8 @@ use std::fmt::Write as _;
 /// The unset login UID or session ID of a daemon.
 const UNSET: u32 = u32::MAX;
 
-/// Returns the command line and account of a long-running process.
+/// Returns the command line and account of a long-running process. `first` is the parent of a
+/// story's top-level lines, and an unknown name is itself a command line.
 pub(super) fn resident_process(name: &str) -> (&str, &str) {
     match name {
         "cron" => ("/usr/sbin/cron -f -P", "root"),
@@ -88,8 +89,10 @@ pub(super) fn image(command: &str) -> String {
         return "/memfd:runc_cloned:/proc/self/exe (deleted)".to_owned();
     }
 
+    // Remove the decoration of process titles, as in `-bash` and `nginx: worker process`.
     let first = command.split(' ').next().unwrap_or(command).trim_start_matches('-');
     let first = first.trim_end_matches(':');
+    // As on Debian, `/bin` is a link to `/usr/bin`, and `sh` one to `dash`.
     let first = first.strip_prefix("/bin/").unwrap_or(first);
     if first.starts_with('/') {
         return first.to_owned();
@@ -169,7 +172,7 @@ impl Account {
     }
 }
 
-/// Returns a process's `comm`.
+/// Returns a process's `comm`: the program's file name, which the kernel cuts to 15 characters.
 fn comm(process: &Process) -> String {
     let first = process.command.split(' ').next().unwrap_or_default().trim_end_matches(':');
     first.rsplit('/').next().unwrap_or(first).chars().take(15).collect()
@@ -203,6 +206,7 @@ fn write(runner: &mut StoryRunner<'_>, mut lines: Vec<(&'static str, String)>) {
             }
             _ => enriched(runner, text),
         };
+        // The ASCII group separator divides the raw fields from the resolved ones.
         text.push('\u{1d}');
         text.push_str(&resolved);
     }
@@ -233,6 +237,8 @@ fn syscall(runner: &mut StoryRunner<'_>, process: &Process, call: Syscall, key: 
     )
 }
 
+/// Formats the `PATH` record at position `item` of an event. `mode` is the octal type and
+/// permissions. It starts with `0100` for a file, `0120` for a link and `040` for a directory.
 fn path(item: u32, name: &str, kind: &str, mode: &str) -> (&'static str, String) {
     let inode = 130_000 + hash(name) % 3_000_000;
     let text = format!(
@@ -399,6 +405,7 @@ fn connection(runner: &mut StoryRunner<'_>, process: &Process, text: &str) {
     let octets: String = to.octets().iter().map(|octet| format!("{octet:02X}")).collect();
     let title = encode(&arguments(&process.command).join("\0"));
 
+    // `saddr` is a `sockaddr_in` in hex: the family, the port, the address and padding.
     let lines = vec![
         ("SYSCALL", call),
         ("SOCKADDR", format!("saddr=0200{port:04X}{octets}0000000000000000")),

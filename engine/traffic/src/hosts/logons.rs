@@ -26,6 +26,8 @@ pub(super) fn run_step(
     verb: &str,
     text: &str,
 ) {
+    // `text` is a logon type and a package for `logon` (`3 NTLM`), a logon type and a status for
+    // `refused`, a service and a cipher for `ticket`, and a status for `check`.
     let (kind, detail) = text.split_once(' ').unwrap_or((text, ""));
     let acting = account.clone().unwrap_or_else(|| parent.account.clone());
     match verb {
@@ -71,6 +73,7 @@ struct LogonDetails {
     program: &'static str,
 }
 
+/// Returns the components for a logon type. Windows itself pads the process names with spaces.
 fn logon_details(kind: &str, package: &str) -> LogonDetails {
     let negotiated = |process, program| LogonDetails { package: "Negotiate", process, program };
     match (kind, package) {
@@ -109,6 +112,7 @@ fn logon(runner: &mut StoryRunner<'_>, account: &Account, kind: &str, package: &
     data.extend(target(runner, account));
 
     let elevated = account.level >= IntegrityLevel::High;
+    // In Windows' message codes, `%%1833` is "Impersonation", `%%1842` "Yes" and `%%1843` "No".
     data.extend([
         ("LogonType", kind.to_owned()),
         ("LogonProcessName", process.to_owned()),

@@ -80,6 +80,8 @@ pub(super) fn benign(scenario: &Scenario, world: &World) -> Vec<Planned> {
 
     let mut planned: Vec<Planned> = Vec::new();
     for story in story::all() {
+        // `common` is the fraction of organizations that have a story, and `share` the fraction of
+        // their machines.
         if story.schedule == StorySchedule::Campaign
             || stable_unit(seed, story.name, 0) >= story.common
         {
@@ -123,6 +125,7 @@ impl RecurringStory {
                 later(days, hour + self.rng.range(0.0, 0.5))
             }
             StorySchedule::Boot | StorySchedule::Logon => {
+                // A machine boots 90 seconds before its user starts work. The logon is just after.
                 let lead = if self.story.schedule == StorySchedule::Boot { -90.0 } else { 5.0 };
                 let starts = (0..15).filter_map(|days| self.boot_time(day(now) + days, world));
                 let mut starts = starts.map(|time| time.plus_secs(lead));
@@ -132,6 +135,7 @@ impl RecurringStory {
                 .filter_map(|days| self.wave(day(now) + days, share))
                 .find(|time| *time > now)
                 .unwrap_or_else(|| later(60, 8.0)),
+            // In effect never: only a campaign runs such a story.
             StorySchedule::Campaign => later(10_000, 0.0),
         }
     }
@@ -170,7 +174,7 @@ impl RecurringStory {
             return Some(at(day, arrival));
         }
 
-        // Servers occasionally reboot at night after updates.
+        // Servers occasionally reboot after updates, staggered between 03:00 and 03:36.
         let reboots = stable_unit(self.seed ^ day as u64, "restart", self.host as u64) < 0.03;
         reboots.then(|| at(day, 3.0 + self.host as f64 % 7.0 / 10.0))
     }

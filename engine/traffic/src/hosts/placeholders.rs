@@ -157,7 +157,8 @@ impl StoryRunner<'_> {
         })
     }
 
-    /// Returns an administrator's privileged account.
+    /// Returns an administrator's privileged account. It is the user's own if the user is an
+    /// administrator. Otherwise, the administrators take turns every two hours.
     fn administrator(&self) -> Account {
         let people = &self.net.world.people;
         if self.person.is_some_and(|index| people[index].admin) {
@@ -169,6 +170,7 @@ impl StoryRunner<'_> {
         self.person_account(index.copied(), true)
     }
 
+    /// Returns the account of the person at `index`, or else the built-in administrator (RID 500).
     fn person_account(&self, index: Option<usize>, privileged: bool) -> Account {
         let person = index.and_then(|index| self.net.world.people.get(index));
         let name = person.map_or("administrator", |person| person.name.as_str());
@@ -178,6 +180,7 @@ impl StoryRunner<'_> {
             _ => name.into(),
         };
 
+        // The offsets give a person's two accounts different RIDs.
         let number = person.map_or(500, |person| person.uid + if privileged { 4_000 } else { 100 });
         let level = if privileged { IntegrityLevel::High } else { IntegrityLevel::Medium };
         self.domain_account(&name, number, level)
@@ -195,6 +198,7 @@ impl StoryRunner<'_> {
         match self.net.world.people.iter().find(|person| person.name == name) {
             _ if !self.host.linux => account(1_200 + (hash(name) % 700) as u32),
             Some(person) => {
+                // On Linux, the logon ID is an audit session ID: small, and never 0.
                 let account = account(person.uid);
                 Account { logon: 1 + account.logon % 9_000, ..account }
             }
@@ -219,6 +223,7 @@ impl StoryRunner<'_> {
             Account { level, ..account }
         };
 
+        // The built-in accounts have the same RIDs and logon IDs on every Windows machine.
         match word {
             "system" => built_in("SYSTEM", 18, 0x3e7),
             "network" => built_in("NETWORK SERVICE", 20, 0x3e4),
@@ -231,12 +236,14 @@ impl StoryRunner<'_> {
             "own" => {
                 Account { level: IntegrityLevel::High, ..self.person_account(self.person, false) }
             }
+            // As with `sudo`, the session and the login UID remain those of the parent.
             "root" => {
                 let logon = parent.map_or(0, |account| account.logon);
                 let login = parent.map_or(0, |account| account.login);
                 let elevated = at_level(IntegrityLevel::System);
                 Account { name: "root".into(), number: 0, logon, login, ..elevated }
             }
+            // Whoever last logged on in this story, not Windows' Guest account.
             "guest" => {
                 self.last_logon.clone().unwrap_or_else(|| self.person_account(self.person, true))
             }

@@ -41,6 +41,7 @@ pub(super) fn image(command: &str) -> String {
         program.push_str(".exe");
     }
 
+    // `\??\` starts a path in the kernel's notation, as in `\??\C:\Windows\system32\conhost.exe`.
     if let Some(native) = program.strip_prefix(r"\??\") {
         return image(native);
     }

@@ -105,6 +105,7 @@ impl<'a> StoryRunner<'a> {
 
     fn run_line(&mut self, line: &StoryLine, parent: Option<&Process>) {
         let text = self.expand(line.text).trim_end().to_owned();
+        // `first` stands for the service manager: systemd or `services.exe`.
         let current = parent.cloned().unwrap_or_else(|| self.resident_process("first", None));
         let level = line.level.map(|word| self.expand(word));
         let run_as = level.map(|word| self.account(&word, Some(&current.account)));
@@ -127,6 +128,8 @@ impl<'a> StoryRunner<'a> {
         self.run(&line.children, Some(&process));
     }
 
+    /// Runs an action such as `@wait 5`. `current` is the acting process: `parent`, or the service
+    /// manager for a top-level line.
     fn run_step(
         &mut self,
         verb: &str,
@@ -149,7 +152,7 @@ impl<'a> StoryRunner<'a> {
             "from" => self.from = self.machine(text),
             "on" => self.run_remotely(text, &line.children),
             "visit" => {
-                // Pick a new machine each time.
+                // `text` names a placeholder such as `peer`. Forget its value to pick anew.
                 self.variables.remove(text);
                 let name = self.expand(&["{{", text, "}}"].concat());
                 self.run_remotely(&name, &line.children);
@@ -159,12 +162,14 @@ impl<'a> StoryRunner<'a> {
                 if self.host.linux {
                     linux::run_step(self, current, run_as, verb, text);
                 } else if verb == "log" {
+                    // This takes the unexpanded text, and expands each value after splitting it.
                     activity::raw_event(self, current, run_as, line.text);
                 } else {
                     activity::run_step(self, current, run_as, verb, text);
                 }
 
                 self.run(&line.children, parent);
+                // A logon with nested lines ends after them.
                 if verb == "logon" && !line.children.is_empty() {
                     self.at = self.at.plus_secs(lognormal(self.rng, 1.0, 1.0));
                     self.log_off(current, text);
@@ -209,6 +214,7 @@ impl<'a> StoryRunner<'a> {
         let account = run_as.unwrap_or_else(|| self.account(word, None));
 
         let key = mix64(self.key() ^ hash(command));
+        // Windows PIDs are multiples of four.
         let (first, step) = if linux { (400, 1) } else { (600, 4) };
         Process {
             pid: first + step * (key % 1_900) as u32,

@@ -92,6 +92,7 @@ pub(crate) fn all() -> &'static [Story] {
 /// Parses stories, and appends invalid lines to `errors`.
 pub(crate) fn parse(text: &'static str, errors: &mut Vec<String>) -> Vec<Story> {
     let mut stories: Vec<Story> = Vec::new();
+    // The lines of the current story, each with its depth. One level is two spaces.
     let mut pending: Vec<(usize, StoryLine)> = Vec::new();
     for line in text.lines() {
         let body = line.trim();
@@ -144,6 +145,7 @@ fn nest(
     all
 }
 
+/// Parses a header after its opening bracket: `document] person work=6 share=0.9`.
 fn parse_header(text: &'static str) -> Option<Story> {
     let (name, rest) = text.split_once(']')?;
     let mut story = Story {
@@ -181,6 +183,7 @@ fn parse_header(text: &'static str) -> Option<Story> {
     Some(story)
 }
 
+/// Parses any prefixes and then the step: `?0.2 *1-3 !system a.exe`.
 fn parse_line(mut text: &'static str) -> Option<StoryLine> {
     let mut times = (1, 1);
     let mut chance = 1.0;

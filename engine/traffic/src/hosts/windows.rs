@@ -31,7 +31,8 @@ const CHANNELS: [(&str, &str, &str); 9] = [
     ("eventlog", "Security", "Microsoft-Windows-Eventlog"),
 ];
 
-/// Returns the command line and account of a long-running process.
+/// Returns the command line and account of a long-running process. `first` is the parent of a
+/// story's top-level lines, and an unknown name is itself a command line.
 pub(super) fn resident_process(name: &str) -> (&str, &str) {
     match name {
         "explorer" => (r"C:\Windows\Explorer.EXE", "user"),
@@ -64,6 +65,7 @@ struct ProcessLogging {
     audit: bool,
 }
 
+/// Of six machines, four have Sysmon, one has auditing and one has both. Servers always audit.
 fn process_logging(runner: &StoryRunner<'_>) -> ProcessLogging {
     let kind = mix64(runner.seed ^ hash(&runner.host.name)) % 6;
     ProcessLogging { sysmon: kind < 5, audit: kind > 3 || runner.host.is_server() }
@@ -216,6 +218,7 @@ fn sysmon_creation_fields(
         IntegrityLevel::System | IntegrityLevel::High => r"C:\Windows\system32\".to_owned(),
         _ => format!(r"C:\Users\{}\", account.name),
     };
+    // Services run in session 0, and users in session 1.
     let session = if account.domain == DOMAIN { "1" } else { "0" };
     let logon_guid =
         format!("{{{:08x}-0000-0000-0000-{:012x}}}", runner.key() as u32, account.logon);

@@ -150,6 +150,7 @@ impl CampaignKind {
         }
     }
 
+    /// Lists the kind's own options for an error message, or the common ones if it has none.
     const fn options(self) -> &'static str {
         match self {
             Self::Scan(_) => "vertical, horizontal, slow",

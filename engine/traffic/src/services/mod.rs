@@ -106,6 +106,8 @@ impl ServiceTraffic {
         let seed = self.staff.seed;
         let subject = self.staff.subject(seat, day);
         for (index, story) in self.stories.iter().enumerate() {
+            // A story without a frequency is parsed as `Campaign`. Here, that is a routine that
+            // other stories call.
             if story.schedule == StorySchedule::Campaign || !subject.matches(&story.selectors) {
                 continue;
             }
@@ -114,6 +116,7 @@ impl ServiceTraffic {
                 continue;
             }
 
+            // The frequency of a `per-100` story is given per 100 accounts.
             let is_scaled = story.selectors.contains(&"per-100");
             let scale = if is_scaled { self.staff.size as f64 / 100.0 } else { 1.0 };
             let mut rng = Rng::fork(seed, &format!("{key} {day}"));
@@ -142,12 +145,14 @@ fn start_hours(
     };
 
     match (schedule, subject.work, subject.awake) {
+        // A working day has about 8.5 hours.
         (StorySchedule::Work(times), Some(work), _) => poisson(work, times / 8.5),
         (StorySchedule::Any(times), _, Some(awake)) => {
             poisson(awake, times / (awake.to - awake.from))
         }
         (StorySchedule::Day(times), ..) => {
-            // The activity level of a weekday adds up to 9.25 hours.
+            // Sample at the peak rate, then thin by the activity level. That level adds up to 9.25
+            // hours over a weekday, so `times` runs remain on average.
             let mut hours = poisson(Hours::WHOLE_DAY, times / 9.25);
             hours.retain(|hour| rng.chance(calendar::activity_level(at(day, *hour))));
             hours

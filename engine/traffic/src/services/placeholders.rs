@@ -66,6 +66,7 @@ impl Scope<'_> {
     }
 
     fn value(&mut self, name: &str) -> Option<String> {
+        // In a list of alternatives, a colon is ordinary text and does not start a default.
         if let Some((variable, default)) = name.split_once(':').filter(|_| !name.contains('|')) {
             return Some(
                 self.get(variable).filter(|value| !value.is_empty()).unwrap_or(default).into(),

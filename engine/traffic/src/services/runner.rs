@@ -35,6 +35,7 @@ const MAX_CANDIDATES: usize = 400;
 pub(super) struct Runner<'a> {
     stories: &'a [Story],
     scope: Scope<'a>,
+    /// The text of the record that the next `@write` ends.
     line: String,
     records: Vec<ServiceRecord>,
 }
@@ -125,6 +126,7 @@ impl<'a> Runner<'a> {
         self.scope.now = self.scope.now.plus_secs(self.scope.rng.range(low, high));
     }
 
+    /// Runs the routine `name`. The words of its header, parsed as `selectors`, are its parameters.
     fn call(&mut self, name: &str, arguments: &'static str) {
         let routine = self.stories.iter().find(|story| story.name == name);
         debug_assert!(routine.is_some(), "unknown routine {name}");
@@ -154,6 +156,7 @@ impl<'a> Runner<'a> {
 
     /// Runs one child of `line`, with their chances as weights.
     fn choose(&mut self, line: &StoryLine) {
+        // The first child's text tells this choice apart from others with the same keys.
         let unit = match (line.text.strip_prefix("per "), line.children.first()) {
             (Some(keys), Some(first)) => self.scope.stable_rng(first.text, keys).unit(),
             _ => self.scope.rng.unit(),

@@ -59,6 +59,7 @@ impl Staff {
 
     /// Returns the account name in `seat` on `day`.
     pub(super) fn name(&self, seat: usize, day: i64) -> String {
+        // Each seat starts at a random point of its tenure, so that departures are spread out.
         let offset = 1 + Rng::fork(self.seed, &format!("tenure {seat}")).below(TENURE as usize);
         let (week, _) = week_and_weekday(day);
         let weeks = week - self.first_week + offset as i64;
@@ -73,6 +74,7 @@ impl Staff {
         };
 
         let user = self.name(seat, day);
+        // Seats change hands on Mondays, so this differs from `user` from a leaver's last Friday.
         let successor = self.name(seat, day + 3);
         let (week, weekday) = week_and_weekday(day);
         let is_sales = matches!(seat % 10, 4 | 5);
@@ -98,6 +100,7 @@ impl Staff {
         let hours = WorkSchedule::random(&mut Rng::fork(self.seed, &user)).hours(day);
         variables.extend([("user", user), ("successor", successor), ("week", week.to_string())]);
 
+        // The hours to add to a traveller's local time to get UTC.
         let shift = match place {
             "west" => 5.0,
             "east" => -8.0,
@@ -116,6 +119,7 @@ impl Staff {
         let mut trip = Rng::fork(self.seed, &format!("trip {user} {week}"));
         if trip.chance(if is_sales { 0.15 } else { 0.03 }) {
             let first = trip.below(4) as i64;
+            // Three in eight trips go overseas from Monday to Friday. The others last three days.
             match (trip.below(8), weekday) {
                 (0..=2, 0 | 4) => return "flight",
                 (0 | 1, 1..=3) => return "west",
@@ -125,6 +129,7 @@ impl Staff {
             }
         }
 
+        // The range exceeds 0 to 1, so that some users never commute and some always do.
         let office_share = Rng::fork(self.seed, &format!("office {user}")).range(-0.1, 1.1);
         let commutes = Rng::fork(self.seed, &format!("office {user} {day}")).chance(office_share);
         if commutes && !calendar::is_weekend(day) { "office" } else { "home" }

@@ -66,6 +66,7 @@ impl Writer for CsvFlows {
         for addr in [conn.id.orig, conn.id.resp] {
             line.extend_from_slice(if is_local(addr) { b",T" } else { b",F" });
         }
+        // `missed_bytes` is always 0.
         put(line, &[b",0,", conn.history.as_bytes()]);
         for count in [conn.orig_packets, conn.orig_ip_bytes, conn.resp_packets, conn.resp_ip_bytes]
         {

@@ -102,6 +102,7 @@ impl Writer for Eve {
 }
 
 fn flow(object: &mut JsonObject, time: Timestamp, conn: &Conn) {
+    // Translate Zeek's service names. `failed` is Suricata's value for an unrecognized protocol.
     let app = match conn.service {
         Some("ssl") => Some("tls"),
         Some(service) if service.contains("smb") => Some("smb"),
@@ -117,7 +118,7 @@ fn flow(object: &mut JsonObject, time: Timestamp, conn: &Conn) {
     object.nest("flow");
     object.int("pkts_toserver", conn.orig_packets);
     object.int("pkts_toclient", conn.resp_packets);
-    // Suricata counts whole frames.
+    // Suricata counts whole frames, including the 14 bytes of the Ethernet header.
     object.int("bytes_toserver", conn.orig_ip_bytes + 14 * conn.orig_packets);
     object.int("bytes_toclient", conn.resp_ip_bytes + 14 * conn.resp_packets);
 
@@ -200,6 +201,7 @@ fn tls(object: &mut JsonObject, session: &Ssl) {
         let subject = format!("CN={}", session.server_name.as_deref().unwrap_or("localhost"));
         object.str("subject", &subject);
         let authority = "C=ZZ, O=Example Trust, CN=Example CA 3";
+        // A certificate that failed validation is written as self-signed.
         object.str("issuerdn", if validation == "ok" { authority } else { &subject });
     }
     object.opt("sni", session.server_name.as_deref());

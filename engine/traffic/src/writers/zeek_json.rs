@@ -17,7 +17,8 @@ pub(super) const SSH_ALGORITHMS: [(&str, &str); 5] = [
     ("host_key_alg", "ssh-ed25519"),
 ];
 
-/// Returns Zeek's `ssl_history` for a TLS session.
+/// Returns Zeek's `ssl_history` for a TLS session. Each letter is a handshake message, in upper
+/// case from the client: `C` and `s` are the hellos, and `x` is the certificate.
 pub(super) const fn ssl_history(session: &Ssl) -> &'static str {
     // TLS 1.3 and resumed sessions expose no certificate.
     if session.validation.is_some() { "CsxknGIi" } else { "CsiI" }

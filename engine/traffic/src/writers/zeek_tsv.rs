@@ -121,7 +121,8 @@ impl Writer for ZeekTsv {
     }
 }
 
-/// A row under construction. Every method except `head` writes a tab before its value.
+/// A row under construction. Every method except `head` writes a tab before its value. The cells
+/// are in the order of `columns`, and those that the generator does not model are constants.
 struct Row {
     line: Vec<u8>,
 }
@@ -259,13 +260,15 @@ impl Row {
         self.int(http.response_bytes);
         self.int(http.status.into());
         self.str(reason_phrase(http.status));
+        // The columns from `info_code` to `proxied`.
         self.str("-\t-\t(empty)\t-\t-\t-");
 
         self.file(http.request_bytes, http.id.uid, 0x51, None);
         self.file(http.response_bytes, http.id.uid, 0xa3, http.mime);
     }
 
-    /// Appends the file ID, name and media type of a body, or unset values if there is none.
+    /// Appends the file ID, name and media type of a body, or unset values if there is none. The ID
+    /// derives from the connection's, and an arbitrary `salt` tells request and response apart.
     fn file(&mut self, bytes: u64, uid: Uid, salt: u64, mime: Option<&str>) {
         if bytes == 0 {
             return self.str("-\t-\t-");
@@ -290,6 +293,8 @@ impl Row {
         self.bool(ssl.established);
         self.str(super::zeek_json::ssl_history(ssl));
 
+        // The columns `cert_chain_fps`, `client_cert_chain_fps` and `sni_matches_cert`. The first
+        // is a made-up SHA-256, written in two halves and stable per server.
         if ssl.validation.is_some() {
             self.tab();
             let server = domain::Host::Ip(ssl.id.resp).hash64();
