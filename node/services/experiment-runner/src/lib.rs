@@ -235,7 +235,8 @@ pub enum Error {
     Unknown(String),
     #[error("{0}")]
     Invalid(String),
-    /// Another run is in progress. Runs are serialized so that any slowdown can be attributed.
+    /// The run with this number is in progress. Only one runs at a time, so that it is clear which
+    /// run is slowing the node down.
     #[error("run {0} is in progress on this node; wait for it or stop it")]
     Busy(u32),
     #[error("{0}")]

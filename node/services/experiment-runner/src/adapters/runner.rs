@@ -33,8 +33,10 @@ const REPLAY_TIMEOUT: Duration = Duration::from_secs(600);
 /// The captured output of a child process: enough for a full replay or an error message.
 const MAX_OUTPUT_BYTES: usize = 64 << 10;
 
+/// The number of final events that a replay prints.
 const REPLAY_EVENTS: &str = "40";
 
+/// The file in each run's directory that stores its request and progress.
 const INDEX: &str = "run.json";
 
 struct ActiveRun {
@@ -222,7 +224,8 @@ impl ExperimentRunner {
         self.run_dir(run.number).join(format!("{}-{seed}.{kind}", run.request.experiment))
     }
 
-    /// Reserves the single execution slot, for a new run or a replay.
+    /// Reserves the single execution slot, for a new run or a replay. `replay` is the run's number
+    /// and the seed. Returns the run's number and the receiver of a request to stop.
     fn reserve(
         &self,
         replay: Option<(u32, u64)>,
@@ -282,6 +285,7 @@ impl ExperimentRunner {
         }
     }
 
+    /// Writes the run's index file, which only its owner can read.
     fn save(&self, run: &ExperimentRun) -> Result<(), FileError> {
         let dir = self.run_dir(run.number);
         create_private_dir(&dir)?;
@@ -291,11 +295,12 @@ impl ExperimentRunner {
 
 /// Starts this executable's `simulate` command, with `path` after the `arguments`.
 fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
-    // An upgrade may have replaced the executable on disk.
+    // An upgrade may have replaced the executable on disk. This link leads to the running one.
     let own = Path::new("/proc/self/exe");
     let own =
         if own.exists() { own.into() } else { std::env::current_exe().map_err(host_error)? };
 
+    // `--beside` makes it run as a node's background job, which prints progress for the node.
     let mut command = Command::new(own);
     command.arg0("watchfire").arg("simulate").args(arguments).arg(path).arg("--beside");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
