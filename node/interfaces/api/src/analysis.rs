@@ -64,7 +64,8 @@ enum SubmittedRecord {
     Fields(Map<String, Value>),
 }
 
-/// The member by which an invalid request differs from a log record.
+/// Matches any object with an `events` array. Such a body was meant as a request, so its parse
+/// error is reported. Any other JSON is taken for a log record.
 #[derive(Deserialize)]
 struct RequestOutline {
     #[serde(rename = "events")]
@@ -98,6 +99,8 @@ impl AnalysisRequest {
             SubmittedRecord::Line(line) => line.trim_end().replace(['\r', '\n'], " "),
             SubmittedRecord::Fields(fields) => {
                 let mut fields = fields.clone();
+                // These fields mark a simple event, which is written for this API rather than
+                // copied from a log. It may leave its time and account to the request.
                 if fields.contains_key("sourceIp") || fields.contains_key("eventType") {
                     fields.entry("timestamp").or_insert_with(|| formatting::time(now).into());
                     if let Some(user) = self.user_id.as_deref() {
@@ -115,7 +118,8 @@ impl AnalysisRequest {
 #[derive(Default)]
 struct RequestContext {
     user: Option<String>,
-    /// Identifies a retry, whose lines would differ by the timestamps that are filled in.
+    /// The hash of the original body, by which a retry is recognized. The lines cannot serve for
+    /// that, because missing timestamps are filled in with the current time.
     fingerprint: Option<blake3::Hash>,
 }
 
@@ -197,6 +201,8 @@ impl ApiState {
         if !upload.records.is_empty() {
             response = self.analyze_records(upload, kind).await?;
         } else if user.is_some() {
+            // Without records, this only looks up an account, which a role that may only send logs
+            // must not do.
             require_permission(caller, Permission::Read)?;
         }
 
@@ -213,6 +219,7 @@ impl ApiState {
         kind: ChannelType,
     ) -> Result<DetectionResponse, Problem> {
         let cluster = self.cluster()?;
+        // Scores are kept only for requests of up to `MAX_SCORED_EVENTS` lines.
         let mut lines = upload.records.split_inclusive(|byte| *byte == b'\n');
         upload.wants_scores = lines.nth(MAX_SCORED_EVENTS).is_none();
         let outcome = logs::analyze(&upload, Durability::Local).await?;
@@ -227,6 +234,7 @@ impl ApiState {
         results.retain(|event| includes_class(kind, event));
 
         let findings: Vec<_> = records.iter().map(ReplicatedFinding::to_finding).collect();
+        // Filings hold the names by which findings are grouped into incidents.
         let filings =
             if findings.is_empty() { Default::default() } else { self.findings.filings().await? };
         Ok(DetectionResponse {
@@ -269,6 +277,8 @@ impl ApiState {
             event.user_id.as_ref().is_some_and(|user| user.eq_ignore_ascii_case(&user_id))
         };
         let own = events.iter().filter(is_own);
+        // The stored profile can be ten seconds old, so the submitted events may show a higher
+        // risk.
         let risks = own.clone().filter_map(|event| Some(event.deviation.as_ref()?.risk));
         let risk =
             risks.fold(profile.as_ref().map_or(0.0, |profile| profile.risk(self.wall())), f32::max);

@@ -47,14 +47,16 @@ async fn search_events(
     headers: HeaderMap,
     Json(Object(mut request)): Json<Object<SearchRequest>>,
 ) -> Result<Response, Problem> {
+    // Parsed only to reject an invalid search with 422 before any node is asked.
     Search::new(&request, api.wall()).map_err(Problem::invalid)?;
-    // The audit entry has room only for the beginning of the query.
+    // The audit entry has room only for the beginning of the query, so log all of it here.
     tracing::info!(target: "audit", query = ?request.query, "audit: search");
 
     request.timeout_secs = request.timeout_secs.map(|secs| secs.min(MAX_TIMEOUT_SECS));
     let found = api.cluster()?.search(&request).await?;
     if headers.get(ACCEPT).is_some_and(|kind| kind == "text/csv") {
         let missing = [("x-missing", found.missing.len().to_string())];
+        // `true` adds the header row.
         return Ok(([(CONTENT_TYPE, "text/csv")], missing, found.to_csv(true)).into_response());
     }
     Ok(Json(found).into_response())

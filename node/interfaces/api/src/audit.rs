@@ -100,6 +100,8 @@ impl Reporter for AuditFileHealth {
     }
 }
 
+/// Opens the spool, which holds audit entries on this node's disk while there is no quorum. Only a
+/// cluster node with an audit file has one.
 pub(super) fn open_spool(
     control: &ControlLogHandle,
     findings: &FindingSource,
@@ -145,6 +147,7 @@ pub(super) fn describe_request(request: &Parts, body: &[u8]) -> (String, String)
 
 fn describe_body(request: &Parts, body: &[u8]) -> String {
     let path = request.uri.path();
+    // A replay's body holds no secret. A `PUT` to such a path defines a channel named `replay`.
     let may_define_channel = path.starts_with(notify::CHANNELS_PATH)
         && (request.method == "PUT" || !path.ends_with("/replay"));
 
@@ -169,7 +172,8 @@ fn shorten(body: &[u8], is_triage: bool) -> String {
     let json = Some(body).filter(|body| body.len() <= MAX_BODY_BYTES);
     let text = match json.and_then(|json| serde_json::from_slice::<Map<String, Value>>(json).ok()) {
         Some(mut object) => {
-            // These routes reject a comment, but only after it would have been recorded.
+            // A comment must stay erasable, so it never enters the audit log. These routes reject
+            // such a field, but only after the request has been audited.
             object.retain(|name, _| !(is_triage && matches!(&**name, "comment" | "text")));
             let field = |(name, value)| format!("{}:{value}", Value::String(name));
             let mut fields: Vec<String> = object.into_iter().map(field).collect();
@@ -196,6 +200,8 @@ fn truncate(text: &str) -> Text {
 }
 
 impl ApiState {
+    /// Builds an entry that fits the control log's size limit. Its detail ends with the client's
+    /// address, as in ` (from 10.0.0.5)`.
     pub(super) fn audit_entry(&self, actor: &Text, action: &str, detail: &str) -> AuditEntry {
         let mut detail = truncate(detail);
         if let Some(client) = Client::current() {
@@ -236,8 +242,10 @@ impl ApiState {
 
     /// Records that the request of `entry` failed. The same time pairs the two entries.
     pub(super) async fn audit_failure(&self, entry: AuditEntry, outcome: &str, is_triage: bool) {
-        // A client that retries other changes must not use up the room for triage.
+        // Triage works without a quorum only while the spool has room. Other failures may fill only
+        // half of it, so that a retrying client cannot block triage.
         if is_triage || self.spooled_audit() < SPOOL_CAPACITY / 2 {
+            // Remove the client's address, which `audit_entry` appends again.
             let (request_detail, _) = split_client(&entry.detail);
             let detail = format!("{outcome}: {request_detail}");
             let failure = self.audit_entry(&entry.actor, &entry.action, &detail);
@@ -275,7 +283,8 @@ impl ApiState {
         }
         self.audit_file_problem.set(None);
 
-        // A new node is not expected to have the entries from before it joined.
+        // The control log retains only the latest entries, so a gap means that the file has missed
+        // some. A new node is not expected to have those from before it joined.
         if *last_number > 0 {
             let missing = first.number.saturating_sub(*last_number + 1);
             self.monitor.losses().record(Loss::AuditEntryMissing, missing);

@@ -122,6 +122,7 @@ pub async fn metrics(
     Query(DashboardQuery { region }): Query<DashboardQuery>,
 ) -> Result<Json<DashboardMetrics>, Problem> {
     let members = api.members_of(region.as_deref())?;
+    // Times are in hours since the Unix epoch. A day ends with the current, incomplete hour.
     let now = api.clock.wall().hour();
     let history = api.findings.history(now - HOURS_PER_DAY..now + 1).await?;
     let subject = |measure| Subject { region: region.clone(), ..Subject::all(measure) };

@@ -1,4 +1,8 @@
 //! Endpoints for edge nodes: those that they call, and their list.
+//!
+//! An edge node is a machine outside the cluster that reports its findings. It is invited with a
+//! token, which holds an API key named `NAME (invited)`. Joining replaces that key with one named
+//! `NAME`, of which the edge node sends only the hash.
 
 use super::body::read_body;
 use super::guard::extract_secret;

@@ -70,6 +70,7 @@ pub struct StreamFilter {
     entity: Option<String>,
     selection: ChannelSelection,
     search: Option<search::findings::Query>,
+    /// Similar findings are published twice, singly and as a group. A stream skips one form.
     excluded_audience: Audience,
 }
 
@@ -129,6 +130,7 @@ impl StreamFilter {
     }
 
     pub fn matches(&self, event: &StreamEvent) -> bool {
+        // Both `finding` and the grouped `findings` have a class, and share one topic.
         let topic = if event.class.is_some() { FINDING_TOPIC } else { event.name };
         let class = |class| self.classes.as_ref().is_none_or(|classes| classes.contains(&class));
 
@@ -140,6 +142,8 @@ impl StreamFilter {
             && event.finding.as_ref().is_none_or(|finding| self.matches_finding(finding))
     }
 
+    /// Applies the search `q` to the event's finding and its filing, which holds the names by which
+    /// the finding is searched. Passes if there is no search or no single finding.
     fn matches_search(&self, event: &StreamEvent, api: &ApiState) -> bool {
         let Some((search, record)) = self.search.as_ref().zip(event.record.as_ref()) else {
             return true;
@@ -170,6 +174,7 @@ pub struct StreamMessage {
 /// A client's position in the change stream.
 pub struct StreamCursor {
     filter: StreamFilter,
+    /// The sequence number of the next event to read from the hub.
     next: u64,
     /// A message to send before any event.
     pending: Option<StreamMessage>,
@@ -243,6 +248,7 @@ struct SseState {
     credentials: StreamCredentials,
     updates: watch::Receiver<u64>,
     pings: Interval,
+    /// Counts this stream against `MAX_STREAMS` until it ends.
     _permit: OwnedSemaphorePermit,
 }
 
@@ -296,6 +302,7 @@ pub async fn events(
 pub fn ping_timer() -> Interval {
     let mut timer = interval(PING_INTERVAL);
     timer.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    // The first tick would otherwise come at once.
     timer.reset();
     timer
 }
@@ -321,6 +328,7 @@ async fn next_sse_event(mut state: SseState) -> Option<(Result<Event, Infallible
             },
         };
 
+        // The session or key may have expired or been revoked since the stream opened.
         if !state.credentials.can_read(&state.api) {
             return None;
         }

@@ -49,6 +49,7 @@ pub struct EvidenceQuery {
 }
 
 impl ApiState {
+    /// Collects the evidence for `period`, which is `[from, to]`. An empty bound takes its default.
     async fn evidence(
         &self,
         framework: Framework,
@@ -67,6 +68,7 @@ impl ApiState {
         period: [&str; 2],
     ) -> Result<Arc<ControlEvidence>, String> {
         let key = format!("{framework:?} {period:?}");
+        // The lock is held during a collection, so concurrent callers wait for its result.
         let mut cache = self.evidence.lock().await;
         cache.retain(|_, (at, _)| self.now() < *at + MAX_AGE);
         if let Some((_, evidence)) = cache.get(&key) {

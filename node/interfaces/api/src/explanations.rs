@@ -131,6 +131,7 @@ pub async fn explain(
     Json(Object(request)): Json<Object<ExplainPredictionRequest>>,
 ) -> Result<Json<ExplainPredictionResponse>, Problem> {
     let (_, record) = api.findings.get(&parse_id(&request.threat_event_id)?).await?;
+    // The budget of alerts sets the threshold below which a changed event counts as benign.
     let options = ExplainOptions { budget: Budget::PerMillion(10.0), verify: false };
     let (explained, missing) = api.findings.explain(record.id, &options).await?;
 

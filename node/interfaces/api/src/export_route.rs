@@ -47,7 +47,8 @@ struct Export {
     /// The remaining queries, in reverse order.
     queries: Vec<FindingQuery>,
     range: TimeRange,
-    /// A pass also sees the more severe findings, so one that escalates meanwhile is not missed.
+    /// The findings written so far. Each pass selects a minimum severity, so it also catches a
+    /// finding that escalated after an earlier pass, but must skip those already written.
     seen: BTreeSet<FindingId>,
 }
 
@@ -78,6 +79,7 @@ async fn plan_queries(
 ) -> Result<Vec<FindingQuery>, Problem> {
     let mut queries = Vec::new();
     for level in Severity::ALL.into_iter().filter(|level| Some(*level) >= severity) {
+        // A limit of 0 fetches only the count, which decides how many ranges are needed.
         let query = FindingQuery { severity: Some(level), open, limit: 0, ..Default::default() };
         let count = api.findings.list(query.clone()).await?.matching;
         let ranges =
@@ -119,6 +121,8 @@ pub async fn export(
     let range = range.map_err(Problem::bad_request)?;
     let queries = plan_queries(&api, severity, open).await?;
 
+    // The exporter gets only the bounds that the caller gave. `range.to` is inclusive, and so one
+    // microsecond before `until`.
     let bound = |given: Option<String>, time| given.map(|_| time);
     let period = (bound(since, range.from), bound(until, range.to.plus_secs(1e-6)));
     let exporter = format.exporter(api.wall(), period, api.brand());

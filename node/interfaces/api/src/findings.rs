@@ -308,7 +308,7 @@ impl TriageRequest {
 
 impl ApiState {
     /// Returns the full name of an assignee, or 422. A name that is no user adds a header to
-    /// `warnings`. The store of `detect` has no users.
+    /// `warnings`. A standalone `detect` run accepts any name.
     pub(super) fn resolve_assignee(
         &self,
         name: &str,
@@ -361,6 +361,7 @@ pub async fn triage(
     let (_, record) = api.findings.get(&parse_id(&id)?).await?;
 
     let mut warnings = HeaderMap::new();
+    // Only a new assignee is validated: the current one may have been disabled since.
     if let Some(Some(name)) = &mut update.assignee
         && assignee(&record) != Some(&*name)
     {
@@ -377,6 +378,7 @@ pub async fn triage(
 
     let changed: ReplicatedFinding = match &api.findings {
         _ if describe_changes(&record, &update).is_empty() => record,
+        // The lock does not cover other nodes, so the cluster checks the condition again.
         admin::FindingSource::Cluster(_, node) if condition.is_some() => {
             node.triage_if_unchanged(record, &update).await?.ok_or_else(conflict)?
         }

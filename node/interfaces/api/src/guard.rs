@@ -103,6 +103,7 @@ pub async fn authorize(
 
     guard.state.refresh_issuer_keys(request.headers()).await;
     let caller = guard.state.authenticate(request.headers())?;
+    // This protects the connection from eviction when the server is at its limit.
     if let Some(connection) = request.extensions().get::<AuthenticatedFlag>() {
         connection.set();
     }
@@ -121,7 +122,8 @@ pub async fn authorize(
     }
     request.extensions_mut().insert(caller.clone());
 
-    // Logs and reports are not audited, and their routes read the body under other limits.
+    // Logs and the reports of edge nodes are not audited, and their routes read the body under
+    // other limits. The scope check needs no body for them.
     if is_ingest || permission == Permission::Write(Resource::Uplink) {
         guard.state.check_region_scope(&caller, permission, request.uri().path(), &[])?;
         return Ok(guard.mark_detached(next.run(request).await));
@@ -131,7 +133,8 @@ pub async fn authorize(
     let body = read_body(body, max_body_bytes(permission)).await?;
     guard.state.check_region_scope(&caller, permission, parts.uri.path(), &body)?;
 
-    // Some reads use `POST` because the query is too long for a URL.
+    // The permission decides, not the method, because some reads use `POST` for a long query.
+    // Searches of the archive run as writes, so that each is audited with its body.
     let is_event_export = permission == Permission::Search && is_export(&parts.uri);
     if permission == Permission::Read || is_event_export {
         guard.run_read(&caller, parts, body, next).await
@@ -214,7 +217,8 @@ impl Guard {
         Ok(())
     }
 
-    /// Adds `x-detached` if the response reflects only this region.
+    /// Adds `x-detached` if this region is cut off from the quorum, so that the response reflects
+    /// only its own data.
     fn mark_detached(&self, mut response: Response) -> Response {
         if self.state.control.is_detached() {
             response.headers_mut().insert("x-detached", HeaderValue::from_static("true"));
@@ -260,6 +264,7 @@ impl Guard {
     ) -> Result<Response, Problem> {
         if is_export(&parts.uri) {
             let entry = self.state.audit_entry(&caller.name, &format!("GET {}", parts.uri), "");
+            // `true` lets the entry wait on this node, so that exports work without a quorum.
             self.state.record_audit(entry, true).await?;
         }
 
@@ -280,9 +285,11 @@ impl Guard {
     ) -> Result<Response, Problem> {
         let change = async move {
             let response = self.run_write(&caller, parts, body, next).await;
+            // The caller's next list of incidents must reflect this write.
             self.state.known_incidents.invalidate(self.state.now());
             response
         };
+        // The client's address, which the audit entry names, is task-local.
         let change = Client::scope(Client::current(), change);
 
         tokio::spawn(change.in_current_span()).await.unwrap_or_else(|_| {
@@ -338,6 +345,8 @@ impl Guard {
 /// Rejects cross-site browser requests (CSRF protection). Other clients send neither `Origin` nor
 /// `Sec-Fetch-Site`, and pass.
 pub fn check_same_origin(headers: &HeaderMap) -> Result<(), Problem> {
+    // A header that is not text becomes `?`, so that it does not pass as an absent one.
+    // `Sec-Fetch-Site: none` means that the user started the request, as from a bookmark.
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
     let is_same_origin =
         text("sec-fetch-site").is_none_or(|site| matches!(site, "same-origin" | "none"));
@@ -379,6 +388,7 @@ pub fn extract_secret<'a>(headers: &'a HeaderMap, cookie: &str) -> Option<&'a st
 pub enum StreamCredentials {
     /// A session or API key, whose hash is computed only once.
     Token(TokenId),
+    /// Anything else, such as a JWT, which is authenticated in full each time.
     Other(HeaderMap),
 }
 
@@ -428,7 +438,8 @@ impl ApiState {
         role.allows(Permission::Read) && !self.is_pseudonymous(role)
     }
 
-    /// Returns whether a role is limited to pseudonyms, as all are while the node shuts down.
+    /// Returns whether a role is limited to pseudonyms. While the node shuts down, the setting
+    /// cannot be read, and every role counts as limited.
     pub fn is_pseudonymous(&self, role: Role) -> bool {
         self.control.read(|log| log.privacy().pseudonymous_roles().contains(&role)).unwrap_or(true)
     }
@@ -464,7 +475,8 @@ impl ApiState {
         let id = TokenId::from_secret(secret.as_bytes());
         match self.control.authenticate(&id, self.clock.wall())? {
             Some(caller) => Ok(caller),
-            // Shippers drop a batch after a 401.
+            // The key may be too new for this node. Shippers drop a batch after a 401, so ask for a
+            // retry instead.
             None if self.control.may_be_behind() => Err(Problem::unavailable(
                 "this node does not know the session or API key, but may be behind the cluster; \
                  retry later or on another node",

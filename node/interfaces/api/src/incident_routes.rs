@@ -83,7 +83,7 @@ impl ApiState {
         action: Action,
         caller: &Caller,
     ) -> Result<Option<CommentId>, Problem> {
-        // A local store must have a single writer.
+        // The store of a standalone run must have a single writer, so actions run one at a time.
         let _guard = self.triage_lock.lock().await;
         let outcome = self.findings.act_on_incident(id, action, &caller.name).await;
         self.known_incidents.invalidate(self.now());
@@ -241,6 +241,7 @@ async fn update_incident(
     let assignee = assignee.map(|name| name.map(Into::into));
     let mut update = Update { status, reason, assignee, contained, findings: None };
 
+    // `findings` only narrows an update, so it is set after this check.
     let has_update = update != Update::default();
     if !has_update && annotations.is_empty() {
         return Err(Problem::invalid(
@@ -250,6 +251,7 @@ async fn update_incident(
     update.findings = findings.map(|ids| ids.0);
 
     let mut warnings = HeaderMap::new();
+    // Only a new assignee is validated: the current one may have been disabled since.
     if let Some(Some(name)) = &mut update.assignee
         && !api.incident(id).await?.assignees.contains(name)
     {
@@ -426,6 +428,7 @@ async fn split_incident(
     let moved = findings.first().copied();
     api.act(id, Action::Split(findings), &caller).await?;
 
+    // The action does not return the new incident, so find it by one of the moved findings.
     let list = api.incident_list().await?;
     let new = moved.and_then(|finding| list.of_finding(finding));
     let new = new.ok_or(admin::Error::from(incidents::Error::FindingsMoved))?;

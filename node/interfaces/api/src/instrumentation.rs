@@ -19,12 +19,14 @@ const KNOWN_METHODS: [Method; 6] =
 
 /// Runs a request in a span that continues its `traceparent`, and records its duration.
 pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Next) -> Response {
-    // Clients choose the method and the path, so only known ones become labels.
+    // Clients choose the method and the path, and each new label would add a time series to the
+    // metrics. So only known ones become labels.
     let matched = request.extensions().get::<MatchedPath>().cloned();
     let route = matched.as_ref().map_or("unmatched", MatchedPath::as_str);
     let method = KNOWN_METHODS.into_iter().find(|known| known == request.method());
     let method = method.as_ref().map_or("other", Method::as_str);
 
+    // Health probes and metric scrapes are timed, but not traced.
     let span = if is_probe(route) || route == "/metrics" {
         Span::none()
     } else {
@@ -46,6 +48,7 @@ pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Ne
 
     let durations = api.request_times.with_labels(&[("method", method), ("route", route)]);
     let started = api.now();
+    // Counts the request as in progress until this guard is dropped.
     let _in_progress = api.requests.start();
     let response = next.run(request).instrument(span.clone()).await;
 
@@ -57,7 +60,8 @@ pub async fn record(State(api): State<Arc<ApiState>>, request: Request, next: Ne
     response
 }
 
-/// Shows the requests as the state and mailbox of the actor `api`. They never wait in a queue.
+/// Makes the API appear in the list of actors, with its requests as the messages of a mailbox.
+/// Requests never wait in a queue, so that mailbox is always reported as empty.
 pub fn observe(api: &Arc<ApiState>, actor: &ChildContext) {
     let state = Arc::downgrade(api);
     let requests = api.requests.clone();

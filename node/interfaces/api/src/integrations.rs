@@ -176,6 +176,7 @@ fn parse_siem(body: &[u8]) -> Result<NewChannel, String> {
         }
         SiemPlatform::Qradar => {
             let mut syslog = SyslogChannel::new(request.endpoint, format, request.plain);
+            // QRadar expects one message per line, not the default octet-counted framing.
             syslog.framing = Some(SyslogFraming::Newline);
             Channel::Syslog(syslog)
         }
@@ -199,6 +200,7 @@ fn parse_siem(body: &[u8]) -> Result<NewChannel, String> {
 /// Returns the audit detail of a request to one of these routes, without its secrets.
 pub fn audit_detail(path: &str, body: &[u8]) -> Option<String> {
     let parsed = match path {
+        // The description omits the signing secret, so an empty one will do.
         "/api/webhooks/register" => parse_webhook(body, ""),
         "/api/integrations/siem" => parse_siem(body),
         _ => return None,

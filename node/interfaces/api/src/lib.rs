@@ -191,7 +191,8 @@ pub struct ApiState {
     notifier: OnceLock<Weak<Notifier>>,
     /// Serves edge nodes; set only on a cluster node.
     edges: OnceLock<Arc<uplink::EdgeHub>>,
-    /// The source of the filings for streams; set only on a cluster node.
+    /// This node's copy of the findings and their filings, which hold the names that searches
+    /// match; set only on a cluster node.
     replica: OnceLock<Weak<Replication>>,
     pub response_targets: incidents::targets::ResponseTargets,
     /// The origins that may make cross-origin requests.
@@ -279,7 +280,8 @@ impl ApiState {
         self.clock.now()
     }
 
-    /// See [`Replication::erased`].
+    /// Returns how many findings erasures of personal data have changed since the start. When this
+    /// rises, caches of findings must be dropped.
     pub fn erased(&self) -> u64 {
         self.replica.get().and_then(Weak::upgrade).map_or(0, |replica| replica.erased())
     }
@@ -406,6 +408,7 @@ impl Api {
     /// Creates a standalone API over the findings of a single run.
     pub fn standalone(findings: FindingSource, address: SocketAddr) -> Self {
         let control = ControlLogHandle::Standalone(Box::default());
+        // `run` stands in for the cluster's name. There is no audit file and no TLS.
         let state = ApiState::new(control, findings, "run", None, false);
         Self::new(state, ApiConfig::default(), Some(address))
     }
@@ -417,6 +420,8 @@ impl Api {
     pub async fn run(&self) -> Result<(), Error> {
         match self.listen_address {
             Some(address) => self.listen(address).await,
+            // A tenant is served by the default tenant's listener, but has its own streams and
+            // audit file to update.
             None if self.state.tenant.is_some() => {
                 self.poll_changes().await;
                 Ok(())
@@ -500,7 +505,8 @@ impl Api {
             instrumentation::observe(&api.state, child);
             let api = Arc::clone(&api);
             Box::pin(async move {
-                // The spool is committed even if the API is disabled or has shut down.
+                // Audit entries that waited for a quorum are committed even if the API is disabled
+                // or has shut down. That never ends, so the join returns only an error.
                 let Err(error) = tokio::try_join!(api.run(), api.state.commit_spooled_audit());
                 tracing::warn!(%error, "failed to start the API");
                 Err(error.into())
@@ -568,12 +574,14 @@ impl Api {
         let mut last_audit_number = last.unwrap_or_else(|error| {
             let problem = format!("{error}; repair the audit file and restart the node");
             self.state.audit_file_problem.set(Some(problem));
+            // No entry has a higher number, so nothing is appended to the damaged file.
             u64::MAX
         });
 
         let mut erased = 0;
         loop {
             let ApiState { hub, clock, control, .. } = &*self.state;
+            // Buffered stream events may still hold the personal data that was erased.
             if erased < self.state.erased() {
                 erased = self.state.erased();
                 hub.clear();
@@ -610,6 +618,7 @@ impl Api {
         if in_cluster {
             routes = routes.merge(shippers::aliases(&mut requirements));
         }
+        // MCP tools call the guarded routes, which check any further permission.
         let read = guard::Requirement::Permission(coordination::roles::Permission::Read);
         requirements.insert((mcp::PATH.to_owned(), "POST"), read);
         let guard = Arc::new(Guard { requirements, state });

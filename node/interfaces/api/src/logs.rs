@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::{IntoParams, ToSchema};
 
+// `Upload` reads `timezone` and `site`. They are listed here to be documented and accepted.
 /// Options for log ingestion.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
@@ -95,7 +96,9 @@ pub fn rejected_records(outcome: &PushOutcome) -> Vec<RejectedRecord> {
     examples.map(|(line, reason, prefix)| RejectedRecord { line, reason, prefix }).collect()
 }
 
+/// Analyzes an upload, and returns 422 if none of its records could be parsed.
 pub async fn analyze(upload: &Upload, durability: Durability) -> Result<PushOutcome, Problem> {
+    // The outcome has a sample of the rejected records, so the callback for each does nothing.
     let outcome = upload.submit(durability, &mut |_, _| ()).await?;
     match parse_failure(&outcome) {
         // Not 400, which syslog-ng retries forever.

@@ -186,6 +186,7 @@ pub async fn unbar(
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn flags(api: SharedState) -> Result<Json<BTreeMap<String, String>>, Problem> {
+    // `false` asks for the leader's current flags, not a node's possibly stale copy.
     let (_, flags) = api.cluster()?.flags(false).await?;
     Ok(Json(flags))
 }
@@ -238,12 +239,14 @@ pub async fn clear_flag(
 }
 
 impl ApiState {
+    /// Sets a flag, or clears it if `value` is `None`.
     async fn update_flag(
         &self,
         caller: &AuthenticatedCaller,
         name: &str,
         value: Option<&str>,
     ) -> Result<StatusCode, Problem> {
+        // Some flags steer regions, models or responses, and also need the permission for those.
         require_permission(caller, Permission::Write(flag_resource(name)))?;
         self.cluster()?.set_flag(name, value).await?;
         Ok(StatusCode::NO_CONTENT)

@@ -97,6 +97,8 @@ fn write_usage(metrics: &mut Metrics, api: &ApiState) {
 }
 
 impl ApiState {
+    /// Counts the open findings of each severity. A query selects a minimum severity, so each count
+    /// is the difference from the previous query. A limit of 0 fetches only the count.
     async fn count_open_findings(&self) -> Result<Vec<(String, u64)>, Problem> {
         let mut counts = Vec::new();
         let mut more_severe = 0;

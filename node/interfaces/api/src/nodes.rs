@@ -143,6 +143,7 @@ pub async fn actors(api: SharedState) -> Result<Json<Vec<NodeActorList>>, Proble
         let unreachable = actors.as_ref().err().cloned();
         NodeActorList { node, region, actors: actors.ok(), unreachable }
     };
+    // Asks all nodes (`None`), without the state that each actor reports (`false`).
     Ok(Json(api.cluster()?.actors(None, false).await?.into_iter().map(list).collect()))
 }
 
@@ -186,6 +187,7 @@ pub async fn forecasts(
     api: SharedState,
     Query(ForecastParams { region, class }): Query<ForecastParams>,
 ) -> Result<Json<Vec<Outlook>>, Problem> {
+    // `None` selects the first reachable node.
     let node = api.cluster()?.node(None).await?;
     let query = report::forecasting::OutlookQuery { region, class, ..Default::default() };
     Ok(Json(node.forecasts(&query).await?.outlooks))

@@ -144,6 +144,7 @@ pub async fn complete_login(
     let claims = redeem_code(api, headers, code, attempt).await?;
     let user = update_user(api, issuer, &claims).await?;
     update_guest_roles(api, issuer, &claims, &user).await?;
+    // `Viewer` is a placeholder: a session always has its user's current role.
     Ok(issue_token(TokenKind::Session, &user, Role::Viewer, &user, OIDC_SESSION_TTL_SECS))
 }
 
@@ -157,6 +158,7 @@ async fn redeem_code(
     let LoginAttempt { nonce, verifier, .. } = attempt;
     let (issuer, client) = api.oidc_client()?;
 
+    // Anyone can submit made-up codes. All clients share one limit, under the empty key.
     issuer.exchange_limiter.acquire("")?;
     issuer.ensure_loaded().await;
     let discovery = issuer.discovery()?;
@@ -179,6 +181,7 @@ async fn redeem_code(
     let header = tokens::parse_header(&token)?;
     issuer.refresh_for(&header).await;
     let mut claims = issuer.verify(&token, &header, client)?;
+    // `azp`, the authorized party, names the client to which the token was issued.
     let is_for_other_client = claims.get("azp").is_some_and(|azp| azp != client);
     if claims["nonce"] != *nonce || is_for_other_client {
         return Err(Problem::unauthorized(
@@ -232,6 +235,7 @@ async fn update_guest_roles(
 ) -> Result<(), Problem> {
     let name = guest_name(user);
     let now = api.clock.wall();
+    // Returns the command for one tenant, if it needs one, and whether that adds a new user.
     let change = |(tenant, own): (&Text, &Tenant)| {
         let current = own.log.access().users().get(&name);
         let group = issuer.find_group(claims, Some(tenant));
@@ -312,8 +316,8 @@ fn request_tokens<'a>(
         let encode = |text: &str| byte_serialize(text.as_bytes()).collect::<String>();
         let credentials = BASE64_STANDARD.encode(format!("{}:{}", encode(client), encode(secret)));
         match post(endpoint, Some(&format!("Basic {credentials}")), &form) {
-            // The client may be registered for the other method. A refused client has not used
-            // the code.
+            // The client may be registered for the other method, so try that below. The single-use
+            // code is still valid, because the issuer refused the client itself.
             Err(Error::Refused(status, code))
                 if supports_post && (status == 401 || code == "invalid_client") => {}
             response => return response,

@@ -1,4 +1,7 @@
 //! The routes for roles that are limited to pseudonyms.
+//!
+//! Such roles see a stable stand-in like `p-3fa2c9d1e0` for each account, host and address. To
+//! reveal one, the known names are searched for the one that has this pseudonym.
 
 use super::problem::Problem;
 use super::{ApiState, SharedState};
@@ -110,7 +113,7 @@ pub async fn reveal(
         })
         .await;
     if name.is_none() {
-        // An incident names the host that its findings know only by address.
+        // Findings may know a host only by its address, while their incident shows its name.
         let all = api.findings.incident_list(None).await?;
         let mut names = all.incidents.iter().map(|incident| incident.summary.entity.to_string());
         name = names.find(|name| pseudonyms.of(name) == pseudonym);

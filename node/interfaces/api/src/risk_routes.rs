@@ -62,6 +62,7 @@ async fn entity_risk(
     Path(name): Path<String>,
     Query(LookupQuery { kind, history, at }): Query<LookupQuery>,
 ) -> Result<Json<RiskView>, Problem> {
+    // `at` has the syntax of the start of a range, so it is parsed as one.
     let past = TimeRange::parse(at.as_deref(), None, api.wall()).map_err(Problem::bad_request)?;
     let at = if at.is_some() { past.from } else { api.wall() };
     let is_account = kind.map(|kind| matches!(kind, EntityKind::User));

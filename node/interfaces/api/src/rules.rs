@@ -167,7 +167,8 @@ async fn change_rule(
     Path(id): Path<String>,
     Json(Object(change)): Json<Object<RuleChange>>,
 ) -> Result<StatusCode, Problem> {
-    // Release 0.1.0 cannot read a rule document with edits. Both features need the same level.
+    // Release 0.1.0 cannot read a rule document with edits. Edits have no feature of their own, but
+    // the nodes that support `Incidents` also support them.
     if let ControlLogHandle::Cluster(log) = &api.control
         && change.yaml.is_some()
         && !log.supports(Feature::Incidents)
@@ -178,6 +179,7 @@ async fn change_rule(
     let catalog = api.rule_catalog().await?;
     let version = catalog.version;
     let changed = spawn_blocking(move || catalog.change(&id, &change)).await;
+    // `None` means that the rule is already as requested.
     let Some(text) = changed.map_err(Problem::internal)?? else {
         return Ok(StatusCode::NO_CONTENT);
     };

@@ -20,7 +20,7 @@ use utoipa_axum::routes;
 const FLAG_PREFIX: &str = "search.";
 const MAX_SEARCH_NAME_BYTES: usize = MAX_NAME_BYTES - FLAG_PREFIX.len();
 
-/// Leaves most of the flags to the cluster's settings.
+/// The control log holds a limited number of flags. This leaves most to the cluster's settings.
 const MAX_SEARCHES: usize = 200;
 
 pub fn routes() -> OpenApiRouter<Arc<ApiState>> {
@@ -98,6 +98,7 @@ async fn save_search(
     Path(name): Path<String>,
     Json(Object(search)): Json<Object<SavedSearch>>,
 ) -> Result<StatusCode, Problem> {
+    // `visible` escapes control characters, so it changes a name that has any.
     if name.trim().is_empty()
         || name.len() > MAX_SEARCH_NAME_BYTES
         || formatting::visible(&name) != name

@@ -78,7 +78,8 @@ const RESET_WINDOW_SECS: f64 = 15.0 * 60.0;
 /// The creator recorded for password sessions. A session from a link records the link's creator.
 const BY_PASSWORD: &str = "(password)";
 
-/// Returns the hash of the password that the session's holder must provide to set a new one.
+/// Returns the hash of the password that the session's holder must provide to set a new one. None
+/// is needed if the user has no password, or has just signed in by a link.
 fn required_password(log: &ControlLog, session: &TokenId, now: Timestamp) -> Option<Text> {
     let session = log.access().tokens().get(session)?;
     let is_reset = *session.by != *BY_PASSWORD && now.since(session.since) < RESET_WINDOW_SECS;
@@ -131,7 +132,8 @@ pub async fn sign_in(
 }
 
 async fn audit_refusal(api: &ApiState, name: Option<Text>, method: &str, status: StatusCode) {
-    // Any other name may be a password in the wrong field.
+    // Only the names of existing users are logged. Any other may be a password that was typed into
+    // the wrong field.
     let is_user = |name: &Text| {
         api.control.read(|log| log.access().users().contains_key(name)).unwrap_or(false)
     };
@@ -160,6 +162,8 @@ async fn check_password(api: &ApiState, name: &str, password: String) -> Result<
     Ok(())
 }
 
+/// Checks the credentials, commits a session and sets its cookie. Sessions are issued with the
+/// placeholder role `Viewer`, because they always have their user's current role.
 async fn start_session(
     api: &ApiState,
     headers: &HeaderMap,
@@ -169,6 +173,7 @@ async fn start_session(
     let mut cookies = Vec::new();
     let (seconds, issued) = match credentials {
         SignInRequest::Link { link } => {
+            // The user and the creator stay empty: redeeming takes them from the link.
             let session = issue_token(TokenKind::Session, "", Role::Viewer, "", SESSION_TTL_SECS);
             let link = TokenId::from_secret(link.as_bytes());
             let now = api.clock.wall();
@@ -178,6 +183,7 @@ async fn start_session(
         }
         SignInRequest::Code { code, state } => {
             let session = openid::complete_login(api, headers, code, &state).await?;
+            // A lifetime of zero deletes the cookie of the login attempt.
             cookies.push((SET_COOKIE, build_cookie(api, &api.login_cookie_name(), "", 0.0)));
             (OIDC_SESSION_TTL_SECS, session)
         }
@@ -216,6 +222,7 @@ pub async fn sign_out(
     headers: HeaderMap,
 ) -> Result<impl IntoResponse, Problem> {
     let secret = extract_secret(&headers, &api.cookie).unwrap_or_default();
+    // A guest is a user of the default tenant who also has a role in this one.
     if caller.name.ends_with(GUEST_SUFFIX) {
         return Err(Problem::conflict(
             "your session belongs to the default tenant; sign out there",
@@ -227,6 +234,7 @@ pub async fn sign_out(
     }
 
     api.control.propose(Command::RevokeToken(TokenId::from_secret(secret.as_bytes()))).await?;
+    // A lifetime of zero deletes the cookie.
     let cookie = build_cookie(&api, &api.cookie, "", 0.0);
     Ok((StatusCode::NO_CONTENT, AppendHeaders([(SET_COOKIE, cookie)])))
 }
@@ -269,6 +277,7 @@ pub async fn set_password(
         return Err(Problem::conflict(detail));
     }
 
+    // The caller's own session is the only one that survives the change.
     let keep =
         extract_secret(&headers, &api.cookie).map(|secret| TokenId::from_secret(secret.as_bytes()));
     let required = api.control.read(|log| required_password(log, &keep?, api.clock.wall()))?;

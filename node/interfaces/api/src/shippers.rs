@@ -54,6 +54,7 @@ pub fn aliases(requirements: &mut RouteRequirements) -> Router<Arc<ApiState>> {
 
 /// Answers the requests with which shippers probe a server, and adapts responses to them.
 pub async fn adapt(api: SharedState, request: Request, next: Next) -> Response {
+    // A standalone run accepts no logs.
     if api.uploads.is_none() {
         return next.run(request).await;
     }

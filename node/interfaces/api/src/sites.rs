@@ -1,4 +1,7 @@
 //! Endpoints for sites. They return the same JSON as the CLI.
+//!
+//! A site is a set of logs that one node analyzes together. A division is a site that takes the
+//! events of some networks from its parent.
 
 use super::SharedState;
 use super::body::Object;
@@ -47,6 +50,7 @@ pub struct AddSiteRequest {
     networks: Vec<IpNet>,
 }
 
+/// Parses `any`, `none` or a list of regions. That cannot fail, so `ok` hides no error.
 fn parse_failover(text: Option<String>) -> Option<FailoverRegions> {
     text.and_then(|text| text.parse().ok())
 }

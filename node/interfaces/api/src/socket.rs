@@ -27,7 +27,8 @@ const MAX_MESSAGES_PER_WRITE: usize = 16;
 /// A client that accepts no data for this long is disconnected.
 const SEND_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The interval at which an idle consumer looks for changes that raise no stream event.
+/// The interval at which a socket polls its named consumers. They read from the notifier, whose
+/// changes do not always raise the stream event that would wake the socket.
 const CONSUMER_INTERVAL: Duration = Duration::from_millis(250);
 
 /// Stream changes over WebSocket
@@ -68,6 +69,7 @@ pub async fn socket(
     let credentials = StreamCredentials::new(&api, headers);
     Ok(upgrade.on_upgrade(async move |mut socket| {
         serve_socket(&api, &credentials, Channels::new(caller.name), &mut socket).await;
+        // The permit counts this socket against the limit of streams until it closes.
         drop(permit);
     }))
 }
@@ -81,6 +83,7 @@ async fn serve_socket(
     let mut updates = api.hub.subscribe();
     let mut pings = ping_timer();
     let mut messages = Vec::new();
+    // Set after a full batch. More messages may be ready, so the next round does not wait.
     let mut has_backlog = false;
 
     loop {
@@ -91,6 +94,7 @@ async fn serve_socket(
                 Some(Ok(Message::Text(command))) if credentials.can_read(api) => {
                     messages.extend(channels.execute(api, &command).await);
                 }
+                // A text gets here only if the credentials have expired or been revoked.
                 Some(Ok(Message::Text(_) | Message::Close(_)) | Err(_)) | None => return,
                 Some(Ok(_)) => {}
             },

@@ -34,6 +34,7 @@ fn split_prefix(target: &str) -> Option<(&str, &str)> {
 /// Returns the tenant of the console page that caused a request. The console's links have no
 /// prefix, and a cookie could not tell two tabs apart.
 fn referring_tenant(headers: &HeaderMap) -> Option<&str> {
+    // The console uses a session cookie, so this request is not from one of its pages.
     if headers.contains_key(AUTHORIZATION) {
         return None;
     }
@@ -87,6 +88,8 @@ async fn dispatch(
         *request.uri_mut() = rest.map_err(|_| Problem::bad_request("invalid path"))?;
         Some(Text::from(name))
     } else if let Some(name) = referring_tenant(request.headers()) {
+        // A page is redirected to its prefixed URL, so that it names the tenant when it becomes the
+        // referrer in turn. API calls, the `/live` stream and files need no redirect.
         let path = request.uri().path();
         let is_page = !path.starts_with("/api/") && path != "/live" && !path.contains('.');
         if is_page && request.method() == Method::GET {

@@ -117,7 +117,8 @@ impl ApiState {
             ));
         }
 
-        // Risk scores rest on each tenant's own labels, so they are not compared.
+        // Within a severity, the oldest comes first. Risk scores cannot order this list, because
+        // they depend on how each tenant has labelled its own findings.
         selected
             .sort_by_key(|(_, incident)| (Reverse(incident.summary.severity), incident.opened_at));
         let first = selected

@@ -38,6 +38,8 @@ impl Granularity {
         }
     }
 
+    /// Returns the length of the cycle that the trend test discounts: a day of hours or a week of
+    /// days. Weekly buckets have none.
     const fn buckets_per_season(self) -> usize {
         match self {
             Self::Hourly => 24,
@@ -135,6 +137,8 @@ pub async fn trends(
     Json(Object(TrendRequest { time_range, categories, granularity })): Json<Object<TrendRequest>>,
 ) -> Result<Json<TrendList>, Problem> {
     let hours = granularity.hours_per_bucket();
+    // `start` and `end` are hours since the Unix epoch. The exclusive end is rounded up; going back
+    // one microsecond first leaves it unchanged if it is on the hour.
     let start = granularity.bucket_start(parse_time("start", &time_range.start)?.hour());
     let end = parse_time("end", &time_range.end)?.plus_secs(-1e-6).hour() + 1;
     let steps = (end - start + hours - 1).div_euclid(hours);

@@ -81,7 +81,8 @@ pub struct Upload {
     pub records: Vec<u8>,
     /// The idempotency key, if the sender gave one.
     pub key: Option<Vec<u8>>,
-    /// Stands for the records in recognizing a retry, if their conversion depends on the time.
+    /// Replaces the records when a retry is compared with the first attempt. It is set if their
+    /// conversion fills in the current time, which would make the two differ.
     pub fingerprint: Option<blake3::Hash>,
     /// The sender's name in metrics and warnings.
     pub source: String,
@@ -90,6 +91,7 @@ pub struct Upload {
     uploads: Arc<Uploads>,
     site: Option<Text>,
     timezone: Timezone,
+    /// The shares of the sender's and the node's memory budget, held until the upload is dropped.
     budget: Option<[OwnedSemaphorePermit; 2]>,
 }
 
@@ -117,6 +119,7 @@ impl ApiState {
             return Err(Problem::forbidden(format!("this key sends only to site {own}")));
         }
         let exists = self.control.read(|log| log.sites().find(&name).is_some())?;
+        // The identity site tracks accounts across the other sites, and takes no logs itself.
         if !exists || name == IDENTITY_SITE {
             return Err(Problem::invalid(format!("no site named {name:?} accepts logs")));
         }
@@ -224,6 +227,8 @@ impl Upload {
             }
             self.records.extend_from_slice(&frame);
             if self.records.len() > SMALL_BYTES {
+                // Only an uncompressed body with a declared length has a known final size. Any
+                // other reserves the maximum, because a reservation cannot grow.
                 let is_plain = !is_gzip && !self.records.starts_with(&GZIP_MAGIC);
                 self.reserve(length.filter(|_| is_plain).unwrap_or(MAX_BYTES)).await;
             }
@@ -244,6 +249,7 @@ impl Upload {
                 self.reserve(limit).await;
             }
             let compressed = Arc::clone(&compressed);
+            // One extra byte shows whether the records exceed the limit.
             let records = blocking(move || gunzip(&compressed, limit + 1)).await??;
             if records.len() <= limit {
                 self.records = records;
@@ -253,11 +259,13 @@ impl Upload {
         Err(too_large())
     }
 
-    /// Waits for a share of the memory budget. A request reserves only once, so it cannot deadlock.
+    /// Waits for a share of the memory budget. A request reserves only once, because requests that
+    /// hold one share while they wait for another could deadlock.
     async fn reserve(&mut self, bytes: usize) {
         if self.budget.is_none() {
             let sender_permit =
                 self.uploads.sender_budgets.acquire(&self.source, bytes as u32).await;
+            // All senders share the node's budget, under the empty key.
             let node_permit = self.uploads.node_budget.acquire("", bytes as u32).await;
             self.budget = Some([sender_permit, node_permit]);
         }

@@ -15,7 +15,8 @@ tokio::task_local! {
 #[derive(Clone, Copy, Debug)]
 pub struct Client {
     pub address: IpAddr,
-    /// Whether a proxy reports that the client uses HTTPS. A false claim harms only its sender.
+    /// Whether a proxy reports that the client uses HTTPS. Anyone may claim it, because it only
+    /// marks the sender's own cookies as `Secure`.
     pub uses_https: bool,
 }
 
@@ -27,6 +28,7 @@ impl Client {
             .iter()
             .flat_map(|value| value.as_bytes().split(|byte| *byte == b','));
 
+        // Each proxy appends the address that it got the request from, so read from the right.
         let mut address = peer.to_canonical();
         while trusted_proxies.iter().any(|network| network.contains(&address))
             && let Some(previous) = hops.next_back().and_then(parse_hop)
@@ -48,7 +50,8 @@ impl Client {
         CURRENT.scope(client, work)
     }
 
-    /// Returns the current client's key in rate limits. With IPv6, one client has a whole /64.
+    /// Returns the current client's key in rate limits, which is empty outside a request. An IPv6
+    /// client can use any address of its /64, so only that prefix counts.
     pub fn rate_limit_key() -> String {
         match Self::current().map(|client| client.address) {
             Some(IpAddr::V4(address)) => address.to_string(),

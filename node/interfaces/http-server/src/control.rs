@@ -62,7 +62,8 @@ impl ControlLogHandle {
     }
 
     /// Returns `(serving, durable)`: whether the node serves requests, and whether writes are
-    /// durable. A removed node may not know of its removal; it only stops receiving heartbeats.
+    /// durable. The latter also needs a recent heartbeat from some peer, because a removed node may
+    /// not know of its removal; it only stops receiving heartbeats.
     pub fn health(&self) -> (bool, bool) {
         let Self::Cluster(reader) = self else { return (true, true) };
         let Some(status) = reader.status() else { return (false, false) };

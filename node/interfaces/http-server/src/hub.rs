@@ -4,6 +4,9 @@
 //! An event ID holds the event's position in this run of the node, and a watermark: the time up to
 //! which the node had seen everything its peers had. A client can therefore resume on any node; a
 //! different node replays from the watermark.
+//!
+//! Changes of similar findings are coalesced into groups. A stream with a search also reads each
+//! finding's filing, which holds the names by which the finding is searched.
 
 use super::limits::{CONVERGENCE_TIME, MAX_BUFFERED_BYTES, MAX_BUFFERED_EVENTS, MAX_STREAMS};
 use super::stream_filter::FindingFacts;
@@ -201,6 +204,8 @@ impl EventHub {
     /// time in milliseconds that any member may have been partitioned, or `None` if some member has
     /// never been reached.
     pub fn tick(&self, now: Duration, wall: Timestamp, stale: Option<u64>) {
+        // A change on another node may be held up by a partition, by replication and by coalescing.
+        // Anything older has been published here. A watermark of 0 promises nothing.
         let lag =
             stale.map(|ms| ms as i64 + (CONVERGENCE_TIME + COALESCE_WINDOW).as_millis() as i64);
         self.now.store(wall.millis(), Ordering::Relaxed);
@@ -208,13 +213,14 @@ impl EventHub {
 
         lock(&self.coalescer).tick(now, |change| self.publish_change(change));
         if self.has_waiting_search.swap(false, Ordering::Relaxed) {
+            // Wakes the streams, because the event that a search waits for may have settled.
             self.next.send_modify(|_| ());
         }
     }
 
     /// Returns whether an event is old enough for its filing to have arrived.
     fn is_settled(&self, event: &StreamEvent) -> bool {
-        // An event from before a step back of the clock must not hold up the stream.
+        // The age is negative if the clock was set back. That must not hold up the stream.
         let age = self.now.load(Ordering::Relaxed) - event.published_at;
         !(0..FILING_DELAY_MS).contains(&age)
     }
@@ -238,6 +244,8 @@ impl EventHub {
     }
 
     fn publish_change(&self, change: CoalescedChange) {
+        // The first of several similar findings goes to everyone. Grouping subscribers get the
+        // later ones as a group (`Many`), or singly if just one follows (`Only`).
         let (record, audience) = match change {
             CoalescedChange::First(record) => (record, Audience::All),
             CoalescedChange::Each(record) => (record, Audience::Ungrouped),

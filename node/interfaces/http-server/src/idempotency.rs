@@ -42,7 +42,7 @@ pub struct IdempotencyCache(Mutex<BTreeMap<CacheKey, CacheEntry>>);
 /// The result of looking up a request.
 pub enum CacheLookup {
     /// The request is new. Execute it, then [store](IdempotencyCache::store) the response under
-    /// this key.
+    /// this key, which is `None` if the request has no `Idempotency-Key`.
     New(Option<CacheKey>),
     /// The request has already completed with this response.
     Completed(Response),

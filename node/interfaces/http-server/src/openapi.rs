@@ -25,6 +25,7 @@ pub fn openapi_document(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     });
 
     for (path, item) in spec["paths"].as_object_mut().into_iter().flatten() {
+        // Splunk's HTTP Event Collector (HEC) sends its errors as plain JSON.
         let is_hec = path.starts_with("/services/collector");
         let media_type = if is_hec { "application/json" } else { PROBLEM_MEDIA_TYPE };
         let operations = item.as_object_mut().into_iter().flat_map(Map::values_mut);
@@ -75,6 +76,8 @@ fn name_union_variants(schemas: &mut Map<String, Value>) {
             merge_parts(variant, &original);
             let Some(properties) = variant["properties"].as_object() else { continue };
 
+            // A variant is named after its serde tag, as in `{"kind":"slack",…}`, or after its only
+            // key, as in `{"slack":{…}}`, or else by its position.
             let tag = properties.values().find_map(|property| property["enum"][0].as_str());
             let key = properties.keys().next().filter(|_| properties.len() == 1);
             let label = tag.map(str::to_owned).or(key.cloned()).unwrap_or(index.to_string());
@@ -130,11 +133,13 @@ fn adapt_object(members: &mut Map<String, Value>) {
     // The keys of a JSON object are strings, even if they are numbers in a map.
     members.remove("propertyNames");
 
+    // A tuple has `prefixItems`. State its fixed length in numbers, not through `items: false`.
     if let Some(length) = members.get("prefixItems").and_then(Value::as_array).map(Vec::len) {
         members.remove("items");
         members.extend(["minItems", "maxItems"].map(|key| (key.to_owned(), length.into())));
     }
 
+    // The routes declare binary bodies as strings, which clients would decode as text.
     for kind in ["application/octet-stream", "application/pdf"] {
         if let Some(content) = members.get_mut(kind) {
             content["schema"] = json!({ "type": "string", "format": "binary" });
@@ -142,7 +147,7 @@ fn adapt_object(members: &mut Map<String, Value>) {
     }
 }
 
-/// The page's sections in order, as (OpenAPI tag, description).
+/// The sections of the page `/api/docs` in order, as (OpenAPI tag, description).
 pub const TAGS: [(&str, &str); 10] = [
     ("findings", "Findings, incidents, explanations, triage and exceptions."),
     ("logs", "Log ingest and analysis."),

@@ -65,7 +65,8 @@ impl RateLimiter {
     }
 }
 
-/// The limits on password attempts. No single client can use up one that others share.
+/// The limits on password attempts. A user's limit is five times that of one client for that user,
+/// so a single client cannot lock the user out.
 pub struct SignInLimits {
     by_client_and_user: RateLimiter,
     /// Keeps one client from occupying the threads that hash passwords.
@@ -98,6 +99,7 @@ impl SignInLimits {
         self.by_user.acquire(user)
     }
 
+    /// Returns whether another failed sign-in may be audited. All share one bucket, the empty key.
     pub fn may_audit_failure(&self) -> bool {
         self.audited_failures.acquire("").is_ok()
     }

@@ -66,7 +66,8 @@ struct ConnectionTable {
 impl ConnectionTable {
     /// Evicts a connection if necessary. Returns whether a new one can be accepted.
     fn make_room(&mut self, losses: &Losses) -> bool {
-        // Scanning the table for every connection would take quadratic time.
+        // Closed connections are removed only when the table is full, because a scan for every new
+        // one would take quadratic time. Reserving as much room again postpones the next scan.
         if self.open.len() >= MAX_CONNECTIONS.min(self.open.capacity()) {
             self.open.retain(|connection| !connection.task.is_finished());
             self.open.reserve(self.open.len());

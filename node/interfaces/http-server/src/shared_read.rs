@@ -11,6 +11,8 @@ const MAX_AGE: Duration = Duration::from_secs(1);
 /// The latest result of a read. While one request fetches a newer one, the others get this one.
 pub struct SharedRead<T> {
     state: Mutex<State<T>>,
+    /// Held by one of the requests that are fetching. Nobody waits for it: a request that finds it
+    /// taken uses the shared value if that is recent, and otherwise fetches too.
     fetching: Semaphore,
 }
 
@@ -18,6 +20,7 @@ struct State<T> {
     value: Option<T>,
     /// When the fetch of `value` started.
     requested: Duration,
+    /// The time of the latest write. A value that was requested before it is not shared.
     invalidated: Duration,
 }
 

@@ -46,6 +46,7 @@ pub struct FindingFacts {
     status: &'static str,
     assignee: String,
     score: f64,
+    /// The number of events that the finding covers.
     verdicts: f64,
 }
 
@@ -175,6 +176,7 @@ impl Condition {
             Field::Assignee => Operand::Text(&*finding.assignee),
         };
 
+        // `ne` is tested as `eq` here, and negated below.
         let holds = |value: &Operand<String>| match (&actual, value, self.operator) {
             (Operand::Text(text), Operand::Text(part), Operator::Contains) => text.contains(part),
             (Operand::Text(text), Operand::Text(other), _) => text == other,

@@ -56,6 +56,7 @@ pub(super) async fn open_incident(
 ) -> Result<(StatusCode, Json<IncidentDetails>), Problem> {
     require_permission(&caller, Permission::Search)?;
     let severity = parse_severity(&new.severity)?;
+    // Only the query's filter runs. Commands such as `| top user` would leave no events to pin.
     let request = SearchRequest {
         query: search::Query::parse(&new.query).map_err(Problem::invalid)?.filter().to_owned(),
         since: new.since,
@@ -95,6 +96,6 @@ fn describe_search(query: &str, range: TimeRange, matched: u64) -> String {
     if range.to != TimeRange::ALL.to {
         text += &format!(" until {}", time(range.to));
     }
-    // A character has up to four bytes.
+    // The limit is in bytes, but `truncate` counts characters, which have up to four.
     truncate(&format!("{text}:\n{query}"), MAX_COMMENT_BYTES / 4)
 }

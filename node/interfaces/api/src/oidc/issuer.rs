@@ -27,7 +27,9 @@ use std::time::Duration;
 pub struct Issuer {
     pub settings: OidcConfig,
     clock: Arc<dyn Clock>,
+    /// Limits the fetches of metadata. All callers share one bucket, under the empty key.
     fetch_limiter: RateLimiter,
+    /// Limits the exchanges of authorization codes in the same way.
     pub exchange_limiter: RateLimiter,
     /// Lets one task refresh on behalf of all waiters.
     refresh_lock: tokio::sync::Mutex<()>,
@@ -132,8 +134,8 @@ impl Issuer {
         }
     }
 
-    /// Fetches the metadata, unless another task has done so since `before` or the rate limit is
-    /// reached.
+    /// Fetches the metadata, unless the rate limit is reached. `before` is the `fetched_at` that
+    /// the caller saw; if that has changed, another task has already done the work.
     async fn refresh(&self, before: Option<Duration>) {
         let _guard = self.refresh_lock.lock().await;
         if lock(&self.cache).fetched_at != before || self.fetch_limiter.acquire("").is_err() {
@@ -180,6 +182,7 @@ fn fetch_metadata(settings: &OidcConfig) -> Result<(DiscoveryDocument, Vec<Jwk>)
         &discovery.userinfo_endpoint,
     ];
     for url in endpoints.into_iter().flatten().chain([&discovery.jwks_uri]) {
+        // A remote issuer must not direct this node's requests at its own loopback services.
         if !is_safe(url) || is_local(url) && !is_local(issuer) {
             return Err(format!("{url:?} needs HTTPS; only a local issuer may use localhost"));
         }

@@ -32,7 +32,7 @@ pub fn is_jwt(secret: &str) -> bool {
     secret.contains('.')
 }
 
-/// Returns whether `name` has the suffix that marks an OIDC user.
+/// Returns whether `name` has the suffix that marks an OIDC user, as in `ann~3fa92b01c770d4e5`.
 pub fn is_oidc_user(name: &str) -> bool {
     let suffix = name.rsplit_once('~').map(|(_, suffix)| suffix);
     suffix.is_some_and(|suffix| {
@@ -104,6 +104,7 @@ impl Issuer {
         };
 
         let claims = self.verify(token, &header, audience)?;
+        // `cnf` binds a token to a key of the client, which this API cannot check.
         if claims.get("cnf").is_some() {
             return Err(Problem::unauthorized("proof-of-possession tokens are not supported"));
         }
@@ -115,6 +116,7 @@ impl Issuer {
     /// # Errors
     /// Returns 401 if the token is invalid, and 503 until the issuer's metadata has been fetched.
     pub fn verify(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
+        // Without the metadata there are no keys. That is a 503, not an invalid token.
         self.discovery()?;
         let unknown = "unknown signing key: the token's key is not among the OIDC issuer's keys";
         let key = self.key(header).ok_or_else(|| Problem::unauthorized(unknown))?;
@@ -180,6 +182,7 @@ impl Issuer {
     /// Returns the first configured group of a tenant that the claims include.
     pub fn find_group(&self, claims: &Value, tenant: Option<&str>) -> Option<&GroupMapping> {
         let claim = &self.settings.claim;
+        // The setting is a claim's name, or a JSON pointer such as `/realm_access/roles`.
         let value = claims.get(claim).or_else(|| claims.pointer(claim))?;
         let is_member = |group: &&GroupMapping| match value {
             Value::Array(names) => names.iter().any(|name| *name == *group.name),

@@ -22,7 +22,8 @@ use utoipa::ToSchema;
 /// The version that is reported. Clients of versions 7.17 to 9 accept it.
 const VERSION: &str = "8.19.0";
 
-/// The resources that Beats and Logstash create unless they exist. None of them has an effect here.
+/// The resources that Beats and Logstash create unless they exist. None of them has an effect here,
+/// so every request for one is answered with success.
 const SETUP_PREFIXES: [&str; 7] = [
     "/_index_template/",
     "/_component_template/",
@@ -85,7 +86,8 @@ fn handshake(api: &ApiState, method: &Method, path: &str) -> Option<Value> {
 pub async fn adapt(api: &ApiState, request: Request, next: Next) -> Response {
     let mut response = match handshake(api, request.method(), request.uri().path()) {
         Some(answer) => {
-            // A client that is still sending a template would otherwise see a reset.
+            // Read and discard the body. A client that is still sending a template would otherwise
+            // see its connection reset.
             let drained = request.into_body().into_data_stream().all(|chunk| ready(chunk.is_ok()));
             let _late = tokio::time::timeout(BODY_TIMEOUT, drained).await;
             Json(answer).into_response()
@@ -125,6 +127,7 @@ pub async fn bulk(api: SharedState, mut upload: Upload) -> Result<Json<BulkRespo
     let actions = upload.convert(|body| Ok(bulk::to_lines(body))).await?;
     let bulk::BulkActions { mut items, ids } =
         actions.map_err(|detail| upload.refuse(Problem::bad_request(detail)))?;
+    // Without an `Idempotency-Key`, the hash of the documents' IDs identifies a retry.
     upload.key = upload.key.take().or(ids.map(|hash| hash.as_bytes().to_vec()));
 
     // Count the items that failed the conversion, before the parsers mark further ones.
@@ -132,6 +135,7 @@ pub async fn bulk(api: SharedState, mut upload: Upload) -> Result<Json<BulkRespo
     let count = invalid.clone().count() as u64;
     let example = invalid.next().cloned();
 
+    // Lines count from 1, and each item has exactly one, even if its conversion failed.
     let mut on_rejection = |line: u64, error: &parsers::Error| {
         // The first copy of a duplicate was analyzed, so the shipper has nothing to correct.
         let is_duplicate = matches!(error, parsers::Error::Duplicate);

@@ -77,6 +77,7 @@ pub async fn export_logs(
     };
     upload.convert(convert).await?;
 
+    // OTLP reports only a count and one reason, so the callback for each rejection does nothing.
     let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
     let first = outcome.examples.into_iter().next();
     let rejected = first.map(|(_, reason, _)| (outcome.counts.quarantined, reason));

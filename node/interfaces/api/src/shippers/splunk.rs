@@ -131,6 +131,8 @@ pub async fn collect(query: Query<HecQuery>, headers: HeaderMap, mut upload: Upl
     analyze(&upload, invalid, query.channel(&headers)).await
 }
 
+/// Analyzes the records, and counts the `invalid` envelopes that their conversion left out. The
+/// request is refused only if it has no valid event, because shippers drop a refused batch.
 async fn analyze(
     upload: &Upload,
     invalid: Option<InvalidEnvelopes>,
@@ -150,6 +152,7 @@ async fn analyze(
         }
     }
     if let Some(reason) = parse_failure(&outcome) {
+        // No record could be parsed, so the first invalid one is number 0.
         return refuse(hec::INVALID_FORMAT, Some(0), Some(reason));
     }
 

@@ -1,4 +1,7 @@
 //! The channels of one WebSocket: their commands, and the order in which they are served.
+//!
+//! A channel reads either the live change stream or a named consumer: a subscription that the
+//! cluster stores, and that delivers changes again until the client acknowledges them.
 
 use crate::ApiState;
 use crate::events::{ChannelSelection, StreamCursor, StreamMessage, StreamQuery};
@@ -76,15 +79,17 @@ fn parse_priority(priority: &Value) -> Result<u8, String> {
 
 enum Source {
     Stream(StreamCursor),
-    /// A consumer, with the changes that it has fetched but not yet sent.
+    /// A consumer, with the changes that it has fetched but not yet sent, each after its sequence
+    /// number.
     Consumer(Box<Consumer>, VecDeque<(u64, FindingUpdate)>),
 }
 
 struct Subscription {
     source: Source,
     priority: u8,
+    /// The messages that may still be sent, or `None` for no limit.
     credit: Option<u32>,
-    /// The number of the last message that was sent on it.
+    /// The socket's count of sent messages when this channel was last served.
     served_at: u64,
 }
 
@@ -196,6 +201,8 @@ impl Channels {
         let Source::Consumer(consumer, unsent) = &mut self.subscription(channel)?.source else {
             return Err(format!("channel {channel:?} has no consumer"));
         };
+        // The consumer counts fetched changes as sent, but the client has not seen those in
+        // `unsent`.
         if unsent.front().is_some_and(|(next, _)| sequence >= *next) {
             return Err(notify::consumer::Error::NotSent(sequence).to_string());
         }
@@ -231,6 +238,7 @@ impl Channels {
             let mut query = wants.unwrap_or_default();
             query.selection = ChannelSelection { kind, conditions: filters };
             let cursor = StreamCursor::new(api, query, None).map_err(|problem| problem.detail)?;
+            // The ID of a ping is the cursor's current position.
             reply["id"] = cursor.ping(api).id.into();
             Source::Stream(cursor)
         };
