@@ -39,6 +39,7 @@ fn password_panel(name: &str) -> Markup {
                     "Use a password to sign in again or from other devices. Setting it signs out \
                      all your other sessions."
                 }
+                // `back` is the page to return to. The hidden name is only for password managers.
                 input type="hidden" name="back" value="/me";
                 input type="text" name="name" value=(name) autocomplete="username" hidden;
                 label.field {
@@ -70,6 +71,7 @@ fn session_panel() -> Markup {
         section.panel #session aria-labelledby="session-title" {
             header { h2 #session-title { "Session" } }
             div.body.stack {
+                // `data-whole` makes the console's script leave this form to a full page load.
                 form method="post" action="/do/sign-out" data-whole {
                     button.btn { "Sign out" }
                 }

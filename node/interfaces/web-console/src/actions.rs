@@ -53,6 +53,7 @@ struct CompletedAction {
 pub struct ActionHistory(Mutex<VecDeque<CompletedAction>>);
 
 impl ActionHistory {
+    /// Remembers an action, and returns the token by which a URL's `done` parameter refers to it.
     pub fn record(&self, user: &Text, message: String, undo: Vec<ApiCall>) -> String {
         let token = entropy::secret()[..16].to_owned();
         let mut actions = lock(&self.0);
@@ -95,7 +96,7 @@ pub async fn handle_form(
     let Ok(caller) = api.authenticate(headers) else {
         return Redirect::to(&sign_in_url(back)).into_response();
     };
-    // Some forms read findings before they call the API.
+    // Some plans read findings directly, before the API has checked any permission.
     if !api.can_read(headers) && action != "sign-out" {
         return render_error(StatusCode::FORBIDDEN, "this role may not read findings");
     }
@@ -113,6 +114,7 @@ pub async fn handle_form(
         let path = call.path.clone();
         let response = call_api(routes, headers, call).await;
         match response.status() {
+            // A new sign-in link or API key is shown once, in place of the redirect.
             StatusCode::CREATED if action == "user" => {
                 let created = json_body(response).await;
                 return user_actions::secret_page(api, headers, &message, &created);
@@ -176,8 +178,9 @@ fn with_confirmation(url: &str, token: &str) -> String {
     format!("{page}{sign}done={token}{fragment}")
 }
 
-/// Renders the reason why a form was refused, with the user's text so that it can be copied. With
-/// script, the form stays on screen and only the first paragraph is shown.
+/// Renders the reason why a form was refused, with the user's text so that it can be copied. If the
+/// console's script sent the form, the form stays on screen and only this page's first paragraph is
+/// shown.
 fn refusal(status: StatusCode, detail: &str, headers: &HeaderMap, form: &Form) -> Response {
     let typed = TEXT_FIELDS.iter().flat_map(|name| form.all(name));
     let body = html! {
@@ -364,6 +367,7 @@ fn plan_channel(form: &Form) -> ActionPlan {
         }
         Some("remove") => ApiCall::new("DELETE", path, Value::Null)
             .confirmed_by(format!("Channel {name} removed")),
+        // The action is `add`.
         _ => {
             let kind = form.get("kind").ok_or("select a channel type")?;
             let secret = form.get("secret").ok_or("a webhook URL or key is required")?.trim();
@@ -434,6 +438,7 @@ fn plan_experiment(action: &str, form: &Form) -> ActionPlan {
             let run = count("run", "the run number")?;
             post(&format!("/{run}/stop"), json!({})).confirmed_by(format!("Stopping run {run}"))
         }
+        // The action is `replay`.
         _ => {
             let run = count("run", "the run number")?;
             let seed = count("seed", "the seed")?;

@@ -15,7 +15,8 @@ use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// The mailbox depth at which an actor counts as busy. A shard admits eight batches at a time.
+/// The mailbox depth at which an actor counts as busy. It is far above the normal depth: a
+/// detection shard admits only eight batches at a time.
 const BUSY_MAILBOX_DEPTH: u64 = 500;
 
 /// The number of failures within a minute that counts as a restart storm.
@@ -57,7 +58,8 @@ impl<'a> NodeActor<'a> {
     }
 }
 
-/// Returns an actor's path without indexes, so that all shards share one row of the tree.
+/// Returns an actor's role: its path without indexes, such as `node/detection/shard` for
+/// `node/detection/shard[3]`. All actors of one role share a row of the tree.
 pub fn role(path: &str) -> String {
     let steps = path.split('/').map(|step| step.split('[').next().unwrap_or_default());
     steps.collect::<Vec<_>>().join("/")
@@ -125,6 +127,7 @@ pub fn diagnose(actor: &ActorView) -> Option<ActorProblem> {
         }
         _ => {
             let last = last?;
+            // Rounding down to ten seconds keeps the text from changing with every live update.
             let ago = coarse_duration(Duration::from_millis(last.ms_ago / 10_000 * 10_000));
             let text = format!("{ago} ago: {}", last_reason());
             report(RECOVERED_RANK, "loop", "soft", "Restarted", text)
@@ -151,6 +154,7 @@ fn render(request: &PageRequest, cached: &CachedActors, now: Duration) -> PageCo
         all.iter().filter_map(|entry| Some((*entry, diagnose(entry.actor)?))).collect();
     problems.sort_by_key(|(entry, problem)| (problem.rank, entry.node, &entry.actor.path));
 
+    // `on` selects an actor as `NODE/PATH`.
     let requested = request.param("on").split_once('/');
     let selected =
         all.iter().find(|entry| requested == Some((entry.node, &entry.actor.path))).copied();
@@ -328,6 +332,7 @@ fn node_width(nodes: &[&NodeActors]) -> f64 {
     (STRIP_WIDTH / nodes.len().max(1) as f64).min(MAX_NODE_WIDTH)
 }
 
+/// Renders the heading of the strip of nodes: each region's name above its nodes' columns.
 fn regions(nodes: &[&NodeActors]) -> Markup {
     let column_width = node_width(nodes);
     let mut places = Vec::new();
@@ -350,6 +355,7 @@ fn regions(nodes: &[&NodeActors]) -> Markup {
 }
 
 fn row(role: &str, actors: &[NodeActor<'_>], nodes: &[&NodeActors]) -> Markup {
+    // The CSS classes `l1` to `l6` indent the row.
     let depth = role.matches('/').count().min(5) + 1;
     let mailboxes = || actors.iter().filter_map(|entry| entry.actor.mailbox);
     let waiting: u64 = mailboxes().map(|mailbox| mailbox.depth).sum();
@@ -392,7 +398,8 @@ struct QueueBar {
 }
 
 impl QueueBar {
-    /// Shows the queued messages on a logarithmic scale. A problem fills at least half the height.
+    /// Shows the queued messages on a logarithmic scale: 2 pixels per doubling, from 1 to 16. A
+    /// problem fills at least half the height. `v` is the CSS class of an ordinary value.
     fn new(actors: &[NodeActor<'_>]) -> Self {
         let queued: u64 = actors.iter().filter_map(|entry| Some(entry.actor.mailbox?.depth)).sum();
         let height = (1.0 + 2.0 * (queued as f64 + 1.0).log2()).min(16.0);
@@ -442,6 +449,7 @@ fn busiest_table(request: &PageRequest, all: &[NodeActor<'_>], fresh: &Markup) -
             entry.actor.mailbox.is_some() && matches_filter(request, entry.node, &entry.actor.path)
         })
         .collect();
+    // Ties are broken by the milliseconds per second that an actor spends on messages.
     let rank = |entry: &&NodeActor<'_>| {
         let mailbox = entry.actor.mailbox.unwrap_or_default();
         (mailbox.depth, (mailbox.per_second * mailbox.handling_ms) as u64)

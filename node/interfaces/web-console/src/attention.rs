@@ -108,6 +108,7 @@ impl WorkQueue<'_> {
         runs.sort_by_cached_key(|run| deadline(run));
         let more_runs = self.approvals.total.saturating_sub(runs.len());
         let more_incidents = self.incidents.queue().count().saturating_sub(MAX_INCIDENTS);
+        // An open incident is left out of the queue if it resembles known false positives.
         let folded = self.incidents.open().count() - self.incidents.queue().count();
 
         let more = |section: &str, count: usize| {
@@ -264,7 +265,8 @@ pub fn system_problems(
     problems
 }
 
-/// Returns an item if the region is unhealthy or has unreachable nodes.
+/// Returns an item if the region has unreachable nodes, is not serving (a workload has no active
+/// owner) or is not durable (too few of its nodes can commit writes).
 fn region_problem(name: &str, region: &RegionStatus, now: Timestamp) -> Option<SystemProblem> {
     let unreachable = || region.nodes.iter().filter(|(_, node)| !node.reachable);
     let names: Vec<String> = unreachable().map(|(node, _)| node.clone()).collect();
@@ -289,6 +291,7 @@ fn region_problem(name: &str, region: &RegionStatus, now: Timestamp) -> Option<S
     };
     let text = match names.as_slice() {
         [] => impact,
+        // The title already names the unreachable nodes.
         names if title.contains(&names[0]) => impact,
         [one] => format!("{one} is unreachable. {impact}"),
         names => format!("{} are unreachable. {impact}", list(names)),
@@ -316,7 +319,7 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<SystemProblem> {
     }
 
     let item = |(index, (warning, names)): (usize, (&String, Vec<String>))| {
-        // Warnings have no kind, only a text.
+        // Warnings have no kind, so those about log sources are recognized by their text.
         let is_about_source = warning.starts_with("source ") || warning.ends_with("/sources");
         let (title, link) = if is_about_source {
             ("Log source warning".into(), "/sources")
@@ -336,6 +339,7 @@ fn warnings(health: &NodeResults<HealthView>) -> Vec<SystemProblem> {
     nodes_by_warning.into_iter().enumerate().map(item).collect()
 }
 
+/// Returns one item for all actors that are down, which names the first. `None` if there are none.
 fn down_actors(nodes: &[NodeActors]) -> Option<SystemProblem> {
     let all = nodes.iter().flat_map(NodeActor::all);
     let down = all.filter(|entry| entry.actor.status == LifecycleStatus::Down);

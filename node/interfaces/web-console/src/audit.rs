@@ -28,6 +28,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
     });
     let (before, entries, count) = read.unwrap_or_default();
 
+    // Spooled entries wait on this node for a quorum, and are not in the log yet.
     let retained = entries.len() as u64;
     let spooled = api.spooled_audit() as u64;
     let head = crate::widgets::audit::head(
@@ -38,6 +39,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
         chain_error(&entries, before),
     );
 
+    // A failed request has two entries, of which only the second is shown.
     let entries = changes::outcomes(entries, |chained| &chained.entry);
     PageContent::single_column("Audit", head, vec![entry_table(request, &entries, api.wall())])
 }

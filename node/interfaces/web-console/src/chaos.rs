@@ -13,7 +13,7 @@ use experiment_runner::{
 use formatting::{number, plural, visible};
 use maud::{Markup, html};
 
-/// The run in progress, with the seed if it is a replay.
+/// The number of the run in progress, with the seed if it is a replay.
 type ActiveRun = Option<(u32, Option<u64>)>;
 
 pub async fn page(api: &Console, request: &PageRequest) -> PageContent {

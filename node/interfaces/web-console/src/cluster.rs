@@ -1,5 +1,8 @@
 //! The cluster page: links between regions, nodes, Raft state, workload ownership, and region
 //! operations with their plans.
+//!
+//! A region is serving if all of its workloads have an active owner, and durable if most of its
+//! nodes can commit writes. An order is an operation on a region: drain, fail over or isolate.
 
 use super::map::{LinkStates, MAX_REGIONS, RegionBox, map};
 use super::throughput::NodeRate;
@@ -341,6 +344,8 @@ fn workload_squares(snapshot: &ClusterSurvey, home: &str) -> Markup {
     let all = &snapshot.regions.workloads;
     let own: Vec<_> = all.iter().filter(|(_, workload)| workload.home == home).collect();
 
+    // A square and its gap are 17 units wide. The view box has room for at least 22, so that a few
+    // squares are not scaled up to fill it.
     let width = own.len() * 17;
     html! {
         svg.blocks viewBox=(format!("0 0 {} 15", width.max(17 * 22))) aria-hidden="true" {
@@ -445,6 +450,7 @@ fn orders(
             header { h2 #orders-title { "Region operations" } }
 
             div.body.stack {
+                // `data-auto` submits the form on every change, which loads the plan.
                 form.stack method="get" action="/cluster" data-auto {
                     label.field {
                         span { "Region" }
@@ -522,6 +528,7 @@ fn confirm_form(
     };
 
     let name = ORDERS.iter().find(|(choice, _)| *choice == order).map_or("", |(_, name)| name);
+    // The first step records the order. Each further one moves a workload.
     let moves = plan.steps.len().saturating_sub(1) as u64;
     html! {
         p { (describe_order(order)) }

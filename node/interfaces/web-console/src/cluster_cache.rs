@@ -24,7 +24,8 @@ const SLOW_POLL_INTERVAL: Duration = Duration::from_secs(15);
 /// The time that a page waits for a refresh before it shows the previous value.
 const REFRESH_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// A page waits for a refresh of any length if the value is overdue by this much.
+/// Once a value exceeds its maximum age by this much, a page waits for the refresh however long it
+/// takes.
 const MAX_STALENESS: Duration = Duration::from_secs(10);
 
 /// Every page shows the number of approvals, so a slow node must not delay it for longer.
@@ -108,6 +109,7 @@ impl<T: Send + Sync + 'static> PollCache<T> {
         let is_usable = age < max_age + MAX_STALENESS;
         let is_refreshing = self.refresh_lock.try_lock().is_err();
 
+        // If a refresh is already running and the old value will do, return that at once.
         if age >= max_age && !(is_usable && is_refreshing) {
             let this = Arc::clone(self);
             let api = Arc::clone(&console.api);
@@ -209,6 +211,7 @@ impl Console {
 
 async fn fetch_approvals(cluster: ClusterClient) -> Result<PendingApprovals, Error> {
     let runs = cluster.runs().await?;
+    // The runs arrive newest first.
     let waiting = runs.iter().rev().filter(|run| run.status == RunState::Waiting);
     let ids: Vec<&str> = waiting.map(|run| &*run.id).collect();
     let oldest = join_all(ids.iter().take(MAX_APPROVALS).map(|id| cluster.get_run(id)));

@@ -59,7 +59,8 @@ fn search_request(query: String, param: impl Fn(&'static str) -> Option<String>)
     }
 }
 
-/// Returns the search of a page, after the change that its button or time picker has made.
+/// Returns the search of a page, after the change that its button or time picker has made. The
+/// parameter `and` adds a term, `column` toggles a column, and `period` replaces the times.
 fn page_search(mut query: String, request: &PageRequest) -> SearchRequest {
     let param = |name: &str| request.query.get(name).filter(|value| !value.is_empty()).cloned();
     if let Some(term) = param("and") {
@@ -97,7 +98,8 @@ fn entity(request: &PageRequest) -> Option<PageEntity<'_>> {
     }
 }
 
-/// Returns the page without its content, which is what live updates may change.
+/// Returns the page with only its title. Live updates render this in place of the full page, so
+/// they refresh the navigation bar without repeating the search.
 pub async fn frame(_: &Console, request: &PageRequest) -> PageContent {
     let title = entity(request).map_or("Events".into(), |entity| visible(entity.name));
     PageContent::single_column(&title, html! {}, Vec::new())
@@ -180,7 +182,8 @@ async fn side_panels(
     panels
 }
 
-/// Offers the user's own incidents first, and then the head of the queue.
+/// Renders the choice of an incident to pin events to: the user's own first, then the rest of the
+/// queue.
 async fn pin_form(
     api: &Console,
     caller: &AuthenticatedCaller,
@@ -193,6 +196,7 @@ async fn pin_form(
     (!open.is_empty()).then(|| view::pin_form(search, &open))
 }
 
+/// Renders the incidents that involve a host or account.
 async fn incidents(api: &Console, name: &str) -> Markup {
     let snapshot = api.finding_snapshot().await;
     let key = name.to_lowercase();
@@ -256,6 +260,7 @@ pub async fn export(
         }
     }
 
+    // `selected` is the number of events that a complete result would list.
     let selected =
         search::Query::parse(&search.query).map_or(0, |query| query.selected(all.matched));
     let has_more = all.next.is_some() || (all.events.len() as u64) < selected;

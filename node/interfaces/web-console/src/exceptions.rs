@@ -57,6 +57,7 @@ fn draft_exception(
     finding: Option<&ReplicatedFinding>,
 ) -> Option<Exception> {
     let field = |name: &str| Some(request.param(name).trim()).filter(|text| !text.is_empty());
+    // A submitted form always has `host`, even if it is empty.
     if !request.query.contains_key("host") {
         return finding.map(|record| propose(&record.to_finding()));
     }
@@ -243,6 +244,7 @@ fn add_form(
 
 /// Renders the findings that an exception would have suppressed.
 fn preview(draft: &Exception, hidden: &[&ReplicatedFinding], scanned: usize) -> Markup {
+    // A filter tests the fields of events, which findings do not store.
     if let Some(filter) = &draft.filter {
         return html! {
             p { a href=(events::search_url(filter)) { "Search for the matching events" } }

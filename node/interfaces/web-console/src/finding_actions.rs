@@ -12,7 +12,8 @@ use pipeline::findings::view::status_name;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// The exceptions that one action may add. More call for a broader one, such as for a network.
+/// The most exceptions that one action may add. Beyond that, the user is told to write a broader
+/// one, such as for a network.
 const MAX_NEW_EXCEPTIONS: usize = 50;
 
 pub fn triage_call(ids: &[String], change: &Value) -> ApiCall {
@@ -54,6 +55,8 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
             snapshot.incident_of(record.id).into_iter().flat_map(|incident| &incident.assignees);
         owners.chain(assignee(record)).any(|name| *name != caller.name)
     };
+    // `say` is the value of the button that was pressed. `take` acknowledges the findings, but
+    // never takes them away from a colleague.
     let choice = form.get("say").unwrap_or_default();
     let (update, message) = match choice {
         "take" if records.values().any(is_taken) => {
@@ -73,7 +76,7 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
     let ids: Vec<String> = records.keys().cloned().collect();
     let mut calls = vec![triage_call(&ids, &update)];
     if choice == "reopen" {
-        // This label would keep a finding closed.
+        // A false positive counts as closed whatever its status, so that label must go too.
         let labelled = records
             .iter()
             .filter(|(_, record)| label_of(record) == Some(Classification::FalsePositive));
@@ -83,6 +86,7 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
         }
     }
     if choice == "expected" {
+        // The exceptions come first, so that the findings stay open if one is refused.
         let records: Vec<_> = records.into_values().collect();
         calls.splice(..0, exception_calls(api, &records, EXPECTED_REASON).await?);
     }

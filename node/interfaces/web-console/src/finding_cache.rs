@@ -5,6 +5,10 @@
 //! interval between re-sorts is proportional to the time a sort takes, so the CPU cost does not
 //! grow with the number of findings. A page does not wait for a slow refresh, unless it follows
 //! a user's action.
+//!
+//! A filing holds the names by which a finding is grouped and searched. The cache's *version*
+//! counts the notified changes. Its *generation* counts the invalidations, each of which forces a
+//! refresh.
 
 use crate::Console;
 use admin::{Error, assignee, label_of};
@@ -38,7 +42,7 @@ const INCIDENTS_INTERVAL: Duration = Duration::from_millis(500);
 /// The time that a page waits for a refresh before it shows the previous snapshot.
 const REFRESH_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// The age beyond which a page waits for a refresh of any length.
+/// With an older snapshot than this, a page waits for the refresh however long it takes.
 const MAX_SNAPSHOT_AGE: Duration = Duration::from_secs(60);
 
 /// The findings of each incident whose hosts and accounts are indexed, most severe first.
@@ -99,7 +103,7 @@ fn is_open(record: &ReplicatedFinding) -> bool {
 const BUILT_IN: [&str; 7] =
     ["system", "local service", "network service", "root", "localhost", "127.0.0.1", "::1"];
 
-/// What a name in a finding stands for.
+/// What a name in a finding stands for. Only the kinds up to `Domain` relate incidents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum NameKind {
     Account,
@@ -134,6 +138,8 @@ pub fn finding_names(record: &ReplicatedFinding, filings: &Filings) -> Vec<(Name
         names.push((kind, name.to_owned()));
     }
 
+    // A target is an API call, an account, a host or a bare name. A bare name counts as a domain if
+    // one of the finding's domains ends with it.
     for target in record.targets.iter().filter(|target| target_call(target).is_none()) {
         let is_parent =
             |(kind, name): (_, &str)| kind == TermKind::Domain && name.ends_with(&**target);
@@ -247,6 +253,7 @@ impl FindingSnapshot {
 /// The cached findings, and the changes that arrived during a reload.
 #[derive(Default)]
 struct CacheState {
+    /// `None` before the first load, and after the cache was dropped as idle.
     all: Option<BTreeMap<FindingId, Arc<ReplicatedFinding>>>,
     pending: BTreeMap<FindingId, Arc<ReplicatedFinding>>,
     last_used: Duration,
@@ -266,8 +273,8 @@ struct Reload {
 
 /// Returns a counter that rises with the changes for which no notification arrives.
 fn unnotified_changes(api: &ApiState) -> u64 {
-    // A standalone store sends no change notifications, but every change adds an audit entry.
-    // A cluster sends none for an erasure.
+    // A standalone store sends no change notifications, but every change adds an audit entry. A
+    // cluster notifies of all changes except the erasure of personal data.
     match api.findings().cluster() {
         Some(_) => api.erased(),
         None => api.control.read(|log| log.audit().count()).unwrap_or_default(),
@@ -278,6 +285,7 @@ fn unnotified_changes(api: &ApiState) -> u64 {
 #[derive(Default)]
 struct SortState {
     snapshot: Arc<FindingSnapshot>,
+    /// The version that `snapshot` reflects. `None` forces a sort, as after a reload.
     version: Option<u64>,
     generation: u64,
     loaded: Option<Reload>,
@@ -296,13 +304,15 @@ impl SortState {
         self.incidents = Some(source.incident_list(self.incidents.as_ref()).await?);
 
         let cost = api.now().saturating_sub(now);
-        // A cluster limits the cost of grouping by itself.
+        // Incidents are computed by grouping findings. A cluster limits that cost by itself, so
+        // only a standalone run needs the CPU budget here.
         let divisor = if source.cluster().is_some() { 1 } else { SORT_BUDGET_DIVISOR };
         self.next_incidents_fetch = api.now() + INCIDENTS_INTERVAL.max(cost * divisor);
         Ok(())
     }
 
-    /// Does the same for the filings. Unchanged filings keep their `Arc`, which avoids a sort.
+    /// Fetches the filings, and schedules the next fetch by the time that this one took. Unchanged
+    /// filings keep their `Arc`, which avoids a sort.
     async fn fetch_filings(&mut self, api: &ApiState, now: Duration) {
         let start = api.now();
         // After an error, the previous filings still name almost all hosts correctly.
@@ -401,6 +411,7 @@ impl FindingCache {
 
         let records = last.incidents.clone().unwrap_or_default();
         let has_same_incidents = Arc::ptr_eq(&records, &last.snapshot.records);
+        // A standalone store sends no changes, so any sign of one requires a full reload.
         let is_outdated = api.findings().cluster().is_none() && (is_forced || !has_same_incidents);
         if is_stale || is_outdated || lock(&self.state).all.is_none() {
             self.reload(api).await?;

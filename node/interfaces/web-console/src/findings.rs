@@ -44,6 +44,7 @@ const PREVIEW_TERMS: [(TermKind, &str, &str); 6] = [
 pub struct Matches {
     pub snapshot: Arc<FindingSnapshot>,
     query: Query,
+    /// The matching findings. Left empty for an empty query, which matches all.
     ids: HashSet<FindingId>,
 }
 
@@ -87,7 +88,7 @@ impl Matches {
         rows
     }
 
-    /// Returns a finding's signatures, or else the name of its activity.
+    /// Returns the names of a finding's IDS signatures, or else the name of its activity.
     pub fn name(&self, record: &ReplicatedFinding) -> String {
         let signatures = self.query.signatures(record, self.snapshot.filings.get(&record.id));
         signatures.map_or_else(|| record.name().to_owned(), |text| visible(&text))
@@ -141,7 +142,8 @@ impl<'a> Row<'a> {
         self.only.map_or_else(|| self.all.label(), label_of)
     }
 
-    /// Returns the form value that selects these findings, and none that joins the row later.
+    /// Returns the row's finding IDs as a form value. Listing them keeps an action from changing a
+    /// finding that joins the row after the page was rendered.
     fn ids(self) -> String {
         self.records().map(|record| record.id.to_string()).collect::<Vec<_>>().join(" ")
     }
@@ -205,7 +207,8 @@ fn count_findings(rows: &[Row<'_>], is_counted: impl Fn(Row<'_>) -> bool) -> u64
     rows.iter().filter(|row| is_counted(**row)).map(|row| row.count()).sum()
 }
 
-/// Returns this page's URL with one parameter replaced, and with paging and selection reset.
+/// Returns this page's URL with one parameter replaced, and without the offset (`from`) and the
+/// selected row (`on`). An empty value removes the parameter; an empty name replaces none.
 fn url_with(request: &PageRequest, name: &str, value: &str) -> String {
     let others =
         request.query.iter().filter(|(key, _)| *key != name && !matches!(&***key, "from" | "on"));
@@ -339,7 +342,8 @@ fn view_chips(filter: &ListFilter<'_>, rows: Option<&[Row<'_>]>) -> Markup {
                 @let value = if *view == "open" { "" } else { view };
                 a.chip aria-current=[current] href=(url_with(request, "view", value)) {
                     @if filter.is_standalone && *view == "closed" { "Labelled" } @else { (name) }
-                    // Only a per-user rendering knows the count for "Mine".
+                    // Viewers share one rendering, which has no user and so no count for "Mine".
+                    // Only that view itself is rendered per user.
                     @let is_known = *view != "mine" || request.user.is_some();
                     @if let Some(rows) = rows.filter(|_| is_known) {
                         " "
@@ -395,6 +399,8 @@ fn table(
                 input type="hidden" name="back" value=(back);
                 header {
                     span.soft { "By entity and class, most severe first" }
+                    // Live updates do not reorder a `data-hold="steady"` list. The script reveals
+                    // this button, which applies the changes that it held back.
                     button.chip.new type="button" data-show="rows" hidden {
                         span {} " " i { "show" }
                     }

@@ -20,10 +20,12 @@ const MAX_CLASS_CHARTS: usize = 12;
 
 const MAX_WINDOWS: usize = 12;
 
-/// An outlook and, if it has a forecast, the analysis derived from it.
+/// An outlook, which is a series of hourly counts with its forecast, and the analysis of that
+/// forecast if there is one.
 struct SeriesView<'a> {
     outlook: &'a Outlook,
     analysis: Option<SeriesForecast>,
+    /// The forecast's measured error, against that of repeating the previous day.
     skill: Option<forecast::skill::Skill>,
 }
 
@@ -77,7 +79,8 @@ fn not_enough_data() -> Markup {
     empty_state("clock", "", "Not enough data yet", &hint)
 }
 
-/// Returns the outlooks with each total raised to cover its classes, which have their own models.
+/// Returns the outlooks with each total raised to cover its classes. They are forecast by separate
+/// models, so a total could otherwise be lower than its parts.
 fn reconciled(outlooks: &[Outlook]) -> Vec<Outlook> {
     let mut all = outlooks.to_vec();
     for total in &mut all {
@@ -104,8 +107,9 @@ fn next_update(now: Timestamp) -> Timestamp {
     Timestamp::from_micros(hour * 3_600_000_000).plus_secs(delay)
 }
 
-/// Returns the expected count of the next 24 hours and its upper bound, which covers the critical
-/// windows of all classes.
+/// Returns the expected count of the next 24 hours and its upper bound. So that the headline agrees
+/// with the rest of the page, the count is at least the sum of the classes, and the bound is at
+/// least that of any of their critical windows.
 fn day_total(all: &[SeriesView<'_>], measure: Measure) -> Option<(f64, f64)> {
     let mut total = None;
     let mut classes = 0.0;
@@ -115,6 +119,7 @@ fn day_total(all: &[SeriesView<'_>], measure: Measure) -> Option<(f64, f64)> {
         let is_related = discriminant(&own) == discriminant(&measure);
         let Some(analysis) = view.analysis.as_ref().filter(|_| is_related) else { continue };
 
+        // 0.8 selects the 80% prediction interval.
         let sum = analysis.forecast.sum(0..24, 0.8);
         match own.class() {
             None => total = Some(sum.expected),

@@ -1,6 +1,7 @@
 //! The incident page: the attack and its evidence, what it involves, and its triage.
 //!
-//! `/threats/{id}` shows the same page, but leads with that finding and acts only on its row.
+//! `/threats/{id}` shows the same page, but leads with that finding and acts only on its row: the
+//! findings of the same entity and class, one per hour.
 
 mod annotations;
 mod context;
@@ -36,7 +37,8 @@ const MAX_PICTURED_FINDINGS: usize = 64;
 /// The findings that a page describes and that one form can change, most severe first.
 pub const MAX_FINDINGS: usize = 5_000;
 
-/// A detached region cannot reach the playbooks, but its analysts must still see the page.
+/// The wait for the recommended playbooks. A region that is cut off from the quorum cannot load
+/// them, but its analysts must still see the page.
 const PLAYBOOKS_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// An incident as one page shows it.
@@ -66,6 +68,8 @@ impl<'a> Case<'a> {
             (snapshot.incident_of(id)?, snapshot.record(id))
         };
 
+        // An open incident lists its closed findings apart from the others. The buttons act on the
+        // part that holds the finding in the URL.
         let is_closed_part =
             opened.is_some_and(|opened| incident.closed_findings.contains(&opened.id));
         let part =

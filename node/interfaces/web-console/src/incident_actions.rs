@@ -1,4 +1,6 @@
 //! The forms that triage incidents.
+//!
+//! Each form becomes a plan: the API calls to make, a confirmation, and the calls that undo them.
 
 use super::finding_actions::{exception_calls, triage_call};
 use super::finding_cache::FindingSnapshot;
@@ -36,7 +38,8 @@ pub async fn plan(api: &Console, caller: &AuthenticatedCaller, form: &Form) -> A
     plan_one(&Submission { api, caller, form, snapshot: &snapshot, incident }).await
 }
 
-/// Returns the value of a row's checkbox. Its digest shows whether the incident has changed since.
+/// Returns the value of a row's checkbox, `ID:DIGEST`. The digest covers the findings, severity and
+/// assignees, and shows whether they have changed by the time that the form is submitted.
 pub fn selection_value(incident: &IncidentRecord) -> String {
     let findings = incident.summary.findings.iter().fold(0, |digest, id| digest ^ id.0 as u64);
     let state = format!("{} {}", incident.summary.severity.name(), incident.assignees.join(" "));
@@ -236,6 +239,7 @@ impl Submission<'_> {
 
     fn assign(&self, name: Option<&str>) -> ActionPlan {
         let current = &self.incident.assignees;
+        // The `was` fields list the assignees that the page showed.
         if !current.iter().all(|assignee| self.form.all("was").any(|seen| *assignee == seen)) {
             let names = visible(&current.join(", "));
             return Err(format!(
@@ -270,7 +274,7 @@ impl Submission<'_> {
             return Err("enter a tag".into());
         }
 
-        // The undo must not remove a tag that the incident had before.
+        // Keep only the tags that really change, so that the undo reverts no others.
         tags.retain(|tag| self.incident.annotations.tags.contains(*tag) != is_adding);
         let calls = |key: &str| {
             if tags.is_empty() { Vec::new() } else { vec![self.patch(json!({ key: tags }))] }
@@ -310,7 +314,8 @@ impl Submission<'_> {
         let history = self.api.findings().incident_history(self.incident.id).await;
         let history = history.map_err(|error| error.to_string())?;
 
-        // Restoring a colleague's comment would put it under the caller's name.
+        // Only the caller's own comments get an undo. Restoring a colleague's would put it under
+        // the caller's name.
         let mut own = history.iter().filter(|item| item.author.as_ref() == Some(&self.caller.name));
         let previous = own.find_map(|item| match &item.activity {
             Activity::Comment { id: own, text: Some(text), .. } if *own == id => {

@@ -1,4 +1,7 @@
 //! The list of incidents: its views, search, filters and order.
+//!
+//! An incident is *folded* if its findings resemble known false positives. It is then listed only
+//! in the view "Noise".
 
 mod table;
 
@@ -48,7 +51,7 @@ impl Order {
         Self::Assignee,
     ];
 
-    /// Returns the order in the URL, and whether it is reversed.
+    /// Returns the order in the URL, and whether it is reversed, as in `sort=-last-seen`.
     fn requested(request: &PageRequest) -> Option<(Self, bool)> {
         let sort = request.param("sort");
         let order =
@@ -169,6 +172,7 @@ pub async fn page(api: &Console, request: &PageRequest) -> PageContent {
 
 /// Returns the positions of the incidents that match.
 fn search(snapshot: &FindingSnapshot, mut query: Query) -> Vec<usize> {
+    // Terms about incidents, such as an assignee, match nothing until they are resolved.
     query.resolve(&snapshot.records);
     let all = &snapshot.records.incidents;
     let with_filing = |id| Some((snapshot.record(id)?, snapshot.filings.get(&id)));

@@ -107,6 +107,7 @@ fn menu_items(api: &Console, role: Role) -> impl Iterator<Item = &'static NavIte
 
 /// The parts of the navigation bar that change while a page is open.
 pub struct Indicators {
+    /// The health lights "Serving" and "Durable".
     pub lights: Markup,
     pub open_incidents: usize,
     pub pending_approvals: usize,
@@ -231,6 +232,7 @@ fn error_page(status: StatusCode, title: &str, detail: &str, headers: &HeaderMap
 /// pages.
 pub async fn handle_errors(uri: Uri, request: Request, next: Next) -> Response {
     let response = next.run(request).await;
+    // `/live` is read by the script, which needs the original status code.
     let is_problem = response.headers().get(CONTENT_TYPE).is_some_and(|kind| {
         kind.as_bytes() == api::PROBLEM_MEDIA_TYPE.as_bytes() && uri.path() != "/live"
     });
@@ -297,6 +299,7 @@ fn top_bar(
     caller: &AuthenticatedCaller,
     indicators: &Indicators,
 ) -> Markup {
+    // A guest is a user of the default tenant, where their account page is, too.
     let is_guest = api.tenant.is_some() && caller.name.ends_with(GUEST_SUFFIX);
     let title = api.brand().title;
 
@@ -339,6 +342,7 @@ fn main(content: &PageContent) -> Markup {
 
 /// Renders the toast that confirms the last action, with an undo button.
 fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Markup {
+    // An action redirects to a URL that ends with `done=TOKEN`.
     let address = uri.path_and_query().map_or("/", |all| all.as_str());
     let (back, token) = address.split_once("done=").unwrap_or((address, ""));
     let done = api.history.confirmation(&caller.name, token);
@@ -359,6 +363,8 @@ fn toast(api: &Console, caller: &AuthenticatedCaller, uri: &Uri) -> Markup {
     }
 }
 
+/// Renders the warning that this region is cut off from the quorum. It is always present but
+/// usually hidden, so that a live update can show it.
 pub(super) fn detached_banner(api: &Console) -> Markup {
     html! {
         div.lost #detached hidden[!api.control.is_detached()] role="status" {

@@ -82,6 +82,7 @@ fn cycles(request: &PageRequest, status: &LearningStatus) -> Markup {
                     }
                 }
             }
+            // Cycles are ordered newest first. `tried` holds the newest one's result per class.
             @if let [last, earlier @ ..] = &state.cycles[..] {
                 h3 { (learning_output::cycle_line(last)) }
                 @for class in &state.tried {

@@ -5,6 +5,11 @@
 //! submitted as forms, which `actions` turns into API requests. Authorization, auditing and the
 //! HTTP server are therefore left to `api`.
 //!
+//! Attributes steer `console.js`. A live update leaves the order of a `data-hold` list alone while
+//! the user is in it, and skips a fragment whose `data-of` differs. A `data-auto` form submits on
+//! every change, and a `data-whole` form loads a full page. The keys `j` and `k` move between
+//! `data-row` elements.
+//!
 //! Start with the table of pages in `pages`, then read one page, such as `audit`.
 
 mod account;
@@ -113,6 +118,7 @@ impl Deref for Console {
 pub struct PageRequest {
     /// The path of the page's row in [`pages::PAGES`].
     page: &'static str,
+    /// The path of the navigation entry to highlight.
     section: &'static str,
     /// The last segment of `/incidents/{id}` or `/threats/{id}`.
     id: String,
@@ -120,7 +126,8 @@ pub struct PageRequest {
     role: Role,
     /// The user's name, set only if the page depends on it.
     user: Option<Text>,
-    /// The session, set only for the queue, which each tenant authenticates for itself.
+    /// The session cookie, set only for `/queue`. That page lists the incidents of several tenants,
+    /// each of which checks the session for itself.
     cookie: Option<HeaderValue>,
 }
 

@@ -31,6 +31,7 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// unreachable.
 const PING_INTERVAL: Duration = Duration::from_secs(2);
 
+/// The HTML of a page's parts. Each is one element, which replaces the one with the same ID.
 type Fragments = Arc<Vec<String>>;
 
 /// The latest rendering of a page that has viewers.
@@ -108,6 +109,7 @@ struct Tab {
     updates: watch::Receiver<Fragments>,
     sent: Fragments,
     credentials: HeaderMap,
+    /// Counts this tab against the node's limit of streams.
     _permit: OwnedSemaphorePermit,
 }
 

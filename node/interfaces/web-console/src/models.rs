@@ -1,5 +1,8 @@
 //! The models page: each bundle's rollout stage and evidence, the bundle that each node uses, and
 //! rollout steps with their plans.
+//!
+//! A bundle holds all models under one version. In the shadow stage, nodes score a sample of events
+//! with it but ignore the results. In the canary stage, one region uses it.
 
 use super::widgets::{bar, empty_state, error_panel, freshness, reason_field};
 use super::{Console, PageContent, PageRequest, learning};
@@ -123,6 +126,7 @@ fn bundle_row(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
     // Keep the last step of each kind, since a bundle can be rolled back and promoted again.
     let done: BTreeMap<&str, &str> =
         bundle.steps.iter().map(|(step, evidence)| (&**step, &**evidence)).collect();
+    // The furthest stage that the bundle has ever reached. A step's name starts with its stage.
     let reached = STAGES
         .iter()
         .rposition(|(stage, _)| done.keys().any(|step| step.starts_with(stage.name())));
@@ -186,6 +190,7 @@ fn total_comparisons(version: u64, rollouts: &Rollouts) -> PairedCounts {
 }
 
 /// Renders a measurement against its limit. `part` is the fraction of the limit that it reaches.
+/// The limit is marked at 95% of the bar, so that an excess is visible.
 fn gauge(name: &str, value: String, part: f64, limit: String) -> Markup {
     html! {
         tr {
@@ -198,6 +203,8 @@ fn gauge(name: &str, value: String, part: f64, limit: String) -> Markup {
 
 /// Renders the three measurements by which a bundle is rolled back.
 fn gauges(pairs: &PairedCounts) -> Markup {
+    // `lacking` counts the events that miss a detector's score, and `micros` the scoring time, with
+    // this bundle. `lacked` and `took` are the same for the current models.
     let share = |some: u64| some as f64 / pairs.rows.max(1) as f64;
     let per_event = |micros: u64| micros as f64 / pairs.rows.max(1) as f64;
     let max_micros = (per_event(pairs.took) * MAX_SLOWDOWN as f64).max(SLOW_MICROS as f64);

@@ -1,4 +1,7 @@
 //! The overview page: the work queue and overall health.
+//!
+//! A region is serving if all of its workloads have an active owner, and durable if most of its
+//! nodes can commit writes.
 
 use super::attention::{SystemProblem, WorkQueue, system_problems};
 use super::cluster_cache::{Cached, MeasuredForecasts};
@@ -100,7 +103,7 @@ fn head(
                             "There are "
                         }
                         (describe_open(queue.incidents))
-                        // Problems come last in the queue, which can be off the screen.
+                        // Link to the problems, because they come last and can be off the screen.
                         @if let Some(first) = queue.problems.first() {
                             " and "
                             a href={ "#" (first.id) } {
@@ -186,6 +189,8 @@ fn health_summary(regions: &RegionsStatus) -> Markup {
 pub async fn status_indicators(api: &Console) -> Indicators {
     let (survey, snapshot, approvals) =
         tokio::join!(api.survey(), api.finding_snapshot(), api.pending_approvals());
+    // Each text names what is failing, and is empty if all is well. Without a survey of the
+    // cluster, only this node's own health is known.
     let (not_serving, not_durable) = match &survey.value {
         Some(survey) => {
             let regions = &survey.regions;
@@ -231,6 +236,8 @@ fn event_outlook(outlooks: &Cached<MeasuredForecasts>) -> Option<&Outlook> {
     forecasts.outlooks.iter().find(|outlook| outlook.subject.measure == Measure::Events(None))
 }
 
+/// Renders the event volume. Until there are hourly counts, the chart shows `recent`, which holds
+/// (age in seconds, events per second).
 fn events(
     rates: &BTreeMap<String, NodeRate>,
     recent: &[(f64, f64)],
@@ -336,6 +343,7 @@ fn recent_changes(api: &Console, now: Timestamp) -> Markup {
     let last = api.control.read(|log| {
         let (_, entries) =
             log.audit().after(log.audit().count().saturating_sub(MAX_CHANGES as u64));
+        // A failed request has two entries, of which only the second is kept.
         changes::outcomes(entries.collect(), |(_, entry, _)| entry)
             .into_iter()
             .map(|(number, entry, _)| (number, entry.clone()))

@@ -32,6 +32,8 @@ pub const PAGES: &[Page] = &[
     page!("/incidents/{id}", "/incidents", incident::page),
     page!("/queue", "/queue", queue::page),
     page!("/risk", "/risk", risk::page),
+    // These two are served by `events::page`. Live updates render only their empty frame, so that
+    // the search is not repeated.
     page!("/events", "/events", events::frame),
     page!("/entity", "/events", events::frame),
     page!("/sources", "/sources", sources::page),
@@ -57,7 +59,7 @@ pub const PAGES: &[Page] = &[
 ];
 
 impl Page {
-    /// Returns whether this program has the page.
+    /// Returns whether the page is available. Some need the simulator, or a cluster.
     pub fn is_served(&self, console: &Console) -> bool {
         match self.section {
             "/chaos" => console.experiments().is_some(),
@@ -74,5 +76,6 @@ pub fn find(path: &str) -> Option<&'static Page> {
 }
 
 pub(super) async fn render(console: &Console, request: &PageRequest) -> PageContent {
+    // A request is only created for a known page, so the fallback is never used.
     (find(request.page).unwrap_or(&PAGES[0]).render)(console, request).await
 }

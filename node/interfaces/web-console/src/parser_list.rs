@@ -33,6 +33,7 @@ async fn added_parsers(api: &Console) -> Result<ParserStore, admin::Error> {
 fn list(store: &ParserStore) -> PageContent {
     let defaults = Parsers::default();
     let mut built_in: Vec<&Parser> = defaults.built_in().collect();
+    // An added parser replaces the built-in one of the same name.
     built_in.retain(|parser| !store.parsers.contains_key(parser.name()));
     built_in.sort_by_key(|parser| parser.name());
 

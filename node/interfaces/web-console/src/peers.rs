@@ -13,6 +13,7 @@ pub fn peer_consoles(api: &Console, headers: &HeaderMap) -> Vec<(String, String)
         return Vec::new();
     };
     let (name, port) = match own_host.rsplit_once(':') {
+        // In an IPv6 host without a port, such as `[::1]`, the last colon is part of the address.
         Some((name, port)) if !port.ends_with(']') => (name, port),
         _ => (own_host, if api.is_secure() { "443" } else { "80" }),
     };

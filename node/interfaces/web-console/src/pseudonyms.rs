@@ -13,6 +13,7 @@ use coordination::control_log::access::AuthenticatedCaller;
 use coordination::roles::Resource;
 use std::sync::Arc;
 
+/// Lists the incidents. A `POST` also reveals one name, through the API so that it is audited.
 pub async fn page(
     State(api): State<Arc<Console>>,
     Extension(caller): Extension<AuthenticatedCaller>,

@@ -24,6 +24,7 @@ pub fn plan(form: &Form) -> ActionPlan {
         "undo" => {
             call("POST", &format!("/{}/undo", run()?), Value::Null).confirmed_by("Undo started")
         }
+        // Any other button answers the run's question, such as with `approve` or `reject`.
         answer => {
             let question = form.get("question");
             let reason = form.get("reason").map_or("", str::trim);

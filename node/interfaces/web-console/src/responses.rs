@@ -92,6 +92,7 @@ fn headline(open: usize, waiting: usize, in_effect: u64) -> String {
 
 /// Counts the finished runs with an action, such as a block, that has not expired or been undone.
 fn count_in_effect(api: &Console, now: Timestamp) -> u64 {
+    // `ended` is the time at which a finished run's effects expire, so it can be in the future.
     let count = api
         .control
         .read(|log| log.runs().all().values().filter(|run| run.ended > Some(now)).count());
@@ -171,7 +172,8 @@ fn approval(
     };
 
     html! {
-        // A changed plan has a new key, and so replaces the card instead of changing it in place.
+        // A changed plan has a new key. A live update then replaces the whole card, instead of
+        // changing the plan inside a form that the user is filling in.
         article.panel.urgent.approval id={ "approval-" (question.key) } {
             header {
                 h2 { (visible(&question.text)) }
@@ -363,6 +365,7 @@ fn status(run: &RunSummary) -> String {
     match (&run.status, &run.undo, &run.last_decision) {
         (RunState::Waiting, ..) => "Awaiting approval".into(),
         (_, Some(undo), _) => undo.to_string(),
+        // The rejection explains the failure, so the status is not appended.
         (RunState::Failed, _, Some(last)) if last.answer == AnswerKind::Reject => last.to_string(),
         (status, _, Some(last)) => format!("{last}, {status}"),
         (RunState::Running, ..) => "Running".into(),

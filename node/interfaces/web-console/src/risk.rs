@@ -13,6 +13,8 @@ pub async fn details(
     request: &PageRequest,
     default: Option<String>,
 ) -> Option<Markup> {
+    // With `is_account` unknown, the lookup takes the riskier of a host and an account of that
+    // name.
     let (name, is_account) = match (request.param("host"), request.param("account")) {
         ("", "") => (default?, None),
         ("", name) => (name.into(), Some(true)),
@@ -26,7 +28,8 @@ pub async fn details(
     }
 }
 
-/// Returns the end of the current minute, so that decay does not redraw the page every second.
+/// Returns the end of the current minute. Scores decay continuously, so with the exact time every
+/// live update would redraw the page.
 fn minute(api: &Console) -> domain::Timestamp {
     domain::Timestamp::from_micros((api.wall().secs() / 60 + 1) * 60_000_000)
 }

@@ -31,7 +31,8 @@ impl Frontend for Console {
         let read = |(path, method): (&str, &'static str)| {
             ((path.to_owned(), method), Requirement::Permission(Permission::Read))
         };
-        // The API authorizes whatever these change or search.
+        // Reading suffices even for the forms, because they call the API, which checks the
+        // permission for each change or search.
         let others = [(LIVE, "GET"), (EXPORT, "GET"), ("/rules", "POST"), ("/events", "POST")];
         let pseudonyms = ["GET", "POST"].map(|method| (guard::PSEUDONYMS_PAGE, method));
         pages::PAGES
@@ -64,6 +65,7 @@ impl Frontend for Console {
         let mut signed_in = Router::new();
         for page in pages::PAGES.iter().filter(|page| page.is_served(&self)) {
             let handler = match page.section {
+                // These pages search through the API, and so need the request's credentials.
                 "/events" => get(events::page),
                 _ => get(super::serve_page),
             };

@@ -75,6 +75,7 @@ async fn save(
     Ok(api.history.record(&caller.name, message, undo))
 }
 
+/// Tries the rule on the pasted records, or on the archived events for a backtest.
 async fn test(
     api: &Console,
     routes: &ApiRouter,
@@ -85,7 +86,8 @@ async fn test(
     let catalog = api.rule_catalog().await?;
     let name = request.param("rule");
     let stored = &catalog.find(name)?.revision;
-    // As in the API, only those who may save a rule can have their own text compiled.
+    // A revision is a hash of a rule's text, so unchanged text is no draft. As in the API, only
+    // those who may save a rule can have their own text compiled.
     let draft = form.get("yaml").filter(|yaml| revision(yaml) != *stored);
     let draft = draft.filter(|_| request.can_write(Resource::Playbooks)).map(str::to_owned);
 

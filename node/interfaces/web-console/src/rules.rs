@@ -132,6 +132,7 @@ fn filter_form(request: &PageRequest, catalog: &RuleCatalog) -> Markup {
         }
     };
 
+    // As a minimum, the lowest level would be the same as "Any".
     let levels = Severity::ALL[1..].iter().map(|level| (severity_key(*level), level.name()));
     let levels: Vec<_> = [("", "Any")].into_iter().chain(levels).collect();
     let states =
@@ -194,6 +195,7 @@ async fn list(api: &Console, request: &PageRequest, catalog: &RuleCatalog) -> Ma
         let rank = match request.param("sort") {
             "title" => (0, 0),
             "false-positives" => {
+                // The share is in thousandths, because the key must be an integer.
                 (hits.false_positives * 1_000 / hits.labelled.max(1), hits.false_positives)
             }
             _ => (hits.findings, u64::from(rule.level.id())),
@@ -272,6 +274,7 @@ pub async fn plan(api: &Console, form: &Form) -> ActionPlan {
     let rule =
         catalog.find(form.get("id").ok_or("select a rule")?).map_err(|error| error.to_string())?;
 
+    // Both closures return the body of the change, and that of its undo.
     let switch = |enabled: bool| (json!({ "enabled": enabled }), json!({ "enabled": !enabled }));
     // The revision makes both the edit and its undo fail if somebody else has changed the rule.
     let edit = |yaml: &str| {

@@ -115,6 +115,7 @@ fn results(found: &[SearchResult], query: &str, problem: Option<Markup>) -> Mark
 
 fn pages(api: &Console, terms: &SearchTerms) -> Vec<SearchResult> {
     let all = nav_items(api).map(|item| (item.icon, item.name, item.path));
+    // These pages can be found even where the navigation lacks them.
     let more = [
         ("up", "Summary", "/summary"),
         ("off", "Exceptions", "/exceptions"),

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// Returns `to` if it is a path on this origin and `/` otherwise, which prevents open redirects.
+/// Browsers read `//host` and `/\host` as another origin.
 pub fn safe_redirect(to: Option<&str>) -> &str {
     to.filter(|to| to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n']))
         .unwrap_or("/")
@@ -36,8 +37,8 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
     form(&api, to, error.as_deref(), &headers)
 }
 
-/// Returns a page that posts the OIDC code. The `SameSite` login cookie is only sent with a request
-/// from one of our own pages.
+/// Returns a page whose script posts the OIDC code. The issuer's redirect cannot sign in by itself,
+/// because the `SameSite` login cookie is only sent with a request from one of our own pages.
 fn oidc_callback(
     api: &Console,
     to: &str,
@@ -45,7 +46,8 @@ fn oidc_callback(
     state: &str,
     headers: &HeaderMap,
 ) -> Response {
-    // All tenants share this page, so the state names the one at which the sign-in began.
+    // All tenants share this page, so the state names the one at which the sign-in began, as in
+    // `HASH.TENANT`.
     let tenant = state
         .split_once('.')
         .map(|(_, tenant)| tenant)
@@ -88,6 +90,7 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
                 }
             }
 
+            // The script fills in and submits this form if the URL has a link's secret after `#`.
             form #link method="post" action="/do/sign-in" hidden {
                 input type="hidden" name="to" value=(to);
                 input type="hidden" name="link";
@@ -97,6 +100,7 @@ pub fn form(api: &Console, to: &str, error: Option<&str>, headers: &HeaderMap) -
                  to the server."
             } }
             @if let Some(tenant) = &api.tenant {
+                // The provider's staff have their accounts in the default tenant.
                 @let back = url_encode(&(api::tenant_path(Some(tenant)) + to));
                 p.note { a href={ "/t/default/sign-in?to=" (back) } { "Sign in as the provider" } }
             }

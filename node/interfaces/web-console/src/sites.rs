@@ -164,6 +164,8 @@ const FAILOVER_LABEL: &str = "Failover regions: any, none or a list";
 
 fn add_form(request: &PageRequest, status: &SitesStatus) -> Markup {
     let regions: BTreeSet<_> = status.nodes.values().map(|node| &node.region).collect();
+    // A new site can take some networks from a parent. That cannot be such a division itself, nor
+    // the identity site, which only tracks the accounts of the other sites.
     let parents =
         status.sites.iter().filter(|(name, site)| site.parent.is_none() && *name != IDENTITY_SITE);
     let can_write = request.can_write(Resource::Members);

@@ -165,10 +165,12 @@ fn state(source: &SourceStatus) -> Markup {
 fn row(request: &PageRequest, source: &SourceStatus, back: &str) -> Markup {
     let rate = match source.rate {
         rate if rate == 0.0 || rate >= 10.0 => number(rate.round() as u64),
+        // A source that sends anything at all must not show as 0.00.
         rate => format!("{:.2}", rate.max(0.01)),
     };
     let lag = match source.lag_secs {
         None => "–".to_owned(),
+        // The lag is negative if the events are stamped later than they arrive.
         Some(secs) if secs <= -1.0 => format!("{} ahead", seconds(-secs as u64)),
         Some(secs) => seconds(secs as u64),
     };

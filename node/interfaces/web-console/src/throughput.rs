@@ -49,6 +49,7 @@ impl ThroughputTracker {
             let Some((events, flagged)) = event_counts(node) else { continue };
             let counts = by_node.entry(node.node.clone()).or_default();
             match counts.back() {
+                // Pages share a cached poll, so the same one can arrive several times.
                 Some(last) if last.at == poll.fetched_at => continue,
                 // The node has restarted and its counters were reset.
                 Some(last) if last.events > events => counts.clear(),
@@ -60,6 +61,7 @@ impl ThroughputTracker {
             }
         }
 
+        // Forget the nodes that did not answer this poll.
         by_node.retain(|_, counts| counts.back().is_some_and(|last| last.at == poll.fetched_at));
         let rates: BTreeMap<String, NodeRate> = by_node
             .iter()

@@ -36,6 +36,8 @@ pub fn plan(api: &Console, form: &Form) -> ActionPlan {
     let user = api.control.read(|log| log.access().users().get(name).cloned()).ok().flatten();
 
     match (act, user) {
+        // Two forms invite. The one for a new user has a typed `name`, and the one for a new
+        // sign-in link has the selected `user`.
         ("invite", Some(_)) if form.get("user").is_none() => Err(format!(
             "the user {shown} already exists; edit that user to create a new sign-in link"
         )),

@@ -170,7 +170,8 @@ impl UsersView<'_> {
         };
         let regions = self.log.region_scopes().for_user(name);
         let (lock, label) = if user.locked { ("unlock", "Unlock") } else { ("lock", "Lock") };
-        // Live updates keep the values of fields, so a change of access must replace the form.
+        // Live updates keep the values in a form's fields. Its ID therefore includes the access, so
+        // that a change replaces the whole form.
         let form_id = url_encode(&format!("access-{name}-{}-{regions:?}", user.role));
 
         html! {
@@ -250,8 +251,8 @@ impl UsersView<'_> {
         }
     }
 
-    /// Renders the role and region fields. A shipper cannot use the console, so that role is
-    /// offered only on request.
+    /// Renders the role and region fields. The shipper role only sends logs and cannot use the
+    /// console, so it is offered only if `with_shipper` is set.
     fn access_fields(&self, role: Role, regions: &BTreeSet<Text>, with_shipper: bool) -> Markup {
         let roles = Role::ALL.iter().filter(|(choice, ..)| {
             choice.is_for_users() || with_shipper && *choice == Role::Shipper

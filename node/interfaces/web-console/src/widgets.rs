@@ -31,6 +31,7 @@ use std::time::Duration;
 /// respond.
 const STALE_AFTER: Duration = Duration::from_secs(5);
 
+/// Renders a symbol of `icons.svg`. `class` sets its color, such as `bad`, and may be empty.
 pub fn icon(name: &str, class: &str) -> Markup {
     html! {
         svg class={ "i " (class) } aria-hidden="true" { use href={ "#i-" (name) } {} }
@@ -80,7 +81,7 @@ pub fn format_age(ms: u64) -> String {
 pub fn short_time(at: Timestamp, now: Timestamp) -> String {
     let read = |timestamp: Timestamp| Instant::from_microsecond(timestamp.micros()).ok();
     let full = time(at);
-    // Logs with relative timestamps have no calendar date.
+    // Some logs count from their own start. Such a time is formatted with a sign, and has no date.
     let Some((at, now)) = read(at).zip(read(now)).filter(|_| !full.starts_with(['+', '-'])) else {
         return full;
     };
@@ -187,7 +188,8 @@ pub fn pagination(base: &str, from: usize, rows: usize, all: usize) -> Markup {
     }
 }
 
-/// Renders a bar filled to the fraction `part`, with an optional threshold mark.
+/// Renders a bar filled to the fraction `part`, with an optional threshold mark. `class` is `v` for
+/// an ordinary value, or `odd` for one that stands out.
 pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
     let at = |part: f64| format!("{:.1}", part.clamp(0.0, 1.0) * 100.0);
     html! {
@@ -211,8 +213,8 @@ pub struct Lanes {
 const AXIS_HOURS: [f64; 5] = [6.0, 12.0, 24.0, 72.0, 168.0];
 
 impl Lanes {
-    /// Creates an axis that covers `spans`. It ends at `now`, or at the last activity if that was
-    /// long ago.
+    /// Creates an axis that covers `spans`. It ends at `now`, or at the last activity if that is
+    /// more than a day away.
     pub fn covering(spans: impl Iterator<Item = (Timestamp, Timestamp)>, now: Timestamp) -> Self {
         let ends = spans
             .reduce(|(earliest, latest), (first, last)| (earliest.min(first), latest.max(last)));
@@ -230,6 +232,8 @@ impl Lanes {
         html! { span.axis { span { (short_time(self.from, self.now)) } span { (end) } } }
     }
 
+    /// Draws a row's periods of activity on the axis, which runs from 0 to 100. Each is at least
+    /// one unit wide, so that a single event is visible.
     pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
         let length = self.to.since(self.from).max(1.0);
         let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);

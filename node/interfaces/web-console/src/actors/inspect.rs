@@ -122,6 +122,7 @@ fn recent_failures(actor: &ActorView) -> Markup {
         ul.failures {
             @for failure in actor.failures.iter().take(MAX_FAILURES) {
                 li {
+                    // Rounded down to ten seconds, so that live updates rarely change the text.
                     @let age = Duration::from_millis(failure.ms_ago / 10_000 * 10_000);
                     span.soft { (coarse_duration(age)) " ago" }
                     " " (visible(&truncate(&failure.reason, 300)))
@@ -131,8 +132,8 @@ fn recent_failures(actor: &ActorView) -> Markup {
     }
 }
 
-/// Renders the panel of an actor that its node does not report. It keeps the actor's key, because
-/// a live update replaces only a panel with the same one.
+/// Renders the panel of an actor that its node does not report. It keeps the actor's key in
+/// `data-of`, because a live update replaces only a panel with the same key.
 pub fn unavailable(node: &str, path: &str) -> Markup {
     html! {
         aside.panel.inspect #inspect data-of={ (node) "/" (path) } aria-labelledby="inspect-title" {
@@ -196,6 +197,7 @@ fn offered_commands(actor: &ActorView) -> Vec<OfferedCommand> {
 
     if is_stoppable(path) && !is_stopped {
         let until = "Stops the component until you start it or the node restarts.";
+        // Apart from the detectors, only the actors that forecast can be stopped.
         let without = if is_detector {
             "Events are scored without this detector; if fewer than two remain, only rules apply."
         } else {

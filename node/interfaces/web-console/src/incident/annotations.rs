@@ -33,7 +33,8 @@ pub(super) fn forms(case: &Case<'_>) -> Markup {
         div.inline {
             label.field {
                 span.sr { "Tags to add" }
-                // A new ID empties the field once its tags have been added.
+                // Live updates keep the text of a field with the same ID. This ID changes with the
+                // number of tags, which empties the field once they have been added.
                 input id={ "new-tags-" (annotations.tags.len()) } name="tags" required
                     placeholder="e.g. phishing" autocomplete="off";
             }

@@ -1,4 +1,6 @@
 //! What an incident involves: names, ATT&CK techniques, related incidents and its findings.
+//!
+//! The names come from each finding's filing, which holds the terms by which it is searched.
 
 use super::{Case, Evidence, Related, finding_url, panel, short_id, status_label, triage};
 use crate::finding_cache::{NameKind, finding_names};
@@ -77,7 +79,8 @@ pub(super) fn involved(case: &Case<'_>) -> Markup {
 fn name_facts(case: &Case<'_>, kind: NameKind, names: &[String]) -> Markup {
     let (title, field) = match kind {
         NameKind::Account => ("Accounts", "user"),
-        // `host:` would find only the subject of a finding, and not its peers.
+        // An empty field searches all names. `host:` would find only the subject of a finding, and
+        // not its peers.
         NameKind::Host => ("Hosts", ""),
         NameKind::Domain => ("Domains", "domain"),
         NameKind::File => ("Files", "file"),
@@ -115,7 +118,7 @@ fn name_facts(case: &Case<'_>, kind: NameKind, names: &[String]) -> Markup {
     }
 }
 
-/// Renders the values that were new, if there were any.
+/// Renders the values that the events showed for the first time, if there were any.
 pub(super) fn first_seen(evidence: &[Evidence<'_>]) -> Option<Markup> {
     let phrases = FirstSeen::of(evidence.iter().map(|event| event.example)).phrases(MAX_FACTS);
     let body = html! { div.body { @for phrase in &phrases { p { "New " (visible(phrase)) } } } };
@@ -124,6 +127,7 @@ pub(super) fn first_seen(evidence: &[Evidence<'_>]) -> Option<Markup> {
 
 /// Renders the values that context tables gave the hosts and accounts.
 fn context_facts(case: &Case<'_>) -> Markup {
+    // One title for each of `Attribute::SEARCHABLE`, in its order.
     let titles = ["Assets", "Networks", "Owners", "Zones", "Criticality", "Countries", "ASNs"];
     let findings = case.findings.iter().take(MAX_NAMED_FINDINGS);
     let filings: Vec<_> =
@@ -183,7 +187,8 @@ struct Overlap<'a> {
     frequency: usize,
 }
 
-/// Returns the previous incident, and then those that share the rarest names.
+/// Returns the previous incident, and then those that share a name with this one: the open ones
+/// first, then by severity, then by the rarity of the name.
 pub(super) fn related_incidents<'a>(case: &Case<'a>) -> Vec<Related<'a>> {
     let snapshot = case.snapshot;
     let own = case.incident;
@@ -269,6 +274,7 @@ pub(super) fn details(case: &Case<'_>) -> Markup {
     panel("details", "Details", "", &body)
 }
 
+/// Lists the incident's findings. A finding's own page lists only those of its entity and class.
 pub(super) fn findings(case: &Case<'_>) -> Markup {
     let all = if case.opened.is_some() { &case.selected } else { &case.findings };
     let from = case.request.param("from").parse().unwrap_or(0).min(all.len());

@@ -38,15 +38,19 @@ pub type Examples = (Vec<Example>, Vec<String>);
 struct Entry<T> {
     started: Duration,
     version: u64,
+    /// Holds the previous value, or `None`, until the load ends.
     value: watch::Receiver<Option<Loaded<T>>>,
 }
 
 /// When a cached value is loaded again.
 struct Policy<T> {
-    /// Identifies the state that the value must describe.
+    /// A counter that changes with the underlying data, such as a finding's number of events.
     version: u64,
+    /// An incomplete value is loaded again even if its version is current.
     is_complete: fn(&T) -> bool,
+    /// The least time between the starts of two loads.
     min_interval: Duration,
+    /// The time to wait if there is no previous value to show.
     first_wait: Duration,
 }
 
@@ -87,7 +91,7 @@ impl<K: Ord + Copy, T: Send + Sync + 'static> Cache<K, T> {
         let previous = entries.get(&key).and_then(|entry| entry.value.borrow().clone());
         let is_complete = matches!(&previous, Some(Ok(value)) if (policy.is_complete)(value));
         if let Some(entry) = entries.get(&key) {
-            // The loading task holds the sender until it ends.
+            // `has_changed` fails once the sender is dropped, which the loading task holds.
             let is_loading = entry.value.has_changed().is_ok();
             let is_recent = now < entry.started + policy.min_interval;
             if is_loading || is_recent || (is_complete && entry.version == policy.version) {
@@ -118,7 +122,8 @@ pub struct IncidentCache {
     examples: Cache<FindingId, Examples>,
     explanations: Cache<FindingId, Vec<ExplainedVerdict>>,
     steps: Cache<IncidentId, AttackSteps>,
-    /// The key includes the cache generation, so that no history predates a user's own action.
+    /// The key includes the generation of the finding cache, which rises with each action of a
+    /// user. A history from before that action is therefore never shown.
     histories: Cache<(IncidentId, u64), Vec<HistoryItem>>,
 }
 

@@ -16,7 +16,8 @@ use std::collections::BTreeSet;
 /// The hosts and accounts in a prepared search, from the most severe findings.
 const MAX_SEARCHED: usize = 8;
 
-/// The prepared searches, each with its ID, its label and the rest of its query.
+/// The prepared searches, each with its ID, its label and the rest of its query. `COMMAND` is a
+/// field of sudo; the Windows events 4698 and 7045 are a new scheduled task and a new service.
 const SEARCHES: [(&str, &str, &str); 3] = [
     (
         "logons",
@@ -46,6 +47,7 @@ pub(super) fn render(case: &Case<'_>, loaded: &Loaded<AttackSteps>) -> Markup {
     let body = match loaded.as_deref() {
         Err(error) => error_state(Some(error)),
         Ok(AttackSteps { steps, missing }) if steps.is_empty() && missing.is_empty() => {
+            // The empty section keeps the ID, so that a live update can fill it later.
             return html! { section #picture hidden {} };
         }
         Ok(AttackSteps { steps, missing }) => html! {

@@ -38,7 +38,7 @@ fn rule_severity(example: &Example) -> Option<Severity> {
 pub(super) fn sort(all: &mut [Evidence<'_>], opened: Option<&ReplicatedFinding>) {
     all.sort_by_cached_key(|Evidence { finding, example }| {
         let is_opened = opened.is_some_and(|opened| opened.id == finding.id);
-        // Scores are never negative, so their bits have the same order.
+        // Floats cannot be sort keys. Scores are never negative, so their bits have the same order.
         let severity = example.verdict.severity;
         let score = example.verdict.score.to_bits();
         (Reverse((is_opened, severity, rule_severity(example), score)), example.time)
@@ -53,6 +53,7 @@ fn volume(findings: &[&ReplicatedFinding]) -> String {
     let events = plural(count, "event", "events");
     let interval = length / (count.max(2) - 1) as f64;
 
+    // The interval is stated only for command and control, where malware calls home regularly.
     let is_beacon = findings.iter().all(|finding| finding.class == FindingClass::CommandAndControl);
     if is_beacon && count >= MIN_EVENTS_FOR_INTERVAL && interval >= 1.0 {
         format!("{events} over {}, about every {}", duration(length), duration(interval.round()))
@@ -85,6 +86,7 @@ pub(super) fn explanation(
 
     let verdict = &example.verdict;
     let contributions = example.relevant_contributions();
+    // The findings of the same entity and class, one per hour, give the volume of the activity.
     let mut row = case.findings.clone();
     row.retain(|other| other.class == finding.class && other.entity == finding.entity);
     let explained = explained.into_iter().flatten().find(|explained| explained.example == *example);
@@ -132,6 +134,7 @@ fn decision_summary(example: &Example) -> String {
     let rules = plural(example.verdict.rules.len() as u64, "rule", "rules");
     match (votes, example.verdict.rules.is_empty()) {
         (_, true) => format!("flagged by {votes} of 3 detectors"),
+        // The models report an event only with two votes, so a single one is not mentioned.
         (0 | 1, false) => format!("{rules} matched"),
         (_, false) => format!("flagged by {votes} of 3 detectors, {rules} matched"),
     }
@@ -216,6 +219,7 @@ pub(super) fn summary(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
 pub(super) fn rules(case: &Case<'_>, evidence: &[Evidence<'_>]) -> Markup {
     let matched = matched_rules(evidence.iter().map(|event| event.example));
     let mut others = BTreeMap::new();
+    // Later entries overwrite earlier ones, so each rule links to the first finding that has it.
     for record in case.findings.iter().rev() {
         others.extend(record.rules.iter().map(|title| (title, record.id)));
     }

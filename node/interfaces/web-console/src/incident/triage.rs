@@ -98,6 +98,8 @@ pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -
 
     let body = html! {
         div.body.fields.do {
+            // Say so if the buttons cover only a part: on a finding's own page, or if the incident
+            // is too large for one form. Findings that are already closed need no such note.
             @if selected < total && (case.opened.is_some() || incident.closed_findings.is_empty()) {
                 p.say #scope { span {
                     "Acknowledging and closing apply to " (number(selected)) " of the incident's "
@@ -122,7 +124,8 @@ pub(super) fn actions(api: &Console, case: &Case<'_>, related: &[Related<'_>]) -
 }
 
 fn splitting(case: &Case<'_>) -> Markup {
-    // A finding's own page offers its row, so that every finding of a large incident is reachable.
+    // The list is limited. A finding's own page offers those of its entity and class, so that every
+    // finding of a large incident is reachable.
     let offered = if case.opened.is_some() { &case.selected } else { &case.findings };
     let fields = html! {
         fieldset.reasons {
@@ -176,6 +179,7 @@ fn assignment(api: &Console, case: &Case<'_>) -> Markup {
     let names: Vec<String> = assignees.iter().map(|name| visible(name)).collect();
 
     html! {
+        // `was` lets the action refuse if a colleague was assigned after this page was rendered.
         @for name in assignees { input type="hidden" name="was" value=(name); }
         p #assignee {
             @if names.is_empty() { "Unassigned" } @else { "Assigned to " b { (list(&names)) } }
@@ -271,7 +275,7 @@ pub(super) fn next_steps(case: &Case<'_>) -> Markup {
     panel("advice", "Next steps", "", &body)
 }
 
-/// Renders an alias with the button that undoes its merge.
+/// Renders the ID of an incident that was merged into this one, with a button to undo the merge.
 pub(super) fn alias(case: &Case<'_>, alias: IncidentId) -> Markup {
     let fields = html! {
         div.inline {

@@ -29,6 +29,8 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
         section.panel.list #list aria-label="Incidents" {
             header {
                 span.soft { (caption) }
+                // Live updates do not reorder a `data-hold="steady"` list. The script reveals this
+                // button, which applies the changes that it held back.
                 button.chip.new type="button" data-show="incident-rows" hidden {
                     span {} " " i { "show" }
                 }
@@ -41,7 +43,8 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
             } @else {
                 form #selection method="post" action="/do/incidents" {
                     input type="hidden" name="back" value=(url_with(request, "from", ""));
-                    // Enter in a field would otherwise press the first action.
+                    // Enter in a field presses a form's first button. This disabled one keeps it
+                    // from triggering an action.
                     button hidden disabled {}
                     div.scroll { table.cards.cases {
                         (headings(request))
@@ -62,6 +65,7 @@ pub(super) fn render(api: &Console, request: &PageRequest, all: &[&IncidentRecor
 
 fn headings(request: &PageRequest) -> Markup {
     let heading = |order: Order| {
+        // `None` unless the list is sorted by this column. A second click reverses the order.
         let is_reversed = Order::requested(request)
             .filter(|(own, _)| *own == order)
             .map(|(_, is_reversed)| is_reversed);

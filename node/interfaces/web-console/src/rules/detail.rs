@@ -87,6 +87,8 @@ fn head(rule: &Rule, can_edit: bool) -> Markup {
     }
 }
 
+/// Renders the hidden fields that name the rule. `revision` is a hash of the text that the user
+/// saw, by which the API refuses to overwrite somebody else's change.
 fn identity(rule: &Rule, revision: &str) -> Markup {
     html! {
         input type="hidden" name="id" value=(rule.id);
@@ -97,6 +99,7 @@ fn identity(rule: &Rule, revision: &str) -> Markup {
 
 async fn summary(api: &Console, catalog: &RuleCatalog, rule: &Rule) -> Markup {
     let hits = count_hits(api, &[rule]).await.map(|hits| hits[0]);
+    // A correlation rule counts the matches of other rules. Both directions are listed.
     let counts_rule =
         |other: &&Rule| catalog.counted_by(other).any(|counted| counted.id == rule.id);
     let related: [(&str, Vec<&Rule>); 2] = [
@@ -152,7 +155,8 @@ fn editor(rule: &Rule, denial: Option<&str>, submitted: Option<&Submission<'_>>)
     };
     let error = submitted.and_then(|submitted| submitted.outcome.as_ref().err());
 
-    // Once the other version has been shown, saving again replaces it knowingly.
+    // A save conflicts if somebody else has changed the rule. The page then shows their version and
+    // adopts its revision, so that a second save replaces it.
     let is_conflict = field("act") == Some("save") && field("revision") != Some(&rule.revision);
     let revision = field("revision").filter(|_| !is_conflict).unwrap_or(&rule.revision);
     // A live update skips a fragment whose `data-of` differs. It would otherwise give the text

@@ -22,6 +22,7 @@ pub async fn page(api: &Console, catalog: &RuleCatalog) -> PageContent {
     };
     let tactics = catalog.coverage(seen.as_deref().unwrap_or_default());
 
+    // A technique can appear under several tactics, but counts once.
     let count = |is_counted: fn(&TechniqueCoverage) -> bool| {
         let all = tactics.iter().flat_map(|(_, techniques)| techniques);
         all.filter(|(_, coverage)| is_counted(coverage))
@@ -52,6 +53,7 @@ const fn is_covered(technique: &TechniqueCoverage) -> bool {
     technique.covered > 0
 }
 
+/// Renders one tactic. `knows_logs` is false if the arriving log types could not be fetched.
 fn column((tactic, techniques): &TacticCoverage, knows_logs: bool) -> Markup {
     let (mut with_rules, without): (Vec<_>, Vec<_>) =
         techniques.iter().partition(|(_, coverage)| coverage.enabled > 0);

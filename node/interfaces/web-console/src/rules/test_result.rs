@@ -29,6 +29,7 @@ pub fn render(rule: &Rule, test: &RuleTest) -> Markup {
                     }
                 }
             }
+            // For a correlation, these are the matches of each rule that it counts.
             @for (title, matches) in counted {
                 p { (plural(*matches, "record matches", "records match")) " " (visible(title)) }
             }
@@ -49,6 +50,8 @@ fn mismatch(Mismatch { record, diagnosis, fields }: &Mismatch) -> Markup {
             }
         }
     };
+    // `because` lists why the condition fails. If both it and the log source hold, only a filter
+    // can have prevented the match.
     let is_filtered = diagnosis.because.is_empty() && diagnosis.source_holds;
     let belongs = format!("the record belongs to {}", diagnosis.record_source);
     let reasons = Some(diagnosis.because.join("; ")).filter(|text| !text.is_empty());

@@ -106,6 +106,8 @@ fn referenced_name(schema: &Value) -> &str {
     text(&schema["$ref"]).rsplit('/').next().unwrap_or_default()
 }
 
+/// Renders the properties of a schema as a table. An array shows those of its items, and a union
+/// gets one table per variant.
 fn render_fields(schema: &Value, spec: &Value) -> Markup {
     let resolve = |schema: &Value| {
         spec["components"]["schemas"].get(referenced_name(schema)).unwrap_or(schema).clone()

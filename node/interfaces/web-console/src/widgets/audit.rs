@@ -4,6 +4,8 @@ use crate::widgets::icon;
 use formatting::{number, plural};
 use maud::{Markup, html};
 
+/// Renders the heading and the filter. Of the `count` entries ever written, the control log still
+/// has `retained`; `spooled` more wait for a quorum. `broken` describes a defect of the hash chain.
 pub fn head(
     filter: &str,
     count: u64,

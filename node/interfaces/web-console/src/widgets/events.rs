@@ -43,6 +43,8 @@ pub fn entity_url(kind: &str, name: &str) -> String {
 
 /// Returns the query for a host's events, under its short and its qualified name.
 pub fn host_query(name: &str) -> String {
+    // A short name such as `web1` also matches `web1.*`. Addresses and qualified names match
+    // exactly, and so do names that would need escaping inside the pattern.
     let names = if name.contains(['.', ':', '"', '\\']) {
         quote(name)
     } else {
@@ -51,14 +53,15 @@ pub fn host_query(name: &str) -> String {
 
     match name.parse::<IpAddr>() {
         Ok(_) => format!("host:{names}"),
-        // A connection in a Windows log has addresses at both ends. NXLog renames `Computer`.
+        // A connection in a Windows log has addresses at both ends, so `host:` misses the name.
+        // That is in the field `Computer`, which NXLog renames to `Hostname`.
         Err(_) => {
             format!("host:{names} OR (product:windows (Computer={names} OR Hostname={names}))")
         }
     }
 }
 
-/// Returns the query for an account's events, with any domain or none.
+/// Returns the query for an account's events in any domain: `CORP\ann` and `ann@corp` become `ann`.
 pub fn account_query(name: &str) -> String {
     let local = name.rsplit('\\').next().and_then(|part| part.split('@').next());
     format!("account:{}", quote(local.filter(|part| !part.is_empty()).unwrap_or(name)))
@@ -66,6 +69,7 @@ pub fn account_query(name: &str) -> String {
 
 /// Returns the URL of an entity's events shortly before, during and after a period.
 pub fn surroundings_url(entity: &Entity, from: Timestamp, to: Timestamp) -> String {
+    // A crowd is an entity that stands for many sources, so search for their common target.
     let query = match (entity, entity.crowd_target()) {
         (_, Some(target)) => host_query(&target.to_string()),
         (Entity::Host(host), _) if !entity.is_crowd() => host_query(&host.to_string()),
@@ -128,6 +132,7 @@ pub fn introduction() -> Markup {
     }
 }
 
+/// Renders the parts of the archive that the search could not cover.
 fn gaps(missing: &[Gap]) -> Markup {
     html! {
         @if !missing.is_empty() {
@@ -147,6 +152,7 @@ pub fn results(request: &SearchRequest, found: &SearchResponse) -> Vec<Markup> {
     let mut panels = vec![total_panel(request, found)];
     if found.matched > 0 {
         match &found.table {
+            // A plain `| count` has only the total, which is already shown.
             Some(table) if table.fields.is_empty() => {}
             Some(table) => panels.push(counts("event-table", request, table)),
             None => panels.push(table::render(request, found)),
@@ -199,6 +205,7 @@ fn total_panel(request: &SearchRequest, found: &SearchResponse) -> Markup {
     }
 }
 
+/// Renders counts by value. Each value, except a time, links to the search for its events.
 fn counts(id: &str, request: &SearchRequest, Table { fields, rows }: &Table) -> Markup {
     html! {
         section.panel.counts id=(id) {

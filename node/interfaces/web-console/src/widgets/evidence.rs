@@ -30,7 +30,8 @@ fn feature_name(feature: &str) -> String {
     visible(&(first + letters.as_str()))
 }
 
-/// Formats a tail value as a rarity among benign events, such as "1 in 1,000".
+/// Formats a tail as a rarity, such as "1 in 1,000" for 3. The tail is the negative decimal
+/// logarithm of the share of benign events that score as high.
 fn rarity(tail: f32) -> String {
     let one_in = 10f64.powf(f64::from(tail).clamp(0.0, 15.0));
     // Round to two significant digits.
@@ -45,6 +46,7 @@ pub fn votes(example: &Example) -> Markup {
         Ballot::Voted { tail, .. } if tail.is_finite() => tail,
         _ => 0.0,
     };
+    // The bars' scale reaches at least a tail of 4, and 10% beyond the highest vote.
     let top = example.verdict.votes.iter().map(tail).fold(4.0, f32::max) * 1.1;
 
     html! {
@@ -76,6 +78,7 @@ pub fn votes(example: &Example) -> Markup {
             }
         }
 
+        // A window summarizes hours of one host or account, so its rarity counts days.
         @if example.class == domain::EventClass::Window {
             p.note {
                 "1 in 100 means that a benign host or account scores this high on one day in 100. \
@@ -148,6 +151,7 @@ fn rule_item(hit: &RuleHit, is_linked: bool) -> Markup {
     }
 }
 
+/// Describes the benign values: the 5th to 95th percentile, or the frequency of a category.
 fn baseline_text(contribution: &Contribution) -> String {
     match contribution.baseline {
         Some([low, middle, high]) if low < high => {
@@ -241,7 +245,8 @@ fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
     }
 }
 
-/// Renders the counterfactual, each model's decision path and the nearest benign events.
+/// Renders the changes that would have made the event benign (the counterfactual), each model's
+/// decision path and the nearest benign events.
 pub fn model_details(explained: &ExplainedVerdict) -> Markup {
     let ModelExplanation::Decided { dossier, .. } = &explained.models else {
         let reason = match &explained.models {

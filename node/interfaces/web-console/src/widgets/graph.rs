@@ -10,6 +10,8 @@ const LANE_WIDTH: usize = 24;
 
 /// Renders the graph next to a list that gives the same information as text.
 pub fn graph(vertices: &[RunGraphNode]) -> Markup {
+    // A step's lane is its nesting depth. `since` is the time of its last status change, which a
+    // step that was never reached lacks.
     let x = |index: usize| vertices[index].step.depth * LANE_WIDTH + LANE_WIDTH / 2;
     let y = |index: usize| index * ROW_HEIGHT + ROW_HEIGHT / 2;
     let lanes = vertices.iter().map(|vertex| vertex.step.depth + 1).max().unwrap_or_default();
@@ -30,6 +32,7 @@ pub fn graph(vertices: &[RunGraphNode]) -> Markup {
         div.graph {
             svg width=(lanes * LANE_WIDTH) height=(vertices.len() * ROW_HEIGHT) aria-hidden="true" {
                 @for (from, to) in edges {
+                    // An edge runs down its own lane, and curves into the target's last half row.
                     @let bend = y(to) - ROW_HEIGHT / 2;
                     @let line = format!("M{} {}V{bend}", x(from), y(from));
                     @let curve = format!("Q{} {} {} {}", x(from), y(to), x(to), y(to));

@@ -12,6 +12,7 @@ const SLOW_STALE_AFTER: Duration = Duration::from_secs(40);
 /// Renders the freshness of data that is polled every 15 seconds.
 pub fn slow_freshness<T>(cached: &Cached<T>, now: Duration) -> Markup {
     let old = cached.value.as_ref().map(|_| now.saturating_sub(cached.fetched_at));
+    // `age_indicator` would mark the data as stale after five seconds, so report a normal age as 0.
     age_indicator(old.map(|old| if old < SLOW_STALE_AFTER { Duration::ZERO } else { old }))
 }
 

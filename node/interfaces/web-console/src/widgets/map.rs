@@ -58,11 +58,13 @@ fn arrow_ends(from: Point, to: Point) -> [Point; 2] {
     let length = dx.hypot(dy).max(1.0);
     let unit = Point { x: dx / length, y: dy / length };
 
-    // The distance from a box's center to its border in this direction.
+    // The distance from a box's center to 5 units beyond its border, in this direction. The lower
+    // bound of 1e-6 avoids a division by zero.
     let to_side = (BOX_WIDTH / 2.0 + 5.0) / unit.x.abs().max(1e-6);
     let to_top = (BOX_HEIGHT / 2.0 + 5.0) / unit.y.abs().max(1e-6);
     let border = to_side.min(to_top);
 
+    // 7 units at a right angle to the arrow.
     let aside = Point { x: -unit.y * 7.0, y: unit.x * 7.0 };
     [
         Point { x: from.x + unit.x * border + aside.x, y: from.y + unit.y * border + aside.y },

@@ -3,7 +3,8 @@
 use crate::widgets::icon;
 use maud::{Markup, html};
 
-/// Renders the hidden connection-lost banner, with links to other nodes.
+/// Renders the hidden connection-lost banner, with a link for each other node's name and origin.
+/// The console's script writes the details into `data-told`, and shows the links that respond.
 pub fn connection_lost_banner(others: &[(String, String)]) -> Markup {
     html! {
         div.lost #lost hidden role="alert" {

@@ -34,6 +34,7 @@ impl Scale {
     /// Creates a scale whose top is at least `max`, with round numbers at the top and the middle.
     fn new(steps: usize, max: f64, height: f64) -> Self {
         let half = (max / 2.0).max(1.0);
+        // The middle is rounded up to half a power of ten: 230 becomes 250, for a top of 500.
         let unit = (10f64.powf(half.log10().floor()) / 2.0).max(1.0);
         Self { steps, top: 2.0 * (half / unit).ceil() * unit, height }
     }
@@ -110,6 +111,7 @@ pub fn hourly_chart(
     let mean = forecast.map_or(&[][..], |forecast| &forecast.mean[..next]);
     let bands = || forecast.iter().flat_map(|forecast| &forecast.bands);
 
+    // The bands are prediction intervals, narrowest first. Only that one must fit the scale.
     let inner = bands().next().map_or(&[][..], |band| &band.high[..next]);
     let max = observed.iter().chain(mean).chain(inner).copied().fold(1.0, f64::max);
     let scale = Scale::new(observed.len() + next, max, size.height);
@@ -140,6 +142,7 @@ pub fn hourly_chart(
                 width=(format!("{:.1}", (to - from).max(3.0))) {}
         }
         polyline.line points=(scale.points(0, observed)) {}
+        // A line through one point is invisible, so draw a dot.
         @if let [only] = observed { path.line.point d={ "M" (scale.point(0, *only)) "h0" } {} }
         polyline.expected points=(scale.points(observed.len(), mean)) {}
         @if next > 0 { path.limit d=(format!("M{:.1} 0V{}", scale.x(now_at), size.height)) {} }
@@ -151,6 +154,7 @@ pub fn hourly_chart(
 pub fn rate_chart(samples: &[(f64, f64)], height: f64) -> Markup {
     let max = samples.iter().map(|(_, value)| *value).fold(0.0, f64::max);
     let minutes = (samples.iter().map(|(age, _)| *age).fold(60.0, f64::max) / 60.0).ceil();
+    // Only the vertical scale is used, so the 2 steps are a placeholder.
     let scale = Scale::new(2, max, height);
 
     let point = |(age, value): &(f64, f64)| {
@@ -167,6 +171,7 @@ pub fn rate_chart(samples: &[(f64, f64)], height: f64) -> Markup {
 pub fn risk_chart(scores: &[f64]) -> Markup {
     let max = scores.iter().copied().fold(0.0, f64::max);
     let hours = scores.len().max(2) - 1;
+    // Only the vertical scale is used. It reaches at least 10, so that a low risk looks low.
     let scale = Scale::new(2, max.max(10.0), 110.0);
 
     let point = |(hour, score): (usize, &f64)| {
@@ -191,7 +196,8 @@ pub fn histogram(counts: &[(i64, u64)], interval: i64, link: impl Fn(i64) -> Str
     let marks = html! {
         @for (start, count) in counts {
             @let height = (*count as f64 / scale.top * scale.height).max(1.5);
-            // The form offers the same to those who use a keyboard.
+            // A click zooms to the interval. The bars are no links, because keyboard users can
+            // enter the same times in the search form.
             g.bar data-href=(link(*start)) {
                 title { (formatting::number(*count)) " from " (at(*start)) }
                 rect x=(format!("{:.2}", ((start - first) / interval) as f64 * width))

@@ -7,6 +7,7 @@ use privacy::pseudonyms::{PAGE_SIZE, PseudonymousIncident};
 
 pub struct PseudonymPage {
     pub incidents: Vec<PseudonymousIncident>,
+    /// Whether closed incidents are included.
     pub closed: bool,
     pub offset: usize,
     pub may_reveal: bool,

@@ -81,6 +81,8 @@ pub fn details(risk: &EntityRisk) -> Markup {
                                     } @else {
                                         (visible(&part.title))
                                     }
+                                    // The factor by which the importance of the host or account has
+                                    // weighted the points.
                                     @if part.criticality != 1.0 {
                                         span.soft { " ×" (part.criticality) " for criticality" }
                                     }

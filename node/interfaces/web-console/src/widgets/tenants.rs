@@ -77,7 +77,8 @@ pub fn queue(incidents: &[(Text, IncidentRecord)], total: usize, now: Timestamp)
     }
 }
 
-/// Renders the user's tenants, each with the role and the number of incidents.
+/// Renders the user's tenants, each with the role and the number of incidents, which is `None` if
+/// the tenant could not be read.
 pub fn tenant_list(tenants: &[(Text, Role, Option<usize>)]) -> Markup {
     html! {
         section.panel #tenants aria-labelledby="tenants-title" {

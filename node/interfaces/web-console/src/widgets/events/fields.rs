@@ -1,4 +1,6 @@
 //! The fields of one event and of a page of events, with buttons that refine the search.
+//!
+//! A *plain* field is one that a query can refer to by its name. Only those get buttons.
 
 use super::refine::term;
 use super::{entity_url, pin_button};
@@ -98,7 +100,7 @@ fn filter_buttons(field: &str, value: &str) -> Markup {
     if !is_plain_field(field) || value.len() > MAX_FILTER_BYTES {
         return html! {};
     }
-    // A text input drops line breaks, so a wildcard stands for each.
+    // The query is shown in a text input, which drops line breaks. The wildcard `?` matches each.
     let term = term(field, value).replace(['\r', '\n'], "?");
     html! {
         (button("+", "Only this value", "and", &term))
@@ -110,6 +112,8 @@ fn column_button(field: &str) -> Markup {
     html! { @if is_plain_field(field) { (button("▥", "Toggle column", "column", field)) } }
 }
 
+/// Renders a button that repeats the current search through the page's hidden form `#refine`. Its
+/// `name` is `and` to add `value` as a term, or `column` to toggle that column.
 pub(super) fn button(symbol: &str, label: &str, name: &str, value: &str) -> Markup {
     html! {
         button.refine form="refine" name=(name) value=(value) title=(label) aria-label=(label) {

@@ -16,7 +16,8 @@ const PERIODS: [(&str, &str); 6] = [
 ];
 
 pub fn form(request: &SearchRequest, found: Option<&SearchResponse>, now: Timestamp) -> Markup {
-    // A new ID replaces the form, and with it any text that was typed but not submitted.
+    // The console's script keeps the typed text of a form with the same ID. This ID depends on the
+    // search, so that a new search replaces the form and its text.
     let id = format!("ask-{:x}", domain::entity::hash_bytes(url("", request).as_bytes()));
 
     html! {
@@ -72,6 +73,7 @@ fn time_picker(request: &SearchRequest, now: Timestamp) -> Markup {
     }
 }
 
+/// Renders a bound, which may be an age such as `24h`, as a time like `2026-01-05T08:00:00`.
 fn date_input(label: &str, name: &str, bound: Option<&str>, now: Timestamp) -> Markup {
     let range = bound.and_then(|bound| TimeRange::parse(Some(bound), None, now).ok());
     let time = range.map(|range| format_time(range.from));
@@ -86,6 +88,7 @@ fn date_input(label: &str, name: &str, bound: Option<&str>, now: Timestamp) -> M
 
 /// Returns the key fields and those of the listed events, separated by spaces.
 fn field_names(found: Option<&SearchResponse>) -> String {
+    // These are shorthands of the query language, which stand for other fields.
     let mut names = BTreeSet::from(["account", "domain", "host", "port"]);
     names.extend(KEYS.map(|key| key.column));
     for event in found.iter().flat_map(|found| &found.events) {

@@ -5,7 +5,8 @@ use search::{Query, SUMMARY, TIME, quote};
 /// The columns of events whose query has no `table`.
 pub(super) const DEFAULT_COLUMNS: [&str; 2] = [TIME, SUMMARY];
 
-/// A query that lists events.
+/// A query that lists events, such as `user:ann | sort time | table time, host`. Its `table` is
+/// held in `columns`, apart from the other commands.
 struct Listing {
     filter: String,
     commands: Vec<String>,
@@ -13,7 +14,8 @@ struct Listing {
 }
 
 impl Listing {
-    /// Returns the events behind a query, which leaves out an aggregation.
+    /// Splits a query. Of an aggregation such as `class:dns | top domain`, only the filter is kept,
+    /// so that the edited query lists the events that were counted.
     fn parse(text: &str) -> Option<Self> {
         let query = Query::parse(text).ok()?;
         let mut listing =
@@ -42,14 +44,15 @@ impl Listing {
     }
 }
 
-/// An invalid query stays as it is, so that the search reports its error.
+/// Applies `change` to a query. An invalid one stays as it is, so that the search reports its
+/// error.
 fn edit(query: &str, change: impl FnOnce(&mut Listing)) -> String {
     let Some(mut listing) = Listing::parse(query) else { return query.to_owned() };
     change(&mut listing);
     listing.into_text()
 }
 
-/// Returns the term for a field's value, which is empty if the field is absent.
+/// Returns the term that matches a field's value. An empty value matches events without the field.
 pub(super) fn term(field: &str, value: &str) -> String {
     match value {
         "" => format!("NOT {field}:*"),
@@ -90,6 +93,7 @@ pub(super) fn toggle_sort(query: &str, field: &str) -> String {
         let ascending = format!("sort {field}");
         let is_ascending = listing.commands.contains(&ascending);
         listing.remove_command("sort");
+        // Newest first is the default order, so descending time needs no command.
         if !is_ascending {
             listing.commands.insert(0, ascending);
         } else if field != TIME {

@@ -45,6 +45,7 @@ fn computed_rows(columns: &[Column], rows: &[Vec<Value>]) -> Markup {
     }
 }
 
+/// Renders one cell. If its column holds a field of the events, a button searches for its value.
 fn computed_cell(column: &Column, value: &Value) -> Markup {
     let text = cell_text(value);
     let field = column.field.as_deref().filter(|field| ![TIME, SUMMARY].contains(field));
@@ -72,7 +73,8 @@ fn events(request: &SearchRequest, query: &Query, found: &SearchResponse) -> Mar
                     td {}
                     @for name in columns { (heading(request, name)) }
                 } }
-                // A new ID keeps a row that was open from staying open with another event.
+                // The console's script updates elements with the same ID in place. This ID depends
+                // on the search, so that an expanded row does not stay open with another event.
                 tbody id={ "rows-" (domain::entity::hash_bytes(url("", request).as_bytes())) } {
                     @for (index, event) in found.events.iter().enumerate() {
                         (event_rows(event, columns, found.rows.get(index)))
@@ -100,6 +102,7 @@ fn heading(request: &SearchRequest, name: &str) -> Markup {
 
 /// Renders an event's row, and the row with its fields that shows while the first is expanded.
 fn event_rows(event: &FoundEvent, columns: &[String], cells: Option<&Vec<Value>>) -> Markup {
+    // The cells of the default columns. The time is a placeholder, as it is taken from the event.
     let defaults = vec![Value::Null, event.headline().into()];
     let seconds = event.time.split(['.', 'Z']).next().unwrap_or_default().replace('T', " ");
     html! {
