@@ -23,9 +23,11 @@ const MAX_LISTED: usize = 10;
 
 /// Returns the topic of an entry, or `None` for routine work. Unknown actions count as changes.
 fn topic(line: &AuditLine) -> Option<Topic> {
-    // An action is the name of a command, or a method and a path such as `/api/v1/keys/ID`.
+    // An action is the name of a command, such as `AddPass` (which creates a key or link), or a
+    // request such as `DELETE /api/v1/keys/ID`, whose resource follows the third slash.
     let route = line.action.split('?').next().unwrap_or_default();
     match route.split('/').nth(3).unwrap_or(route) {
+        // The only `GET` requests that are audited are exports.
         _ if route.starts_with("GET ") => Some(Topic::DataRequests),
         "search" | "pseudonyms" | "Search" | "Privacy" | "ExportSubject" | "ExportArchive"
         | "ExportEvidence" => Some(Topic::DataRequests),
@@ -50,10 +52,12 @@ pub struct AuditRequest {
 pub struct AuditReport {
     /// The numbers of the first and the last entry of the file, and the hash of the last.
     range: Option<(u64, u64, String)>,
+    /// Descriptions of the entries that were tampered with.
     modified: Vec<String>,
     /// The first and last number of each run of entries that the file lacks.
     missing: Vec<(u64, u64)>,
     entries: Vec<AuditLine>,
+    /// The node's configured response times for incidents, which another section needs.
     targets: ResponseTargets,
 }
 
@@ -103,11 +107,12 @@ impl AuditService {
             modified.push(format!("entry {} differs from the control log", forged.number));
         }
 
-        // The file lags by a moment.
+        // Entries reach the file shortly after they commit, so add those that it lacks so far.
         let last_stored = lines.last().map_or(0, |line| line.number);
         lines.extend(committed.into_iter().filter(|line| line.number > last_stored));
 
         let mut missing = Vec::new();
+        // The chain starts after entry 0, with a hash of zeros.
         for error in verify_chain(&lines, (0, Default::default())) {
             match error {
                 ChainError::Missing(first, last) => missing.push((first, last)),
@@ -137,6 +142,7 @@ impl rpc::Service for AuditService {
     type Request = AuditRequest;
     type Response = AuditReport;
 
+    /// Describes the request for the audit log. Only the first page of an export is recorded.
     fn audit(AuditRequest { from, to, after }: &AuditRequest) -> Option<String> {
         let period = formatting::span(*from, *to);
         (*after == 0).then(|| format!("ExportEvidence export a node's audit evidence for {period}"))
@@ -204,7 +210,8 @@ pub(crate) async fn collect(
             .push(format!("no reachable node has audit entry {number}, and maybe later ones"));
     }
 
-    // A node that joined late or was down lacks some entries. One with an intact file prevails.
+    // A node that joined late or was down lacks some entries, so all reports are merged. Intact
+    // files come last, so that their entries overwrite those of a modified file.
     let mut intact_last: Vec<&AuditReport> = reports.iter().map(|(_, report)| report).collect();
     intact_last.sort_by_key(|report| report.modified.is_empty());
     let lines = intact_last
@@ -229,6 +236,7 @@ fn find_lost_entry(reports: &[(String, AuditReport)]) -> Option<u64> {
 /// Sorts the entries, which are keyed by their number, into one table per topic.
 fn entry_tables(lines: BTreeMap<u64, &AuditLine>) -> Vec<Table> {
     let entries = lines.into_values().map(|line| (line, line.entry())).collect();
+    // A failed request has two entries, of which only the second is kept.
     let entries = changes::outcomes(entries, |(_, entry)| entry);
     let note = "From the audit log. Names in privacy requests appear as the ID of their subject.";
 

@@ -51,14 +51,14 @@ fn missing(active: impl Iterator<Item = i64>, hours: &Range<i64>) -> Vec<Range<i
     gaps
 }
 
-/// Returns the source of a stream. Rotations, restarts, partitions and objects all begin new
-/// streams, whose ends are not gaps.
+/// Returns the source of a stream: its name up to any `#`, or up to the first `/` for S3 and Kafka.
+/// Rotations, restarts, partitions and objects all begin new streams, whose ends are not gaps.
 fn stream_source(stream: &str) -> &str {
     let has_parts = stream.starts_with("s3:") || stream.starts_with("kafka:");
     stream.split(|c| c == '#' || has_parts && c == '/').next().unwrap_or(stream)
 }
 
-/// The number of events in each hour that has any.
+/// The number of events in each hour that has any. Hours count from the Unix epoch.
 type HourlyEvents = BTreeMap<i64, u64>;
 
 /// Counts the events of each source, and of all sources together.
@@ -76,6 +76,8 @@ async fn count_events(
                     continue;
                 }
 
+                // Streams beyond an hour's limit are counted under an empty name. `dated_series`
+                // gives one name to files that differ only by a date.
                 let name = if stream.is_empty() {
                     "(other sources)"
                 } else {

@@ -46,6 +46,7 @@ impl Period {
         to: Option<&str>,
         now: Timestamp,
     ) -> Result<Self, PeriodError> {
+        // Each bound has the syntax of the start of a search, so it is parsed as one.
         let parse = |text| {
             TimeRange::parse(Some(text), None, now)
                 .map(|range| range.from)

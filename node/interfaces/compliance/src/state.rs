@@ -37,6 +37,7 @@ pub(crate) fn retention(nodes: &[(String, PrivacyStatus)]) -> Table {
 pub(crate) fn encryption(nodes: &[(String, VaultStatus)]) -> Table {
     let row = |(name, vault): &(String, VaultStatus)| {
         let progress = if vault.complete { "complete" } else { "migrating" };
+        // The generation is the time of the last key rotation in Unix seconds, or 0 before any.
         let rotated =
             (vault.generation > 0).then(|| Timestamp::default().plus_secs(vault.generation as f64));
         let state = vault.error.clone().unwrap_or(progress.into());

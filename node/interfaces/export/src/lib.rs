@@ -40,6 +40,7 @@ pub enum ExportFormat {
 
 /// Turns findings into the consecutive parts of a file.
 pub trait Exporter: Send {
+    /// Returns the part for the next findings. It is empty for a PDF, which is drawn at the end.
     fn write(&mut self, findings: &[ReplicatedFinding]) -> Vec<u8>;
 
     /// Returns the last part.

@@ -77,7 +77,9 @@ pub struct Report {
     closed: u64,
     by_severity: BTreeMap<Severity, u64>,
     by_class: BTreeMap<String, u64>,
+    /// The findings by the hour of their first event, counted from the Unix epoch.
     by_hour: BTreeMap<i64, u64>,
+    /// The first findings that were written. The caller writes the most severe first.
     rows: Vec<(Severity, [String; COLUMNS.len()])>,
 }
 
@@ -147,6 +149,7 @@ impl Report {
         let hours = || self.by_hour.keys().copied();
         let first = hours().next().unwrap_or(0);
         let last = hours().next_back().unwrap_or(0);
+        // The hours per bar.
         let step = (last - first) / MAX_TIME_BARS + 1;
         let mut bars = vec![0; ((last - first) / step + 1) as usize];
         for (hour, count) in &self.by_hour {
@@ -180,6 +183,7 @@ impl Report {
             _ => "All findings, most severe first".into(),
         };
 
+        // The headings and the footer take 140 points of each page.
         for rows in self.rows.chunks(((PAGE_HEIGHT - 140.0) / ROW_HEIGHT) as usize) {
             let mut page = Canvas::default();
             page.text(MARGIN, 55.0, Font::Bold(12.0), INK, &title);

@@ -25,8 +25,9 @@ struct ObjectTimes<'a> {
 const FIXED_TIME: &str = "2026-01-01T00:00:00.000Z";
 const FIXED_TIMES: ObjectTimes<'_> = ObjectTimes { created: FIXED_TIME, modified: FIXED_TIME };
 
-/// Returns an ID with the UUID that `name` hashes to, marked with `version`. Only observables may
-/// use version 5, but stable IDs let a receiver update the other objects too.
+/// Returns an ID with the UUID that `name` hashes to, marked with `version`. STIX reserves hashed
+/// UUIDs (version 5) for observables. The other objects are marked as random (version 4) but hashed
+/// all the same, so that a receiver can update them from a later export.
 fn id(kind: &str, name: &str, version: u8) -> String {
     let input = [&NAMESPACE.to_be_bytes(), name.as_bytes()].concat();
     let mut bytes = digest(&SHA1_FOR_LEGACY_USE_ONLY, &input).as_ref().to_vec();
@@ -54,6 +55,7 @@ fn object(kind: &str, name: &str, times: ObjectTimes<'_>, mut properties: Value)
     properties
 }
 
+/// Returns the STIX object for an address, a host name or an account.
 fn observable(entity: &Entity) -> Option<Value> {
     let (kind, key) = match entity {
         Entity::Host(Host::Ip(address)) if address.is_ipv4() => ("ipv4-addr", "value"),
@@ -64,6 +66,7 @@ fn observable(entity: &Entity) -> Option<Value> {
     };
 
     let name = entity.to_string();
+    // STIX derives an observable's ID from the JSON of its identifying property.
     let id = id(kind, &json!({ key: name }).to_string(), 5);
     Some(json!({ "type": kind, "spec_version": "2.1", "id": id, key: name }))
 }
@@ -117,7 +120,8 @@ impl Bundle {
 
     /// Returns a finding's incident and relationships, and the related objects not yet written.
     fn objects(&mut self, finding: &ReplicatedFinding) -> Vec<Value> {
-        // `created` must never change, whereas a late event can move `first_seen`.
+        // `created` must be the same in every export. A late event can move `first_seen`, but only
+        // within the one hour that a finding covers.
         let hour = Timestamp::from_micros(finding.first_seen.hour() * 3_600_000_000);
         let created = precise_time(hour);
         let modified = precise_time(self.now.max(hour));

@@ -15,6 +15,7 @@ const CSV_HEADER: &str = "id,severity,status,class,technique,entity,verdicts,fir
 /// A table with a header line.
 #[derive(Default)]
 pub struct Csv {
+    /// Whether the header has been written.
     has_header: bool,
 }
 
@@ -50,11 +51,13 @@ impl Exporter for Csv {
     }
 
     fn finish(&mut self) -> Vec<u8> {
+        // An export without findings still gets its header.
         self.write(&[])
     }
 }
 
-/// Returns audit evidence with one line per cell, so that all sections share the same columns.
+/// Returns audit evidence with one line per cell, so that all sections share the same columns. Rows
+/// count from 1; row 0 holds the notes on a section or on the whole report.
 pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
     let mut table =
         csv::Writer::from_writer(Vec::from("framework,controls,section,row,field,value\n"));
@@ -79,6 +82,7 @@ pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
         write(section.controls, section.id, 0, "Note", &section.note);
         for (number, row) in (1..).zip(&section.rows) {
             for (field, value) in section.columns.iter().zip(row) {
+                // The tables show a missing value as a dash.
                 let value = if value == "-" { "" } else { value };
                 write(section.controls, section.id, number, field, value);
             }
@@ -90,6 +94,7 @@ pub fn evidence_csv(evidence: &report::controls::ControlEvidence) -> Vec<u8> {
 /// An array of findings, as the API lists them.
 #[derive(Default)]
 pub struct Json {
+    /// Whether the opening bracket has been written.
     is_open: bool,
 }
 
@@ -114,6 +119,7 @@ pub struct Lines(pub OutputFormat);
 
 impl Exporter for Lines {
     fn write(&mut self, findings: &[ReplicatedFinding]) -> Vec<u8> {
+        // These formats describe changes. `None` presents a finding as created, or else as closed.
         let line =
             |finding: &ReplicatedFinding| self.0.line(&FindingUpdate::since(None, finding.clone()));
         findings.iter().flat_map(|finding| (line(finding) + "\n").into_bytes()).collect()

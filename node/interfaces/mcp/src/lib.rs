@@ -33,8 +33,9 @@ const MAX_RESPONSE_BYTES: usize = 16 << 20;
 /// Returns the route that serves MCP on top of `api`. The caller must authenticate its requests.
 pub fn router(api: Router, allows_writes: bool) -> Router {
     let server = Server { api: Arc::new(api), allows_writes };
-    // Every request carries a key, which a page on a rebound DNS name would not have. Without
-    // sessions, any node can answer any request.
+    // The check of the `Host` header guards against DNS rebinding. It is not needed here, because
+    // every request carries a key, which an attacker's page would not have. Without sessions, any
+    // node can answer any request.
     let config = StreamableHttpServerConfig::default()
         .disable_allowed_hosts()
         .with_legacy_session_mode(false)
@@ -45,6 +46,7 @@ pub fn router(api: Router, allows_writes: bool) -> Router {
     Router::new().route(PATH, post_service(service))
 }
 
+/// Builds the request for a call. `base` is the node's URL, or empty for a call within the process.
 fn request(base: &str, call: Call, key: Option<HeaderValue>) -> Result<Request<String>, String> {
     let mut request = Request::builder().method(call.method).uri(format!("{base}{}", call.path));
     if let Some(key) = key {
@@ -85,6 +87,7 @@ impl Api for RemoteApi {
         let exchange = move || {
             let failed = |error: ureq::Error| format!("cannot reach {url}: {error}");
             let request = request?;
+            // A `GET` is sent with no body at all, rather than an empty one.
             let sent = if request.body().is_empty() {
                 agent.run(request.map(drop))
             } else {

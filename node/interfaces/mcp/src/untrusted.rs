@@ -29,6 +29,7 @@ pub(crate) fn wrap(body: &[u8]) -> String {
         max_items = (max_items / 2).max(1);
     };
 
+    // This escape means the same in JSON, but keeps a log from writing `</untrusted-data>`.
     let json = json.replace('<', "\\u003c");
     format!("{NOTICE}\n<untrusted-data>\n{json}\n</untrusted-data>")
 }
@@ -49,7 +50,7 @@ fn shorten(value: &Value, max_items: usize) -> Value {
             let is_cut =
                 members.values().filter_map(Value::as_array).any(|items| items.len() > max_items);
             let member = |(name, value): (&String, &Value)| match name.as_str() {
-                // The next page would start after the items that are left out.
+                // Withhold the cursor, because its page would skip the items that are left out.
                 "next" | "next_cursor" if is_cut => {
                     (name.clone(), "repeat with a lower limit".into())
                 }

@@ -3,6 +3,7 @@
 use detection::tally::AccountRisk;
 use formatting::{list, plural};
 
+/// Lists the reasons for an account's risk, such as "2 logons to new hosts".
 pub fn factors(account: &AccountRisk) -> String {
     let factor = |count: u32, one: &str, many: &str| {
         (count > 0).then(|| plural(u64::from(count), one, many))
@@ -18,8 +19,8 @@ pub fn factors(account: &AccountRisk) -> String {
     .collect();
 
     match phrases.as_slice() {
-        // With fewer than twenty logons, nothing counts as a first for the account, but the logons
-        // are still rare in this environment.
+        // Hosts and sources count as new for an account only after its twentieth logon. Before
+        // that, its risk comes from logons that are rare in the whole environment.
         [] => {
             plural(u64::from(account.logons), "logon", "logons")
                 + " to new hosts or from new sources, by an account with little history"
@@ -28,7 +29,8 @@ pub fn factors(account: &AccountRisk) -> String {
     }
 }
 
-/// Returns the recommended action for the account's most severe risk factor.
+/// Returns the recommended action for the account's most severe risk factor. `journeys` counts
+/// impossible travel: logons too far apart for the time between them.
 pub const fn advice(account: &AccountRisk) -> &'static str {
     if account.journeys > 0 {
         return "Revoke the account's sessions, then confirm both locations with its owner.";

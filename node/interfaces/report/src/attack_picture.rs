@@ -130,6 +130,7 @@ fn step(layout: &Layout<'_>, placed: &PlacedStep<'_>, number: usize, x: f64) -> 
                 path.acting d={ "M" (x) " " (y) "V" (account_y) } {}
                 circle cx=(x) cy=(account_y) r="3" {}
             }
+            // An incoming arrow stops at the step's circle. An outgoing one reaches the other lane.
             @if let Some(from) = &placed.from { (arrow(x, level(layout, from), y, RADIUS)) }
             @if let Some(to) = &placed.to { (arrow(x, y, level(layout, to), 0.0)) }
             circle cx=(x) cy=(y) r=(RADIUS) {}

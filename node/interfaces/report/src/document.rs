@@ -5,7 +5,7 @@ use maud::{Markup, PreEscaped, html};
 const STYLE: &str = concat!(include_str!("look.css"), include_str!("html/style.css"));
 
 /// Renders the `<head>` element with the given Content Security Policy, the shared stylesheet and
-/// the page's own styles.
+/// the page's own styles. `nonce` must be the one by which `policy` allows inline styles.
 pub(super) fn head(title: &str, policy: &str, nonce: &str, page_style: &str) -> Markup {
     html! {
         head {

@@ -36,6 +36,7 @@ pub struct EvaluationInputs {
 
 /// Renders the page. The output is deterministic.
 pub fn evaluation(evaluation: &Evaluation, inputs: &EvaluationInputs) -> String {
+    // A hash of the content is a reproducible nonce, which injected text cannot predict.
     let hash = blake3::hash(format!("{evaluation:?}{inputs:?}").as_bytes()).to_hex();
     let nonce = &hash[..32];
     let title = format!("evaluation on {}", visible(&inputs.test));
@@ -101,6 +102,7 @@ fn metrics_section(evaluation: &Evaluation) -> Markup {
 }
 
 fn row(scorer: &ScorerMetrics) -> Markup {
+    // The Wilson confidence interval of the false positive rate.
     let (low, high) = Confusion::wilson(scorer.confusion.false_alarms, scorer.confusion.benign);
     let interval = |low: f64, high: f64| format!("{low:.4} to {high:.4}");
 
@@ -136,6 +138,7 @@ fn precision_points(scorer: &ScorerMetrics) -> Vec<(f64, f64)> {
     scorer.curve.iter().map(|point| (point.hit_rate, point.precision)).collect()
 }
 
+/// Returns the predicted against the observed shares. A share of 0 has no place on a log axis.
 fn calibration_points(scorer: &ScorerMetrics) -> Vec<(f64, f64)> {
     scorer
         .calibration
@@ -237,6 +240,7 @@ fn draw_plot(plot: Plot, evaluation: &Evaluation) -> Markup {
                 }
                 text.tick.mid x=(x(0.5)) y=(base + 30.0) { (x_label) }
                 @if has_diagonal { line.ideal x1=(x(0.0)) y1=(y(0.0)) x2=(x(1.0)) y2=(y(1.0)) {} }
+                // In reverse, so that the first scorer's line is on top.
                 @for (index, scorer) in evaluation.scorers.iter().enumerate().rev() {
                     polyline class=(format!("s{index}")) points=(line(scorer)) {}
                 }

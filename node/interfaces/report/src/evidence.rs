@@ -18,6 +18,7 @@ pub fn rules_json<'a>(examples: impl IntoIterator<Item = &'a Example>) -> Value 
 }
 
 /// Adds the techniques of all rules that matched to `incident`. Its findings name only one each.
+/// Informational rules are left out, because they only feed correlations.
 pub fn add_techniques<'a>(incident: &mut Incident, examples: impl Iterator<Item = &'a Example>) {
     let hits = examples.flat_map(|example| &example.verdict.rules);
     let named = hits.filter(|hit| hit.severity >= Severity::Low).flat_map(|hit| &hit.technique);

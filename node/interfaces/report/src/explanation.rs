@@ -72,7 +72,7 @@ fn write_heading(
     let titles = finding.rules.counts.keys();
     let others = titles.filter(|title| matched.iter().all(|rule| rule.hit.title != **title));
     for (title, name) in named.chain(others.map(|title| (title, visible(title)))) {
-        // Findings from a cluster have no per-rule counts.
+        // Findings from a cluster have no real per-rule counts, so only those above 1 are shown.
         let count = finding.rules.counts.get(title).filter(|count| **count > 1);
         let times = count.map_or(String::new(), |count| format!(", {} events", number(*count)));
         writeln!(out, "  rule: {name}{times}")?;
@@ -91,6 +91,7 @@ fn write_example(out: &mut String, example: &Example) -> fmt::Result {
     let is_positive = |vote: &&Vote| matches!(vote.ballot, Ballot::Voted { flagged: true, .. });
     let decider = match verdict.source {
         VerdictSource::Rules => "rules alone",
+        // The detectors need two of three votes. With fewer, a rule flagged the event.
         VerdictSource::Ml if verdict.votes.iter().filter(is_positive).count() < 2 => "rules",
         VerdictSource::Ml => "the detectors",
     };
@@ -128,6 +129,7 @@ fn describe_vote(vote: &Vote, class: EventClass) -> String {
             let odds = number(10f64.powf(f64::from(tail).clamp(0.0, 15.0)).round() as u64);
             let side = if flagged { "anomalous" } else { "benign" };
             let rarity = match class {
+                // A window summarizes hours of one host or account, so its rarity counts days.
                 EventClass::Window => format!("expected once in {odds} days of one entity"),
                 _ => format!("1 in {odds} benign events scores as high"),
             };
@@ -166,6 +168,8 @@ fn write_wrapped(out: &mut String, text: &str) -> fmt::Result {
     Ok(())
 }
 
+/// Writes the models' reasons: each detector's decision path, the most similar benign events, and
+/// the changes that would have made the event benign.
 fn write_dossier(out: &mut String, dossier: &Dossier) -> fmt::Result {
     for path in &dossier.paths {
         writeln!(out, "  decision path of {}:", path.detector.name())?;
@@ -210,6 +214,7 @@ pub fn describe_change(change: &FeatureChange, columns: &[String]) -> String {
     }
 }
 
+/// Writes whether scoring the event again has reproduced the stored scores and inputs.
 fn write_verification(out: &mut String, verified: &Verification) -> fmt::Result {
     for (detector, stored, now, same) in &verified.scores {
         let now = now.map_or("no score".to_owned(), |score| score.to_string());

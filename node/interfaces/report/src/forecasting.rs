@@ -1,5 +1,10 @@
 //! Forecasting for tables of time series. Fits a model to each series and reports forecasts,
 //! critical windows and backtests.
+//!
+//! An *origin* is the time from which a forecast starts, and the *horizon* its length in steps. A
+//! *series window* is the history up to one origin, whereas a *critical window* is a future period
+//! with unusually high values. An *outlook* is a series that Watchfire counts itself, with its
+//! forecast.
 
 pub mod capacity;
 mod notes;
@@ -28,6 +33,7 @@ const PAST_ORIGINS: usize = 3;
 #[derive(Clone, Debug)]
 pub struct ForecastRequest {
     pub grid: Grid,
+    /// The handling of irregular rows, such as gaps and duplicates.
     pub treatment: RowPolicy,
     /// The horizon and the prediction interval levels.
     pub settings: ForecastConfig,
@@ -233,7 +239,7 @@ impl BacktestSummary {
     }
 
     /// Returns the accuracy of the critical windows, next to a baseline that repeats the previous
-    /// long season.
+    /// long season, which is a week for hourly data.
     pub fn critical(&self) -> WindowScores {
         let mut all = WindowScores::default();
         for report in &self.reports {
@@ -242,7 +248,8 @@ impl BacktestSummary {
         all
     }
 
-    /// Returns the result lines, with each metric averaged over the series that have it.
+    /// Returns one line per forecasting method, with each metric averaged over the series that have
+    /// it.
     pub fn lines(&self) -> Vec<MethodMetrics> {
         let Some(first) = self.reports.first() else { return Vec::new() };
         let mut lines = first.lines.clone();

@@ -1,5 +1,8 @@
 //! Renders forecasts as a self-contained HTML page with history, forecast bands, past forecasts and
 //! critical windows. The page has no scripts or external resources.
+//!
+//! A band is a prediction interval, and a critical window a period with unusually high values. For
+//! hourly data, the short season is a day and the long season a week.
 
 use super::document::{head, style_only_policy};
 use crate::forecasting::capacity::DailyCapacity;
@@ -62,6 +65,7 @@ pub fn page(
     };
 
     let body = body.into_string();
+    // A hash of the content is a reproducible nonce, which injected text cannot predict.
     let hash = blake3::hash(body.as_bytes()).to_hex();
     let nonce = &hash[..32];
     let title = format!("forecast of {}", visible(subject));
@@ -142,6 +146,7 @@ fn capacity_table(days: &[DailyCapacity]) -> Markup {
 
 fn series(result: &SeriesForecast) -> Markup {
     let forecast = &result.forecast;
+    // Only the expected value is used, so the level of the interval does not matter.
     let total = forecast.sum(0..forecast.mean.len(), 0.0).expected;
 
     html! {
@@ -246,7 +251,7 @@ fn plot(result: &SeriesForecast) -> Markup {
     let frame = Frame::new(result);
     let now = result.series.len();
     let day = result.series.grid().seasons().short.max(1);
-    // Use as many labels as fit.
+    // Labels are whole days apart, as many days as it takes to have at most ten.
     let tick_steps = day * frame.steps.div_ceil(day).div_ceil(10).max(1);
     let ticks: Vec<usize> = (frame.first..frame.first + frame.steps)
         .filter(|at| step(result, *at).rem_euclid(tick_steps as i64) == 0)
@@ -300,6 +305,7 @@ fn label(result: &SeriesForecast, at: usize) -> String {
     let grid = result.series.grid();
     let start = result.series.time(0).plus_secs(at as f64 * f64::from(grid.step_secs()));
     let formatted = result.window.format_time(grid, start);
+    // Cuts `2026-03-01T14:00:00Z` to `03-01`. A step number is shorter, and stays whole.
     formatted.get(5..10).filter(|_| formatted.len() > 10).unwrap_or(&formatted).to_owned()
 }
 

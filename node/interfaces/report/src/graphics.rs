@@ -29,6 +29,7 @@ impl BaselinePlot {
 
         let from = low.min(dot);
         let to = high.max(dot);
+        // 8% of the range at each end. The minimum avoids a division by zero if all are equal.
         let padding = ((to - from) * 0.08).max(0.05);
         let x = |value: f32| {
             margin + (value - from + padding) / (to - from + 2.0 * padding) * (width - 2.0 * margin)

@@ -223,7 +223,8 @@ pub struct OverloadReport {
     /// Number of times that a source was paused because the shards had no credits (backpressure).
     #[serde(rename = "held_back")]
     pub backpressure_stalls: u64,
-    /// Always 0, because evictions are counted with the losses. The JSON key is released.
+    /// Always 0, because evictions are counted with the losses. The key stays for the scripts that
+    /// read the JSON.
     pub evicted: u64,
     /// Number of findings that exceeded the report's limit.
     #[serde(rename = "threats_turned_away")]
@@ -335,7 +336,8 @@ impl RunReport {
         // Every run that trains on its input starts without models.
         self.verdicts.missing.retain(|missing| missing.reason != Absence::Learning);
 
-        // Retraining helps only if the user's models, rather than rules, caused a finding.
+        // Drift calls for retraining. That helps only if the user supplied the models, and they
+        // caused a finding without any rule.
         if !(is_pretrained && self.findings.iter().any(|finding| finding.rules.counts.is_empty())) {
             self.drift.clear();
         }

@@ -1,4 +1,6 @@
 //! The manager's report: trends, response times, noisy rules, countries and source coverage.
+//!
+//! Findings are *noise* if they resemble those that analysts labelled as false positives.
 
 mod overview;
 mod tables;
@@ -155,7 +157,7 @@ fn count_periods(
         PeriodCounts { from, ..PeriodCounts::default() }
     };
     let mut periods: Vec<PeriodCounts> = (1..=count).map(period).collect();
-    // A time ahead of this node's clock counts as now.
+    // The cast turns a negative age into 0, so a time ahead of this node's clock counts as now.
     let periods_ago = |at: Timestamp| (to.since(at) / length) as usize;
 
     for incident in &inputs.incidents.incidents {
@@ -229,6 +231,7 @@ fn noisy_rules(findings: &[&ReplicatedFinding], noise: &BTreeSet<FindingId>) -> 
     noisy
 }
 
+/// Counts the findings by the countries in their filings, which hold their searchable names.
 fn countries(findings: &[&ReplicatedFinding], filings: &Filings) -> Vec<CountryCounts> {
     let mut countries = BTreeMap::<&str, CountryCounts>::new();
     for finding in findings {
@@ -255,6 +258,7 @@ impl Summary {
         let overview = Overview::new(&inputs, days, now);
 
         let noise = inputs.incidents.open().flat_map(|incident| &incident.noise).copied().collect();
+        // Two periods of `days` each, the previous and this one; then `days` periods of one day.
         let mut periods = count_periods(&inputs, &noise, 2, days, now);
         let days = count_periods(&inputs, &noise, days, 1, now);
 

@@ -97,6 +97,7 @@ fn state(page: &mut TextPage, report: &RunReport) {
             let budget = visible(&report.budget);
             let rows = plural(bundle.rows, "benign row", "benign rows");
             let models = format!("ready: bundle {version} ({id:.12}), trained on {rows}");
+            // Hosts and accounts are being tracked, but no site has trained their models yet.
             let windows = match (report.windows.entities, report.windows.trained_sites) {
                 (1.., 0) => "; hosts and accounts are scored only after a working day of logs",
                 _ => "",
@@ -146,7 +147,7 @@ fn source_problems(page: &mut TextPage, source: &SourceReport) {
     let counts = &source.counts;
     let name = visible(&source.name);
 
-    // A source without a format has one problem, which is reported below.
+    // In an unknown format every record is quarantined, which `problems` already reports.
     if counts.quarantined > 0 && !source.is_unknown_format() {
         let first = source.quarantined.first().map_or(String::new(), |record| {
             format!("; first on line {}: {}", number(record.line), visible(&record.reason))
@@ -313,6 +314,7 @@ fn overload(page: &mut TextPage, report: &RunReport) {
     }
 }
 
+/// Reports how many rows of each ground-truth label were flagged, if the input has labels.
 fn recall(page: &mut TextPage, report: &RunReport) {
     let Some(labelled) = &report.labelled else { return };
     let parts: Vec<String> = labelled

@@ -21,6 +21,8 @@ pub struct TimelineStep<'r> {
 /// the highest-scoring window for each feature. Returns no steps if all are events of one kind,
 /// which the incident's title already conveys.
 pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<TimelineStep<'r>> {
+    // A window is a summary of what a host or account did over hours. Windows with the same top
+    // feature describe the same anomaly.
     let (mut windows, events): (Vec<_>, Vec<_>) =
         examples.partition(|example| example.class == EventClass::Window);
     windows.sort_by(|a, b| b.verdict.score.total_cmp(&a.verdict.score).then(a.time.cmp(&b.time)));

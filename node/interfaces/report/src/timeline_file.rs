@@ -55,7 +55,7 @@ impl TimelineFormat {
         }
     }
 
-    /// Writes one row for each cause of a match.
+    /// Writes one row for each rule or model alert that an event triggered.
     pub fn write_match(
         self,
         out: &mut dyn Write,

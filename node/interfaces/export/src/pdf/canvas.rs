@@ -60,6 +60,7 @@ fn encode(text: &str) -> Vec<u8> {
 impl Canvas {
     /// Draws a line of text from the start of its baseline.
     pub fn text(&mut self, left: f32, top: f32, font: Font, colour: Colour, text: &str) {
+        // The code of `…` in WinAnsiEncoding.
         const ELLIPSIS: u8 = 0x85;
         let mut bytes = encode(text);
         let (name, size) = match font {
@@ -75,6 +76,7 @@ impl Canvas {
 
         let [red, green, blue] = colour;
         self.0.set_fill_rgb(red, green, blue).begin_text().set_font(Name(name), size);
+        // PDF coordinates count from the bottom of the page.
         self.0.next_line(left, PAGE_HEIGHT - top).show(Str(&bytes)).end_text();
     }
 
@@ -102,6 +104,8 @@ impl Canvas {
         }
 
         if let Some(Logo { width, height, .. }) = logo {
+            // The logo is fitted into 120 by 24 points. A PDF image is a unit square, which the
+            // matrix `place` scales and moves to the top right corner.
             let scale = (24.0 / *height as f32).min(120.0 / *width as f32);
             let width = *width as f32 * scale;
             let height = *height as f32 * scale;

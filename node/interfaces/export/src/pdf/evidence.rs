@@ -12,7 +12,8 @@ const GUTTER_CHARS: usize = 2;
 /// The rows of a table that are printed.
 const MAX_ROWS: usize = 2_000;
 
-/// Escapes what the fonts lack, as the canvas would, so that widths are right.
+/// Escapes the characters that the fonts lack, which is all beyond Latin-1. The canvas would do so
+/// too, but only after the lines have been measured.
 fn printable(text: &str) -> Vec<char> {
     let escape =
         |c: char| if u8::try_from(c).is_ok() { vec![c] } else { c.escape_unicode().collect() };
@@ -75,6 +76,7 @@ fn row_lines(cells: &[impl AsRef<str>], widths: &[usize]) -> Vec<String> {
 
 fn draw_section(pages: &mut Pages, section: &EvidenceSection) {
     pages.top += 16.0;
+    // Keeps the heading on one page with the start of its section.
     pages.reserve(90.0);
     pages.line(Font::Bold(12.0), INK, section.title, 15.0);
     paragraph(pages, INK, &format!("Controls: {}", section.controls));
@@ -83,6 +85,7 @@ fn draw_section(pages: &mut Pages, section: &EvidenceSection) {
     let rows = &section.rows[..section.rows.len().min(MAX_ROWS)];
     let widths = widths(&section.columns, rows);
     for (index, line) in rows.iter().flat_map(|row| row_lines(row, &widths)).enumerate() {
+        // `reserve` returns true after a page break, where the column headings are repeated.
         if pages.reserve(LINE_HEIGHT) || index == 0 {
             for heading in row_lines(&section.columns, &widths) {
                 pages.line(Font::Cell(TABLE_CHARS), GREY, &heading, LINE_HEIGHT);

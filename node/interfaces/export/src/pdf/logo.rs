@@ -55,6 +55,7 @@ fn blend_onto_white(pixel: &[u8]) -> [u8; 3] {
     let (colour, alpha) = match *pixel {
         [red, green, blue, alpha] => ([red, green, blue], alpha),
         [grey, alpha] => ([grey; 3], alpha),
+        // The decoder adds alpha to every pixel, so this does not occur.
         _ => ([0; 3], 0),
     };
     colour.map(|channel| 255 - (u16::from(255 - channel) * u16::from(alpha) / 255) as u8)

@@ -11,6 +11,7 @@ pub const TABLE_CHARS: usize = 116;
 pub struct Pages {
     full: Vec<Canvas>,
     pub page: Canvas,
+    /// The baseline of the next line, in points from the top of the page.
     pub top: f32,
 }
 

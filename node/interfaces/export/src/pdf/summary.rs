@@ -24,6 +24,8 @@ const TITLE_CHARS: usize = 95;
 const COLUMN_CHARS: usize = 14;
 
 impl Pages {
+    /// Draws a table row in a fixed-width font. The first cell gets the width that the others
+    /// leave.
     fn row(&mut self, cells: &[impl AsRef<str>], colour: canvas::Colour) {
         let first = TABLE_CHARS - (cells.len() - 1) * COLUMN_CHARS;
         self.page.text(MARGIN, self.top, Font::Cell(first), colour, cells[0].as_ref());
@@ -43,6 +45,7 @@ impl Pages {
         }
 
         for (index, row) in table.rows.iter().enumerate() {
+            // `reserve` returns true after a page break, where the column headings are repeated.
             if self.reserve(ROW_HEIGHT) || index == 0 {
                 self.page.rectangle(
                     Area { left: MARGIN, top: self.top + 3.5, width: WIDTH, height: 0.5 },

@@ -1,4 +1,6 @@
 //! Chooses the steps and the lanes of an attack's picture.
+//!
+//! A step is a rule match or a model alert. A lane is the horizontal line of one host or account.
 
 use detection::incidents::subjects::normalize;
 use domain::Host;
@@ -11,7 +13,7 @@ use std::collections::BTreeMap;
 const MAX_STEPS: usize = 24;
 const MAX_LANES: usize = 12;
 
-/// The steps of one rule. A scan has one for every target.
+/// The most steps of one rule. A scan has one for every target, and would fill the picture.
 const MAX_STEPS_PER_RULE: usize = 3;
 
 /// A step with the lanes that it touches.
@@ -30,6 +32,7 @@ impl<'a> PlacedStep<'a> {
         let host = |name: &str| (!name.is_empty()).then(|| Entity::Host(Host::parse(name)));
         let parties = &step.parties;
         let own = host(&parties.host).map(|host| normalize(&host));
+        // Logs write `-` for a missing account.
         let account = Some(&parties.account).filter(|name| !matches!(name.as_str(), "" | "-"));
         let account = account.map(|name| normalize(&Entity::User(name.clone())));
         let source = host(&parties.source).map(|host| normalize(&host));
@@ -38,7 +41,8 @@ impl<'a> PlacedStep<'a> {
         let lane = lane.unwrap_or_else(|| Entity::Source("unnamed".into()));
         let is_other = |entity: &Entity| normalize(entity) != lane;
         let to = host(&parties.destination).filter(is_other);
-        // The source of an outgoing connection is the host's own address.
+        // A step with a destination gets no incoming arrow, because the source of an outgoing
+        // connection is the host's own address.
         let from = source.filter(|source| is_other(source) && to.is_none());
         Self { step, from, to, account: account.filter(is_other), lane }
     }
@@ -73,6 +77,7 @@ impl<'a> Layout<'a> {
         let mut by_rule = BTreeMap::<&str, Vec<PlacedStep<'_>>>::new();
         for placed in chronological.into_iter().map(PlacedStep::new) {
             let similar = by_rule.entry(&placed.step.cause.title).or_default();
+            // The same rule between the same parties adds nothing, and is not counted as omitted.
             if similar.iter().any(|other| other.lanes().eq(placed.lanes())) {
                 continue;
             }
@@ -103,6 +108,7 @@ impl<'a> Layout<'a> {
             }
         }
 
+        // The lanes were collected by rank. Collect them again in order of time.
         steps.sort_by_key(|placed| placed.step.time);
         lanes.clear();
         for placed in &steps {

@@ -63,6 +63,8 @@ pub fn daily_capacity(
     findings: &SeriesForecast,
     costs: &UnitCosts,
 ) -> Result<Vec<DailyCapacity>, Error> {
+    // `incidents_per_event` is a placeholder. Only the compute figures of `load` are used, and the
+    // analysts' time comes from the forecast of findings.
     let unit_costs = capacity::Costs {
         incidents_per_event: 1.0,
         minutes_per_incident: costs.minutes_per_finding,
@@ -73,6 +75,7 @@ pub fn daily_capacity(
     // This validates all costs, including the cost per finding.
     let load = estimate(&events.forecast, &unit_costs)?;
 
+    // The short season of an hourly series is one day.
     let steps_per_day = events.series.grid().seasons().short.max(1);
     let steps = events.forecast.mean.len().min(findings.forecast.mean.len());
     let day_at = |from: usize| {
@@ -93,6 +96,8 @@ pub fn daily_capacity(
     Ok((0..steps).step_by(steps_per_day).map(day_at).collect())
 }
 
+/// Returns the highest demand within `steps`. Without an interval at `LEVEL`, the upper bound comes
+/// from the first interval, or else from the mean.
 fn peak(demand: &Demand, steps: Range<usize>) -> DemandEstimate {
     let band = demand.bands.iter().find(|band| band.level == LEVEL).or(demand.bands.first());
     let high = band.map_or(&demand.mean, |band| &band.high);

@@ -67,13 +67,17 @@ fn describe_shift(shift: &Shift) -> String {
     format!("changed from {before} to {after} at {}", time(shift.at))
 }
 
+/// Describes the seasonality and the trend. `short_season` is the shortest cycle, in steps.
 fn describe_strength(strength: Strength, short_season: usize) -> String {
+    // A strength runs from 0 to 1, and `WEAK` is the bound below which it is weak.
     let word = |share: f64| match share {
         share if share >= WEAK => "strong",
         share if share >= WEAK / 2.0 => "weak",
         _ => "none",
     };
 
+    // A cycle of 7 steps means daily data, which has only a weekly cycle. Finer data has a daily
+    // and a weekly one.
     let short = if short_season == 7 { "weekly" } else { "daily" };
     let mut parts = vec![format!("{short} {}", word(strength.short))];
     if short_season != 7 {

@@ -2,6 +2,9 @@
 //!
 //! A header is required; columns and rows may be in any order. All rows with the same series and
 //! origin form one window, and the forecast starts after the window's last row.
+//!
+//! `t` is a time or a step number, as in the rows `logons,2026-03-01T14:00:00Z,120` and
+//! `logons,17,120`. The optional origin tells several histories of one series apart.
 
 use domain::Timestamp;
 use forecast::{Grid, RowPolicy, Series, series};
@@ -68,7 +71,9 @@ pub struct SeriesWindow {
     /// The origin as written in the table, or empty if there is no origin column.
     pub origin: String,
     pub time_format: TimeFormat,
+    /// The times and values. A missing value is NaN.
     rows: Vec<(Timestamp, f64)>,
+    /// The line number of each row, for error messages.
     lines: Vec<u32>,
 }
 
@@ -180,6 +185,7 @@ pub fn read(
     grid: Grid,
     mut on_progress: impl FnMut(usize),
 ) -> Result<Vec<SeriesWindow>, Error> {
+    // The header, and whether dates put the day or the month first, are found in the first bytes.
     let mut head = Vec::new();
     input.by_ref().take(DATE_LOOKAHEAD_BYTES as u64).read_to_end(&mut head)?;
     if head.is_empty() {
@@ -188,6 +194,7 @@ pub fn read(
 
     let (mut table, start) = Table::find(&head, &Columns::REQUIRED).map_err(Error::Header)?;
     let Some(columns) = Columns::from_table(&table) else { return Err(Error::Empty) };
+    // `true` demands a decision from these bytes, even if all of their dates are ambiguous.
     table.infer_date_order(columns.time, &head[start..], true);
 
     let mut line_number = head[..start].iter().filter(|byte| **byte == b'\n').count() as u64;
@@ -197,6 +204,7 @@ pub fn read(
     let mut bytes = Vec::new();
     loop {
         bytes.clear();
+        // One extra byte shows whether the row exceeds the limit.
         if rest.by_ref().take(MAX_ROW_BYTES as u64 + 1).read_until(b'\n', &mut bytes)? == 0 {
             break;
         }
@@ -249,6 +257,7 @@ fn parse_time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, TimeF
         return Ok((grid.time_of(step as i64), TimeFormat::Steps));
     }
 
+    // 0 is the UTC offset of a time that states none.
     let read = table.time(text, 0).or_else(|error| parse_timestamp(text).ok_or(error));
     let time = read.map_err(|error| {
         format!("t: {error}; expected a step number or a time such as 2026-03-01T14:00:00Z")

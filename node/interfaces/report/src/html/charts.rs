@@ -79,7 +79,10 @@ fn legend(bars: &[TimelineBucket]) -> Markup {
     }
 }
 
+/// Draws the bars and the line, each on its own scale: `peak` is the most flagged events in a
+/// bucket, and `busiest` the most events.
 fn timeline_svg(bars: &[TimelineBucket], peak: u64, busiest: u64) -> Markup {
+    // 24 units below the bars are left for the labels, and 12 above them stay free.
     let base = TIMELINE_HEIGHT - 24.0;
     let step = TIMELINE_WIDTH / bars.len() as f64;
     let height = |count: u64, max: u64| count as f64 / max.max(1) as f64 * (base - 12.0);
@@ -199,6 +202,7 @@ fn histogram(scores: &Histogram) -> Markup {
 
     let benign: u64 = scores.benign.iter().sum();
     let flagged: u64 = scores.flagged.iter().sum();
+    // A bin is `width` wide in scores, and `step` wide in the drawing.
     let width = f64::from(scores.width).max(1e-6);
     let threshold = (f64::from(scores.threshold) / width * step).clamp(0.0, HISTOGRAM_WIDTH);
     let axis_max = bins as f64 * width;

@@ -135,6 +135,8 @@ fn finding_details(report: &RunReport, finding: &Finding, open: bool) -> Markup 
     }
 }
 
+/// Renders the most frequent values with their counts. `overflow` counts the events whose values
+/// the finding had no room to store.
 fn indicators(label: &str, set: &Indicators) -> Markup {
     let top = set.top();
     let more = top.len().saturating_sub(MAX_INDICATORS) as u64;
@@ -251,6 +253,7 @@ fn votes(report: &RunReport, example: &Example) -> Markup {
         .as_ref()
         .and_then(|bundle| bundle.classes.get(&example.class))
         .map(|class| class.threshold);
+    // The end of the bars' scale: the highest tail, but at least the threshold, or 3 without one.
     let top = example.verdict.votes.iter().fold(threshold.unwrap_or(3.0), |top, vote| {
         match vote.ballot {
             Ballot::Voted { tail, .. } if tail.is_finite() => top.max(tail),
@@ -258,6 +261,7 @@ fn votes(report: &RunReport, example: &Example) -> Markup {
         }
     });
     let unit = match example.class {
+        // A window summarizes hours of one host or account, so its rarity counts days.
         domain::EventClass::Window => "days of a benign host or account",
         _ => "benign events",
     };

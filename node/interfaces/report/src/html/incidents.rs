@@ -12,7 +12,7 @@ use maud::{Markup, html};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The first-seen facts that are listed per scope.
+/// The most values that are listed in one "First seen" line.
 const MAX_FACTS: usize = 30;
 
 /// Maximum attackers, and maximum targets, named on a card. The rest are counted.
@@ -26,6 +26,7 @@ const MAX_CARDS: usize = 200;
 
 /// Renders a technique as a link to MITRE ATT&CK. The page itself makes no request.
 pub(super) fn technique(id: &str) -> Markup {
+    // Only a harmless ID goes into a URL. The page of `T1110.001` is at `T1110/001`.
     let plain = id.len() <= 16 && id.chars().all(|c| c.is_ascii_alphanumeric() || c == '.');
     let path = id.replacen('.', "/", 1);
     html! {
@@ -152,6 +153,7 @@ fn steps(timeline: &[TimelineStep<'_>]) -> Markup {
 /// Renders the columns of a card: who attacked what, when and how often.
 fn fact_columns(incident: &Incident, findings: &BTreeMap<FindingId, &Finding>) -> Markup {
     let (targets, omitted) = targets(incident, findings);
+    // For calls to an API, the targets are the operations that were called.
     let has_calls = targets.iter().any(|(target, _)| target_call(target).is_some());
     let length = incident.last_seen.since(incident.first_seen);
 
@@ -215,6 +217,7 @@ fn card(
                 (badge(incident.severity))
                 h3 { (visible(&incident.title)) }
             }
+            // A static report has no pages for hosts and accounts, so the lanes get no links.
             (attack_picture(outlines.flat_map(|outline| &outline.steps), &|_| None))
             (steps(&timeline::steps(examples.iter())))
             @for reason in &incident.escalations { p { (visible(reason)) } }

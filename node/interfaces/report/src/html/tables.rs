@@ -288,6 +288,7 @@ fn quality_changes(source: &SourceReport) -> Markup {
     }
 }
 
+/// Renders a source's problems, and examples of its quarantined records, which were malformed.
 fn problems(source: &SourceReport) -> Markup {
     let has_problems = !source.problems.is_empty()
         || !source.quarantined.is_empty()

@@ -50,6 +50,8 @@ impl Overview {
         let active: Vec<_> = inputs.incidents.incidents.iter().filter(was_open).collect();
         let closed = active.iter().filter(|incident| incident.is_closed()).count() as u64;
 
+        // The arrays are the columns of the tables: the findings of this and the previous period
+        // for a class, and the events of this period for an entity.
         let mut by_class = BTreeMap::<String, [u64; 2]>::new();
         let mut by_entity = BTreeMap::<String, [u64; 1]>::new();
         let mut labels = Vec::new();

@@ -18,7 +18,7 @@ const MAX_FINDING_IDS: usize = 5;
 /// Maximum timeline steps shown. The HTML report has all of them.
 const MAX_STEPS: usize = 8;
 
-/// Maximum first-seen facts shown per scope. JSON has all of them.
+/// Maximum values shown in one line of those that were seen for the first time. JSON has all.
 const MAX_FACTS: usize = 12;
 
 const MAX_STEP_CHARS: usize = 160;

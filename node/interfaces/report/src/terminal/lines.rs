@@ -41,7 +41,7 @@ impl TextPage {
         }
     }
 
-    /// Wraps `text` in an SGR escape sequence if color is enabled.
+    /// Wraps `text` in an SGR escape sequence if color is enabled. An empty `code` means no style.
     fn paint(&self, code: &str, text: &str) -> String {
         if self.colour && !code.is_empty() {
             format!("\x1b[{code}m{text}\x1b[0m")
