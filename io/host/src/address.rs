@@ -13,7 +13,7 @@ pub enum AddressClass {
     Forbidden,
 }
 
-/// Cloud metadata services outside the link-local range.
+/// Cloud metadata services outside the link-local range: Alibaba, Azure, Oracle and AWS.
 const METADATA: [IpAddr; 4] = [
     IpAddr::V4(Ipv4Addr::new(100, 100, 100, 200)),
     IpAddr::V4(Ipv4Addr::new(168, 63, 129, 16)),
@@ -21,6 +21,7 @@ const METADATA: [IpAddr; 4] = [
     IpAddr::V6(Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254)),
 ];
 
+// IPv6 addresses with these prefixes embed an IPv4 address, and get the class of that address.
 const NAT64_PREFIX: [u16; 6] = [0x64, 0xff9b, 0, 0, 0, 0];
 const IPV4_COMPATIBLE_PREFIX: [u16; 6] = [0; 6];
 const SIX_TO_FOUR_PREFIX: u16 = 0x2002;
@@ -117,6 +118,8 @@ impl EgressPolicy {
     }
 
     /// Checks a host without resolving it. A name's addresses are checked before each connection.
+    ///
+    /// `is_plain` means that the connection would not use TLS.
     pub fn check_host(self, host: &str, is_plain: bool) -> Result<(), EgressError> {
         let bare = host.trim_matches(['[', ']']);
         let address = bare.parse::<IpAddr>().ok();

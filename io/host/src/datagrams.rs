@@ -49,6 +49,7 @@ struct Shared {
 struct Queue {
     waiting: VecDeque<Box<[u8]>>,
     admission: Admission,
+    /// The socket error that ended the receiver thread.
     error: Option<String>,
 }
 

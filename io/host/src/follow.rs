@@ -2,7 +2,8 @@
 //!
 //! It polls, which works on every file system and needs no inotify watch per directory. A log is a
 //! chain of *segments*, one per file, and offsets only grow within a segment. Rotation by rename,
-//! by copy and truncate, and by deletion is distinguished by inode and content. Line splitting and
+//! by copy and truncate, and by deletion is distinguished by inode and content: a file's first
+//! bytes (its *head*) and the bytes before the read position (its *tail*). Line splitting and
 //! threading are left to the caller.
 
 mod current;
@@ -60,6 +61,7 @@ pub enum Step {
 pub struct Follower {
     path: PathBuf,
     name: String,
+    /// `None` before the first file is opened, and between segments.
     current: Option<OpenFile>,
     /// The number of the next segment.
     next: u64,
@@ -92,6 +94,7 @@ impl Follower {
                 .newer_than(at.modified)
                 .or_else(ignore_missing_dir)
                 .map_err(follower.io_error())?;
+            // The lost file's segment number is reused only if nothing was read from it.
             if at.offset > 0 {
                 follower.next += 1;
                 follower.gap =
@@ -204,7 +207,8 @@ impl Follower {
                 Ok(Some(Step::NextSegment { gap: Some(error.to_string()) }))
             }
             Err(Error::Io { source, .. }) => {
-                // Look up a file that was renamed since it was found. If it is unreadable, wait.
+                // The file may have been renamed since it was found, so look it up by inode for the
+                // next poll. The live log is not queued, because it is opened by default.
                 self.queued = find_by_id(&self.path, file.id)
                     .or_else(ignore_missing_dir)
                     .map_err(self.io_error())?
@@ -223,6 +227,7 @@ impl Follower {
             let location = InputLocation::File(file.path.clone());
             let mut source = ByteSource::open(&location)?;
             if offset > 0 {
+                // A compressed file cannot seek, so a second reader fetches the head.
                 ByteSource::open(&location)?.read_chunk(&mut head)?;
                 source.skip(offset)?;
             }
@@ -232,6 +237,7 @@ impl Follower {
             (head, tail) = read_ends(&handle, offset).map_err(self.io_error())?;
             (Reader::Plain, Some(handle))
         };
+        // The head holds only bytes before the read position, and grows as more are read.
         head.truncate(HEAD_BYTES.min(usize::try_from(offset).unwrap_or(HEAD_BYTES)));
 
         let meta = handle.as_ref().and_then(|handle| handle.metadata().ok());
@@ -314,6 +320,7 @@ impl Follower {
     fn successor(&self, at: &FollowCheckpoint) -> io::Result<Option<LogFile>> {
         let chain = self.chain()?;
         let own = (at.dev, at.inode);
+        // Compression gives a file a new inode, so fall back to its content.
         let position = chain.iter().position(|file| file.id == own).or_else(|| {
             let compressed =
                 |file: &LogFile| file.compressed && file.matches(at.head, at.tail, at.offset);
@@ -344,6 +351,7 @@ impl Follower {
             return Ok(known);
         }
 
+        // An empty fingerprint would match any file.
         if at.head.len == 0 {
             return Ok(None);
         }

@@ -87,8 +87,11 @@ impl Read for ByteSource {
 pub struct ByteSource {
     name: String,
     text: Unpacked,
+    /// Bytes that `peek` took from `text`, and that the next reads return first.
     peeked: Vec<u8>,
+    /// The bytes read from the input, before decompression.
     consumed: Arc<AtomicU64>,
+    /// The decompressed bytes returned to the caller.
     produced: u64,
 }
 

@@ -74,11 +74,12 @@ impl LogFile {
         }
     }
 
-    /// Returns whether the file has at least `offset` bytes and matches both fingerprints.
+    /// Returns whether the file has at least `offset` bytes, starts with the bytes of `head`, and
+    /// has those of `tail` just before `offset`.
     pub fn matches(&self, head: Fingerprint, tail: Fingerprint, offset: u64) -> bool {
         let tail_bytes = offset.min(END_BYTES as u64);
         if head.len as usize > MAX_PREFIX_BYTES || u64::from(tail.len) > tail_bytes {
-            // The fingerprints are invalid.
+            // No valid fingerprint is this long.
             return false;
         }
         if self.compressed {
@@ -111,7 +112,8 @@ fn strip_compression(name: &str) -> &str {
         .map_or(name, |(inner, _)| inner)
 }
 
-/// Returns the number or date that rotation added to `log` to form `name`.
+/// Returns the number or date that rotation added to `log` to form `name`. For `conn.log`, that is
+/// `1` in `conn.log.1.gz`, and `2025-01-01` in `conn.2025-01-01.log`.
 fn rotation_stamp<'a>(name: &'a str, log: &str) -> Option<&'a str> {
     let inner = strip_compression(name);
     let after = inner.strip_prefix(log).or_else(|| {
@@ -189,6 +191,7 @@ pub(crate) fn rotated_files(log: &Path) -> io::Result<Vec<LogFile>> {
         !file.compressed || !plain.contains(&file.path.with_extension(""))
     });
 
+    // The highest rotation number is the oldest file. Dated files are ordered by modification time.
     let number = |rotation: &Rotation| rotation_number(&rotation.stamp);
     if found.iter().all(|rotation| number(rotation).is_some()) {
         found.sort_by_key(|rotation| std::cmp::Reverse(number(rotation)));

@@ -1,7 +1,10 @@
 //! Files of a node's state, which the vault above their path may encrypt.
 //!
-//! Reads accept plain and sealed files. All changes must go through this module, so that
-//! [`reseal`] can migrate files while they are in use.
+//! A *sealed* file is an encrypted one. A file is *stale* if the vault's policy requires it to be
+//! sealed, and it is plain or has an earlier key version.
+//!
+//! Reads accept plain and sealed files. All changes must go through this module, so that [`reseal`]
+//! can migrate files while they are in use.
 
 mod reader;
 
@@ -36,6 +39,7 @@ pub fn open(path: &Path) -> io::Result<Box<dyn io::Read>> {
     let start = read_start(&file)?;
     Ok(match Header::parse(&start)? {
         Some(_) => Box::new(io::Cursor::new(read(path)?)),
+        // Reading `start` has advanced the file, so put those bytes back in front.
         None => Box::new(io::Cursor::new(start).chain(file)),
     })
 }
@@ -64,6 +68,7 @@ fn replace(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
     create(&new, key, plain).and_then(|()| durable::rename(&new, path))
 }
 
+/// Creates a file for its owner only, sealed if there is a `key`. A partial file is removed.
 fn create(path: &Path, key: Option<FileKey>, plain: &[u8]) -> io::Result<()> {
     let sealed = key.map(|key| records::encode(&key, plain));
     let written =
@@ -93,6 +98,8 @@ pub fn append(path: &Path, plain: &[u8], is_durable: bool) -> io::Result<()> {
         let key = policy.unwrap_key(&read_start(&file)?)?;
         let length = file.metadata()?.len();
 
+        // A file that cannot be extended as it is gets rewritten. That also gives a new, empty file
+        // its header, and drops a record that a crash left incomplete.
         let is_stale = policy.is_stale(Content::Data, key.as_ref().map(|key| key.header.version));
         if is_stale || key.as_ref().is_some_and(|key| !is_appendable(&file, key, length)) {
             let all = [&policy.unseal(fs::read(path)?)?, plain].concat();
@@ -108,6 +115,7 @@ pub fn append(path: &Path, plain: &[u8], is_durable: bool) -> io::Result<()> {
 /// Returns whether a sealed file is a log that ends with a complete record.
 fn is_appendable(file: &File, key: &FileKey, length: u64) -> bool {
     let open_last = || {
+        // A record ends with its length, from which its start follows.
         let mut trailer = [0; records::LENGTH_BYTES];
         file.read_exact_at(&mut trailer, length - records::LENGTH_BYTES as u64).ok()?;
         let offset = length.checked_sub(records::size(trailer) as u64)?;

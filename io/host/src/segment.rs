@@ -25,6 +25,7 @@ pub struct FollowCheckpoint {
     pub inode: u64,
     /// The segment's modification time, nanoseconds since the epoch.
     pub modified: i64,
+    /// A fingerprint of the file's first bytes.
     pub head: Fingerprint,
     /// A fingerprint of the bytes before `offset`.
     pub tail: Fingerprint,
@@ -121,7 +122,8 @@ impl Segment {
             let mut tail = vec![0; (offset as usize).min(TAIL_BYTES)];
             let start = offset - tail.len() as u64;
             let read = file.read_exact_at(&mut tail, start);
-            // If the file was truncated meanwhile, these bytes are not the original ones.
+            // If the file was truncated meanwhile, these bytes are not the original ones. The tail
+            // then stays empty, which matches anything.
             if read.is_ok() && has_bytes_at(file, 0, &head).unwrap_or(false) {
                 checkpoint.tail = Fingerprint::new(&tail);
             }

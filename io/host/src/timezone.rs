@@ -102,6 +102,7 @@ pub fn parse_offset(text: &str) -> Option<i32> {
         let is_digits = text.bytes().all(|b| b.is_ascii_digit());
         text.parse::<i32>().ok().filter(|n| is_digits && *n < below)
     };
+    // No time zone is more than 14 hours from UTC.
     Some(sign * (number(hours, 15)? * 3_600 + number(minutes, 60)? * 60))
 }
 

@@ -114,7 +114,8 @@ impl TlsOptions {
     /// Returns the fingerprints of the server certificates that need no CA.
     pub fn trusted_fingerprints(&self) -> Result<Vec<String>, TlsError> {
         let Some(pin) = &self.pin else {
-            // A self-signed certificate is marked as a CA, so path validation would refuse it.
+            // A server may present a configured CA certificate as its own, self-signed one. Path
+            // validation refuses a CA as the leaf, so these are accepted by fingerprint.
             return Ok(self.parse_authorities()?.iter().map(|der| fingerprint(der)).collect());
         };
 
@@ -171,7 +172,8 @@ fn public_key(
 ) -> Result<SubjectPublicKeyInfoDer<'static>, rustls::Error> {
     let parsed = webpki::anchor_from_trusted_cert(certificate).map_err(|_| BadEncoding)?;
 
-    // The parser strips the header of the DER sequence.
+    // The parser strips the header of the DER sequence, so restore it: the tag 0x30 and the length.
+    // A length of 128 or more is preceded by 0x80 plus the number of its bytes.
     let contents: &[u8] = &parsed.subject_public_key_info;
     let header = match u16::try_from(contents.len()).map_err(|_| BadEncoding)?.to_be_bytes() {
         [0, length @ ..0x80] => vec![0x30, length],

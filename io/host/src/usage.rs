@@ -84,6 +84,7 @@ pub fn children(parent: u32) -> Vec<u32> {
 
 /// The index in [`stat`] of the user-mode ticks. The kernel-mode ticks follow.
 const UTIME_FIELD: usize = 11;
+/// Like `UTIME_FIELD`, for the children that have been reaped.
 const CUTIME_FIELD: usize = 13;
 
 /// Returns the fields of `/proc/PID/stat`, starting with the state and the parent ID.
@@ -93,7 +94,8 @@ fn stat(process: &str) -> Vec<String> {
     stat.rsplit(')').next().unwrap_or_default().split_whitespace().map(Into::into).collect()
 }
 
-/// Reads a file below `/proc`. The usage of a simulator is not that of its processes.
+/// Reads a file below `/proc`. Returns nothing in a simulation, where the file would describe the
+/// whole simulator instead of the simulated process.
 fn read_proc(name: &str) -> String {
     if platform::is_simulated() {
         return String::new();
@@ -101,6 +103,7 @@ fn read_proc(name: &str) -> String {
     fs::read_to_string(format!("/proc/{name}")).unwrap_or_default()
 }
 
+/// Sums the user-mode ticks at index `at` and the kernel-mode ticks after them.
 fn ticks_to_duration(stat: &[String], at: usize) -> Duration {
     let ticks: u64 =
         stat.iter().skip(at).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
@@ -117,6 +120,7 @@ pub fn memory_mib() -> f64 {
     status_mib("VmRSS:")
 }
 
+/// Reads a line such as `VmRSS: 20480 kB` from the status of this process.
 fn status_mib(key: &str) -> f64 {
     let status = read_proc("self/status");
     let line = status.lines().find_map(|line| line.strip_prefix(key)).unwrap_or_default();

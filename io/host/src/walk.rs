@@ -94,6 +94,7 @@ pub fn walk_followable(paths: &[PathBuf]) -> (WalkResult, Vec<InputLocation>) {
     for path in std::mem::take(&mut walked.empty) {
         walked.inputs.push(log(path, Some(0)));
     }
+    // Add the named logs that the walk skipped, such as those that do not exist yet.
     for path in paths.iter().filter(|path| !path.is_dir()) {
         let location = InputLocation::File(path.clone());
         if !unfollowable.contains(&location)
@@ -129,6 +130,7 @@ struct Walker {
     out: WalkResult,
     /// The device and inode of everything visited.
     visited: BTreeSet<(u64, u64)>,
+    /// Whether standard input has been added.
     stdin: bool,
 }
 
@@ -158,6 +160,8 @@ impl Walker {
         }
     }
 
+    /// Adds the inputs at `path`. Pipes and character devices are read only if they are `explicit`,
+    /// which means named by the user instead of found in a directory.
     fn visit(&mut self, path: &Path, explicit: bool, depth: usize) {
         let location = || InputLocation::File(path.to_owned());
         let meta = match fs::metadata(path) {

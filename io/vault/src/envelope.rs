@@ -78,6 +78,7 @@ pub struct FileKey {
 }
 
 impl FileKey {
+    /// Creates a random data key. Returns `None` if `keys` lacks the header's master key.
     pub(crate) fn generate(keys: &MasterKeys, header: Header) -> Option<Self> {
         let KeyVersion { master, generation } = header.version;
         let clear =
@@ -90,6 +91,7 @@ impl FileKey {
         Some(Self::new(header, encoded, &key))
     }
 
+    /// Decrypts the data key in the header at `start`. Returns `None` for a plain file.
     pub(crate) fn unwrap(keys: &MasterKeys, start: &[u8]) -> Result<Option<Self>, Error> {
         let Some(header) = Header::parse(start)? else { return Ok(None) };
         let master_id = header.version.master;
@@ -116,6 +118,7 @@ impl FileKey {
     /// Appends the sealed form of `plain`, which opens only at the same `position`.
     pub fn seal(&self, position: u64, plain: &[u8], out: &mut Vec<u8>) {
         let count = self.nonces.fetch_add(1, Ordering::Relaxed);
+        // The nonce is the low 96 bits of this sum.
         let nonce = self.first_nonce.wrapping_add(count.into()).to_le_bytes();
         seal(&self.key, std::array::from_fn(|at| nonce[at]), &position.to_le_bytes(), plain, out);
     }
@@ -132,6 +135,7 @@ impl std::fmt::Debug for FileKey {
     }
 }
 
+/// Appends the nonce, the ciphertext and the tag. `aad` is authenticated but not written.
 #[expect(clippy::expect_used, reason = "it fails only above 64 GB, and records are far smaller")]
 fn seal(key: &LessSafeKey, nonce: [u8; NONCE_LEN], aad: &[u8], plain: &[u8], out: &mut Vec<u8>) {
     out.extend_from_slice(&nonce);

@@ -42,6 +42,7 @@ impl MasterKeys {
 
 /// Parses at least one key. Errors never quote the text.
 pub(crate) fn parse_keys(text: &str) -> Result<Vec<KeyBytes>, Error> {
+    // Some editors start a file with a byte order mark.
     let lines = text.trim_start_matches('\u{feff}').lines().map(str::trim).zip(1..);
     let mut keys = Vec::new();
     for (line, number) in lines {
@@ -63,6 +64,7 @@ fn parse_base64(text: &str) -> Option<KeyBytes> {
 }
 
 pub(crate) fn parse_hex(text: &str) -> Option<KeyBytes> {
+    // Nothing is hashed: a BLAKE3 hash has the size of a key, so its hex parser fits.
     blake3::Hash::from_hex(text).ok().map(Into::into)
 }
 

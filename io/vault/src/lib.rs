@@ -43,7 +43,8 @@ impl From<Error> for io::Error {
     }
 }
 
-/// The data that a node seals. It never narrows.
+/// The data that a node seals. Each scope includes those before it, and a node never returns to a
+/// narrower one.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Scope {

@@ -50,6 +50,7 @@ pub fn size(length: [u8; LENGTH_BYTES]) -> usize {
 
 /// Returns a file with this content.
 pub fn encode(key: &FileKey, content: &[u8]) -> Vec<u8> {
+    // Empty content also gets a record, which carries the `LAST` mark.
     let count = content.len().div_ceil(CHUNK_BYTES).max(1);
     let mut out = Vec::with_capacity(HEADER_BYTES + content.len() + count * FRAMING);
     out.extend_from_slice(key.encoded_header());
@@ -91,7 +92,9 @@ pub fn decode_lossy(key: &FileKey, file: &[u8]) -> (Vec<u8>, u64) {
         at = end;
     }
 
-    // An intact last record shows that the reader lost its way at a damaged length.
+    // If the scan did not end with an intact record, find the last record by its trailing length.
+    // If that one is intact, a damaged length misled the scan. Otherwise the end counts as torn by
+    // an interrupted append, which only a log may be.
     let last = file.last_chunk().and_then(|length| file.len().checked_sub(size(*length)));
     let mut is_torn = || last.is_none_or(|from| !read(from, file.len(), &mut Vec::new()));
     let has_valid_end = is_complete || (key.header.layout == Layout::Log && is_torn());

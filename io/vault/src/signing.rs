@@ -21,6 +21,7 @@ pub struct PublicKey([u8; 32]);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Signature {
     pub signer: PublicKey,
+    /// The 64 bytes of the signature, split so that the parser of 32-byte keys can read them.
     halves: [[u8; 32]; 2],
 }
 
@@ -30,8 +31,9 @@ impl SigningKey {
         pair.map(Self).map_err(|_| Error::InvalidKey(1))
     }
 
-    /// Signs a BLAKE3 hash. Anything but a bundle is hashed in the key derivation mode, with its
-    /// own context.
+    /// Signs a BLAKE3 hash. `CONTEXT` is the same for all content, so callers hash anything but a
+    /// bundle in BLAKE3's key derivation mode, with a context of its own. Its signature then cannot
+    /// pass for that of a bundle.
     pub fn sign(&self, hash: &[u8; 32]) -> Signature {
         let signature = self.0.sign(&[CONTEXT, hash].concat());
         let part = |bytes: &[u8], from: usize| std::array::from_fn(|at| bytes[from + at]);

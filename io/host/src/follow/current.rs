@@ -9,6 +9,7 @@ use std::os::unix::fs::FileExt;
 use std::sync::Arc;
 
 pub(super) enum Reader {
+    /// Reads directly from the segment's file handle.
     Plain,
     Compressed(ByteSource),
 }
@@ -20,6 +21,7 @@ pub(super) struct OpenFile {
     pub offset: u64,
     /// The last bytes returned, up to [`TAIL_BYTES`].
     pub tail: Vec<u8>,
+    /// The polls in a row that found no data here while a newer file existed.
     pub idle_polls: u32,
 }
 
@@ -44,6 +46,7 @@ impl OpenFile {
     /// Moves the offset past `bytes`, and updates the head and tail that identify the file.
     pub fn advance(&mut self, bytes: &[u8]) {
         let mut head = lock(&self.segment.head);
+        // The head is a prefix of the file, so only bytes that directly follow it can extend it.
         if self.offset == head.len() as u64 {
             let remaining = HEAD_BYTES - head.len();
             head.extend_from_slice(&bytes[..bytes.len().min(remaining)]);

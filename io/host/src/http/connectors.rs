@@ -23,8 +23,8 @@ fn is_to_proxy(has_proxy: bool, details: &ConnectionDetails<'_>) -> bool {
     has_proxy && details.config.proxy().is_none()
 }
 
-/// Rejects disallowed addresses. A direct connection uses the addresses that were checked, against
-/// DNS rebinding.
+/// Rejects disallowed addresses, and otherwise returns `None` so that the next connector connects.
+/// A direct connection uses the addresses that were checked, which prevents DNS rebinding.
 #[derive(Debug)]
 pub(super) struct AddressGuard {
     pub policy: Option<EgressPolicy>,
@@ -39,7 +39,8 @@ impl Connector<()> for AddressGuard {
             return Ok(None);
         };
 
-        // Behind a proxy, public names often do not resolve. The proxy's own rules then decide.
+        // ureq does not resolve a destination behind a proxy, so resolve it here for the check. In
+        // such networks, public names often do not resolve. The proxy's own rules then decide.
         let resolve = || details.resolver.resolve(details.uri, details.config, details.timeout);
         let proxied = details.addrs.is_empty().then(resolve).and_then(Result::ok);
         for address in proxied.as_ref().unwrap_or(&details.addrs).iter() {
@@ -69,7 +70,8 @@ impl<In: Transport> Connector<In> for TlsConnector {
             return Ok(Some(Either::A(transport)));
         }
 
-        // The system's CAs are loaded for each connection, since they change while a node runs.
+        // The system's CAs are loaded for each connection, since they change while a node runs. The
+        // pin and the client certificate are meant for the destination, not for the proxy.
         let config: Result<ClientConfig, _> = if is_to_proxy(self.has_proxy, details) {
             self.options.authorities_only().client_config()
         } else {

@@ -10,7 +10,7 @@ use ureq::{Proxy, ProxyProtocol};
 const URL_VARIABLES: [&str; 6] =
     ["HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy", "HTTP_PROXY", "http_proxy"];
 
-/// A proxy would take these for its own machine.
+/// Hosts that are always reached directly, because a proxy would take them for its own machine.
 const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "[::1]"];
 
 /// Like the environment variables that it overrides, the setting applies to the whole process.
@@ -56,7 +56,9 @@ fn variables(names: &[&str]) -> impl Iterator<Item = String> {
     names.iter().filter_map(|name| process::variable(name).filter(|value| !value.is_empty()))
 }
 
-/// Translates an entry of `bypass` to ureq's patterns, which have no networks.
+/// Translates an entry of `bypass` to ureq's patterns, which have no networks: `10.2.0.0/15`
+/// becomes `10.2.*` and `10.3.*`. A name also gets the form `.name`, which matches its subdomains.
+/// Returns no patterns for an invalid network.
 fn patterns(entry: &str) -> Vec<String> {
     if !entry.contains('/') {
         return vec![entry.to_owned(), format!(".{entry}")];
@@ -84,7 +86,7 @@ pub(super) fn current() -> Result<Option<Proxy>, ProxyError> {
         list.split(',').map(|host| host.trim().to_owned()).collect()
     });
 
-    // A SOCKS proxy is meant for other programs.
+    // Only HTTP proxies are supported, so a SOCKS proxy in the environment is for other programs.
     let url = url.or_else(|| variables(&URL_VARIABLES).find(|url| !url.starts_with("socks")));
     if bypass.iter().any(|host| host == "*") {
         return Ok(None);

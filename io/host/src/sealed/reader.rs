@@ -1,4 +1,7 @@
 //! Random access to a file that was written whole.
+//!
+//! A sealed (encrypted) file is a header followed by records. Each record but the last holds one
+//! full chunk of content, so the record for an offset can be computed.
 
 use std::fs::File;
 use std::io;
@@ -7,7 +10,9 @@ use std::path::Path;
 use vault::records::{self, CHUNK_BYTES, FRAMING};
 use vault::{FileKey, HEADER_BYTES, Vault};
 
+/// The bytes of content in a full record.
 const CHUNK: u64 = CHUNK_BYTES as u64;
+/// The bytes that a full record takes on disk.
 const RECORD: u64 = (CHUNK_BYTES + FRAMING) as u64;
 
 /// An open file, plain or sealed.
@@ -51,6 +56,7 @@ impl Reader {
         for (chunk, record) in chunks.zip(stored.chunks_mut(RECORD as usize)) {
             let is_last = record_offset(chunk + 1) == self.stored;
             let plain = records::open(key, record_offset(chunk), is_last, record)?;
+            // Converts an offset in the content to the nearest one in this chunk.
             let within = |at: u64| (at.saturating_sub(chunk * CHUNK) as usize).min(plain.len());
             content.extend_from_slice(&plain[within(offset)..within(end)]);
         }
