@@ -54,6 +54,7 @@ pub fn init(default_filter: &str, is_json: bool) {
         log.with_target(false).with_ansi(stderr().is_terminal()).boxed()
     };
 
+    // The spans of distributed traces go only to the exporter.
     let is_logged = filter_fn(|metadata| metadata.target() != trace::TARGET)
         .with_max_level_hint(LevelFilter::TRACE);
     let log = log.with_filter(filter.and(is_logged));

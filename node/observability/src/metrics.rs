@@ -47,7 +47,7 @@ impl Metrics {
         let Family { name, help, is_counter } = family;
         let series = series.into_iter().map(|(labels, value)| Series::new(labels.as_ref(), value));
         let snapshot = Snapshot { is_counter, series: series.collect() };
-        // The registry appends the suffix and the full stop.
+        // The registry appends `_total` to a counter's name and a full stop to the help text.
         self.0.register(name.trim_end_matches("_total"), help.trim_end_matches('.'), snapshot);
     }
 

@@ -31,7 +31,9 @@ use tokio::sync::oneshot;
 /// Batches that are being coalesced.
 struct PendingBatch {
     batch: EventBatch,
+    /// The cross-shard context of each event in `batch`, in the same order.
     context: Vec<EventContext>,
+    /// The approximate memory of the events, in bytes.
     weight: usize,
     bundle: Option<Arc<Bundle>>,
     rules: Arc<RuleSet>,
@@ -50,6 +52,8 @@ impl PendingBatch {
     /// Reserves room for all batches before the first join, to avoid copying on every doubling.
     fn reserve(&mut self, scale: usize) {
         if self.batch.joined.is_empty() {
+            // The last batch to join may overshoot the limit. The bytes per event are estimated
+            // from the first batch.
             let first = self.context.len().max(1);
             let additional = (JOINED_EVENTS * scale + MAX_BATCH_EVENTS).saturating_sub(first);
             let bytes = self.batch.bytes.len() / first * additional;
@@ -78,6 +82,7 @@ pub struct ShardDispatcher {
     networks: Arc<dyn ValueProvider<InternalNetworks>>,
     /// Whether batches may wait for models, which is only acceptable for finite sources.
     pub wait_for_models: bool,
+    /// The number of batches dispatched, which is also the next sequence number.
     pub dispatched: u64,
     /// The number of times dispatch stalled on a shard without credits.
     pub stalls: u64,
@@ -86,6 +91,7 @@ pub struct ShardDispatcher {
     findings: Inbox<FindingsMessage>,
     models: ModelHost,
     rules: Arc<dyn ValueProvider<RuleSet>>,
+    /// The rules that were last announced to the findings actor.
     last_rules: Option<Arc<RuleSet>>,
     clock: Arc<dyn Clock>,
 }
@@ -130,6 +136,9 @@ impl ShardDispatcher {
     }
 
     /// Like [`Self::dispatch`], with the identity site's values for the logons at these offsets.
+    ///
+    /// The identity site is the one that counts logons across all sites. Its values are applied to
+    /// the windows that were computed locally.
     pub async fn dispatch_with(
         &mut self,
         mut batch: EventBatch,
@@ -138,6 +147,7 @@ impl ShardDispatcher {
         let read_at = self.clock.now();
         batch.sequence = self.dispatched;
         if self.wait_for_models && !self.models.is_ready(self.dispatched, self.events) {
+            // Training may need the buffered events, so send them before waiting for it.
             self.flush().await;
             self.models.wait_ready(self.dispatched, self.events).await;
         }
@@ -159,6 +169,7 @@ impl ShardDispatcher {
         tables.enrich(&mut batch.events);
 
         let weight: usize = batch.events.iter().map(weight).sum();
+        // Latency does not matter for finite sources, so they get larger messages.
         let scale = if self.wait_for_models { FINITE_JOIN_FACTOR } else { 1 };
         let context = self.observe(&batch, global, scale);
         match &mut self.pending {

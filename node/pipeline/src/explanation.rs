@@ -50,9 +50,10 @@ impl ExplainedVerdict {
     }
 }
 
-/// Options for [`explain`]. A counterfactual must get under `budget`.
+/// Options for [`explain`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct ExplainOptions {
+    /// The alert budget, which sets the threshold that a counterfactual's score must fall below.
     pub budget: Budget,
     /// Whether to rescore the verdicts and compare the results bit for bit.
     pub verify: bool,
@@ -69,6 +70,7 @@ pub fn explain(
     let mut explained = Vec::new();
     for example in store.view()?.examples(id)? {
         let bundle_id = example.verdict.bundle;
+        // A verdict from before the first models has the bundle ID 0.
         if bundle_id != 0 && !bundles.contains_key(&bundle_id) {
             bundles.insert(bundle_id, find_bundle(store, bundle_id)?);
         }
@@ -89,6 +91,7 @@ fn explain_example(
     options: &ExplainOptions,
 ) -> Result<ModelExplanation, Error> {
     let Example { verdict, class, replay, .. } = example;
+    // A verdict on an entity's activity over a time window comes from separate models.
     if *class == EventClass::Window {
         let (Some(snapshot), Some(row)) =
             (Snapshot::from_bundle(bundle)?, Row::from_replay(replay))

@@ -309,6 +309,7 @@ fn evidences(finding: &Finding, examples: &[Example]) -> Vec<Value> {
         out.push(Value::Object(evidence));
     }
 
+    // Without examples or targets, the entity alone is the evidence. A log source has no OCSF form.
     if out.is_empty() && !matches!(finding.entity, Entity::Source(_)) {
         out.push(Value::Object(actor()));
     }
@@ -350,6 +351,7 @@ fn resources(finding: &Finding) -> Vec<Value> {
 
 /// Returns the values to pivot on, each with the path of its first occurrence in the evidences.
 fn observables(evidences: &[Value]) -> Vec<Value> {
+    // The object and attribute in an evidence, then the observable's OCSF type ID and type name.
     const FIELDS: [(&str, &str, u32, &str); 5] = [
         ("src_endpoint", "ip", 2, "IP Address"),
         ("src_endpoint", "hostname", 1, "Hostname"),

@@ -37,8 +37,10 @@ use tokio::task::JoinHandle;
 /// Problems retained per input, such as rotation gaps or a corrupt end.
 const MAX_PROBLEMS: usize = 20;
 
+/// The persisted form of a `Position`.
 #[derive(Serialize, Deserialize)]
 struct StoredPosition {
+    /// The encoded `FollowCheckpoint`, which identifies the file. `None` for a single pass.
     follow: Option<Vec<u8>>,
     decoder: Checkpoint,
     earlier: IntakeCounts,
@@ -94,6 +96,7 @@ pub struct Input {
     pub name: String,
     options: DecoderOptions,
     pub id: SourceId,
+    /// `None` while a blocking thread reads from it.
     reader: Option<Reader>,
     decoder: Decoder,
     /// The number of chunks of a file that other threads may parse at once.
@@ -113,6 +116,7 @@ pub struct Input {
     pub idle_until: Duration,
     /// The position after the last batch that was taken.
     dispatched: Option<Position>,
+    /// Whether all bytes have been read. The decoder and the sorter may still hold batches.
     ended: bool,
     /// Set once the current segment is fully read, with the reason for any gap after it. The next
     /// segment starts after its last batch is dispatched.
@@ -188,6 +192,7 @@ impl Input {
         };
 
         let mut input = Self::new(id, name, options, Reader::Follow(Box::new(follower)));
+        // The input may have had another ID in the run that stored the position.
         let mut at = stored.decoder;
         at.source = id;
         input.decoder = Decoder::resume(options.clone(), &at);
@@ -227,6 +232,7 @@ impl Input {
     /// Resolves dates without a year relative to `now`, unless a year was configured. A followed
     /// log outlives its initial reference date.
     pub fn update_reference_date(&mut self, now: Timestamp) {
+        // A configured year leaves `not_after` unset.
         if self.options.not_after.is_some() {
             set_reference_date(&mut self.options, now);
             self.decoder.set_reference_year(self.options.reference_year, self.options.not_after);
@@ -330,7 +336,8 @@ impl Input {
 
     /// Returns the next chunk, and starts to parse those after it.
     async fn next_chunk(&mut self) -> Result<(DecodedChunk, Result<Step, Error>), Error> {
-        // Only a regular file has a `file`. Reading ahead in a pipe would hold back what it sent.
+        // Read ahead until a read ends the input or fails. Only a regular file has a `file`: in a
+        // pipe, waiting for later chunks would delay those that have already arrived.
         while self.ahead.len() < self.parallel_chunks
             && self.file.is_some()
             && self.ahead.back().is_none_or(|(_, step)| matches!(step, Ok(Step::Data(1..))))
@@ -371,6 +378,7 @@ impl Input {
             }
         }
 
+        // At the end of a single pass, collect the parts that decompression had to skip.
         if let (Reader::Once(source), Ok(Step::Data(0)) | Err(_)) = (&reader, &step) {
             for problem in source.problems() {
                 self.add_problem(problem);
@@ -416,6 +424,7 @@ impl Input {
 
     /// Returns whether a read may block indefinitely, as on a pipe.
     pub const fn can_block(&self) -> bool {
+        // Among single-pass inputs, standard input and streams are those without a sorter.
         self.sorter.is_none() && matches!(self.reader, Some(Reader::Once(_)))
     }
 
@@ -482,6 +491,7 @@ impl Input {
     pub fn counts(&self) -> IntakeCounts {
         let mut counts = self.earlier;
         counts.add(&self.decoder.counts());
+        // Skipped events count as comments, so that every record stays in exactly one category.
         counts.events -= self.repeats + self.outside_period;
         counts.comments += self.repeats + self.outside_period;
         counts

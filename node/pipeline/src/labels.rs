@@ -21,6 +21,7 @@ pub struct LabelEffect {
     pub class: EventClass,
     /// The ensemble's score and whether it raises an alert.
     pub ensemble: [Option<(f32, bool)>; 2],
+    /// The score of the Bayes detector alone.
     pub bayes: [Option<f32>; 2],
     /// The raw tail score that two voters must reach.
     pub threshold: [f32; 2],
@@ -75,6 +76,7 @@ fn bayes_score(bundle: &Bundle, example: &Example) -> Result<Option<f32>, Error>
 
 fn bundle_pair(store: &Store, id: u64, labels: &[Label]) -> Result<Option<BundlePair>, Error> {
     let Some(mut bundle) = find_bundle(store, id)? else { return Ok(None) };
+    // A bundle with feedback already has labels applied, so it cannot show the scores without them.
     if has_feedback(&bundle) {
         let Some(trained) = base_bundle(store, &bundle)? else { return Ok(None) };
         bundle = trained;

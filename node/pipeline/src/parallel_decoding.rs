@@ -32,7 +32,8 @@ pub async fn push(decoder: &mut Decoder, bytes: &[u8]) {
     let tasks: Vec<_> = pieces.clone().map(spawn).collect();
 
     for (task, piece) in tasks.into_iter().zip(pieces) {
-        // If a parser panicked, it does so again in the caller's task, as without this step.
+        // If a parser panicked, pass on the raw bytes. The decoder then parses them itself, so the
+        // panic recurs in the caller's task, as it would without parallel parsing.
         decoder.push_decoded(task.await.unwrap_or_else(|_| piece.to_vec().into()));
     }
 }

@@ -1,4 +1,7 @@
 //! Reads a run's inputs and dispatches their batches by event time, with a barrier twice a second.
+//!
+//! A barrier commits the findings so far together with the position of each input. A run either
+//! reads finite files or follows logs; the dispatcher's `wait_for_models` is set for the former.
 
 use crate::dispatcher::ShardDispatcher;
 use crate::inputs::{Error, Input, InputPoll, reason};
@@ -185,6 +188,8 @@ impl InputReader {
         }
         let parallel_chunks = parallel_chunks(self.dispatcher.shards.len(), open_inputs);
 
+        // Counts the inputs that hold a decoded batch. An input is counted before it is polled, and
+        // taken off again if it turns out to be idle.
         let mut ready = self.inputs.iter().filter(|input| input.ready.is_some()).count();
         let mut buffered: usize = self.inputs.iter().map(Input::buffered_bytes).sum();
         let mut earliest: Option<(Timestamp, usize)> = None;
@@ -194,7 +199,8 @@ impl InputReader {
         for index in (self.scan_start..open_inputs).chain(0..self.scan_start) {
             let input = &mut self.inputs[index];
             if input.ready.is_none() {
-                // Polling too often would cut short the grace period of a rotated log.
+                // A follower leaves a rotated file after a number of idle polls, so polling too
+                // often would cut short the time that its writer has to finish.
                 if now < input.idle_until || ready >= MAX_MERGED_INPUTS {
                     idle = true;
                     continue;
@@ -326,7 +332,8 @@ impl InputReader {
     }
 }
 
-/// Returns the number of chunks that each of the open `inputs` parses ahead.
+/// Returns the number of chunks that each of the open `inputs` parses ahead. The number of shards
+/// stands for the available threads, which the inputs share.
 fn parallel_chunks(shards: usize, inputs: usize) -> usize {
     if shards < crate::parallel_decoding::MIN_THREADS { 0 } else { (shards / inputs.max(1)).max(2) }
 }

@@ -105,7 +105,9 @@ impl UntypedCounts {
     }
 }
 
+/// Returns whether a parser or a rule is meant for the records of this program.
 fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
+    // The number of rules that would be evaluated on an empty event of this service.
     let routed = |service| {
         let origin = Origin::new(product, service);
         rules.routed_count(&Event::new(Timestamp::default(), origin, Body::Generic))
@@ -116,8 +118,10 @@ fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
     };
 
     let is_known = match product {
+        // Suricata has a parser, so its untyped records are housekeeping such as statistics.
         "suricata" => true,
-        // Keyword rules see every syslog line. That does not make a firewall's log analyzed.
+        // Keyword rules see every syslog line, whatever its program. So a program is covered only
+        // if it gets more rules than a line without a service does.
         "linux" => PARSED_PROGRAMS.contains(&service) || routed(service) > routed(""),
         _ => routed(service) > 0,
     };

@@ -5,6 +5,10 @@
 //! [`CommitBuilder`] defines the stored and reported content of a record, for both `detect` and
 //! cluster nodes. Only the ledger differs: here it covers input files, and on a node the source
 //! ranges that the node analyzes.
+//!
+//! A ledger records which byte ranges of an input have been analyzed, with their counts and a hash
+//! of their verdicts. A segment is one file of a rotated log, and a receipt is the result of one
+//! batch.
 
 mod bundles;
 mod commits;
@@ -48,6 +52,7 @@ pub struct StoreRecorder {
     /// Distinguishes the ledgers of runs over the same files. `None` when following, where each
     /// segment has its own ledger.
     run: Option<String>,
+    /// The names of the inputs, indexed by source ID.
     sources: Vec<String>,
     state: Mutex<RecorderState>,
 }
@@ -218,6 +223,7 @@ pub fn load_open_findings(store: &Store, losses: &Losses) -> Result<Vec<Finding>
     let mut findings = view.findings(&query)?;
     // Expired findings were already closed and reported, unless the last events came in a burst.
     findings.retain(|finding| newest.is_none_or(|newest| !is_expired(finding, newest)));
+    // A full result may have left findings out. Their number is unknown, so it counts as one loss.
     losses.record(Loss::FindingResumeLimit, u64::from(findings.len() == MAX_RESUMED_FINDINGS));
     Ok(findings)
 }

@@ -5,7 +5,8 @@ use domain::{Body, EventBatch, Host, forwarding};
 use enrichment::{ContextTables, PROXY_ZONE};
 use std::collections::BTreeSet;
 
-/// Fewer requests may be those of one client that forges the header.
+/// The relayed requests that a warning needs. Fewer may be those of one client that forges a
+/// forwarding header.
 const MIN_RELAYED: u64 = 20;
 
 /// The relays that are compared with the declared proxies. A CDN has thousands.

@@ -275,6 +275,8 @@ struct IdleStatus {
 
 /// Returns the declared policy of the supervisor of the actor at `path`.
 pub fn supervisor_policy(path: &str) -> Option<SupervisorPolicy> {
+    // Names are compared without their index, so a tree with one shard also serves for `shard[3]`.
+    // The first step of a path is the root.
     let mut spec = tree_spec(1, true);
     let mut policy = None;
     for step in path.split('/').skip(1) {
@@ -301,6 +303,7 @@ pub fn is_stoppable(path: &str) -> bool {
 /// Returns whether the node needs the actor at `path` in order to analyze and acknowledge events.
 pub fn is_required(path: &str) -> bool {
     let service = path.strip_prefix("node/cluster/");
+    // These two branches cannot be restarted as a whole, but analysis does not depend on them.
     let stops_node = !is_restartable(path) && !matches!(path, "node/learning" | "node/response");
     stops_node || matches!(service, Some("listener" | "coordinator" | "copies" | "checkpoints"))
 }
@@ -560,6 +563,8 @@ fn ensemble_child(
 /// calls, the findings of a file would depend on how busy the machine is.
 fn breaker_config(stall_timeout: Duration) -> breaker::BreakerConfig {
     let defaults = breaker::BreakerConfig::default();
+    // A call counts as slow shortly before it would time out. For the 60 ms that live events allow,
+    // five sixths is the breaker's default of 50 ms.
     breaker::BreakerConfig {
         slow_call: stall_timeout * 5 / 6,
         probe_timeout: defaults.probe_timeout.max(stall_timeout),

@@ -56,6 +56,7 @@ pub fn train_bundle<'a>(
         let mut sample = TrainingSample::default();
         let mut monitor = Monitor::new(IncidentBudget::default(), settings.seed);
         let mut events = 0;
+        // The first event time of each input, by which the second pass merges them.
         let mut starts: Vec<InputTime> = Vec::new();
 
         for (number, location) in locations.iter().enumerate() {
@@ -121,8 +122,9 @@ fn limit_warning(windows: &Snapshot, entities: usize) -> Option<String> {
     })
 }
 
-/// The logs are known to be good, so no window is scored. The result must not depend on the date,
-/// so every event is taken to be in the past.
+/// Adds a batch to the baselines of its hosts and accounts. The logs are known to be good, so no
+/// window is scored. The result must not depend on today's date, so the latest possible time is
+/// passed as the current one.
 fn observe(monitor: &mut Monitor, batch: &EventBatch) {
     monitor.observe(batch, 0..batch.events.len() as u32, Timestamp::from_micros(i64::MAX));
 }
@@ -136,7 +138,8 @@ async fn observe_merged(
     options: &DecoderOptions,
     mark_internal: impl Fn(&mut EventBatch),
 ) -> Result<(), Error> {
-    // An input is opened when its turn comes, so that a month of hourly files needs few at once.
+    // Each input is queued under the time of its next batch. It is `None` until its turn comes, so
+    // that a month of hourly files needs few open at once.
     let mut queue: BTreeMap<_, Option<(Input, EventBatch)>> =
         starts.into_iter().map(|start| (start, None)).collect();
 

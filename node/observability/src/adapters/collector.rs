@@ -16,13 +16,14 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
-/// The export timeout. The queue can hold the spans of this long under load.
+/// The export timeout. The queue can hold the spans that a loaded node produces in this time.
 const EXPORT_TIMEOUT: Duration = Duration::from_secs(10);
 
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The queue and client through which spans reach a collector.
 pub struct Collector {
+    /// `None` if the exporter could not be created.
     processor: Option<BatchSpanProcessor>,
     /// The free slots of the processor's queue. The SDK does not report the spans that it drops.
     slots: Arc<Semaphore>,
@@ -77,6 +78,7 @@ impl Collector {
         let Some(processor) = &self.processor else { return };
         match self.slots.try_acquire() {
             Ok(slot) => {
+                // `Exporter::export` returns the slot when the span leaves the queue.
                 slot.forget();
                 processor.on_end(span);
             }

@@ -17,6 +17,7 @@ use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+/// The directory of the documents on which the cluster has agreed, below the data directory.
 const DIR: &str = "agreed";
 
 const INDEX: &str = "documents.json";
@@ -68,7 +69,7 @@ pub fn documents_dir(data: &Path) -> PathBuf {
     data.join(DIR)
 }
 
-/// Returns whether `name` is a valid name, and relative path, for rules or an indicator list.
+/// Returns whether `name` is a valid name, and relative path, for a document without secrets.
 pub fn is_valid_name(name: &str) -> bool {
     if super::context::table_of_document(name).is_some() {
         return true;
@@ -118,7 +119,8 @@ impl DocumentStore {
 
     /// Returns a stored document's hash and compressed content.
     pub fn get(&self, name: &str) -> Option<(String, Vec<u8>)> {
-        // The index first, because the control log accepts any name, including a device's path.
+        // Check the index before opening the file. The control log accepts any name, including the
+        // path of a device, whereas the index holds only names that `put` has validated.
         let hash = self.index.get(name)?.clone();
         Some((hash, compress(&sealed::read(&self.dir.join(name)).ok()?)))
     }
@@ -170,7 +172,8 @@ impl DocumentStore {
         let text = decompress(compressed).map_err(io)?;
         fs::create_dir_all(path.parent().unwrap_or(&self.dir)).map_err(io)?;
 
-        // Unlist the document while it is being replaced.
+        // Unlist the document while it is being replaced, so that a crash cannot leave the new
+        // content under the old hash.
         self.index.remove(name);
         self.save_index()?;
         sealed::write(&path, &text, if is_private { Content::Secret } else { Content::Data })?;

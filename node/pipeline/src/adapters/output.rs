@@ -18,6 +18,7 @@ pub fn checkpoint_name(path: &Path) -> String {
 pub struct FindingsOutput {
     name: String,
     path: PathBuf,
+    /// `None` for standard output.
     file: Option<File>,
     length: u64,
 }
@@ -46,6 +47,7 @@ impl FindingsOutput {
         let mut file =
             OpenOptions::new().create(true).write(true).read(true).truncate(false).open(path)?;
         let file_len = file.metadata()?.len();
+        // The default skips the check for a line end if `length` is zero or nothing follows it.
         let mut last_byte = [b'\n'];
         if 0 < length && length < file_len {
             file.read_exact_at(&mut last_byte, length - 1)?;
@@ -104,12 +106,14 @@ impl FindingsOutput {
         }
 
         if fs::metadata(&self.path).is_ok_and(|at_path| id(&at_path) == id(&own)) {
+            // The same file has shrunk, so it was rotated by copy and truncate.
             if own.len() < self.length {
                 self.length = file.seek(SeekFrom::End(0))?;
             }
             return Ok(());
         }
 
+        // The file was renamed or deleted.
         let open = OpenOptions::new().create(true).write(true).truncate(false).open(&self.path);
         let Ok(mut next) = open else { return Ok(()) };
         self.length = next.seek(SeekFrom::End(0))?;

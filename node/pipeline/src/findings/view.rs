@@ -121,6 +121,7 @@ pub const fn classification_name(label: Option<Classification>) -> &'static str 
 
 /// Returns the detectors that flagged at least one of a finding's events.
 pub fn voters(record: &ReplicatedFinding) -> Vec<&'static str> {
+    // `voters` has one bit for each detector, at the position of its discriminant.
     let voted = |detector: &&DetectorKind| record.voters & (1 << **detector as u16) != 0;
     DetectorKind::ALL.iter().filter(voted).map(|detector| detector.name()).collect()
 }

@@ -27,7 +27,8 @@ impl Input {
         let file: &Segment = self.file.as_ref()?;
 
         let mut decoder = self.decoder.checkpoint().clone();
-        // The reader drops a byte order mark, and the follower counts it.
+        // A finite run strips a byte order mark before decoding, but a follower's offsets include
+        // it. So use the number of raw bytes if that is greater.
         decoder.offset = decoder.offset.max(self.consumed);
         let follow = Some(file.checkpoint(decoder.offset).to_bytes().ok()?);
         let stored =
@@ -55,6 +56,7 @@ fn adopt(path: &Path, finite: &[u8], own: Option<&[u8]>) -> Option<Vec<u8>> {
         if (at.dev, at.inode) != (end.dev, end.inode) || at.offset >= end.offset {
             return None;
         }
+        // A finite run knows nothing of earlier rotations, so keep the follower's record of them.
         end.segment = at.segment;
         stored.earlier = own.earlier;
     }

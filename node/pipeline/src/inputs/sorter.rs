@@ -22,7 +22,9 @@ enum ReverseState {
 
 /// The result of a step of reverse reading.
 pub enum ReverseStep {
+    /// The input is not read in reverse, so the caller reads it as usual.
     Forward,
+    /// Progress was made. The caller takes any batches and calls again.
     More,
     Ended,
 }
@@ -57,6 +59,7 @@ impl Sorter {
 
     /// Returns the next sorted batch from the decoder. `last` means that no more input follows.
     pub fn next_batch(&mut self, decoder: &mut Decoder, last: bool) -> Option<EventBatch> {
+        // In reverse, the buffer holds a whole part of the file, which is drained before the next.
         let last = last || matches!(self.reverse, ReverseState::Active(_));
         loop {
             if let Some(batch) = self.order.pop() {
@@ -68,6 +71,7 @@ impl Sorter {
             }
             match decoder.next_batch(last) {
                 Some(batch) => self.order.push(batch, self.limit),
+                // Finishing releases the records that the buffer held back, so pop again.
                 None if last && self.order.finish() => {}
                 None => return None,
             }
@@ -82,6 +86,7 @@ impl Sorter {
         options: &DecoderOptions,
         decoder: &mut Decoder,
     ) -> Result<ReverseStep, Error> {
+        // The state moves to a blocking thread, and stays `Disabled` unless an arm restores it.
         match std::mem::replace(&mut self.reverse, ReverseState::Disabled) {
             ReverseState::Possible(path) if self.is_reversed() => {
                 let options = options.clone();

@@ -32,7 +32,8 @@ const FROM_CLUSTER: &str = "cluster";
 /// The metadata key that describes a bundle's window models.
 const WINDOWS: &str = "windows";
 
-/// Returns whether a bundle holds only the window models behind some alerts.
+/// Returns whether a bundle has no models for any event class. Such a bundle holds only window
+/// models, and is stored so that their alerts can be explained.
 fn is_for_windows(metadata: &serde_json::Value) -> bool {
     metadata["classes"].as_object().is_some_and(|classes| classes.is_empty())
 }
@@ -120,6 +121,7 @@ fn put(
 
     let version = stored.iter().map(|entry| entry.version).max().unwrap_or(0) + 1;
     let created = Timestamp::default();
+    // The store computes the hash.
     store.put_bundle(store::BundleEntry { version, hash: [0; 32], metadata, created }, bytes)?;
 
     let evictable: Vec<&store::BundleEntry> = stored

@@ -40,6 +40,7 @@ impl CommitBuilder {
     ) -> Result<Commit, Error> {
         let is_streaming = self.reporting == ReportingMode::Streaming;
         let changes = self.feed.changes(&record);
+        // A finite run stores no positions to resume from, so only its last commit is synced.
         let mut commit = Commit { durable: is_streaming || record.is_last, ..Commit::default() };
         for writer in &mut self.writers {
             writer.write(&changes).map_err(|error| Error::Storage(error.to_string()))?;
@@ -56,7 +57,8 @@ impl CommitBuilder {
                 let newest = watermark.micros().to_le_bytes().to_vec();
                 commit.checkpoints.push((NEWEST_CHECKPOINT.to_owned(), newest));
             }
-            // Events already in the ledger were counted by another node.
+            // Without new ledger entries, the record's events are already in the ledger of analyzed
+            // ranges, and another node has counted them.
             if !ledger.is_empty() {
                 commit.hours = self.hours.rows(&record.hours, name);
             }
@@ -66,7 +68,8 @@ impl CommitBuilder {
                     *self.totals.entry(key).or_default() += count;
                 }
             }
-            // Store totals instead of increments, so that rereading a file counts it once.
+            // Store totals instead of increments, so that rereading a file counts it once. They go
+            // into `peer_hours`, which the store merges by maximum, whereas it sums `hours`.
             if record.is_last {
                 commit.peer_hours = self.hours.rows(&self.totals, name);
             }

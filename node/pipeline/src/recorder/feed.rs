@@ -164,7 +164,8 @@ impl ChangeFeed {
             retained.examples.extend(*id, [example.clone()]);
         }
         for (id, filing) in record.filings.iter() {
-            // A signal has no finding whose closing would drop it.
+            // A streaming run drops a filing when its finding closes. The filing of a weak signal
+            // has no finding, so it would stay forever.
             if is_finite || filing.signal.is_none() {
                 retained.filings.entry(*id).or_default().join(filing);
             }

@@ -19,6 +19,7 @@ struct Part {
     /// The earliest event time in the part.
     start_time: Option<Timestamp>,
     start: Checkpoint,
+    /// The byte offset after the part's last batch.
     end: u64,
 }
 
@@ -73,10 +74,12 @@ impl ReverseReader {
         let mut ended = false;
 
         loop {
-            // The bytes after the part determine where its last batch ends.
+            // Reading may go past `end`: the decoder needs the following bytes to end the part's
+            // last batch where it did during the scan.
             match decoder.next_batch(ended) {
                 Some(batch) => {
                     let is_last = batch.end_offset >= end;
+                    // Without a buffer limit, the whole part is sorted at once.
                     order.push(batch, usize::MAX);
                     if is_last {
                         return Ok(Some(order));
