@@ -10,7 +10,7 @@ use domain::{FindingId, Severity, Text};
 use incidents::risk::EntityRisk;
 use incidents::{Action, HistoryItem, IncidentId, IncidentList};
 
-/// The attempts to fetch a list before it is replaced.
+/// The attempts to fetch a list. One fails if the node replaces the list between two chunks.
 const MAX_ATTEMPTS: usize = 5;
 
 /// A connection to the incident service of one node.
@@ -28,6 +28,7 @@ impl IncidentClient<'_> {
     /// Returns all incidents, or `None` if their version is still `known`.
     pub async fn list(self, known: Option<u64>) -> Result<Option<IncidentList>, rpc::Error> {
         match self.list_as(ListFormat::Annotated, known).await {
+            // An older node knows only the list without annotations.
             Err(rpc::Error::Unsupported(_)) => self.list_as(ListFormat::Plain, known).await,
             result => result,
         }

@@ -18,8 +18,8 @@ pub const READING_BUDGET_DIVISOR: u32 = 10;
 /// Grouping that is faster than this is repeated for every reader, who then sees all changes.
 pub const NEGLIGIBLE_COST: Duration = Duration::from_millis(100);
 
-/// So is the grouping of up to this many findings. If that was slow, the cause was a busy processor
-/// or disk, which is no reason to withhold new incidents.
+/// Grouping of up to this many findings counts as negligible however long it took. If it was slow,
+/// the cause was a busy processor or disk, which is no reason to withhold new incidents.
 pub const NEGLIGIBLE_FINDINGS: usize = 1_000;
 
 /// The largest records have 5 KB, and a frame has 4 MiB.

@@ -33,6 +33,7 @@ impl ReviewedEvidence {
         Self { severity: record.severity, victims }
     }
 
+    /// Returns whether the finding has neither become more severe nor gained a victim since.
     fn covers(&self, record: &ReplicatedFinding) -> bool {
         record.severity <= self.severity && Self::of(record).victims.is_subset(&self.victims)
     }
@@ -57,6 +58,7 @@ impl LocalTriage {
     /// Converts a stored finding to the form that a cluster replicates. As in a cluster, new
     /// evidence and events after its closing reopen it.
     pub fn record(&self, finding: &Finding) -> ReplicatedFinding {
+        // A cluster counts verdicts by source position. Here, one placeholder source has them all.
         let count = SourceCount { source: 0, segment: 0, offset: 0, verdicts: finding.count };
         let mut record = ReplicatedFinding::from_finding(finding, count);
         let Some(state) = self.states.get(&finding.id) else { return record };
@@ -91,7 +93,8 @@ pub fn snapshot(store: &Store, now: Timestamp) -> Result<Snapshot> {
 
     let mut snapshot = Snapshot::new(&findings, &view.filings()?, records, stamp(now));
     save(store, &snapshot.changes)?;
-    // Only `detect` deletes findings, so nothing that is obsolete can still arrive.
+    // A record is obsolete if its finding or incident is missing. In a cluster, those may still be
+    // in transit, but here `detect` has deleted them, so the record can go at once.
     store.remove_incident_records(&snapshot.obsolete().into_iter().collect::<Vec<_>>())?;
     snapshot.changes.clear();
     snapshot.list.version = list_version(&snapshot);
@@ -155,6 +158,7 @@ pub fn update_findings(
     let mut reviewed = BTreeMap::new();
 
     for (id, update) in updates {
+        // In an update, `None` leaves the classification as it is, and `Some(None)` withdraws it.
         if update.classification == Some(None) {
             store.remove_label(*id)?;
         }
@@ -165,7 +169,8 @@ pub fn update_findings(
         // The record's state includes any reopening, which must outlast this review.
         let state =
             changed.entry(*id).or_insert_with(|| record.triage().cloned().unwrap_or_default());
-        // Classifications are stored as labels only.
+        // Classifications are stored as labels only, so take this one out of the state. If a
+        // reopening has withdrawn it, its label must go too.
         let was_label_withdrawn = std::mem::take(&mut state.classification).get() == Some(&None);
         if was_label_withdrawn {
             store.remove_label(*id)?;

@@ -65,7 +65,7 @@ pub enum IncidentRequest {
 /// The layout of an encoded list of incidents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ListFormat {
-    /// That of release 0.2.0.
+    /// Without annotations, as nodes and clients of release 0.2.0 expect.
     Plain,
     Annotated,
 }

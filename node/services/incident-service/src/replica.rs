@@ -10,14 +10,15 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use store::Store;
 use tokio::sync::watch;
 
-/// The records that wait to be sent. Anti-entropy carries those beyond it.
+/// The most records that wait to be sent. Any further ones reach the peers through the periodic
+/// comparison of digests.
 const MAX_UNSENT: usize = 20 * MAX_RECORDS_PER_MESSAGE;
 
 /// A node's records, in memory and on disk.
 pub(crate) struct Replica {
     records: Mutex<Records>,
     unsent: Mutex<Vec<Record>>,
-    /// Keeps the disk's records equal to those in memory.
+    /// Held across a change of both the disk and `records`, so that they stay equal.
     writing: tokio::sync::Mutex<()>,
     store: Arc<Store>,
     threads: ThreadMode,

@@ -3,6 +3,9 @@
 //! Every node derives the same incidents from its replica. Only the reachable node with the lowest
 //! ID stores what it files, so each side of a partition has one such node. A person's action stores
 //! it too. The records merge, so it does no harm if several nodes file at once.
+//!
+//! To *file* a finding is to assign it to an incident. A *snapshot* is the result of grouping all
+//! findings, and its `changes` are the records from that grouping that are not stored yet.
 
 mod progress;
 mod replication;
@@ -80,7 +83,8 @@ pub struct IncidentService {
     replica: Replica,
     /// Held while a snapshot is built or an action is carried out.
     latest: tokio::sync::Mutex<Latest>,
-    /// The latest snapshot if no action has followed it, for histories during a regrouping.
+    /// The latest snapshot, unless an action has followed it. Histories are served from it while a
+    /// regrouping holds `latest`.
     published: Mutex<Option<Arc<Snapshot>>>,
     encoded: Mutex<VecDeque<EncodedList>>,
     responses: OnceLock<ResponseFeed>,
@@ -191,7 +195,9 @@ impl IncidentService {
         self.snapshot_within(FILING_BUDGET_DIVISOR, Duration::ZERO).await
     }
 
-    /// Regroups if that costs at most `negligible`, or one part in `divisor` of the time.
+    /// Returns a snapshot, and limits regrouping to about one part in `divisor` of the time: a
+    /// snapshot is reused for `divisor` times as long as it took to build. No limit applies if that
+    /// took at most `negligible`.
     async fn snapshot_within(
         &self,
         divisor: u32,
@@ -223,6 +229,7 @@ impl IncidentService {
         let findings = &self.deps.findings;
         let filings =
             findings.filings().digests().iter().fold(0, |combined, digest| combined ^ digest);
+        // The shift keeps the flag clear of the severity's bits, so that they cannot cancel out.
         let settings = chains.digest()
             ^ self.background_severity() as u64
             ^ (u64::from(self.records_growth()) << 8);
@@ -238,6 +245,7 @@ impl IncidentService {
         let is_filer = self.is_filer();
 
         let version = inputs ^ self.replica.read().digest();
+        // A node that has become the filer since the snapshot must still store its changes.
         let is_current = |snapshot: &&Arc<Snapshot>| {
             snapshot.list.version == version && (snapshot.changes.is_empty() || !is_filer)
         };
@@ -251,6 +259,7 @@ impl IncidentService {
         let filings = findings.filings().all().clone();
         let records = self.replica.read().clone();
         let stamp = findings.stamp();
+        // The records may have changed while the findings were read.
         let version = inputs ^ records.digest();
 
         let background_severity = self.background_severity();
@@ -264,6 +273,7 @@ impl IncidentService {
         snapshot.list.version = version;
         if is_filer {
             self.replica.write(std::mem::take(&mut snapshot.changes)).await?;
+            // Storing the changes has altered the digest of the records.
             snapshot.list.version = inputs ^ snapshot.digest();
         }
 
@@ -299,7 +309,7 @@ impl IncidentService {
             Err(error) => return Ok(Err(error)),
         };
 
-        // The author's next read must show the action.
+        // The author's next read must show the action, so lift the limit on regrouping.
         latest.finished = Duration::ZERO;
         latest.cost = Duration::ZERO;
         *lock(&self.published) = None;
@@ -371,6 +381,7 @@ impl IncidentService {
         let published =
             lock(&self.published).clone().filter(|snapshot| snapshot.list.resolve(id).is_some());
         let snapshot = match published {
+            // Do not wait for a regrouping that is in progress.
             Some(snapshot) if self.latest.try_lock().is_err() => snapshot,
             _ => self.snapshot().await?,
         };
@@ -419,7 +430,7 @@ impl IncidentService {
                 Ok(outcome.map_or_else(IncidentResponse::Refused, IncidentResponse::Acted))
             }
             IncidentRequest::Risk(query) => {
-                // A gateway asks too often for even a negligible cost.
+                // Access gateways query risk so often that even cheap regrouping must be limited.
                 let snapshot = self.snapshot_within(READING_BUDGET_DIVISOR, Duration::ZERO).await?;
                 let risks = self.deps.threads.run_blocking(move || query.run(&snapshot)).await;
                 risks.map(IncidentResponse::Risk).map_err(rpc::Error::rejected)
@@ -434,6 +445,7 @@ impl IncidentService {
                 let read = move |view: StoreView| local::steps(&view, &findings);
                 self.read_store(read).await.map(IncidentResponse::Steps)
             }
+            // Operators may not send any of the requests below.
             _ if operator.is_some() => {
                 Err(rpc::Error::rejected("only nodes may send this request"))
             }

@@ -75,6 +75,7 @@ impl UsageMeter {
         let before = std::mem::replace(&mut state.counted, total);
 
         if total != before {
+            // The date is the part of an RFC 3339 time before the `T`.
             let date = formatting::time(now).chars().take_while(|c| *c != 'T').collect();
             *state.days.entry(date).or_default() += DailyUsage {
                 records: total.records - before.records,

@@ -78,7 +78,9 @@ fn status(settings: &TenantSettings, log: &ControlLog) -> TenantStatus {
 }
 
 impl TenantService {
+    /// Returns the tenants that follow `after`, or `None` during shutdown.
     fn page(&self, after: &Text) -> Option<BTreeMap<Text, TenantStatus>> {
+        // Only the default tenant, which is the provider's own, has no name.
         let Some(name) = self.log.tenant() else {
             return self.log.read(|log| {
                 let rest = log.tenants().all().iter().filter(|(name, _)| *name > after);

@@ -1,4 +1,7 @@
 //! The actor of an edge node that exchanges findings and settings with the cluster.
+//!
+//! The cluster answers a report with its *manifest*, which lists the rules, models and settings
+//! that it uses. *Mirroring* makes the edge node use the same ones.
 
 use crate::ApiClient;
 use crate::mirror::Mirror;
@@ -27,7 +30,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// The longest time between reports, and so the delay of a change of the rules.
 const HEARTBEAT: Duration = Duration::from_secs(10);
 
-/// The pause before a download is repeated that the edge node could not use.
+/// The pause after mirroring has failed, because a retry may repeat a large download.
 const MIRROR_RETRY: Duration = Duration::from_secs(60);
 
 pub struct UplinkDeps {
@@ -83,6 +86,7 @@ impl Uplink {
     /// Returns the node's first warning, other than that it is offline, which is no longer true if
     /// the report arrives.
     fn warning_to_report(&self) -> Option<String> {
+        // The monitor collects this uplink's warnings too, so hide that one during the call.
         let offline = lock(&self.status).offline.take();
         let warning =
             self.deps.monitor.upgrade().and_then(|monitor| monitor.warnings().into_iter().next());
@@ -148,6 +152,8 @@ impl UplinkActor {
     fn apply_receipt(&mut self, receipt: Receipt) -> Result<(), String> {
         if let Some(manifest) = receipt.manifest {
             self.manifest = Some(Arc::new(manifest));
+            // A new manifest ends any pause after a failure, but must not start a second attempt
+            // while one is running.
             if self.mirror_at.is_some() {
                 self.mirror_at = Some(Duration::ZERO);
             }
@@ -168,6 +174,7 @@ impl UplinkActor {
         };
 
         let is_current = self.is_current();
+        // While the cluster is unreachable, retries wait for the next heartbeat.
         let has_news = !was_offline && (total > 0 || is_current != self.health.is_current);
         if !has_news && clock.now() < self.report_at {
             return Ok(false);

@@ -19,8 +19,10 @@ use store::{Commit, Store};
 
 const REPLICATION_TIMEOUT: Duration = Duration::from_secs(3);
 
-/// The seconds between updates of an edge node's flag, while it stays the same and after a change.
+/// The seconds between updates of the flag that holds an edge node's health in the control log,
+/// while that health stays the same.
 const STATUS_INTERVAL_SECS: f64 = 60.0;
+/// The seconds between such updates if the health has changed.
 const MIN_STATUS_INTERVAL_SECS: f64 = 2.0;
 
 /// The longest text from an edge node's health. Both fit into a flag even if fully escaped.
@@ -66,14 +68,15 @@ impl EdgeHub {
         let Attributed { records, closed } = attribute(edge, &mut reported, &findings);
         let ids: Vec<_> = records.iter().map(|record| record.id).collect();
 
-        // First, so that a notification about the finding has its names and evidence.
+        // Store the evidence before the records, which may trigger a notification that needs it.
         let writer = Arc::clone(&store);
         let stored = spawn_blocking(move || store_evidence(&writer, reported)).await;
         let (filings, mut added) = stored.map_err(|_| Error::Stopped)??;
         findings.filings().record(filings);
         let merged = findings.merge(records).await;
 
-        // Retention would never delete the evidence of a record that was invalid or was folded.
+        // The replica lacks a record that was invalid or was folded into another. Retention follows
+        // the replica, so it would never delete the evidence that was just stored for those.
         added.retain(|id| !findings.contains(*id));
         if !added.is_empty() {
             let commit = Commit { remove_findings: added, ..Commit::default() };
@@ -81,7 +84,8 @@ impl EdgeHub {
         }
 
         match merged {
-            // A retry would not help, and would block the findings behind them.
+            // No record lacked room, so the refused ones are invalid. A retry would not help, and
+            // would block the findings behind them.
             Err(error @ replication::Error::NotAccepted { no_room: 0, .. }) => {
                 tracing::warn!(edge, %error, "an edge node sent invalid findings");
             }
@@ -93,7 +97,8 @@ impl EdgeHub {
 
         // Peers apply no quota, so they get only the records that passed this node's.
         let accepted = ids.into_iter().filter_map(|id| findings.get(id)).collect();
-        // If all peers are down, the edge node must keep its copy and report again.
+        // One peer must confirm the records, unless this is the only node. If all peers are down,
+        // the call fails, so that the edge node keeps its copy and reports again.
         let peers: Vec<u64> = self.view.peers().iter().map(|peer| peer.node).collect();
         findings
             .merge_replicated(accepted, &peers, peers.len().min(1), REPLICATION_TIMEOUT)
@@ -159,7 +164,8 @@ fn attribute(edge: &str, reported: &mut [ReportedFinding], findings: &Replicatio
         let record = record.clone().reported_by(origin);
         if let Some(known) = findings.get(record.id) {
             let mut merged = known.clone();
-            // The evidence of the cluster's own logs, or of another edge node, is not replaced.
+            // If the merged record has more verdicts than this report, the cluster's own logs or
+            // another edge node have contributed. Their evidence is not replaced.
             if merged.join(&record).is_err() || merged.verdicts() > record.verdicts() {
                 *details = None;
             }

@@ -74,7 +74,10 @@ fn plan(log: &ControlLog, wanted: &Manifest, region: &str) -> Vec<Step> {
     steps
 }
 
-/// Returns the next step of the rollout of `wanted`. The cluster has already tried that bundle.
+/// Returns the next step of the rollout of `wanted`, or `None` if there is nothing to do yet.
+///
+/// A bundle is registered, runs as a shadow, then as a canary, and becomes active. The cluster has
+/// already evaluated it, so the edge node passes these stages without a trial period.
 fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<Step> {
     let expected_epoch = bundles.epoch();
     let roll_back =
@@ -91,6 +94,7 @@ fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<
         }
     }
 
+    // If the cluster has no active bundle, roll back until the edge node has none either.
     let Some(hash) = wanted else { return Some(roll_back(bundles.active()?).into()) };
     let Some((&version, bundle)) = bundles.all().iter().find(|(_, bundle)| bundle.hash == hash)
     else {
@@ -101,10 +105,12 @@ fn plan_bundle(bundles: &Bundles, wanted: Option<Hash>, region: &str) -> Option<
     let command = match bundle.stage {
         BundleStage::Active => return None,
         BundleStage::Former if bundles.is_rollback_target(version) => roll_back(bundles.active()?),
+        // A rollback would not reach it. Once it is retired, a later plan registers it again.
         BundleStage::Former => Command::RetireBundle { version },
         BundleStage::Registered | BundleStage::RolledBack => {
             Command::ShadowBundle { version, evidence }
         }
+        // Wait until the node has loaded the bundle.
         BundleStage::Shadow if bundle.ready.is_empty() => return None,
         BundleStage::Shadow => Command::CanaryBundle { version, region: region.into(), evidence },
         BundleStage::Canary(_) => Command::ActivateBundle { version, expected_epoch, evidence },
@@ -144,6 +150,7 @@ impl Mirror<'_> {
             }
             Step::RegisterBundle(hash) => {
                 let bytes = self.cluster.download(hash).await?;
+                // The automatic rollout is off, because `plan_bundle` drives each stage.
                 let register =
                     client::register(transport, address, &bytes, Provenance::Unsigned, false);
                 register.await.map(drop).map_err(|error| format!("the model bundle: {error}"))

@@ -1,7 +1,10 @@
 //! Selects the findings that the cluster does not have yet.
 //!
-//! The node's replica is the queue, and only the record of what was delivered is in memory. After
-//! a restart everything is sent again, which changes nothing in the cluster.
+//! An edge node analyzes its own logs and reports the findings to a cluster. Its *replica*, the
+//! durable set of its findings, serves as the queue. Only the record of what was delivered is in
+//! memory. After a restart everything is sent again, which changes nothing in the cluster.
+//!
+//! A *filing* holds the names by which a finding is grouped and searched, and is sent with it.
 
 use crate::protocol::{self, MAX_REPORT_BYTES, REPORT_BYTES, ReportedFinding};
 use cluster::replication::Replication;
@@ -16,20 +19,23 @@ use store::Store;
 pub const QUEUE_LIMITS: ReplicaLimits =
     ReplicaLimits { records: 20_000, bytes: 10 << 20, tombstones: 50_000 };
 
-/// The time after which a delivered finding is closed, and again until it is deleted. By then, its
-/// hour is over.
+/// The time from a finding's delivery until it is closed, and also from then until it is deleted. A
+/// finding covers one hour of events, so it has normally stopped growing by then.
 pub const RETENTION: Duration = Duration::from_secs(2 * 3_600);
 
 /// Changes whenever the cluster should get a finding again.
 #[derive(Clone, Copy, PartialEq)]
 struct Version {
+    /// The number of events that the finding has counted.
     verdicts: u64,
+    /// The approximate size of the filing in bytes, which stands in for a comparison of its names.
     filing_weight: usize,
 }
 
 /// The last delivery of a finding.
 struct Delivery {
     version: Version,
+    /// The time on the monotonic clock.
     at: Duration,
 }
 
@@ -86,8 +92,11 @@ impl Outbox {
             }
 
             let is_done = delivered.is_some_and(|delivery| now >= delivery.at + RETENTION);
-            // After a restart, a closed finding is sent again but stays closed.
+            // A finding that is not on record at all has not changed. So after a restart, a closed
+            // finding is sent again but stays closed.
             let has_changed = delivered.is_none() && self.delivered.contains_key(&id);
+            // Close an open finding that is done, and reopen a closed one that has changed, so that
+            // retention does not delete it before its next delivery.
             if is_done != is_closed && (is_done || has_changed) {
                 let status = Some(if is_done { TriageStatus::Closed } else { TriageStatus::Open });
                 // The next scan repeats a failed update.
@@ -105,7 +114,8 @@ impl Outbox {
     }
 }
 
-/// Loads the first of `pending` that fill `budget` bytes. Also returns their number.
+/// Loads findings from the start of `pending` until they fill `budget` bytes, which the last one
+/// may exceed. Also returns how many of `pending` were taken, including any that no longer exist.
 pub(crate) fn load(
     pending: &[Pending],
     findings: &Replication,
@@ -113,6 +123,9 @@ pub(crate) fn load(
     budget: usize,
 ) -> store::Result<(Vec<ReportedFinding>, usize)> {
     let view = store.view()?;
+    // A finding that is larger than this loses examples. At the full budget of `REPORT_BYTES`, the
+    // limit is half of the largest report that the cluster accepts, which leaves room for the
+    // findings before it. On a slow line, it shrinks in proportion to the budget.
     let max_finding_bytes = budget * (MAX_REPORT_BYTES / 2 / REPORT_BYTES);
     let mut loaded = Vec::new();
     let mut bytes = 0;
@@ -137,6 +150,7 @@ pub(crate) fn load(
     Ok((loaded, pending.len()))
 }
 
+/// Returns the size in a report. A finding that cannot be encoded exceeds every limit.
 fn encoded_size(finding: &ReportedFinding) -> usize {
     protocol::encode(finding).map_or(usize::MAX, |bytes| bytes.len())
 }

@@ -7,6 +7,7 @@ use crate::protocol::{MIN_REPORT_BYTES, REPORT_BYTES};
 
 pub(crate) struct Pacing {
     bytes: usize,
+    /// Whether the next report is the empty one that follows a failure.
     is_probing: bool,
 }
 
@@ -22,6 +23,8 @@ impl Pacing {
         if self.is_probing { 0 } else { self.bytes }
     }
 
+    /// Records a report's outcome. A probe that arrives cuts the size to a quarter, and each
+    /// delivery of findings doubles it again.
     pub fn record(&mut self, had_findings: bool, has_arrived: bool) {
         if has_arrived && self.is_probing {
             self.bytes = (self.bytes / 4).max(MIN_REPORT_BYTES);

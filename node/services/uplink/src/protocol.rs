@@ -79,7 +79,9 @@ pub struct Manifest {
 
 impl Manifest {
     pub fn new(log: &ControlLog) -> Self {
+        // `is_valid_name` excludes the documents that hold credentials.
         let documents = log.documents().all().iter().filter(|(name, _)| is_valid_name(name));
+        // Of the flags that switch models, only those for all regions apply to an edge node.
         let flags = log.settings().flags().iter().filter(|(name, _)| {
             *name == INTERNAL_NETWORKS_FLAG
                 || ModelScope::from_flag(name).is_some_and(|scope| scope.region.is_none())

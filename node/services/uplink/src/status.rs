@@ -52,6 +52,7 @@ pub struct EdgeStatus {
 /// Returns the edge nodes, which are the holders of keys with the role `edge`.
 pub fn list(access: &AccessControl, flags: &impl Flags, now: Timestamp) -> Vec<EdgeStatus> {
     let keys = access.tokens().values().filter(|key| key.role == Role::Edge && now < key.until);
+    // The key of an invitation has the edge node's name with a suffix. Both keys count as one node.
     let names: BTreeSet<&str> =
         keys.map(|key| key.name.trim_end_matches(EdgeToken::KEY_SUFFIX)).collect();
     names.into_iter().map(|name| edge_status(name, status_flag(name).get(flags), now)).collect()

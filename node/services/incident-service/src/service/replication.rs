@@ -61,9 +61,10 @@ async fn call(
     rpc::call::<IncidentService>(transport, &peer.address, &request, PEER_TIMEOUT).await.ok()
 }
 
+/// Sends records to a peer. Returns `None` if a call fails.
 async fn send(service: &IncidentService, peer: &Peer, records: &[Record]) -> Option<()> {
-    // Memberships go first. A peer that had a containment without the pins of its findings would
-    // take those findings for new evidence.
+    // Memberships, which tie findings to incidents, go first. A peer that learned of an incident's
+    // containment without them would take its findings for new evidence.
     let mut ordered: Vec<&Record> = records.iter().collect();
     ordered.sort_by_key(|record| !matches!(record, Record::Membership(..)));
 
@@ -97,7 +98,8 @@ async fn repair(
     send(service, peer, &records).await.map(|()| peer.node)
 }
 
-/// Removes the records that were obsolete in two sweeps. One may arrive before its finding.
+/// Removes the records whose finding or incident was missing in two sweeps in a row. One sweep is
+/// not enough, because a record may arrive before its finding.
 async fn sweep(
     service: &IncidentService,
     obsolete: &mut BTreeSet<RecordKey>,

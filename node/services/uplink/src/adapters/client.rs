@@ -106,6 +106,7 @@ impl ApiClient {
         Err(errors.join("; "))
     }
 
+    /// Sends a POST with `body`, or a GET without one, and returns the body of a success.
     fn request_at(&self, url: &str, body: Option<&[u8]>) -> Result<Vec<u8>, String> {
         let bearer = format!("Bearer {}", self.key);
         let response = match body {
