@@ -1,4 +1,8 @@
 //! The archive's files and their descriptions in memory. Methods that touch files block.
+//!
+//! Records are appended to a *journal*, which is closed and then *sealed* into a Parquet *segment*
+//! with the same ID. IDs sort by creation time. A segment's *origin* is the node that received its
+//! records, and a *gap* is a time range that searches report as incomplete.
 
 mod erase;
 mod gap_marker;
@@ -53,13 +57,15 @@ pub(crate) struct Entry {
     pub info: SegmentInfo,
     /// Whether the writer still appends to it.
     pub is_open: bool,
+    /// Whether its records were deferred under overload, and still await analysis.
     pub is_pending: bool,
     pub is_uploaded: bool,
-    /// The digest of the erasures that were last applied to it.
+    /// The digest of the erasures that were last applied to it, or 0 if none were.
     checked: u64,
     /// The same for the added parsers.
     parsed: u64,
-    /// Lets the other segments go first, so that a damaged one does not hold them up.
+    /// The failed attempts to apply the added parsers. Segments with fewer go first, so that a
+    /// damaged one does not hold them up.
     failed_parses: u64,
     /// The sites of its records, once they have been read.
     sites: Option<BTreeSet<String>>,
@@ -96,6 +102,7 @@ struct State {
     is_loaded: bool,
     entries: BTreeMap<String, Entry>,
     history: History,
+    /// The history as it is on disk.
     saved: History,
     erasures: Arc<Erasures>,
     /// The digest of the added parsers, for which the journals were last closed.
@@ -119,6 +126,7 @@ pub(crate) struct Totals {
     pub bytes: u64,
     pub rows: u64,
     pub segments: u64,
+    /// The rows that await analysis.
     pub pending: u64,
 }
 
@@ -204,6 +212,7 @@ impl Catalog {
             let info = match &*extension {
                 SEGMENT => self.read_info(&id),
                 JOURNAL if !has(&id, SEGMENT) => self.recover_journal(&id),
+                // A journal whose segment exists was sealed, but not yet deleted.
                 JOURNAL | UNFINISHED => {
                     self.dir.remove(&id, &extension).map_err(reason)?;
                     continue;
@@ -403,7 +412,8 @@ impl Catalog {
         Ok(sites)
     }
 
-    /// The other nodes have the same knowledge, so the next survey replaces an unreadable file.
+    /// Loads the saved inventory of all nodes' segments. An unreadable file is ignored, because the
+    /// inventory is rebuilt by asking the other nodes.
     fn load_inventory(&self) {
         let Ok(saved) = self.dir.read(INVENTORY.stem, INVENTORY.extension) else { return };
         match serde_json::from_slice(&saved) {
@@ -429,6 +439,7 @@ impl Catalog {
     pub fn add_copy(&self, id: &str, content: Bytes) -> Result<()> {
         self.check_space()?;
         let mut info = read::info(&SerializedFileReader::new(content.clone()).map_err(reason)?)?;
+        // The ID comes from another node and becomes a file name.
         if !id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
             return Err(format!("{id:?} is not the ID of a segment"));
         }
@@ -487,6 +498,7 @@ impl Catalog {
     pub fn retain(&self, expiry: Timestamp, max_bytes: u64, has_bucket: bool) -> Result<()> {
         let sizes = self.select_all(|entry| entry.info.is_sealed.then_some(entry.info.bytes));
         let mut bytes: u64 = sizes.iter().sum();
+        // Under a legal hold nothing expires, but the size limit still applies.
         let expiry = if lock(&self.state).is_held { TimeRange::ALL.from } else { expiry };
 
         while let Some(Entry { info, is_pending, is_uploaded, .. }) =
@@ -501,6 +513,8 @@ impl Catalog {
             self.add_gap("records were deleted by retention", times);
             let rows_if = |condition: bool| if condition { info.rows } else { 0 };
             self.losses.record(Loss::ArchiveRecordNotAnalyzed, rows_if(is_pending));
+            // A deletion counts as a loss if the bucket lacks the segment or, without a bucket, if
+            // the size limit has cut its retention short.
             let is_early = if has_bucket { !is_uploaded } else { info.created >= expiry };
             self.losses.record(Loss::ArchiveRecordEvicted, rows_if(is_early));
         }

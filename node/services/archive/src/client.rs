@@ -14,9 +14,12 @@ pub(crate) const CALL_TIMEOUT: Duration = Duration::from_secs(4);
 /// The time that `cluster status` allows a node.
 const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// The pause before asking again for a segment that is not ready. All pauses total a minute.
 const WAIT: Duration = Duration::from_millis(250);
 const MAX_WAITS: u32 = 240;
 
+/// Runs a search through the node at `address`. An older node does not know the extended job, so it
+/// gets the plain one if the query uses no extended syntax.
 pub async fn search(
     transport: &Transport,
     address: &str,
@@ -140,6 +143,8 @@ pub(crate) async fn run(
     job: Job,
 ) -> Result<ArchiveResponse, Error> {
     let id = host::entropy::random();
+    // A client's `Start` may time out although the job runs, so polling goes ahead anyway. A
+    // timeout of a poll, or of a scan between nodes, is an error.
     let mut may_time_out = !matches!(job, Job::Scan(_) | Job::ExtendedScan(..));
     let mut request = ArchiveRequest::Start(id, job);
     let mut document = Vec::new();

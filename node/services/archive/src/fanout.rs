@@ -49,6 +49,9 @@ struct Part {
 }
 
 /// Assigns each byte range to one segment, and each segment to one node: preferably its origin.
+///
+/// Copies and retries put the same byte range of a log into several segments, and a search must
+/// count it once. A segment's origin is the node that received its records.
 pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, Vec<Task>> {
     let mut copies = Vec::new();
     for (node, segments) in listed {
@@ -65,7 +68,8 @@ pub(crate) fn assign(listed: Vec<(&str, Vec<SegmentInfo>)>) -> BTreeMap<String, 
         let own = covered.claim(&info.coverage);
         let Some(times) = info.times.filter(|_| !own.is_empty()) else { continue };
 
-        // A journal may have grown by the time that it is scanned.
+        // Restrict the scan to the claimed ranges if another segment has claimed some. A journal is
+        // always restricted, because it may have grown by the time that it is scanned.
         let only = (!info.is_sealed || own != info.coverage).then_some(own);
         let task = Task { id: info.id, times, rows: info.rows, only };
         tasks.entry(node.to_owned()).or_default().push(task);
@@ -142,6 +146,7 @@ impl Archive {
         let mut goal = Goal::page(range, BACKTEST_PAGE);
         loop {
             let page = self.execute(&mut plan, &selection, &goal, deadline).await;
+            // A page has a cutoff if further events did not fit. The next starts after its last.
             let last = page.cutoff.and(page.events.keys().next_back().copied());
             let feed = move || {
                 backtest.feed(page.events.into_values());
@@ -303,7 +308,7 @@ impl Archive {
         let permit = timeout(limit, Arc::clone(&self.scans).acquire_owned()).await;
         let permit = permit.map_err(|_| "it is busy with other searches")?;
 
-        // The threads stop when this future is dropped.
+        // Dropping this future drops `caller`, which the threads notice through `must_stop`.
         let caller = Arc::new(());
         let weak_caller = Arc::downgrade(&caller);
         let archive = Arc::clone(self);
@@ -326,7 +331,8 @@ impl Archive {
         let rules = self.deps.rules.current();
         let selector = compile(selection, &rules)?;
 
-        // Once the page is full, the later segments need only be counted.
+        // Scan in the order of the results. Once the page is full, the later segments need only be
+        // counted.
         tasks.sort_by_key(|task| goal.rank_span(task.times));
         let threads = platform::task::cores().min(tasks.len());
         let queue = Mutex::new(tasks.iter());
@@ -334,6 +340,7 @@ impl Archive {
             host::usage::lower_thread_priority();
             let mut scanner = Scanner::new(&selector, &goal, &rules, must_stop);
             let mut gaps = Gaps::new();
+            // The braces release the queue's lock before the segment is scanned.
             while let Some(task) = { lock(&queue).next() } {
                 if !goal.is_counting && !scanner.found.wants_range(&goal, task.times) {
                     continue;

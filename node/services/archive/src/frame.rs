@@ -1,5 +1,9 @@
 //! The unit in which records are appended to a journal or forwarded: the rows of one byte range of
 //! one source.
+//!
+//! A frame is `length (4) | CRC-32 (4) | version (1) | header | rows`. The length and the checksum
+//! cover everything after them. A row holds the raw record, and either the encoded event or the
+//! number of a *schema*, which says how to parse the record again.
 
 use domain::event::Value;
 use domain::{Event, EventBatch, Text, Timestamp, codec};
@@ -22,8 +26,9 @@ const HEADER_CAPACITY: usize = 1_024;
 /// The field of an unparsed record that holds its source's offset from UTC, in seconds.
 pub(crate) const UTC_OFFSET: &str = "utc_offset";
 
-/// The largest size of a header relative to one of its rows, which takes at least a byte for each
-/// name of up to 64 bytes. A shorter record is no row, and must not multiply a journal's size.
+/// The largest size of a table's header line relative to a record that is stored with it. A true
+/// row takes at least a byte for each column name of up to 64 bytes. A shorter record is not a row
+/// of that table, and storing the header with it would multiply the journal's size.
 const MAX_HEADER_RATIO: usize = 68;
 
 /// The decoded records of one source in one request.
@@ -44,7 +49,7 @@ pub(crate) struct Header {
     pub end: u64,
     pub times: TimeRange,
     pub rows: u32,
-    /// A row refers to one by its position, counted from 1.
+    /// A row refers to one by its position, counted from 1. The number 0 means that it has none.
     pub schemas: Vec<Arc<str>>,
 }
 
@@ -86,13 +91,14 @@ impl FrameBuilder {
         }
 
         let text = str::from_utf8(raw).map_or_else(|_| String::from_utf8_lossy(raw), Into::into);
-        // The repaired text would not parse to the same event.
+        // Text whose invalid UTF-8 was replaced would not parse to the same event, so the event is
+        // stored instead of the schema.
         let schema = schema.filter(|_| matches!(text, std::borrow::Cow::Borrowed(_)));
         let schema_number = schema.map_or(0, |schema| self.header.schema_number(schema));
         let encoded = if schema.is_none() { Row::encode_event(event) } else { Vec::new() };
         let row = Row { time, offset, keys: Row::keys_of(event), raw: &text, event: &encoded };
 
-        // The decoder rejects records that exceed the codec's limit.
+        // This fails only above the codec's size limit, and the decoder rejects such records.
         if codec::append(&(schema_number as u32, row), &mut self.rows).is_ok() {
             let Header { rows, times, .. } = &mut self.header;
             *times = if *rows == 0 { TimeRange::at(time) } else { times.hull(TimeRange::at(time)) };
@@ -135,10 +141,12 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
     };
     let mut builder = FrameBuilder { header, rows: Vec::new(), frames: Vec::new() };
 
+    // Rejected records are merged in by offset, so that each frame covers one byte range.
     let mut rejected = notes.rejected.iter().peekable();
     let mut add_rejected = |builder: &mut FrameBuilder, before: u64| {
         while let Some(record) = rejected.next_if(|record| record.offset < before) {
             let mut event = rejected_event(record, now);
+            // A parser that is added later needs the time zone. A repeat is already parsed.
             if record.repeat.is_none() && notes.utc_offset_seconds != 0 {
                 event.extra.push((UTC_OFFSET.into(), Value::Int(notes.utc_offset_seconds.into())));
             }
@@ -152,6 +160,7 @@ pub(crate) fn encode(site: &str, received: Received<'_>, now: Timestamp) -> Vec<
             let offset = event.position.offset;
             let raw = batch.raw(event);
             add_rejected(&mut builder, offset);
+            // A generic CSV row keeps its table's header, for a parser that is added later.
             if event.origin.product == "csv" {
                 let mut row = event.clone();
                 row.extra.extend(header_field(notes, offset, raw));

@@ -49,13 +49,15 @@ impl Archive {
         }
 
         let analysis = async {
+            // The ticket times the analysis until it is dropped. A slow one signals overload.
             let _ticket = self.load.start(&*self.deps.clock);
             analysis.await
         };
         let storing = async { self.store(site, self.encode(site, received)).await };
         let (analyzed, stored) = tokio::join!(biased; analysis, storing);
 
-        // The site may have found an owner meanwhile. If it has not, the sender retries.
+        // Try storing once more, since the site may have found an owner during the analysis. If the
+        // analysis failed, nothing is lost, because the sender retries.
         if analyzed.is_ok()
             && let Err(frames) = stored
             && let Err(frames) = self.store(site, frames).await
@@ -90,7 +92,9 @@ impl Archive {
         received.iter().flat_map(|records| frame::encode(site, *records, now)).collect()
     }
 
-    /// Raw records stay in the home region of their site, until the site fails over.
+    /// Selects the node that stores a site's records. Raw records stay in the home region of their
+    /// site until it fails over, so they are forwarded unless this node is in that region or in the
+    /// owner's.
     fn destination(&self, site: &str) -> Destination {
         let view = &self.deps.view;
         let region = view.region();
@@ -138,7 +142,7 @@ impl Archive {
     pub(crate) async fn append(&self, frames: Vec<Frame>, is_deferred: bool) -> bool {
         let (reply, is_durable) = oneshot::channel();
         let times = frames.iter().map(|frame| frame.header.times).reduce(TimeRange::hull);
-        // It stays here if the time runs out before the writer has room for it.
+        // `append` stays `Some` if the time runs out before the writer has room for it.
         let mut append =
             Some(Append { frames, is_deferred, reply, _token: Arc::clone(&self.queued) });
         let is_stalled = self.is_stalled.load(Ordering::Relaxed);
@@ -174,8 +178,10 @@ impl Archive {
             "its writer is stopped or its disk is too slow, so requests do not wait for it";
         self.catalog.report::<()>("store records", &Err(reason.into()));
         match (unsent, times) {
+            // The caller analyzes and stores the records that it could not defer.
             _ if is_deferred => {}
             (Some(append), _) => self.catalog.record_loss(&append.frames),
+            // The writer has the frames, and may still write them.
             (None, Some(times)) => self.catalog.add_unwritten(times),
             (None, None) => {}
         }

@@ -29,6 +29,7 @@ pub struct Summary {
     pub state: SegmentState,
 }
 
+/// Whether a node has a segment. `Inventory::review` relies on the order of the variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum SegmentState {
     Held,
@@ -50,6 +51,8 @@ impl From<&SegmentInfo> for Summary {
     }
 }
 
+/// Returns a hash that ignores the order of `segments`. The row count is shifted to leave the two
+/// lowest bits to the state.
 fn digest(segments: &[Summary]) -> u64 {
     segments.iter().fold(0, |digest, segment| {
         let id = hash_bytes(segment.id.as_bytes());
@@ -163,8 +166,9 @@ impl Inventory {
             holdings.holder = page.holder;
 
             for (day, segments) in page.days {
-                // The node passes on the losses that it knows, so that they outlive their
-                // witnesses.
+                // Any segment of the day's new or previous listing may be lost. The new one
+                // includes the losses that the node knows of, so that this knowledge survives the
+                // node.
                 suspects.extend(segments.iter().cloned());
                 suspects.extend(holdings.days.insert(day, segments).into_iter().flatten());
             }
@@ -211,9 +215,10 @@ impl Inventory {
 
         let mut lost = BTreeMap::<String, Summary>::new();
         for mut segment in known.into_values().chain(suspects) {
-            // Witnesses have seen a journal at different lengths.
+            // Nodes may have seen a growing journal at different lengths. The longest one counts.
             let is_fullest = lost.get(&segment.id).is_none_or(|other| other.rows < segment.rows);
             if is_fullest && !held.contains(&*segment.id) && !self.was_deleted(&segment) {
+                // `Held` becomes `Lost`, and `Unlisted` stays as it is.
                 segment.state = segment.state.max(SegmentState::Lost);
                 lost.insert(segment.id.clone(), segment);
             }

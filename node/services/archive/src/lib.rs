@@ -96,7 +96,8 @@ pub struct Archive {
     is_stalled: AtomicBool,
     /// Set while the node may not know all erasures.
     are_searches_suspended: AtomicBool,
-    /// Each append holds a clone until the writer takes it.
+    /// Each append holds a clone until the writer takes it, so the strong count is one more than
+    /// the number of waiting appends.
     queued: Arc<()>,
     load: load::Load,
     scans: Arc<Semaphore>,

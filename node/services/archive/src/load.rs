@@ -6,8 +6,9 @@ use std::collections::BTreeMap;
 use std::sync::Mutex;
 use std::time::Duration;
 
-/// The wait that indicates overload, and the time for which it does so after the request ends.
+/// A request that takes this long indicates overload.
 const SLOW: Duration = Duration::from_secs(1);
+/// The time for which the node still counts as overloaded after a slow request has ended.
 const COOLDOWN: Duration = Duration::from_secs(2);
 
 #[derive(Default)]

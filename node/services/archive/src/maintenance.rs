@@ -1,4 +1,7 @@
 //! The actors that work on the stored files: sealing and retention, copies, and deferred analysis.
+//!
+//! Sealing converts a closed journal to a Parquet segment. Under overload, records of low priority
+//! are only stored (*deferred*), and are analyzed later (*catch-up*).
 
 use crate::Archive;
 use crate::adapters::bucket::Bucket;
@@ -90,6 +93,7 @@ impl Behavior for Maintainer {
         let archive = &self.archive;
         let (activity, result) = match &mut self.duty {
             Duty::Seal => (SEALING, archive.seal().await),
+            // The sealer loads the catalog. Until then, the others have no activity to report on.
             _ if !archive.catalog.is_loaded() => ("", Ok(false)),
             Duty::Copy(schedule) => {
                 if !schedule.is_due((archive.deps.members)(), archive.deps.clock.now()) {
@@ -137,11 +141,13 @@ impl Archive {
 
         self.with_catalog(move |catalog| {
             catalog.load()?;
-            // First, because a stalled writer holds the journals.
+            // Save first, because closing a journal needs a lock that a stalled writer holds.
             let saved = catalog.save_history();
 
             let due = now.plus_secs(-(config.seal_secs as f64));
             catalog.close_journal(false, due);
+            // The journal of deferred records closes as soon as the overload ends, because catch-up
+            // reads only sealed segments.
             catalog.close_journal(true, if is_overloaded { due } else { now });
 
             let disk = catalog.dir.disk_space().map_or(u64::MAX, |(_free, total)| total);
@@ -278,7 +284,8 @@ fn number_events(batches: &mut Batches, next: &mut u64) {
     }
 }
 
-/// Restores the events of a row group by site. Returns `None` after the last group.
+/// Restores the parsed events of a row group by site. The batches' start offsets are left at 0 for
+/// `number_events`. Returns `None` after the last group.
 fn read_batches(
     catalog: &Catalog,
     id: &str,

@@ -94,7 +94,8 @@ pub struct Task {
     pub id: String,
     pub times: TimeRange,
     pub rows: u64,
-    /// The ranges to read, if others are new or are read from another segment.
+    /// The byte ranges of sources to read, or `None` for all. It excludes those that are read from
+    /// another segment, and those that a journal has gained since it was listed.
     pub only: Option<Coverage>,
 }
 
@@ -123,7 +124,8 @@ pub enum ArchiveResponse {
     },
 }
 
-/// Encodes the result of a scan together with the collector's extension.
+/// Encodes the result of a scan together with the collector's extension, which the collector's own
+/// serialization skips.
 pub(crate) fn encode_scanned(found: &Collector, gaps: &Gaps) -> Result<Vec<u8>, Error> {
     codec::encode_varint(VERSION, &(found, &found.extension, gaps)).map_err(Error::malformed)
 }

@@ -69,7 +69,8 @@ impl Archive {
         saved.and(self.make_copies(&schedule.members, &reachable).await)
     }
 
-    /// Returns the selected segments of this node that no other node has.
+    /// Returns the selected segments of this node that no other node has, except empty ones and
+    /// those that retention has deleted on the node that received them.
     fn single_copies(&self, is_selected: fn(&Entry) -> bool) -> Vec<Summary> {
         let summary = |entry: &Entry| is_selected(entry).then(|| Summary::from(&entry.info));
         let mut segments = self.catalog.select_all(summary);
@@ -87,7 +88,8 @@ impl Archive {
         self.single_copies(|entry| !entry.is_uploaded).iter().map(|segment| segment.rows).sum()
     }
 
-    /// A segment that cannot be copied does not hold up the others.
+    /// Copies the segments that only this node has, newest first, and returns whether it copied
+    /// any. A segment that cannot be copied does not hold up the others.
     async fn make_copies(
         self: &Arc<Self>,
         members: &[Member],
@@ -115,8 +117,9 @@ impl Archive {
         failure.map_or(Ok(attempts > 0), Err)
     }
 
-    /// Copies a segment to the next node in the ring that may have it. Returns whether there is
-    /// one.
+    /// Copies a segment to another node, and returns whether any was eligible. Copies stay in this
+    /// region. If this node `is_alone` there, they go to a region that all of the segment's sites
+    /// allow.
     async fn make_copy(
         self: &Arc<Self>,
         segment: &Summary,
@@ -140,6 +143,7 @@ impl Archive {
         } else {
             candidates.retain(|member| member.region == self.deps.view.region());
         }
+        // Start with the name that follows this node's and wrap around, which spreads the copies.
         candidates.sort_by_key(|member| (member.name < self.deps.name, &member.name));
 
         let mut result = Ok(false);
@@ -153,6 +157,7 @@ impl Archive {
         result
     }
 
+    /// Returns whether a member accepts copies, and its retention has not yet reached this segment.
     fn would_keep(&self, member: &Member, segment: &Summary) -> bool {
         let holder = lock(&self.catalog.inventory).holder(&member.name);
         holder.is_some_and(|holder| {

@@ -1,5 +1,9 @@
 //! Searches one segment. Key columns decide first, then the raw text, and only the rows that are
 //! still undecided are parsed.
+//!
+//! A key column holds a commonly searched field in parsed form. It is empty if the event lacks the
+//! field, and `IRREGULAR` if the value does not fit, such as a list. A column's `rows` are indexes
+//! into its `values`, and a `Group` is a Parquet row group, sorted by time.
 
 use crate::segment::filter::RowFilter;
 use crate::segment::read::{Column, Group};
@@ -148,6 +152,7 @@ impl<'a> Scanner<'a> {
         let known = |index: usize, row: usize| keys[index].as_ref()?.get(row);
 
         try_retain(rows, |row| {
+            // `evaluate` returns `None` if the predicates known so far do not decide the filter.
             if let Some(is_match) = filter.evaluate(|index| known(index, row)) {
                 return Ok(is_match);
             }
@@ -205,6 +210,7 @@ impl<'a> Scanner<'a> {
         if self.goal.timeline.is_some() {
             let times = group.times()?;
             let secs = self.found.interval(self.goal);
+            // The start of a row's interval in seconds. The times are in microseconds.
             let start = |row: &usize| times[*row].div_euclid(secs * 1_000_000) * secs;
             for run in rows.chunk_by(|a, b| start(a) == start(b)) {
                 self.found.add_interval(self.goal, start(&run[0]), run.len() as u64);
@@ -256,6 +262,7 @@ impl<'a> Scanner<'a> {
             if let Some(columns) = &columns {
                 let read = |name: &str| match columns.iter().find(|(key, _)| key.field == name) {
                     Some((key, column)) => key.value(column.get(row)),
+                    // `TIME` is the only requested field that has no key column.
                     None => format_time(time).into(),
                 };
                 add(&mut self.found, &read)?;
@@ -373,6 +380,7 @@ fn count_values(columns: &[&Column], rows: &[usize]) -> Vec<Occurrences> {
         return counts;
     }
 
+    // A grouping has at most four fields, so their 32-bit value indexes fit into one key.
     let mut counts: HashMap<u128, Occurrences> = HashMap::new();
     for row in rows {
         let key =
@@ -387,7 +395,8 @@ fn source_keys<'g>(group: &'g Group<'_>) -> Result<impl FnMut(usize) -> u64 + 'g
     let sites = group.column(SITE)?;
     let sources = group.column(SOURCE)?;
 
-    // The site's index and the key, by the index of the source.
+    // Caches the key by the index of the source. It also depends on the site, whose index is stored
+    // with it.
     let mut known = vec![None; sources.values.len()];
     Ok(move |row: usize| match &mut known[sources.rows[row] as usize] {
         Some((site, key)) if *site == sites.rows[row] => *key,

@@ -29,7 +29,7 @@ const GROUP_BYTES: usize = 8 << 20;
 /// The number of values that are copied out of a journal at a time.
 const BATCH_ROWS: usize = 1_024;
 
-// The positions of the columns.
+// The positions of the columns. Position 2 is `tenant`, which is always null.
 pub(crate) const TIME: usize = 0;
 pub(crate) const SITE: usize = 1;
 pub(crate) const SOURCE: usize = 3;
@@ -57,6 +57,7 @@ pub struct SegmentInfo {
     pub rows: u64,
     pub bytes: u64,
     pub is_sealed: bool,
+    /// The byte ranges of each source that the rows came from.
     pub coverage: Coverage,
 }
 
@@ -90,7 +91,8 @@ struct Record<'a> {
     row: Row<'a>,
 }
 
-/// Converts a journal to a segment whose rows are distinct and sorted by time. `info` must be new.
+/// Converts a journal to a segment whose rows are distinct and sorted by time. `info` must not
+/// cover any frames yet, because their rows would be dropped as repeats.
 pub(crate) fn write(
     mut info: SegmentInfo,
     journal: &Contents<'_>,
@@ -108,6 +110,7 @@ pub(crate) fn write_piece(seen: &mut SegmentInfo, frames: &[(Header, &[u8])]) ->
 
 /// Adds frames to `info`, and returns their records that it did not cover before.
 fn new_records<'a>(info: &mut SegmentInfo, frames: &'a [(Header, &[u8])]) -> Vec<Record<'a>> {
+    // A row takes at least a byte, so a wrong count in a header cannot inflate the allocation.
     let rows = frames.iter().map(|(header, bytes)| bytes.len().min(header.rows as usize));
     let mut records = Vec::with_capacity(rows.sum());
 
@@ -188,6 +191,7 @@ fn properties(info: &SegmentInfo, is_compressed: bool) -> Result<WriterPropertie
         .set_compression(compression)
         .set_statistics_enabled(EnabledStatistics::Chunk)
         .set_key_value_metadata(Some(vec![KeyValue::new(INFO_KEY.into(), info)]));
+    // These values rarely repeat, so a dictionary would not help.
     for name in ["time", "offset", "raw", "event"] {
         builder = builder.set_column_dictionary_enabled(name.into(), false);
     }

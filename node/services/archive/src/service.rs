@@ -95,7 +95,8 @@ impl Archive {
                 self.check_open().map(|()| ArchiveResponse::Records(self.records_without_copy()))
             }
             ArchiveRequest::Append(frame) => {
-                // This node reports a failure, and the sender could not do better.
+                // A failed write is still accepted: this node reports the loss, and the sender has
+                // nowhere else to store the frame.
                 if self.is_enabled() {
                     self.append(vec![frame], false).await;
                 }
@@ -132,6 +133,7 @@ impl Archive {
         }
 
         let job = RunningJob(tokio::spawn(Arc::clone(self).run(job)));
+        // A node's own job is awaited at once. A user's job yields its result only to a later poll.
         if is_internal {
             return self.poll(id, job).await;
         }
@@ -179,6 +181,7 @@ impl Archive {
             ArchiveResponse::Document { mut bytes, .. } if bytes.len() > PART_BYTES => {
                 let part = bytes.drain(..PART_BYTES).collect();
                 let rest = ArchiveResponse::Document { bytes, has_more: false };
+                // The rest becomes a job that is already finished, for the next poll to take.
                 let job = RunningJob(tokio::spawn(async { Ok(rest) }));
                 self.jobs.insert(id, job, self.deps.clock.now());
                 Ok(ArchiveResponse::Document { bytes: part, has_more: true })
@@ -295,6 +298,7 @@ impl rpc::Service for Archive {
         caller: &Caller,
         request: ArchiveRequest,
     ) -> BoxFuture<'_, std::result::Result<ArchiveResponse, Error>> {
+        // Operators may send the requests that are audited, and those that need an ID from one.
         let is_audited = matches!(
             request,
             ArchiveRequest::Start(_, Job::Search(_) | Job::ExtendedSearch { .. } | Job::Backtest(_))

@@ -13,7 +13,7 @@ pub(crate) struct Append {
     pub is_deferred: bool,
     /// Receives whether the frames are durable.
     pub reply: oneshot::Sender<bool>,
-    /// A clone of [`Archive::queued`].
+    /// A clone of [`Archive::queued`], whose reference count tracks the waiting appends.
     pub _token: Arc<()>,
 }
 
@@ -39,7 +39,8 @@ impl Writer {
         Self { archive, waiting: Vec::new(), status: WriterStatus::default() }
     }
 
-    /// Writes the waiting appends for one of the two journals, with a single sync.
+    /// Writes the waiting appends for one of the two journals, with a single sync. Records whose
+    /// analysis is deferred have a journal of their own.
     async fn flush(&mut self, is_deferred: bool) -> Handled {
         let mut frames = Vec::new();
         let mut replies = Vec::new();
@@ -81,7 +82,7 @@ impl Behavior for Writer {
     type Status = WriterStatus;
 
     fn start(&mut self, _: &mut Context<Message>) {
-        // The mailbox of the previous incarnation is gone.
+        // A restart loses the mailbox, so record any appends that waited there as not archived.
         self.archive.catalog.end_stall(false);
     }
 
@@ -89,7 +90,8 @@ impl Behavior for Writer {
         match message {
             Message::Append(append) => {
                 if self.waiting.is_empty() {
-                    // It follows the appends that are already in the mailbox.
+                    // The flush queues behind the appends that are already in the mailbox, so it
+                    // covers them all.
                     let _stopping = cx.inbox().send(Message::Flush);
                 }
                 self.waiting.push(append);
@@ -98,6 +100,7 @@ impl Behavior for Writer {
             Message::Flush => {
                 self.flush(false).await?;
                 self.flush(true).await?;
+                // Only the archive's own reference is left, so no append is waiting.
                 if Arc::strong_count(&self.archive.queued) == 1 {
                     self.archive.catalog.end_stall(true);
                 }

@@ -69,7 +69,7 @@ impl Directory {
         sealed::read_sealed(&self.path(id, SEGMENT))
     }
 
-    /// Returns a journal's frames, without those that cannot be decrypted, and their number.
+    /// Returns the frames of a journal that can be decrypted, and the number of those that cannot.
     pub fn read_journal(&self, id: &str) -> io::Result<(Vec<u8>, u64)> {
         sealed::read_lossy(&self.path(id, JOURNAL))
     }

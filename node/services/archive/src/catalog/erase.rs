@@ -15,6 +15,7 @@ const ATTEMPTS: usize = 16;
 impl State {
     /// Returns the filter that has yet to be applied to an entry.
     fn filter(&self, Entry { info, checked, .. }: &Entry) -> Option<RowFilter> {
+        // An erasure covers a record that is dated before it or arrived before it.
         let earliest = info.times?.from.min(info.created);
         let is_due = *checked != self.erasures.digest() && self.erasures.reaches(earliest);
         is_due.then(|| RowFilter { erasures: Arc::clone(&self.erasures), arrived: info.created })
@@ -42,6 +43,8 @@ impl Catalog {
     /// Returns the number of closed journals and of segments that may hold erased records.
     pub fn unchecked(&self, has_bucket: bool) -> usize {
         let state = lock(&self.state);
+        // The bucket keeps the erased records until the node that received them uploads the
+        // rewritten segment. `checked` is 0 for a segment to which no erasure has been applied.
         let awaits_upload = |entry: &Entry| {
             has_bucket && entry.checked != 0 && !entry.is_uploaded && entry.info.origin == self.node
         };
@@ -65,7 +68,8 @@ impl Catalog {
     /// Removes the erased records from the next segment. Returns whether there was one.
     pub fn erase_next(&self) -> Result<bool> {
         let state = lock(&self.state);
-        // Deferred analysis identifies a record by its position in the segment.
+        // A segment that awaits analysis is left for later. That analysis identifies a record by
+        // its position, which a rewrite would shift.
         let ready =
             state.entries.values().filter(|entry| entry.info.is_sealed && !entry.is_pending);
         let due: Vec<_> = ready

@@ -1,4 +1,7 @@
 //! Appends to journals, recovers them after a restart, and seals them.
+//!
+//! Sealing converts a journal to a Parquet segment. Up to two journals are open: index 0 takes the
+//! analyzed records, and index 1 those whose analysis is deferred (pending).
 
 use super::{Catalog, Entry, Result, reason};
 use crate::adapters::files::{JOURNAL, PENDING, SEGMENT};
@@ -64,7 +67,7 @@ impl Catalog {
         let written = journal.file.append(frames.iter().map(|frame| &frame.bytes[..]));
         journal.bytes += frames.iter().map(|frame| frame.bytes.len() as u64).sum::<u64>();
 
-        // Nothing may follow a partial frame.
+        // A failed write may leave a partial frame, which would make later ones unreadable.
         let stays_open = written.is_ok() && journal.bytes < self.journal_bytes;
         self.update(&journal.id, |entry| {
             entry.is_open = stays_open;

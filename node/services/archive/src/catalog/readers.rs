@@ -33,6 +33,7 @@ impl Snapshot {
         Self { complete: Vec::new(), complete_bytes: 0, info, tail: None }
     }
 
+    /// Converts what follows the complete pieces: further whole pieces, and then a new tail.
     fn catch_up(&mut self, journal: &[u8]) -> Result<()> {
         let mut rest = journal.get(self.complete_bytes..).ok_or("the journal has shrunk")?;
         while let Some(length) = frame::prefix_len(rest, PIECE_BYTES) {
@@ -41,6 +42,7 @@ impl Snapshot {
             rest = &rest[length..];
         }
 
+        // The next call converts the tail's frames again, so they must not be recorded as seen.
         let mut info = self.info.clone();
         self.tail = Some((convert(&mut info, rest)?, info.rows));
         Ok(())
@@ -56,7 +58,8 @@ fn convert(seen: &mut SegmentInfo, journal: &[u8]) -> Result<Reader> {
 impl Catalog {
     /// Opens a segment, or converts a whole journal.
     pub fn open(&self, id: &str) -> Result<Reader> {
-        // A journal disappears when it is sealed.
+        // Sealing may delete the journal after this check. The read then fails, and the segment
+        // that replaced it is opened instead.
         if !self.is_sealed(id)?
             && let Ok((journal, _)) = self.dir.read_journal(id)
         {
@@ -77,13 +80,15 @@ impl Catalog {
         let known = snapshots.extract_if(.., |snapshot| snapshot.info.id == id).next();
         let mut snapshot = known.unwrap_or_else(|| Snapshot::new(self.new_info(id)));
         if snapshot.tail.as_ref().is_none_or(|(_, converted)| *converted < rows) {
-            // Frames that cannot be decrypted are left out, which moves the later ones.
+            // The snapshot's byte offsets hold only if no frame is damaged. Frames that cannot be
+            // decrypted are left out, which moves the later ones.
             let Ok((journal, 0)) = self.dir.read_journal(id) else { return whole() };
             snapshot.catch_up(&journal)?;
         }
 
         let tail = snapshot.tail.iter().map(|(reader, _)| reader);
         let readers = tail.chain(snapshot.complete.iter().rev()).cloned().collect();
+        // Cache the snapshot only if the journal has not become a segment in the meantime.
         if !self.is_sealed(id)? {
             snapshots.insert(0, snapshot);
             snapshots.truncate(MAX_SNAPSHOTS);

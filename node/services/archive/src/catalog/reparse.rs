@@ -1,5 +1,7 @@
 //! Applies added parsers to the records that arrived before them. Each holder of a segment
 //! rewrites its own copy.
+//!
+//! The set of added parsers is identified by its digest, which is 0 if there are none.
 
 use super::{Catalog, Entry, Result, reason};
 use crate::adapters::files::{CHECKED, PARSED};
@@ -14,6 +16,7 @@ impl Catalog {
             return 0;
         }
         let state = lock(&self.state);
+        // A journal that was opened after the last change has been written with these parsers.
         let is_due = |entry: &&Entry| {
             if entry.is_open { state.parsers != digest } else { entry.parsed != digest }
         };
@@ -26,13 +29,15 @@ impl Catalog {
         if digest == 0 {
             return Ok(false);
         }
+        // Only segments can be rewritten, so a change of the parsers first closes the journals.
         if lock(&self.state).parsers != digest {
             self.close_journals();
             lock(&self.state).parsers = digest;
             return Ok(true);
         }
 
-        // Deferred analysis identifies a record by its position in the segment.
+        // A segment that awaits analysis is left for later. That analysis identifies a record by
+        // its position, which a rewrite would shift.
         let is_due =
             |entry: &&Entry| entry.info.is_sealed && !entry.is_pending && entry.parsed != digest;
         let state = lock(&self.state);
@@ -49,6 +54,7 @@ impl Catalog {
     }
 
     fn reparse(&self, id: &str, parsers: &Parsers) -> Result<()> {
+        // A table's header is at the start of its source, which may be in another segment.
         let find_header = |source| {
             let first = self.first(|entry| entry.info.coverage.contains(source, 0))?;
             // A header in the same segment is read before its rows.

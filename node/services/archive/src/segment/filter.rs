@@ -20,7 +20,8 @@ pub(crate) struct RowFilter {
 }
 
 impl RowFilter {
-    /// Checks the parsed names too, because the raw text may escape them.
+    /// Returns whether an erasure covers a row. It checks the parsed names in the key columns too,
+    /// because the raw text may hold a name in escaped form.
     pub fn covers(&self, group: &Group<'_>, row: usize) -> Result<bool> {
         let mut texts = Vec::with_capacity(KEYS.len() + 1);
         for position in (FIRST_KEY..=RAW).filter(|position| !is_number(*position)) {
@@ -49,8 +50,8 @@ fn reason(error: ParquetError) -> String {
     error.to_string()
 }
 
-/// Returns a copy of a segment without the covered rows, or `None` if it has none. Its coverage
-/// stays the same, so that no search looks for those rows elsewhere.
+/// Returns a copy of a segment without the covered rows, or `None` if it has none. The copy claims
+/// the same byte ranges of its sources, so that no search looks for those rows elsewhere.
 pub(crate) fn without_covered(
     file: &dyn FileReader,
     filter: &RowFilter,

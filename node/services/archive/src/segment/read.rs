@@ -56,7 +56,8 @@ impl Column {
         self.values[self.rows[row] as usize].data()
     }
 
-    /// `identity` must be equal only for equal values.
+    /// Builds a column from Parquet's definition `levels`, one per row and 0 for a null, and the
+    /// values that are `present` in the other rows. `identity` must be equal only for equal values.
     fn new<T>(
         levels: &[i16],
         present: Vec<T>,
@@ -67,6 +68,7 @@ impl Column {
         let mut cache = vec![CacheSlot::default(); CACHE_SLOTS];
         let mut indices = present.into_iter().map(|value| {
             let identity = identity(&value);
+            // Higher bits are folded into the slot number. A collision only stores a value twice.
             let slot = &mut cache[(identity ^ (identity >> CACHE_BITS)) % CACHE_SLOTS];
             if slot.index == 0 || slot.identity != identity {
                 *slot = CacheSlot { identity, index: values.len() as u32 };
@@ -142,7 +144,8 @@ impl<'a> Group<'a> {
             ColumnReader::ByteArrayColumnReader(mut reader) => {
                 let mut values = Vec::with_capacity(rows);
                 reader.read_records(rows, Some(&mut levels), None, &mut values).map_err(reason)?;
-                // The occurrences of a dictionary's entry share its bytes.
+                // The occurrences of a dictionary's entry share its bytes, so their address
+                // identifies the value without a comparison.
                 Column::new(&levels, values, |value| value.data().as_ptr().addr(), |value| value)
             }
             ColumnReader::Int32ColumnReader(mut reader) => {

@@ -16,7 +16,8 @@ use std::collections::BTreeMap;
 /// The decoders that remember a source's table header.
 const MAX_DECODERS: usize = 256;
 
-/// Leaves room for a title or for comments before a header.
+/// A table's header must start within this many bytes of its source. That leaves room for a title
+/// or for comments.
 const MAX_HEADER_OFFSET: u64 = 512;
 
 #[derive(Clone)]
@@ -155,6 +156,7 @@ struct RowContext {
 }
 
 impl LateParser<'_> {
+    /// Returns the rows that replace `stored`, or `None` if it stays as it is.
     fn parse_row(&mut self, mut stored: KeyedRow) -> Option<Vec<KeyedRow>> {
         if stored.keys[PRODUCT_KEY] == UNPARSED {
             return self.parse_rejected(stored);
@@ -167,7 +169,7 @@ impl LateParser<'_> {
         };
         let (event, raw) = self.parse(&stored.row, &context)?;
 
-        // The stored time was read in the source's zone, which is not known any more.
+        // Keep the stored time. It was read in the source's zone, which is not known any more.
         let event = Event { time: stored.row.time, ..event };
         let known_keys = stored.keys.clone();
         stored.replace_event(&event, &raw);
@@ -195,12 +197,14 @@ impl LateParser<'_> {
         for line in std::mem::take(&mut stored.row.raw).split('\n') {
             let mut next = stored.clone();
             next.row.raw = line.to_owned();
-            // Characters, because a repaired line may have more bytes than it had in its source.
+            // Count characters, because replacing invalid UTF-8 may have given the line more bytes
+            // than it had in its source.
             stored.row.offset += line.chars().count() as u64 + 1;
 
             if let Some((event, raw)) = self.parse(&next.row, &context) {
                 next.replace_event(&event, &raw);
             } else if let Some(last) = rows.last_mut().filter(|last| last.keys == next.keys) {
+                // Consecutive lines that remain unparsed stay together in one row.
                 last.row.raw.extend(["\n", line]);
                 continue;
             }
@@ -234,7 +238,8 @@ impl LateParser<'_> {
         decoder.push(b"\n");
         let mut parsed = decoder.next_event();
         if decoder.counts().read == records_before {
-            // The decoder waits for more, and must not join this record with the next.
+            // The decoder is waiting for further lines of this record. End its input and discard
+            // it, so that it does not join this row with the next.
             decoder.finish();
             parsed = decoder.next_event();
             let is_added = is_from_added_parser(decoder, self.parsers);
