@@ -1,5 +1,8 @@
 //! The vault of one node: its keys, its recorded state and the migration of its files. All methods
 //! block.
+//!
+//! The *scope* says which files are encrypted (*sealed*), and the *generation* rises with each key
+//! rotation. A file is *stale* until it has been rewritten under the current ones.
 
 use crate::Error;
 use crate::adapters::files::{self, check_space, if_found};
@@ -94,7 +97,8 @@ impl NodeVault {
         };
 
         if scope == Scope::Nothing {
-            // An archive elsewhere may be newer than a restored data directory.
+            // Nothing is sealed, but load any keys for reading: after a restore of the data
+            // directory, an archive elsewhere may hold newer, sealed files.
             this.vault.set_policy(Policy {
                 keys: this.source.load().unwrap_or_default(),
                 ..Policy::default()
@@ -106,12 +110,14 @@ impl NodeVault {
             Ok(keys) => {
                 let policy = Policy { keys, scope, generation: state.generation };
                 *lock(&this.state) = advance(&state, &policy);
+                // A new node has never stored a plain secret, so there is nothing to purge.
                 if this.setup.is_new {
                     *lock(&this.purged) = policy.version(Content::Secret);
                 }
                 this.vault.set_policy(policy);
             }
-            // Configurations from before the vault must still start. The actor retries and warns.
+            // No file needs a key yet, and the configuration has no vault settings, so the node may
+            // start without one. The vault's actor retries and warns.
             Err(_) if state.keys.is_empty() && !is_explicit => {}
             Err(error) => return Err(error),
         }
@@ -166,7 +172,8 @@ impl NodeVault {
         }
 
         let policy = Policy { keys: self.load_keys(true)?, scope, generation };
-        // First, so that a restart demands the new key as soon as any file may need it.
+        // Store the state first, so that a restart demands the new key as soon as any file may need
+        // it.
         self.store(advance(&state, &policy))?;
         self.vault.set_policy(policy);
         Ok(())
@@ -193,6 +200,7 @@ impl NodeVault {
             return Ok(());
         }
 
+        // A failure here is returned only after the files have had their turn.
         let purged = self.reseal_secrets(tenants, state.is_complete);
         let files = self.list_files(tenants)?;
         let stale_files = self.rewrite_stale(files, &policy)?;
@@ -200,6 +208,7 @@ impl NodeVault {
 
         // A file may have been renamed during the listing, so only a pass without work is final.
         if !state.is_complete && stale_files == 0 {
+            // No file needs an earlier key any more.
             state.keys.truncate(1);
             self.store(State { is_complete: true, ..state })?;
         }
@@ -212,6 +221,7 @@ impl NodeVault {
         for tenant in tenants {
             files::list(&tenant.files.data, &tenant.files.archive, &mut listing)?;
         }
+        // No write is in progress under this lock, so a temporary file that still exists is unused.
         self.vault
             .exclusively(|| listing.temporary.iter().try_for_each(|path| files::remove(path)))?;
         Ok(listing.files)
@@ -265,7 +275,8 @@ impl NodeVault {
         let policy = self.vault.policy();
         let mut purged = lock(&self.purged);
         let version = policy.version(Content::Secret);
-        // Free pages still hold the earlier blobs, unless the whole file is rewritten anyway.
+        // The database's free pages still hold the earlier blobs. With `Scope::All`, the whole file
+        // is rewritten anyway.
         if !is_complete && policy.scope == Scope::Secrets && *purged != version {
             for tenant in tenants {
                 self.compact(&tenant.files.data, &[STORE_FILE])?;
@@ -306,7 +317,8 @@ fn rewrite(file: &dyn OpenFile) -> Result<(), host::files::Error> {
     file.rewrite().map_err(io_error(file.path()))
 }
 
-/// Returns the state after a change to `policy`.
+/// Returns the state after a change to `policy`. Any difference starts a new migration, and the
+/// earlier keys stay listed until that is complete.
 fn advance(state: &State, policy: &Policy) -> State {
     let mut keys: Vec<String> = policy.keys.ids().take(1).map(|id| id.to_string()).collect();
     let earlier: Vec<String> = state.keys.iter().filter(|id| !keys.contains(id)).cloned().collect();

@@ -132,6 +132,7 @@ impl VaultService {
     }
 }
 
+/// Counts modulo `TICKS_PER_CHECK`. At 0, the files are checked even if nothing has changed.
 struct Tick(u32);
 
 struct VaultActor(Arc<VaultService>);

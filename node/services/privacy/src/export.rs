@@ -1,4 +1,7 @@
 //! Collects a subject's data on one node, as lines of JSON.
+//!
+//! A subject is the person or host that a privacy request names. Its data is whatever an erasure of
+//! it would cover, so an `Erasures` with only that subject serves as the filter.
 
 use crate::node_data::{NodeData, Result, covers_sample, delivery_time};
 use cluster::replication::ReplicatedFinding;
@@ -36,6 +39,7 @@ pub fn subject(
     let mut spellings = vec![name.to_owned(), lower];
     spellings.extend(observed.iter().cloned().chain([name.to_uppercase(), capitalized]));
 
+    // A subject has room for few keys, so those that need no product come first.
     let common = spellings.iter().flat_map(|spelling| profile_keys(spelling, []));
     let by_product =
         spellings.iter().flat_map(|spelling| profile_keys(spelling, products.iter().copied()));
@@ -78,6 +82,7 @@ impl Preview {
         }
         self.latest = self.latest.max(Some(finding.last_seen));
 
+        // Collect the spellings of the name. Compound targets, such as `host:port`, are left out.
         let targets = finding.targets.iter().map(ToString::to_string);
         for name in std::iter::once(finding.entity.to_string()).chain(targets) {
             if filter.covers([&name], finding.first_seen)
@@ -161,6 +166,7 @@ fn filing_json(id: FindingId, filing: &Filing) -> Value {
 fn profile_json(EntityState { kind, key, bytes, .. }: EntityState) -> Value {
     let table = StateKind::from_u8(kind).map(|kind| format!("{kind:?}"));
     let counters = formatting::hex(&bytes);
+    // The entry is built only to decode its bytes, so the site and the owner are placeholders.
     let entry = StateEntry { site: Default::default(), kind, key, owner: 0, bytes };
     let account =
         if kind == StateKind::Account as u8 { entry.account_profile().ok() } else { None };
@@ -191,7 +197,7 @@ fn send_line(lines: &mpsc::Sender<String>, value: Option<Value>) -> ControlFlow<
 
 fn stored_json(record: PersonalRecord) -> Vec<Value> {
     match record {
-        // The replicated record stands for it.
+        // `export` has already listed the finding from its replicated record.
         PersonalRecord::Finding(_) => Vec::new(),
         PersonalRecord::Example(id, _, example) => vec![example_json("evidence", id, &example)],
         PersonalRecord::Match(matched) => vec![json!({
@@ -276,6 +282,7 @@ impl NodeData {
         lines: &mpsc::Sender<String>,
     ) -> Result<()> {
         self.store.view()?.for_each_covered(filter, |record| values.extend(stored_json(record)))?;
+        // This only reads the log: returning `true` keeps each entry.
         self.notifier.edit_log(|entry| {
             if filter.covers([&entry.summary], delivery_time(&entry.at)) {
                 values.push(json!({

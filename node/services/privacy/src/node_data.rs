@@ -34,6 +34,8 @@ pub struct NodeData {
     pub dir: std::path::PathBuf,
 }
 
+/// Returns whether a training sample names an erased subject, or involves one while its own entity
+/// is under no legal hold.
 pub(crate) fn covers_sample(erasures: &Erasures, row: &SampleRow) -> bool {
     let mut keys = row.parties.iter().chain([&row.entity]);
     let is_party = keys.any(|key| erasures.covers_profile(key.0, row.time));
@@ -45,7 +47,8 @@ pub(crate) fn delivery_time(text: &str) -> Timestamp {
     search::TimeRange::parse(Some(text), None, UNDATED).map_or(UNDATED, |range| range.from)
 }
 
-/// Returns the time before which data has outlived a retention of `days`, if there is one.
+/// Returns the time before which data has outlived a retention of `days`. Without one, that is the
+/// beginning of time.
 fn expiry(days: Option<u32>, now: Timestamp) -> Timestamp {
     days.map_or(UNDATED, |days| now.plus_secs(-86_400.0 * f64::from(days)))
 }
@@ -61,6 +64,7 @@ impl NodeData {
     /// Deletes the covered data. The archive continues in the background.
     pub(crate) async fn erase(&self) -> Result<()> {
         let erasures = self.store.erasures();
+        // The digest is 0 if there are no erasures.
         if erasures.digest() == 0 {
             return Ok(());
         }
@@ -74,6 +78,7 @@ impl NodeData {
     /// `changed` is the number of findings and comments from which data was just erased.
     fn erase_from_files(&self, erasures: &Erasures, changed: usize) -> Result<()> {
         self.archive.close_journals()?;
+        // Entries of the delivery log are redacted, and all of them are kept.
         self.notifier.edit_log(|entry| {
             let time = delivery_time(&entry.at);
             for text in [&mut entry.summary].into_iter().chain(&mut entry.reason) {
@@ -84,6 +89,8 @@ impl NodeData {
             true
         })?;
 
+        // Deleted data stays in a database's free pages until it is compacted. That is skipped only
+        // if nothing was deleted and it has been done for these erasures.
         let changed = changed + self.store.erase()?;
         let digest = erasures.digest().to_le_bytes();
         if changed == 0

@@ -147,7 +147,8 @@ impl PrivacyService {
     /// Applies the control log's erasures and holds to all writes, and returns their version.
     fn update_filters(&self) -> Option<u64> {
         let mut progress = lock(&self.progress);
-        // Once the log shows this node, it has every erasure that was completed without it.
+        // A joining node's log may lack erasures, so its archive must not be searched yet. Once the
+        // log lists this node, it has every erasure that was completed before.
         let has_joined = self.log.read(|log| log.nodes().members().contains_key(&self.me.id))?;
 
         let changed = self.log.read(|log| {
@@ -164,7 +165,8 @@ impl PrivacyService {
         progress.filtered
     }
 
-    /// Returns whether retention applies. Until the log shows this start, it may lack a hold.
+    /// Returns whether retention applies, which any legal hold prevents. Until the log records this
+    /// start of the node (its incarnation), it may lack a hold that was placed during the downtime.
     fn may_expire(&self, log: &ControlLog) -> bool {
         let me = log.nodes().members().get(&self.me.id);
         log.privacy().holds().len() == 0
@@ -207,6 +209,7 @@ impl PrivacyService {
     fn list(&self, after: Option<SubjectId>) -> ErasureList {
         let read = |log: &ControlLog| {
             let rest = log.privacy().erasures().filter(|erasure| Some(erasure.subject.id) > after);
+            // The holds are sent with the first page only.
             let holds = log.privacy().holds().filter(|_| after.is_none()).cloned().collect();
             ErasureList { erasures: rest.take(PAGE_ERASURES).cloned().collect(), holds }
         };
@@ -272,6 +275,7 @@ impl PrivacyActor {
         }
 
         let is_due = now >= self.sweep_at;
+        // After a failure, the retry waits for `sweep_at` instead of running on every tick.
         let is_behind = |progress: &Progress| progress.swept != version && progress.error.is_none();
         if is_due {
             self.sweep_at = now + SWEEP_INTERVAL;
@@ -310,7 +314,8 @@ impl Behavior for PrivacyActor {
     fn start(&mut self, cx: &mut Context<Message>) {
         cx.schedule(Duration::ZERO, Message::Tick);
 
-        // A new node can catch up with the log and take over a site between two ticks.
+        // Also update the filters on every change of the log, because a new node can catch up and
+        // take over a site between two ticks.
         let Some(mut changes) = self.service.log.changes() else { return };
         let service = Arc::clone(&self.service);
         cx.spawn(async move {

@@ -131,6 +131,7 @@ impl RuleCatalog {
 
     /// Drops the added rules that do not compile, because nodes skip them.
     fn retain_loadable(&mut self, store: &RuleStore) {
+        // The built-in rules are loaded too. An edited rule stays listed even if it does not load.
         let (set, _) = RuleSet::load_eager(true, &store.files().collect::<Vec<_>>());
         let loaded: BTreeSet<&str> = set.rules().map(|rule| rule.id).collect();
         self.rules.retain(|rule| rule.edited || loaded.contains(rule.id.as_str()));
@@ -188,6 +189,7 @@ impl RuleCatalog {
             let edited = parse_edit(rule, yaml)?;
             self.check_references(rule, &edited)?;
             self.compile(&edited, true)?;
+            // An edit that restores the original text is stored as no edit.
             if edited.edited {
                 store.edits.insert(edited.id, edited.yaml);
             } else {
@@ -245,7 +247,9 @@ impl RuleCatalog {
         Ok(BacktestSubject::Rules { files: self.files(rule), ids: vec![rule.id.clone()] })
     }
 
-    /// Returns the texts of a rule, of the rules that it counts, and of their filters.
+    /// Returns the texts of a rule, of the rules that it counts, and of their filters, each after a
+    /// file name. That is a rule's ID, by which `compile` finds its problems, and empty for a
+    /// filter.
     fn files(&self, rule: &Rule) -> Vec<(String, String)> {
         let mut needed = vec![rule];
         let mut next = 0;
@@ -267,7 +271,8 @@ impl RuleCatalog {
         rules.chain(filters).collect()
     }
 
-    /// If `is_strict`, a part of the rule that would be ignored is an error too.
+    /// Compiles a rule with only the rules and filters that it needs. If `is_strict`, a part of the
+    /// rule that would be ignored is an error too.
     fn compile(&self, rule: &Rule, is_strict: bool) -> Result<RuleSet, RuleError> {
         let (set, mut problems) = RuleSet::load(false, &self.files(rule));
         problems.retain(|problem| problem.file == rule.id && (is_strict || !problem.loaded));

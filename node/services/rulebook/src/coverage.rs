@@ -75,6 +75,7 @@ impl RuleCatalog {
             return vec![rule.log_source_name()];
         }
 
+        // A rule without a log source is a correlation, which needs one or all of its rules.
         let counted =
             self.counted_by(rule).map(|rule| self.missing_sources(rule, arriving, depth - 1));
         let missing: Vec<_> = counted.collect();
@@ -112,6 +113,7 @@ fn group_by_tactic(techniques: BTreeMap<String, TechniqueCoverage>) -> Vec<Tacti
 
 /// Returns the kinds of events that a rule needs and that the `logs` of its source lack.
 fn missing_events(rule: &Rule, logs: &[&LogType]) -> Vec<String> {
+    // The Microsoft 365 audit log has records of mail threats only with Defender for Office 365.
     let reads_mail_threats =
         LogType::MAIL_THREAT_OPERATIONS.iter().any(|name| rule.yaml.contains(name));
     let mut categories = logs.iter().flat_map(|log| &log.categories);
@@ -120,6 +122,7 @@ fn missing_events(rule: &Rule, logs: &[&LogType]) -> Vec<String> {
     }
 
     let Some(ids) = &rule.event_ids else { return Vec::new() };
+    // A log without an event ID does not rule out any.
     if logs.iter().any(|log| log.event_id.is_none_or(|id| ids.contains(&id))) {
         return Vec::new();
     }
@@ -131,7 +134,8 @@ fn routed_to<'a>(
     [product, service, category]: &[Option<String>; 3],
     seen: &'a [LogType],
 ) -> Vec<&'a LogType> {
-    // The rule router decides on product and service, because it knows their aliases.
+    // The rule router decides on product and service, because it knows their aliases. It is asked
+    // through a dummy rule with this log source, whose detection is never evaluated.
     let probe = json!({
         "title": "probe",
         "logsource": { "product": product, "service": service },
@@ -146,6 +150,7 @@ fn routed_to<'a>(
     let is_routed = |log: &&LogType| {
         let has_category = match &category {
             None => true,
+            // Rules for Watchfire's own product name an event class as their category.
             Some(category) if is_own => category == "any" || category == log.class.name(),
             Some(category) => log.categories.contains(category),
         };

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 const REVISION_DIGITS: usize = 16;
 
-/// Splits a file as the rule loader does: not at all if its documents depend on each other.
+/// Splits a file at its `---` lines, as the rule loader does. A file with Sigma's `action` key
+/// stays whole, because its documents inherit from each other.
 pub fn split(yaml: &str) -> Vec<&str> {
     let mut documents = Vec::new();
     let mut start = 0;

@@ -10,10 +10,12 @@ pub(super) fn required_by(rule: &Detections) -> EventIds {
     union(rule.conditions.iter().map(|condition| of_condition(condition, rule)))
 }
 
+/// Combines alternatives. If one of them matches any ID, so does the result.
 fn union(sets: impl Iterator<Item = EventIds>) -> EventIds {
     Some(sets.collect::<Option<Vec<_>>>()?.into_iter().flatten().collect())
 }
 
+/// Combines parts that must all match. Those that match any ID add no restriction.
 fn intersection(sets: impl Iterator<Item = EventIds>) -> EventIds {
     sets.flatten().reduce(|one, other| &one & &other)
 }

@@ -117,6 +117,8 @@ impl Rule {
 
     fn with_metadata(self, metadata: Metadata<'_>) -> Self {
         let Metadata { id, name, description, title, level, tags } = metadata;
+        // Tactics are words, as in `attack.execution`. The numbered tags include techniques
+        // (`t1059`), but also the IDs of tactics (`ta0002`), groups and software.
         let attack = tags.iter().filter_map(|tag| tag.strip_prefix("attack."));
         let (numbered, tactics): (Vec<_>, Vec<_>) =
             attack.partition(|tag| tag.contains(|c: char| c.is_ascii_digit()));
@@ -142,7 +144,8 @@ impl Rule {
         }
     }
 
-    /// Returns whether a correlation or filter that refers to `name` means this rule.
+    /// Returns whether a correlation or filter that refers to `name` means this rule. An earlier
+    /// title counts only if a release renamed the rule, and not if an edit did.
     pub(super) fn is_named(&self, name: &str) -> bool {
         self.id == name
             || self.name.as_deref() == Some(name)

@@ -58,7 +58,8 @@ fn with_license(text: &str, license: &str) -> String {
         return text.to_owned();
     }
 
-    // Each rule has one `title:` at the start of a line, and the license goes before that.
+    // Each rule has one `title:` at the start of a line, and the license goes before that. It is
+    // quoted as a JSON string, which is valid YAML.
     let license = format!("license: {}\ntitle:", serde_json::Value::from(license));
     match text.strip_prefix("title:") {
         Some(rest) => license.clone() + &rest.replace("\ntitle:", &format!("\n{license}")),

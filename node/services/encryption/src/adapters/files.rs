@@ -67,7 +67,8 @@ pub(crate) fn list(data: &Path, archive: &Path, listing: &mut Listing) -> Result
     Ok(())
 }
 
-/// Returns whether a file is named after a segment, whose ID begins with 16 digits and a dash.
+/// Returns whether a file is the archive's list of gaps or is named after a segment, whose ID
+/// begins with 16 digits and a dash.
 fn is_archive_file(path: &Path) -> bool {
     let name = path.file_name().and_then(OsStr::to_str).unwrap_or_default();
     let time = name.split_once('-').map(|(time, _)| time);

@@ -42,6 +42,7 @@ pub fn create_key_file(path: &Path) -> Result<(), host::files::Error> {
         linked => linked,
     };
 
+    // The parent of a bare file name is empty, which the join turns into the current directory.
     let dir = Path::new(".").join(path.parent().unwrap_or(path));
     let synced =
         fs::remove_file(&draft).and_then(|()| platform::disk::sync_all(&fs::File::open(dir)?));
@@ -58,7 +59,8 @@ impl KeySource {
             (Some(path), ..) => Self::File(path.clone()),
             (_, Some(name), _) => Self::Credential(name.clone()),
             (.., Some((program, arguments))) => Self::Command(program.clone(), arguments.to_vec()),
-            // A service often cannot write to its configuration directory.
+            // A service often cannot write to its configuration directory, where the TLS key is, so
+            // the fallback is beside the data directory.
             _ => {
                 let beside_data =
                     data.with_file_name(beside_tls_key.file_name().unwrap_or_default());
