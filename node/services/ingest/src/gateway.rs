@@ -88,6 +88,8 @@ pub struct PushOutcome {
     pub examples: Vec<(u64, String, String)>,
 }
 
+/// The record of a request with an idempotency key. It is kept in a register, a small value that is
+/// replicated to a majority of the nodes.
 #[derive(Serialize, Deserialize)]
 struct Receipt {
     position: IngestPosition,
@@ -173,7 +175,8 @@ impl Gateway {
     }
 
     /// Analyzes and counts a request once, however often and wherever it is retried with the same
-    /// `key` and `content`. The content is its records, or stands for records of the same layout.
+    /// `key` and `content`. The content is either the records, or a stand-in for them that is equal
+    /// only if they have the same layout.
     ///
     /// The request's position is stored on a majority of the nodes before any event is analyzed.
     /// A retry sends the events at the same position, where the data path skips those it has seen.
@@ -209,9 +212,10 @@ impl Gateway {
             return Ok(outcome);
         }
 
-        // Also on a retry: the first write may have reached only a minority.
+        // Write the receipt on a retry too: the first write may have reached only a minority.
         registers.write(&name, &receipt, PENDING_LIFETIME, WaitFor::Majority).await?;
         let outcome = self.append(request, &receipt.position, on_rejection).await?;
+        // Only the first attempt has taken the stream from this node's pool.
         if is_first {
             self.streams.release(pool, outcome.end.clone());
         }
@@ -240,6 +244,8 @@ impl Gateway {
     }
 
     /// Decodes a request piece by piece, so that the events of a large one are never all in memory.
+    ///
+    /// Without `must_analyze`, it only decodes, to rebuild the outcome of an acknowledged request.
     async fn process(
         &self,
         request: PushRequest<'_>,
@@ -316,7 +322,8 @@ impl Gateway {
     }
 }
 
-/// The name covers the content, so a key that is reused for other records cannot suppress them.
+/// Returns the register name of a request's receipt. It covers the content, so a key that is reused
+/// for other records cannot suppress them.
 fn receipt_name(source: &str, key: &[u8], content: &[u8]) -> String {
     let mut hasher = blake3::Hasher::new();
     for part in [source.as_bytes(), key, content] {

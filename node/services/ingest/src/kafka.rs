@@ -1,7 +1,8 @@
 //! Ingests records from Kafka topics.
 //!
-//! Each partition is a stream of the ledger. Its offsets are stored in the cluster instead of a
-//! consumer group, because only there can they be committed together with the findings.
+//! Each partition is a stream in the ledger, which records the byte ranges that have been analyzed.
+//! Its offsets are stored in the cluster instead of a consumer group, because only there can they
+//! be committed together with the findings.
 
 mod batches;
 
@@ -81,14 +82,16 @@ impl PolledSource for Reader {
         // are read from the next round on.
         let (known, new): (Vec<i32>, Vec<i32>) =
             session.topic.partitions().partition(|id| cursors.contains_key(id));
-        // A partition that appears later may hold messages from after the first start.
+        // The configured start applies only to the first round. A partition that appears later is
+        // read from its beginning, because its messages may have arrived since then.
         let start = if cursors.is_empty() { self.config.start } else { StartOffset::Earliest };
 
         let mut failures = session.add_cursors(&new, start, cursors).await;
         failures.extend(session.read(known, cursors, sink).await?);
         session.report(&failures, sink)?;
 
-        // A broker does not hold a request that fails for one of its partitions.
+        // A broker normally holds an idle fetch, but answers at once if one of its partitions
+        // fails. The pause prevents a busy loop in that case.
         let pause = if session.is_idle { IDLE_PAUSE } else { Duration::ZERO };
         self.session = Some(session);
         Ok(pause)
@@ -98,7 +101,8 @@ impl PolledSource for Reader {
 struct Session {
     topic: Topic,
     reopen_at: Instant,
-    /// Whether the last round found nothing. Otherwise an idle broker must not delay the others.
+    /// Whether the last round found nothing. Only then may brokers hold a fetch, because an idle
+    /// broker would otherwise delay the busy ones.
     is_idle: bool,
     /// The time at which each partition last advanced.
     advanced_at: BTreeMap<i32, Instant>,
@@ -140,7 +144,8 @@ impl Session {
         cursors: &mut Cursors,
         sink: Sink<'_>,
     ) -> Result<Failures, String> {
-        // Otherwise a busy partition would starve those behind it whose batches are large.
+        // A broker returns an oversized batch only for the first partition that has data. Put those
+        // that advanced least recently first, so that a busy one cannot starve them.
         partitions.sort_by_key(|id| self.advanced_at.get(id).copied());
         let wait = if self.is_idle { IDLE_WAIT } else { Duration::ZERO };
         let responses = self.topic.fetch(&partitions, |id| cursors[&id].next, wait).await;

@@ -27,7 +27,7 @@ use tokio::time::sleep;
 
 const MAX_DATAGRAM_BYTES: usize = 64 << 10;
 
-/// The time for which flows are collected, and wait for their opposite direction.
+/// The time for which flows are collected, so that both directions of a connection can be joined.
 const BATCH_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The flows at which a batch ends early: about 1 MiB of text.
@@ -95,7 +95,8 @@ struct Backlog {
     position: IngestPosition,
 }
 
-/// The state of a listener. Exporters cannot repeat it, so it survives a restart of the service.
+/// The state of a listener. It survives a restart of the service, because exporters cannot be asked
+/// to resend their templates and flows.
 struct Listener {
     /// The source name in metrics and warnings.
     source: String,

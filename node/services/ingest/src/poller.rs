@@ -4,6 +4,9 @@
 //! which is committed together with the findings. Records that are read again are skipped there.
 //! The checkpoint therefore only says where to resume, and may lag behind without causing repeats.
 //! For the same reason, two nodes may briefly read at once after the first checkpoint.
+//!
+//! One node, the *reader*, polls at a time. Its claim and the checkpoint are *registers*: small
+//! values that are replicated to a majority of the nodes.
 
 use crate::gateway::{self, Gateway, IngestPosition, PushRequest};
 use actors::behavior::{Behavior, Context, Handled};
@@ -152,7 +155,8 @@ impl<S: PolledSource> Poller<S> {
             return Ok(());
         }
 
-        // Two first readers could choose different sites or start offsets.
+        // Simultaneous claims all succeed, and two first readers could choose different sites or
+        // start offsets. So wait, and check without renewing that this claim has prevailed.
         sleep(ELECTION_DELAY).await;
         if !registers.claim(&self.register("reader"), CLAIM_LIFETIME, false).await? {
             return Ok(());
@@ -207,7 +211,8 @@ impl<S: PolledSource> Behavior for Poller<S> {
         let stats = self.deps.gateway.stats();
         let source = &self.deps.source;
         match &result {
-            // Connecting ends all warnings, including those about skipped records.
+            // Record a connection only once, because that clears the source's warnings, including
+            // those about skipped records.
             Ok(_) if self.is_connected == Some(true) => {}
             Ok(_) => stats.record_connected(source),
             Err(error) => stats.record_disconnected(source, &format!("cannot read: {error}")),

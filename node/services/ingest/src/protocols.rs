@@ -25,6 +25,7 @@ const MAX_JSON_PARTS: usize = 4_000_000;
 
 /// Refuses a JSON document with so many values that its tree would take many times its size.
 pub(crate) fn check_json(document: &[u8]) -> Result<(), TooManyRecords> {
+    // Each part takes at least one byte.
     if document.len() <= MAX_JSON_PARTS {
         return Ok(());
     }

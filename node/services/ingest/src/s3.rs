@@ -19,7 +19,8 @@ use std::time::Duration;
 use tokio::time::Instant;
 use unpacking::{Source, Unpacked};
 
-/// An object is dated at the start of its upload, so it may appear after newer ones.
+/// How far before the newest read object a listing still looks. An object is dated at the start of
+/// its upload, so it may appear after newer ones.
 const OVERLAP_SECS: i64 = 3_600;
 
 /// The objects that one listing queues. The remaining ones wait for the next.
@@ -223,6 +224,7 @@ async fn read_object(
 
     let content = match bucket.get(object).await.map_err(|error| format!("{key}: {error}"))? {
         Download::Content(content) => content,
+        // The new version has another ID, so the next listing queues it.
         Download::Replaced => return Ok(true),
         Download::Deleted => {
             sink.report(&format!("{key} was deleted before it was read"));
@@ -238,7 +240,8 @@ async fn read_object(
 
     let unpacked = platform::task::spawn_blocking(|| unpack(content)).await;
     let (records, problems) = unpacked.map_err(|error| error.to_string())?;
-    // A key can be as long as the limit for a stream's name.
+    // A key alone can reach the length limit of a stream's name, so it is cut. The ID keeps the
+    // name unique.
     let stream = format!("{}/{key:.128}#{:016x}", sink.deps.source, object_id(object));
     sink.analyze(&records, &IngestPosition { stream, offset: 0 }).await?;
     for problem in &problems {

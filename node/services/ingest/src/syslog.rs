@@ -200,7 +200,7 @@ impl Behavior for SyslogSource {
             },
             SyslogMessage::Received => {
                 if listener.analyze_batch().await {
-                    // A full mailbox already holds the next message.
+                    // Records remain, so ask for another turn. A full mailbox already holds one.
                     let _full = listener.mailbox.try_send(SyslogMessage::Received);
                 }
             }
@@ -318,6 +318,7 @@ impl Listener {
         let permits = &self.permits;
         let mut open = open.lock().await;
         loop {
+            // Discard the results of the connections that have ended.
             while open.try_join_next().is_some() {}
             if permits.available_permits() == 0 {
                 self.report(&format!("connection limit of {MAX_CONNECTIONS} reached"));

@@ -20,7 +20,7 @@ const MAX_BATCH_MESSAGES: usize = 1_000;
 /// The total size of those messages.
 const MAX_BATCH_BYTES: usize = 8 << 20;
 
-/// The time a pull request stays open at the server. It bounds the delay of a suspension.
+/// The time a pull request stays open at the server. Suspending the reader's actor waits for it.
 const PULL_EXPIRY: Duration = Duration::from_secs(2);
 
 /// The silence after which a pull request is considered lost with its server.
@@ -111,6 +111,7 @@ impl NatsConfig {
             options = options.nkey(seed);
         }
         if let Some(text) = read_secret(&self.credentials)? {
+            // The parser needs the final line break, which `read_secret` has trimmed.
             let parsed = options.credentials(&(text + "\n"));
             options = parsed.map_err(|error| format!("invalid `credentials`: {error}"))?;
         }
@@ -190,7 +191,8 @@ impl Consumer {
     pub async fn next(&mut self) -> Result<Vec<NatsMessage>, String> {
         let available =
             json!({ "batch": MAX_BATCH_MESSAGES, "max_bytes": MAX_BATCH_BYTES, "no_wait": true });
-        // Without `max_bytes`, so that a larger message cannot block the stream.
+        // If nothing is available, wait for one message. This request has no `max_bytes`, so that a
+        // larger message cannot block the stream.
         let first = json!({ "batch": 1, "expires": PULL_EXPIRY.as_nanos() as u64 });
 
         for (request, count) in [(&available, MAX_BATCH_MESSAGES), (&first, 1)] {
@@ -223,9 +225,11 @@ impl Consumer {
             let description = message.description.as_deref().unwrap_or_default();
             match message.status {
                 None | Some(StatusCode::OK) => messages.push(NatsMessage(message)),
+                // A late status of an earlier pull request.
                 Some(_) if message.subject.as_str() != reply => {}
                 Some(StatusCode::NOT_FOUND | StatusCode::TIMEOUT) => break,
-                // Status 409 also marks the regular end of a batch.
+                // Reaching `max_bytes` ends a batch normally. Its status, 409, is shared with real
+                // errors, so only the description identifies it.
                 Some(_) if description.contains("MaxBytes") => break,
                 Some(status) => return Err(format!("status {status} {description}")),
             }
@@ -245,7 +249,7 @@ impl Consumer {
         STANDARD.decode(data).map(Some).map_err(|error| error.to_string())
     }
 
-    /// Asks the server not to redeliver messages yet.
+    /// Asks the server not to redeliver messages yet. `+WPI` is JetStream's "work in progress".
     pub async fn extend(&self, messages: &[NatsMessage]) {
         self.reply(messages, "+WPI").await;
     }

@@ -17,6 +17,7 @@ const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
 pub(super) struct HeaderStore {
     /// The time each source's headers were last compared with those of other nodes.
     refreshed: Mutex<BTreeMap<String, Duration>>,
+    /// One lock per source, held while its headers are read, merged and written.
     updates: Semaphores,
 }
 

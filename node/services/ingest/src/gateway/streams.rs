@@ -35,11 +35,12 @@ impl IngestPosition {
 #[derive(Default)]
 struct SourceStreams {
     idle: Vec<IngestPosition>,
+    /// The body hash and start position of each unacknowledged request, oldest first.
     interrupted: VecDeque<(blake3::Hash, IngestPosition)>,
 }
 
-/// The requests that can share streams. A stream serves one site, because its counts have one
-/// writer.
+/// The requests that can share streams. A stream serves one site, because only one node, the site's
+/// owner, may count its events.
 #[derive(Clone, Copy)]
 pub(super) struct Pool<'a> {
     pub source: &'a str,
@@ -69,6 +70,7 @@ impl Streams {
         let idle = lock(&self.0).get_mut(&key(pool)).and_then(|streams| streams.idle.pop());
         idle.unwrap_or_else(|| {
             let mut position = IngestPosition::new(pool.source);
+            // The analyzing node retains the scores of the streams with this suffix.
             if pool.wants_scores {
                 position.stream.push_str(SCORED_SUFFIX);
             }

@@ -11,6 +11,7 @@ use std::ops::Range;
 
 /// The offset and the length, with which a batch starts in every version of the format.
 const PREFIX_BYTES: usize = 12;
+// Byte offsets of fields in a batch's header, and the header's size.
 const VERSION_AT: usize = 16;
 const LAST_OFFSET_DELTA_AT: usize = 23;
 const HEADER_BYTES: usize = 61;
@@ -93,6 +94,7 @@ fn read_batch(batch: &Bytes, from: i64) -> Result<Vec<u8>, Error> {
     let header = headers.pop().ok_or(Error::OldFormat)?;
 
     let mut lines = Vec::new();
+    // A control batch holds transaction markers instead of messages.
     if header.control || header.record_count == 0 {
         return Ok(lines);
     }

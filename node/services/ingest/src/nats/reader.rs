@@ -1,5 +1,8 @@
 //! Reads one stream, and analyzes each message once although NATS delivers at least once.
 //!
+//! A *position* is a byte offset in one of the data path's streams, which are distinct from the
+//! NATS stream. A *register* is a small value that is replicated to a majority of the nodes.
+//!
 //! Before a batch is analyzed, its position and its messages are stored in a register. A node that
 //! receives a redelivery finds the batch there, and sends all of it again at the same position,
 //! where the data path skips the events that it has seen. A part of the batch would not do: the
@@ -76,6 +79,7 @@ impl Reader {
 
         let keep_alive = async {
             let mut ticks = interval(PROGRESS_INTERVAL);
+            // The first tick is immediate.
             ticks.tick().await;
             loop {
                 ticks.tick().await;
@@ -87,7 +91,8 @@ impl Reader {
             () = keep_alive => {}
         }
 
-        // The register of a stream holds its last batch, which must stay if it may come again.
+        // An unconfirmed batch may be redelivered, so its register must stay. The next batch of the
+        // same data path stream would overwrite it, so start a new one.
         if !consumer.acknowledge(&messages).await {
             self.position = IngestPosition::new(&self.source);
         }

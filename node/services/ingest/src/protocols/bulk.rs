@@ -101,6 +101,7 @@ fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<BulkActions, String
             ids = None;
         }
 
+        // Each action's line is followed by a document's line, except for `delete`.
         let document = if action == Action::Delete { "" } else { lines.next().unwrap_or_default() };
         let error = check_document(action, document).err();
         if error.is_none() {

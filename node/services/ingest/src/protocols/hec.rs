@@ -1,4 +1,7 @@
 //! The bodies and acknowledgement IDs of Splunk's HTTP Event Collector.
+//!
+//! A body is a series of *envelopes* such as `{"host": "web1", "event": "a log line"}`, with or
+//! without white space between them.
 
 use super::{TooManyRecords, join_lines};
 use datapath::accounting::RejectReason;
@@ -91,7 +94,8 @@ fn parse_envelope(text: &str, syntax: serde_json::Result<IgnoredAny>) -> Result<
 /// Wraps each line of a raw body in an envelope that names its host.
 pub fn with_host(body: &[u8], host: &str) -> Result<Vec<u8>, TooManyRecords> {
     let body = String::from_utf8_lossy(body);
-    // JSON may span lines, and comments are the headers of tables.
+    // Leave a body as it is if its lines depend on each other: JSON and XML may span lines, and `#`
+    // starts the header of a table.
     if body.trim_start().starts_with(['{', '[', '<', '#']) && !is_syslog(&body) {
         return Ok(body.into_owned().into());
     }
@@ -99,6 +103,7 @@ pub fn with_host(body: &[u8], host: &str) -> Result<Vec<u8>, TooManyRecords> {
     join_lines(lines.map(|line| json!({ "host": host, "_raw": line }).to_string()))
 }
 
+/// Returns whether `text` starts with a syslog priority such as `<34>`, as opposed to an XML tag.
 fn is_syslog(text: &str) -> bool {
     text.strip_prefix('<').is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()))
 }

@@ -112,6 +112,9 @@ pub fn to_lines(body: &[u8], encoding: Encoding) -> Result<Vec<u8>, Error> {
     Ok(join_lines(lines)?)
 }
 
+/// Wraps a record in a form that the decoder unwraps: text goes under `message`, and fields under
+/// `event` with a `sourcetype`, as in Splunk's format. Without either, the attributes are the
+/// event.
 fn envelope(record: LogRecord, resource: &Map<String, Value>) -> Value {
     let attributes = to_object(record.attributes);
     let find = |names: &[&str]| {
@@ -122,6 +125,7 @@ fn envelope(record: LogRecord, resource: &Map<String, Value>) -> Value {
     let host = find(&HOST_ATTRIBUTES);
     let program = find(&PROGRAM_ATTRIBUTES);
 
+    // Zero stands for an unknown time.
     let nanos = [record.time_unix_nano, record.observed_time_unix_nano];
     let time = nanos.into_iter().find(|nanos| *nanos > 0).map(|nanos| nanos as f64 / 1e9);
 
@@ -169,6 +173,7 @@ pub fn response(rejected: Option<(u64, String)>, encoding: Encoding) -> Vec<u8> 
     match (encoding, rejected) {
         (Encoding::Json, None) => b"{}".into(),
         (Encoding::Json, Some((count, reason))) => {
+            // Protobuf's JSON mapping writes 64-bit integers as strings.
             let partial =
                 json!({ "rejectedLogRecords": count.to_string(), "errorMessage": reason });
             json!({ "partialSuccess": partial }).to_string().into()

@@ -1,5 +1,7 @@
 //! Splits a syslog stream into messages, which are either length-prefixed or newline-terminated
 //! (RFC 6587, 3.4). Senders do not announce their choice.
+//!
+//! A length-prefixed (*counted*) message looks like `9 <34>hello`, where `<34>` is its priority.
 
 /// Longer messages are dropped and counted.
 const MAX_MESSAGE_BYTES: usize = 64 << 10;
@@ -15,6 +17,7 @@ pub struct SyslogFramer {
     too_long: u64,
 }
 
+/// What remains to be skipped of an oversized message.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Discard {
     #[default]
@@ -135,6 +138,7 @@ fn frame(rest: &[u8]) -> Frame {
 /// Appends a message as one line, replacing newlines with spaces.
 pub(super) fn push_line(message: &[u8], lines: &mut Vec<u8>) {
     let message = message.trim_ascii_end();
+    // Drop a terminating NUL, which is not part of the text.
     let message = message.strip_suffix(b"\0").unwrap_or(message);
     if !message.is_empty() {
         lines.extend(message.iter().map(|byte| if *byte == b'\n' { b' ' } else { *byte }));

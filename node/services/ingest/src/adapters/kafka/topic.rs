@@ -17,7 +17,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The positions of all partitions must fit into one register.
+/// The positions of all partitions are stored in the cluster as one value of limited size.
 const MAX_PARTITIONS: usize = 512;
 
 /// The bytes fetched from all partitions together. A broker exceeds a partition's share only to
@@ -199,7 +199,7 @@ impl Topic {
                 Broker::Disconnected.call(connector, seed, request).await
             }));
         }
-        // The settings are valid, so there is at least one attempt.
+        // `select_ok` panics without any attempt, but validated settings name at least one broker.
         select_ok(attempts).await.map(|(response, _)| response)
     }
 

@@ -25,6 +25,7 @@ enum Message {
     AnyValue,
     Array,
     KeyValueList,
+    /// A repeated string, which counts as a value but has no fields.
     Text,
 }
 
@@ -50,8 +51,8 @@ impl Message {
     }
 }
 
-/// Refuses a request that has too many values, or is malformed: the decoder notices that a message
-/// overruns its parent only after it has decoded that message.
+/// Refuses a request that has too many values, or is malformed. The latter cannot be left to the
+/// decoder, which notices that a message overruns its parent only after it has allocated it.
 pub(super) fn check(body: &[u8]) -> Result<(), Error> {
     let mut values = 0;
     match count(Message::Request, body, 0, &mut values) {
@@ -61,7 +62,7 @@ pub(super) fn check(body: &[u8]) -> Result<(), Error> {
     }
 }
 
-/// Returns `None` where counting ends early.
+/// Adds the values in `bytes` to `values`. Returns `None` at a limit or at malformed data.
 fn count(message: Message, mut bytes: &[u8], depth: usize, values: &mut usize) -> Option<()> {
     while !bytes.is_empty() && message != Message::Text {
         let (tag, wire_type) = decode_key(&mut bytes).ok()?;
@@ -71,7 +72,7 @@ fn count(message: Message, mut bytes: &[u8], depth: usize, values: &mut usize) -
             continue;
         };
 
-        // A pair's value is stored within the pair.
+        // A pair's value takes no allocation of its own, and the pair is already counted.
         *values += usize::from(message != Message::KeyValue);
         if *values > MAX_VALUES || depth > MAX_DEPTH {
             return None;
