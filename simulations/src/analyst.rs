@@ -62,6 +62,7 @@ impl Analyst {
                 }
             }
 
+            // Rehashing `drawn` and its complement gives each step a random number of its own.
             result = comment(client, node, &list, op, mix64(drawn)).await;
             if number.is_multiple_of(REVIEW_INTERVAL)
                 && let Some(shown) = review(client, &list, mix64(!drawn)).await
@@ -83,6 +84,7 @@ async fn comment(
     op: u64,
     drawn: u64,
 ) -> OperationResult {
+    // Different bits of the random number pick the incident and its partner for a merge.
     let pick = |shift: u32| {
         let index = (drawn >> shift) as usize % list.incidents.len().max(1);
         list.incidents.get(index).map(|incident| incident.id)
@@ -92,6 +94,7 @@ async fn comment(
     };
 
     let act = |action| timeout(REQUEST_TIMEOUT, client.act(incident, action, None));
+    // The three results are those of the timeout, the transport and the node.
     let result = match act(Action::Comment(op.to_string())).await {
         Ok(Ok(Ok(_))) => OperationResult::Commented { incident, node },
         Ok(Ok(Err(_))) => OperationResult::Refused,

@@ -88,6 +88,7 @@ impl CommittedState {
         {
             events.push(write);
         }
+        // Only the commands that wake the log's watchers can change epochs, bundles or owners.
         if !request.command.is_watched() {
             return events;
         }

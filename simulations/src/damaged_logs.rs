@@ -17,6 +17,7 @@ pub const SEND_INTERVAL: Micros = SECOND;
 const RECORDS: u64 = 200;
 const DAMAGED_FRACTION: f64 = 0.025;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const DAMAGE_STREAM: u64 = 121;
 
 const SEND_TIMEOUT: Duration = Duration::from_secs(15);
@@ -45,6 +46,7 @@ pub async fn send(
 
     let mut sent = SendProgress::default();
     let mut rest = Some(&log.bytes);
+    // The first read yields the whole log, and the second one nothing, which ends the input.
     let read = |buf: &mut Vec<u8>| {
         let all = rest.take().map_or(&[][..], Vec::as_slice);
         buf.extend(all);
@@ -59,6 +61,7 @@ pub async fn send(
             quarantined: sent.counts.quarantined,
         }),
         Ok(Err(Error::Refused(reason))) => {
+            // M3 is the invariant that a corrupted log's intact records are scored.
             let message = format!("a corrupted log was rejected: {reason}");
             Some(JournalEvent::Broken { invariant: "M3", message })
         }

@@ -34,6 +34,7 @@ pub async fn serve(ip: &str, handler: Arc<Handler>) -> io::Result<String> {
     let url = format!("http://{}", listener.address()?);
     tokio::spawn(async move {
         while let Ok((stream, peer)) = listener.accept().await {
+            // The simulated network reports the caller's host number as its port.
             tokio::spawn(respond(stream, peer.port().into(), Arc::clone(&handler)));
         }
     });
@@ -88,6 +89,7 @@ pub async fn call(
 /// Makes a cluster send its findings to a service.
 pub async fn add_webhook(cluster: &ClusterClient, url: &str) -> io::Result<()> {
     let target = json!({ "kind": "webhook", "url": url, "secret": SECRET });
+    // The flags permit a private address and HTTP without TLS.
     let channel = json!({ "target": target, "internal": true, "plain": true });
     let added = cluster.put_channel("pager", serde_json::from_value(channel)?, "clients").await;
     added.and(cluster.wait_for_documents().await).map(drop).map_err(io::Error::other)

@@ -185,6 +185,7 @@ impl InProcessWorld {
         }
     }
 
+    /// Schedules an event, at the earliest for the next tick.
     fn push(&mut self, at: Micros, due: ScheduledEvent) {
         self.order += 1;
         self.due.insert((at.max(self.now + 1), self.order), due);
@@ -308,7 +309,8 @@ impl InProcessWorld {
         self.record_ownership(node, &leases);
     }
 
-    /// Records one fenced effect for each new lease. `leases` maps workloads to their epochs.
+    /// Simulates an external action, such as a response, under each lease whose holder or epoch has
+    /// changed. Its receiver refuses an outdated epoch. `leases` maps workloads to epochs.
     fn record_ownership(&mut self, node: usize, leases: &BTreeMap<u32, u64>) {
         for (&workload, &epoch) in leases {
             let mut observer = lock(&self.env.observer);
@@ -324,6 +326,7 @@ impl InProcessWorld {
             }
         }
 
+        // Numbers below `WORKLOADS` are the shared workloads. Higher ones belong to sites.
         let acting = leases.range(..WORKLOADS).count() as u32;
         self.sites[node] = leases.len() as u32 - acting;
         if acting != self.acting[node] {
@@ -416,6 +419,7 @@ impl InProcessWorld {
     }
 
     fn start_clients(&mut self, findings: Vec<domain::FindingId>) {
+        // `burst` is a percentage, so the clients start at their configured rate.
         let context = Arc::new(ClientContext {
             plan: Arc::clone(&self.env.plan),
             observer: Arc::clone(&self.env.observer),

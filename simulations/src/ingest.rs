@@ -108,6 +108,7 @@ fn format_line(line: u64, host: u32, truth: GroundTruth) -> String {
     let port = 10_000 + line % 50_000;
     let octet = |divisor: u32| 100 + host / divisor % 100;
     let address = format!("10.{}.{}.{}", octet(10_000), octet(100), octet(1));
+    // The lengths match: `Accepted` with `jo` is as long as `Failed` with `root`.
     let (word, user) = match truth {
         GroundTruth::Benign => ("Accepted", "jo"),
         GroundTruth::KnownBad => ("Accepted", "ex"),
@@ -145,7 +146,7 @@ pub fn sender<'a>(
     nodes.rotate_left(home);
     nodes.sort_by_key(|(_, node)| node.region != region);
 
-    // The released programs have no sites.
+    // An upgrade starts from an older release, which does not know sites.
     let is_upgrade = plan.has_fault(|action| matches!(action, FaultAction::Upgrade(..)));
     SingleLogSender {
         transport,
@@ -166,6 +167,7 @@ pub fn client_of(source: &str) -> Option<u32> {
 pub fn stored_verdicts(store: &Store) -> store::Result<Vec<JournalEvent>> {
     let view = store.view()?;
     let mut all = Vec::new();
+    // A ledger lists the scored ranges of a source. Its name is like `12/chaos-3`.
     for name in view.ledger_sources()? {
         let Some((workload, source)) = name.split_once('/') else { continue };
         let Ok(workload) = workload.parse() else { continue };

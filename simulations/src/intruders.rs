@@ -71,7 +71,7 @@ impl Intruders {
         let issue = |authority: &authority::CertifiedKeyPem, name: &Identity, since: SystemTime| {
             let issued =
                 authority::issue(&authority.key, name, since, authority::CERTIFICATE_LIFETIME)?;
-            // The intruder's trust roots are irrelevant to the test, so it accepts any node.
+            // Trust the cluster's CA, so that it is the node that rejects the connection.
             Credentials::from_pem(trusted_roots, &issued.certificate, &issued.key)
         };
         let operator = Identity::operator(cluster, "stranger")?;

@@ -2,6 +2,9 @@
 //! reads the [`Journal`].
 //!
 //! To add one, create a file in `invariants/` and list it in [`CATALOGUE`].
+//!
+//! A run has a safety phase, in which faults occur, and then a liveness phase, which starts when
+//! they are healed. A bound is the time within which the cluster must recover.
 
 mod actions_at_most_once;
 mod actor_recovery;

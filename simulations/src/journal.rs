@@ -158,6 +158,7 @@ pub enum JournalEvent {
         /// Hash chain over this entry and all earlier ones.
         chain: u64,
     },
+    /// A node installed a snapshot that ends at this log entry.
     Installed {
         index: u64,
         chain: u64,
@@ -335,7 +336,7 @@ pub enum JournalEvent {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct JournalEntry {
     pub at: Micros,
-    /// The index of the node or client concerned, if any.
+    /// The index of the node or client concerned, if any. Clients are numbered after the nodes.
     #[serde(rename = "who")]
     pub subject: Option<u32>,
     #[serde(rename = "what")]

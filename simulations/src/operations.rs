@@ -25,6 +25,7 @@ pub const RETRY_DELAY: Duration = Duration::from_millis(200);
 /// No operation starts this close to the end of the run, so that those in flight can complete.
 pub const QUIET_PERIOD: Micros = 3 * SECOND;
 
+/// Arbitrary IDs that give each purpose its own random numbers from the run's seed.
 pub const START_STREAM: u64 = 50;
 pub const OPERATION_STREAM: u64 = 51;
 pub const EVENT_STREAM: u64 = 52;
@@ -69,6 +70,7 @@ pub fn operation_id(client: usize, number: u32) -> u64 {
 pub fn pick_node(plan: &Plan, client: usize, attempt: u64) -> usize {
     let nodes = plan.nodes.len() as u64;
     let home = plan.draw(NODE_STREAM, client as u64, 0);
+    // Clients step through the nodes by 1, 2 or 3, so they do not all fail over to the same one.
     let stride = 1 + home / nodes % 3;
     ((home + attempt * stride) % nodes) as usize
 }
@@ -109,6 +111,7 @@ pub fn prepare_bundles(nodes: &[u64]) -> Vec<Command> {
 
 /// Builds a client's `number`-th request. Its identity is stable, so retries are idempotent.
 pub fn request(client: usize, number: u32, command: Command) -> CommandRequest {
+    // The offset keeps the nonce apart from the small ones that the harness itself uses.
     let name = Client { opened: 0, nonce: 1_000 + client as u64 };
     CommandRequest { client: name, sequence: number.into(), command }
 }
@@ -151,6 +154,7 @@ pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command>
 pub fn zipf_key(unit: f64, planned: &PlannedWorkload) -> u32 {
     let keys = f64::from(planned.keys);
     let exponent = planned.zipf;
+    // The inverse CDF of a continuous power law, with the uniform case and the limit at 1 apart.
     let rank = if exponent <= 0.0 {
         unit * keys
     } else if (exponent - 1.0).abs() < 1e-9 {
@@ -161,6 +165,7 @@ pub fn zipf_key(unit: f64, planned: &PlannedWorkload) -> u32 {
     (rank.max(0.0) as u32).min(planned.keys - 1)
 }
 
+/// Derives a change of one field from a random number. `Some(None)` clears a field.
 pub fn triage_update(drawn: u64) -> TriageUpdate {
     let mut update = TriageUpdate::default();
     match drawn >> 4 & 7 {

@@ -49,6 +49,7 @@ pub struct PlannedWorkload {
     pub keys: u32,
     pub zipf: f64,
     pub mix: OperationMix,
+    /// The only operations to perform, as pairs of client and operation number. `None` is all.
     pub only: Option<Vec<(u32, u32)>>,
 }
 
@@ -249,7 +250,8 @@ impl Plan {
         Self { faults: Vec::new(), ..self.clone() }
     }
 
-    /// Returns a pseudo-random number derived from the seed, a stream ID and two coordinates.
+    /// Returns a pseudo-random number derived from the seed, a stream ID and two coordinates. Each
+    /// purpose has an arbitrary stream ID, so that equal coordinates yield unrelated numbers.
     pub fn draw(&self, stream: u64, a: u64, b: u64) -> u64 {
         mix64(mix64(mix64(self.seed ^ mix64(stream)) ^ a) ^ b)
     }
@@ -257,5 +259,6 @@ impl Plan {
 
 /// Maps a random number to `[0, 1)`.
 pub fn unit(number: u64) -> f64 {
+    // The top 53 bits are as many as an `f64` holds exactly.
     (number >> 11) as f64 * (1.0 / (1u64 << 53) as f64)
 }

@@ -131,6 +131,7 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
                 if leader.is_some() && leader != entry.subject {
                     goals.insert("leader-changed");
                 }
+                // A skipped term is an election that produced no leader.
                 if leader.is_some() && *term > last_term + 1 {
                     goals.insert("split-vote");
                 }
@@ -197,6 +198,7 @@ fn add_fault_reasons(
         }
     }
 
+    // The plan lists the file's faults first, and then the random ones.
     let named = experiment.faults.len().min(plan.faults.len());
     let seen = |predicate: fn(&JournalEvent) -> bool| {
         journal.entries.iter().any(|entry| predicate(&entry.event))
@@ -210,6 +212,7 @@ fn add_fault_reasons(
             _ => true,
         };
 
+        // Give at most one reason per fault.
         if reasons.iter().any(|reason| reason.contains(&fault.id)) {
             continue;
         }
@@ -231,6 +234,7 @@ fn failed_probes(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec
 
     let mut reasons = Vec::new();
     for probe in &experiment.steady_state.probes {
+        // An `Edge` probe covers only the time before the first fault.
         let until = if probe.mode == ProbeMode::Edge { first_fault } else { plan.end() };
         let found = measure(journal, &probe.check.measure, until);
         if found >= probe.check.below {

@@ -247,7 +247,8 @@ pub trait FaultInjector: TargetResolver {
         Ok(())
     }
 
-    /// Starts the faults that are triggered by `trigger` on `node`.
+    /// Starts the faults that are triggered by `trigger` on `node`. Triggers in the run's first
+    /// second and after healing are ignored.
     fn on_trigger(&mut self, trigger: Trigger, node: usize) {
         if self.now() >= SECOND && !self.schedule().healing {
             for (time, due) in self.schedule().on_trigger(trigger, node) {
@@ -281,7 +282,8 @@ pub trait FaultInjector: TargetResolver {
         })
     }
 
-    /// Applies a link fault until it ends.
+    /// Applies a link fault until it ends. Returns an empty list of nodes, or `None` if no link
+    /// matches.
     fn apply_link_fault(&mut self, fault: usize) -> Option<Vec<usize>> {
         let pairs = self.pairs(fault);
         if pairs.is_empty() {

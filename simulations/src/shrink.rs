@@ -69,6 +69,7 @@ impl Search<'_> {
             return;
         }
 
+        // Try to drop each of `parts` chunks. If none can go, split the items more finely.
         let mut parts = 2;
         while retained.len() >= 2 && self.runs < self.max_runs {
             let size = retained.len().div_ceil(parts);
@@ -131,6 +132,7 @@ fn start_time(plan: &Plan, fault: usize) -> Micros {
     match plan.faults[fault].when {
         FaultStart::At(at) => at,
         FaultStart::After(first, plus) if first < fault => start_time(plan, first) + plus,
+        // A triggered fault has no fixed time. A guess suffices, since every candidate is run.
         _ => 5 * SECOND,
     }
 }
@@ -139,6 +141,7 @@ fn shrink_faults(search: &mut Search<'_>) {
     search.ddmin(search.best.faults.len(), only_faults);
 }
 
+/// Tries the default parameters. Raft's timeouts stay, because they depend on the links.
 fn shrink_tuning(search: &mut Search<'_>) {
     let default = Tuning { consensus: search.best.tuning.consensus, ..Tuning::default() };
     if search.best.tuning != default {

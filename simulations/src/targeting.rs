@@ -4,6 +4,7 @@ use crate::experiment::{Direction, HealthyCore, PartitionShape, Role, Target};
 use crate::plan::{LinkScope, Plan};
 use std::collections::BTreeSet;
 
+/// Arbitrary IDs that give each purpose its own random numbers from the run's seed.
 const TARGET_STREAM: u64 = 60;
 const CORE_STREAM: u64 = 71;
 
@@ -100,6 +101,7 @@ pub trait TargetResolver {
                 pairs(&[half.to_vec(), rest], direction)
             }
             LinkScope::Shape(PartitionShape::Ring, _) => {
+                // Only neighbours stay connected, and the first and last node are neighbours too.
                 let is_far = |distance: usize| distance > 1 && distance + 1 < all.len();
                 mesh().into_iter().filter(|(from, to)| is_far(from.abs_diff(*to))).collect()
             }

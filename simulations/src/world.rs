@@ -83,6 +83,7 @@ pub struct VirtualWorld<'a> {
     collected: garbage_collection::CollectedFindings,
     /// A receiver of effects that enforces fencing tokens.
     fences: SharedFence,
+    /// The last ticket issued. A ticket is a unique number that pairs a response with its request.
     tickets: u64,
     initial_log: Rc<ControlLog>,
     /// Number of node IDs assigned.
@@ -189,6 +190,7 @@ impl<'a> VirtualWorld<'a> {
 
     /// Adds an event of a node, client or fault to the trace hash.
     fn trace(&mut self, kind: TraceKind, subject: usize, detail: u64) {
+        // The shifts only keep the parts from cancelling each other out.
         let event = (kind as u64) << 56 ^ (subject as u64) << 40 ^ detail;
         self.trace = mix64(self.trace ^ self.now.rotate_left(20) ^ event);
     }
@@ -262,7 +264,8 @@ impl<'a> VirtualWorld<'a> {
         }
     }
 
-    /// Calls `act` on a node if it is running.
+    /// Calls `act` on a node if it is running. Its state is taken out of the world meanwhile, so
+    /// that `act` can borrow both.
     fn with_node(&mut self, node: usize, act: impl FnOnce(&mut Self, &mut RunningNode)) {
         let Some(mut run) = self.nodes[node].run.take() else { return };
         let incarnation = self.nodes[node].incarnation;

@@ -136,6 +136,7 @@ impl FaultOptions {
         match self.kind {
             FaultKind::Partition => {
                 let has_sides = self.sides.len() > 1;
+                // Either `sides` or `shape`, but not both. With neither, a `target` is cut off.
                 let is_defined =
                     has_sides != self.shape.is_some() || (!has_sides && self.target.is_some());
                 need(is_defined, "at least two `sides`, a `shape` or a `target`")?;

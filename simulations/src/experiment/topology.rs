@@ -23,6 +23,8 @@ impl Topology {
         self.regions.values().map(|n| *n as usize).sum()
     }
 
+    /// Returns the configured voters, or else deals 1, 3 or 5 to the regions in turn. The number is
+    /// odd, because one more voter would not tolerate one more failure.
     pub fn voters_by_region(&self) -> BTreeMap<String, u32> {
         if !self.voters.is_empty() {
             return self.voters.clone();

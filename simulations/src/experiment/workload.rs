@@ -54,6 +54,7 @@ pub struct Workload {
     /// Number of clients. Each performs one operation at a time.
     #[serde(default = "Workload::clients")]
     pub clients: u32,
+    /// Events per operation of an `ingest` workload.
     #[serde(default = "Workload::batch")]
     pub batch: u32,
     /// Number of distinct hosts, findings or keys.

@@ -14,6 +14,7 @@ use flow_control::tree::{LifecycleStatus, diff};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ACTOR_STREAM: u64 = 120;
 
 /// A detector actor: its node and its kind.
@@ -22,7 +23,8 @@ type Detector = (usize, DetectorKind);
 /// Failed actors, with their restart count before the failure.
 pub type FailedActors = BTreeMap<Detector, u64>;
 
-/// The fault points currently enabled in a node's detectors.
+/// The fault points currently enabled in a node's detectors. A fault point is a named place in the
+/// production code that misbehaves on request.
 #[derive(Debug, Default)]
 pub struct FaultPoints(Mutex<BTreeSet<&'static str>>);
 
@@ -57,6 +59,7 @@ const fn experiment_path(kind: DetectorKind) -> &'static str {
     }
 }
 
+/// Returns a detector's real path in the node's registry of actors.
 fn directory_path(kind: DetectorKind) -> String {
     format!("node/detection/shard[0]/detectors/{}", kind.name())
 }
@@ -134,6 +137,7 @@ impl InProcessWorld {
 
     /// Records differences between the live supervision trees and the declared one.
     pub(super) fn check_supervision_trees(&self) {
+        // A simulated node has one shard, and runs in cluster mode.
         let declared = pipeline::supervision_tree::tree_spec(1, true);
         for host in &self.hosts {
             let Some(live) = directory(host).and_then(|all| all.tree("node")) else { continue };

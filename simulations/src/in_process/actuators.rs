@@ -17,6 +17,7 @@ pub const PLAYBOOK: &str = "block and report";
 /// Raises the rate limits, because an experiment does in a minute as much as a site does in a day.
 const CONFIG: &str = "[site.safety]\neffects_per_hour = 10000\neffects_per_playbook = 10000\n";
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const LOSS_STREAM: u64 = 130;
 
 /// One in this many requests is lost, and so is one in this many replies.
@@ -51,6 +52,7 @@ pub struct Effects {
     last_caller: BTreeMap<u64, usize>,
 }
 
+/// Serves a request such as `PUT /blocks/7` or `DELETE /tickets/7`, where 7 is the run's number.
 fn handle(request: &Request, observer: &mut Observer) -> Reply {
     let Some(run) = request.path.rsplit('/').next().and_then(|run| run.parse().ok()) else {
         return Reply { delay: Duration::ZERO, status: Some(404) };
@@ -62,6 +64,7 @@ fn handle(request: &Request, observer: &mut Observer) -> Reply {
         observer.record(node, JournalEvent::Sometimes("run-taken-over"));
     }
 
+    // The remainder of one random number decides on loss, and its quotient on the delay.
     let drawn = observer.plan.draw(LOSS_STREAM, run, observer.now());
     let is_request_lost = drawn.is_multiple_of(LOSS_ONE_IN);
     let is_reply_lost = is_request_lost || drawn % LOSS_ONE_IN == 1;

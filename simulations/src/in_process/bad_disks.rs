@@ -11,6 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ROT_STREAM: u64 = 130;
 
 /// Number of bytes in which bit rot flips a bit.

@@ -60,6 +60,7 @@ impl Client {
         lock(&self.context.observer).now()
     }
 
+    /// Records an event of this client. In the journal, clients are numbered after the nodes.
     fn record(&self, event: JournalEvent) {
         lock(&self.context.observer).record(self.context.plan.nodes.len() + self.client, event);
     }
@@ -81,6 +82,7 @@ impl Client {
             let burst = self.context.burst.load(Ordering::Relaxed).max(1);
             due += Duration::from_micros((planned.every * 100 / burst).max(MILLI));
 
+            // A minimized plan lists the only operations to perform.
             let only = planned.only.as_ref();
             if only.is_none_or(|only| only.contains(&(self.index_in_workload, number))) {
                 match planned.kind {
@@ -127,6 +129,7 @@ impl Client {
 
         let since = self.now();
         let mut attempt = 0;
+        // Whether any attempt may have taken effect without a response.
         let mut unknown = false;
         let result = loop {
             match self.attempt(&message, &operation, attempt).await {
@@ -203,6 +206,7 @@ impl Client {
                 let Some(stamp) = record.triage().and_then(TriageState::last_stamp) else {
                     return AttemptResult::Done(OperationResult::Failed);
                 };
+                // The update has won if the latest stamp is from the node that received it.
                 let id = lock(&self.context.observer).ids[node];
                 let is_latest = id == Some(stamp.replica.node);
                 AttemptResult::Done(OperationResult::Triaged { stamp, is_latest, node })

@@ -54,6 +54,7 @@ impl InProcessWorld {
 
     pub(super) fn handle_edge_event(&mut self, event: EdgeEvent) {
         let Some(edge) = &mut self.edge else { return };
+        // An exit violates X1, the invariant that no node crashes.
         if let Some(error) = lock(&edge.host.report.error).take() {
             let message = format!("the edge node exited: {error}");
             lock(&self.env.observer)
@@ -64,6 +65,7 @@ impl InProcessWorld {
             EdgeEvent::LineDown => edge.is_cut_off = true,
             EdgeEvent::LineUp => edge.is_cut_off = false,
             EdgeEvent::PowerCut => {
+                // `true` also discards unsynced writes, as a power cut does.
                 let killed = edge.host.kill(true);
                 edge.host.boot(&self.env);
                 self.check_harness(killed);

@@ -84,6 +84,7 @@ impl SharedEnv {
     }
 
     /// Returns the platform on which the harness opens a node's files, free of faults and syncs.
+    /// Its host number belongs to no real host.
     pub fn inspector(&self) -> Platform {
         Platform::Simulated(Kernel::new(self.machine(usize::MAX), Environment::default(), 0))
     }

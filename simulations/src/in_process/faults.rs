@@ -114,7 +114,8 @@ impl InProcessWorld {
         }
     }
 
-    /// Starts a fault. Returns the affected nodes, or `None` if it has no effect.
+    /// Starts a fault. Returns the affected nodes, or `None` if it has no effect. The list is empty
+    /// for faults of links and clients.
     fn start_fault(&mut self, fault: usize, action: &FaultAction) -> Option<Vec<usize>> {
         match action {
             FaultAction::Partition(..)
@@ -256,6 +257,7 @@ impl InProcessWorld {
 
     /// Starts the liveness phase: restores all links and heals the core nodes.
     pub(super) fn heal(&mut self) {
+        // No node is excluded for a lost disk: here, such a node rejoins with its configured vote.
         let core = healthy_core(&self.env.plan, |_| false);
         let Ok(()) = self.end_faults(&core);
         lock(&self.env.net).reset_half_open();
@@ -271,6 +273,7 @@ impl InProcessWorld {
             if !self.hosts[node].is_up() {
                 self.restart_after(node, MILLI);
             } else if self.hosts[node].paused.is_some() {
+                // Move the end of the pause to now, or `resume` would do nothing.
                 self.hosts[node].paused = Some(self.now);
                 self.resume(node);
             }

@@ -23,6 +23,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+/// Arbitrary IDs that give each purpose its own random numbers from the run's seed.
 const DISK_STREAM: u64 = 110;
 const INCARNATION_STREAM: u64 = 111;
 
@@ -39,7 +40,9 @@ pub struct Host {
     pub report: Arc<NodeReport>,
     /// The node's ID, once it has joined with its current disk.
     pub id: Option<u64>,
+    /// The number of processes started so far.
     pub incarnation: u64,
+    /// The time at which the current pause ends.
     pub paused: Option<Micros>,
     /// The clock rate relative to simulation time.
     pub rate: f64,
@@ -231,6 +234,7 @@ impl Host {
             return Ok(Vec::new());
         }
 
+        // While these guards live, files are free of injected faults and can be decrypted.
         let _inspector = env.inspector().enter();
         let _vault = open_vault(&self.config, false)?;
         let store = store::Store::open(&path)?;

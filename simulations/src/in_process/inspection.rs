@@ -30,6 +30,7 @@ fn files_below(dir: &Path) -> BTreeSet<PathBuf> {
     files
 }
 
+/// Returns whether a file holds records in plaintext.
 fn is_readable(path: &Path) -> bool {
     let content = fs::read(path).unwrap_or_default();
     let contains = |text: &str| memchr::memmem::find(&content, text.as_bytes()).is_some();
@@ -51,7 +52,7 @@ fn segments(host: &Host) -> BTreeSet<OsString> {
 }
 
 impl InProcessWorld {
-    /// Checks V2 on the disk of one node.
+    /// Checks invariant V2 on one node: no record is readable on an encrypted disk.
     pub(super) fn check_encryption(&self, at: usize) {
         if !self.env.plan.has_workload(WorkloadKind::Rotations) {
             return;
@@ -82,6 +83,7 @@ impl InProcessWorld {
         }
         let held: Vec<_> = self.hosts.iter().map(segments).collect();
         for segment in &self.segments_at_healing {
+            // Only a sole holder is a violation. A segment that no node has is not reported here.
             let result = match held.iter().filter(|names| names.contains(segment)).count() {
                 1 => Err(format!("segment {} has no copy", segment.display())),
                 _ => Ok(()),

@@ -106,6 +106,8 @@ pub struct LogObserver {
     /// Hash chain over all entries applied so far.
     chain: Mutex<u64>,
     files: RaftFiles,
+    /// The number of promises so far. A promise is a vote or log entry that the node has
+    /// acknowledged, and must therefore not lose.
     promised: AtomicU64,
     /// The durable state at the last inspection.
     inspected: Mutex<Option<RecoveredState>>,
@@ -127,6 +129,7 @@ impl RaftFiles {
         for name in ["raft.redb", "raft.journal"] {
             lock(&self.disk).copy_durable(&self.dir.join(name), &copies.path().join(name)).ok()?;
         }
+        // While the guard lives, file access bypasses the node's simulated disk and its faults.
         let _inspector = self.inspector.enter();
         RecoveredState::read(copies.path()).ok()
     }
@@ -169,6 +172,8 @@ impl LogObserver {
             |state: Option<RecoveredState>| state.is_some_and(|state| state.honors(promise));
         let mut inspected = lock(&self.inspected);
 
+        // Reading the disk is slow. Unless this promise is sampled, skip that if the previous
+        // inspection covers it, or if it concerns the log and the journal is fully synced.
         let is_sampled = number.is_multiple_of(VERIFY_ONE_IN);
         if is_sampled || !honors(*inspected) {
             let is_vote = matches!(promise, Promise::Vote { .. });

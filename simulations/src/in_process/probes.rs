@@ -91,7 +91,8 @@ impl VerdictObserver for VerdictRecorder {
         let now = observer.now();
 
         let epoch = self.view.analysis_epochs().get(&batch.site.0.into()).copied();
-        // Events are in order only within a part of one layout.
+        // A layout divides a site's events into parts, and order holds only within a part. The
+        // journal therefore gets the part's ID (its slice) as the workload.
         let site = u32::from(batch.site.0);
         let slice = Layout::containing(&*self.view, site)
             .map_or(site, |(layout, index)| layout.slice(index));
@@ -102,6 +103,7 @@ impl VerdictObserver for VerdictRecorder {
             let Some((workload, _)) = plan.clients().nth(client as usize) else { continue };
             let Some(event) = batch.events.get(verdict.event as usize) else { continue };
 
+            // All lines have one length, and their content can be derived again from their number.
             let line = event.position.offset / LINE_LEN;
             let (host, truth) =
                 describe_event(&plan, client as usize, &plan.workloads[workload], line);

@@ -49,6 +49,7 @@ impl NodeProgram {
             Err(error) => return self.report.exit(&format!("failed to start: {error}")),
         };
         match self.serve(&node).await {
+            // The actors should run forever, so even a clean end is a failure.
             Ok(()) => self.report.exit(&"detection stopped unexpectedly"),
             Err(error) => self.report.exit(&error),
         }

@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const DECISION_STREAM: u64 = 131;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(400);
@@ -26,6 +27,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(2);
 pub struct Responder {
     context: Arc<ClientContext>,
     run: u64,
+    /// Selects the next node. It starts at the run's number, so that runs start on different nodes.
     requests: usize,
 }
 
@@ -48,6 +50,7 @@ impl Responder {
     /// Requests the run until a node confirms that it has started.
     async fn start(&mut self) {
         let id = self.run.to_string();
+        // The playbook puts this variable into its URLs, which tells the integrations the run.
         let values = BTreeMap::from([("__number__".into(), id.clone())]);
         let start = StartRunRequest {
             id: Some(id),
@@ -93,6 +96,7 @@ impl Responder {
 
     async fn answer_prompt(&mut self, run: &RunDetail) {
         let Some(question) = run.questions.first() else { return };
+        // A question that offers `Again` is about an unknown outcome. Others ask for approval.
         let answer = if question.answers.contains(&AnswerKind::Again) {
             if self.has_taken_effect(run) { AnswerKind::Done } else { AnswerKind::Again }
         } else if self.draw(1).is_multiple_of(8) {
@@ -156,6 +160,8 @@ impl Responder {
         }
     }
 
+    /// Returns the run's fixed random number for a decision: 0 whether to undo, 1 whether to
+    /// reject, and 2 whether to answer twice.
     fn draw(&self, decision: u64) -> u64 {
         self.context.plan.draw(DECISION_STREAM, self.run, decision)
     }

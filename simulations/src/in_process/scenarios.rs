@@ -84,7 +84,8 @@ async fn await_outcome<S: Scenario>(cx: &Context, scenario: &mut S) {
     let remaining = cx.plan.end().saturating_sub(cx.now() + SECOND);
     let _ended = timeout(Duration::from_micros(remaining), poll).await;
 
-    // A node that stays down may hold the only copy of what is missing.
+    // Report a failure only if the cluster had time to recover and all nodes are up. A node that
+    // stays down may hold the only copy of what is missing.
     if last.is_ok() || (cx.plan.heal >= RECOVERY_BOUND && cx.are_all_nodes_up()) {
         cx.check(invariant, last);
     }

@@ -137,7 +137,7 @@ impl InProcessWorld {
                     && status.voters.len() == voters
             })
         };
-        // Each region has a site, and there is the identity site.
+        // Expect one site per region and one more, the identity site.
         let has_sites = self.sites.iter().sum::<u32>() as usize > plan.regions.len();
         has_sites && self.active_workloads() == WORKLOADS && self.hosts.iter().all(is_ready)
     }
@@ -185,6 +185,7 @@ impl InProcessWorld {
 
         let transport = Arc::clone(&self.clients.transport);
         let nodes: Vec<String> = self.env.plan.node_names();
+        // Each proposal waits until its predecessor drops `answered`, which keeps them in order.
         let (answered, next) = oneshot::channel();
         let previous = self.last_proposal.replace(next);
 

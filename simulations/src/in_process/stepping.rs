@@ -12,6 +12,7 @@ use std::sync::Arc;
 impl InProcessWorld {
     pub(super) fn tick(&mut self) {
         self.now += TICK;
+        // The network's clock includes the setup, while `self.now` restarts at zero after it.
         let started = lock(&self.env.observer).started.unwrap_or_default();
         self.step_hosts(started + self.now);
 
@@ -38,7 +39,8 @@ impl InProcessWorld {
     /// Restarts a node that has exited, and records a violation unless it had a reason.
     fn handle_exit(&mut self, node: usize) {
         let was_full = self.hosts[node].was_full;
-        // If the node exited for another reason, an injected fsync failure is still pending.
+        // `restart` is `Some` if a disk error was injected, and holds its optional restart delay.
+        // The entry is kept if the error has not struck yet, or a full disk may explain the exit.
         let is_pending = was_full || lock(&self.hosts[node].disk).failing_sync.is_some();
         let restart = if is_pending {
             self.faults.disk_restart.get(&node).copied()
@@ -73,6 +75,7 @@ impl InProcessWorld {
         net::advance(&Arc::clone(&self.env.net), now, |host, to| self.step_host(host, to));
     }
 
+    /// Runs a host up to `to`. The nodes come first, then the client host, then the edge node.
     fn step_host(&mut self, index: usize, to: Micros) {
         if let Some(host) = self.hosts.get_mut(index) {
             host.step(to);

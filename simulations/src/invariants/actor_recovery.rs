@@ -17,6 +17,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let mut down: BTreeMap<(Option<u32>, &str), usize> = BTreeMap::new();
     let mut last_pause: BTreeMap<Option<u32>, u64> = BTreeMap::new();
     let mut checked = 0;
+    // The nodes that have been up and connected for at least the bound at the end of the run.
     let settled = case.settled_nodes();
     // A pause of the node restarts the bound.
     let is_late = |since: usize, now: u64, last_pause: &BTreeMap<Option<u32>, u64>| {

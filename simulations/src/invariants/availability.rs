@@ -31,7 +31,7 @@ const fn kind(operation: &Operation) -> &'static str {
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
     let deadline = (healed + case.bound).min(case.plan.end());
-    // Some workloads may have no owner until then.
+    // Ingest cannot succeed before this time, because some workloads may still lack an owner.
     let owned = healed + one_owner::trust_delay(case);
 
     let mut open = BTreeMap::new();

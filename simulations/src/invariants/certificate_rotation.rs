@@ -13,6 +13,8 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // By node: the highest log index in the cluster at its last rotation, with that rotation's
+    // position in the journal, and the last index that the node applied.
     let mut changed = BTreeMap::new();
     let mut applied = BTreeMap::new();
     for (position, entry) in case.entries() {

@@ -13,6 +13,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // With permanent packet loss or too few repair rounds, differences at the end are legitimate.
     if case.is_lossy() || !case.must_converge() {
         return CheckResult::Held(0);
     }
@@ -37,8 +38,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         }
         checked += 1;
 
-        // Compare only nodes with the same GC floor. Others differ by the findings between their
-        // floors.
+        // Compare only nodes with the same GC floor, the time before which closed findings are
+        // deleted. Others differ by the findings between their floors.
         let (first, before) = *digests.entry(floor).or_insert((digest, position));
         if first != digest {
             let message = format!("two nodes have different findings (one has {findings})");

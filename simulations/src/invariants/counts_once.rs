@@ -29,6 +29,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 // truth.
                 let known_bad = case.plan.world != WorldKind::InProcess
                     && verdict.truth == GroundTruth::KnownBad;
+                // Also count it under no host, for the findings about an account.
                 for (host, known_bad) in [(Some(verdict.host), known_bad), (None, false)] {
                     let events = scored.entry((host, known_bad, verdict.source)).or_default();
                     events.insert(verdict.offset);

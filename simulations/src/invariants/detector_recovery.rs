@@ -13,6 +13,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
+    // Only nodes that have been up and connected for at least the bound must have recovered.
     let settled = case.settled_nodes();
     case.check_entries(|entry| {
         let JournalEvent::Verdict(verdict) = entry.event else { return None };

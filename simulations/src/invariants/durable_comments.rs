@@ -27,6 +27,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                 op,
                 result: OperationResult::Commented { incident, node },
             } => {
+                // The node stored the comment at some time after the request. `holders` are the
+                // nodes that it must have reached, and its text is the operation's ID.
                 let since = requested.get(&op).copied().unwrap_or(entry.at);
                 for node in end.holders(incident, node, since) {
                     let comments = end.resolved.get(&(node, incident)).copied().unwrap_or_default();

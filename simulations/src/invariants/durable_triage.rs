@@ -68,6 +68,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         }
     }
 
+    // An update must be on every node that has been up and connected for the bound. If it may not
+    // have had time to spread, it must at least be on the node that wrote it.
     let settled = case.settled_nodes();
     let cutoff =
         if case.is_lossy() { case.plan.end().saturating_sub(case.bound) } else { Micros::MAX };

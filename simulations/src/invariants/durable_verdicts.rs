@@ -57,7 +57,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     for ((source, _), ranges) in stored {
         match cumulative_counts(&ranges) {
             Ok(counts) => verdicts.entry(source).or_default().push(counts),
-            // The site's share of these events differed between two attempts.
+            // These events were divided among slices differently in two attempts, so the counts may
+            // disagree. The source's total then cannot be checked either.
             Err(range) if rescored_in(source, range.start, range.end) > 0 => {
                 acknowledged.remove(&source);
             }
@@ -74,6 +75,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     let may_lack = case.may_have_lost_verdicts();
     let mut checked = 0;
     for (source, (end, at)) in acknowledged {
+        // Offsets count events, so the stored total must be able to equal `end`.
         let mut min = 0;
         let mut max = 0;
         for counts in verdicts.get(&source).into_iter().flatten() {
@@ -95,7 +97,8 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     CheckResult::Held(checked)
 }
 
-/// Returns the source and offset of an event for each further slice in which it was scored.
+/// Returns the source and offset of an event for each further slice in which it was scored. A slice
+/// is the part of a source's events that one owner scores, and is journaled as a workload.
 ///
 /// The ranges of two owners normally overlap in one slice. If the site was divided differently
 /// between their attempts, they lie in two. E2 limits such rescoring, and C5 checks the counts.
@@ -171,6 +174,7 @@ fn cumulative_counts(ranges: &[Range]) -> Result<BTreeMap<u64, CumulativeCount>,
 /// Returns lower and upper bounds on the number of verdicts up to `end`. The size of an overlap is
 /// unknown if the ranges share no offset.
 fn count_bounds(counts: &BTreeMap<u64, CumulativeCount>, end: u64) -> (i64, i64) {
+    // The last offset and the count of each chain of connected ranges, by its first offset.
     let mut components: BTreeMap<u64, (u64, i64)> = BTreeMap::new();
     for (offset, counted) in counts.range(..=end) {
         components.insert(counted.from, (*offset, counted.events));

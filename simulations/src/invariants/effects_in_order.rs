@@ -15,6 +15,8 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The epoch and journal position of each workload's latest effect. Every change of owner raises
+    // the epoch.
     let mut started: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
     let mut accepted: BTreeMap<u32, (u64, usize)> = BTreeMap::new();
     let mut checked = 0;

@@ -12,11 +12,13 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The offset and journal position of the latest verdict, by node, workload and source.
     let mut last: BTreeMap<(Option<u32>, u32, u32), (u64, usize)> = BTreeMap::new();
     let mut checked = 0;
 
     for (position, entry) in case.entries() {
         match entry.event {
+            // A restarted node may score events again whose verdicts it has lost.
             JournalEvent::Up => last.retain(|(node, ..), _| *node != entry.subject),
             JournalEvent::Verdict(verdict) => {
                 let key = (entry.subject, verdict.workload, verdict.source);

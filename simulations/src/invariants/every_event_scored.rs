@@ -52,7 +52,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
     }
 
     for ((workload, source), (offset, position)) in acknowledged {
-        // A site's entries also cover the events of its divisions.
+        // An event may be recorded under its own workload, or in an entry for its whole source.
         let end_in = |slice: u32| ledger.get(&(slice, source)).copied().unwrap_or_default();
         let ledger_end = end_in(workload).max(end_in(datapath::WHOLE_SOURCE));
         if ledger_end < offset {

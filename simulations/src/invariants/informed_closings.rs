@@ -12,13 +12,16 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The position and severity with which each closing was first shown. If the same closing, as
+    // identified by its stamp, appears with another severity, the finding failed to reopen.
     let mut closings = BTreeMap::new();
     let mut collected = BTreeSet::new();
     let mut checked = 0;
 
     for (position, entry) in case.entries() {
         match entry.event {
-            // A tombstone closes every stale copy of its finding.
+            // Garbage collection leaves a tombstone, which closes stale copies of any severity.
+            // Such findings are exempt from then on.
             JournalEvent::Collected(finding, _) => _ = collected.insert(finding),
             JournalEvent::ShownClosed { finding, stamp, severity }
                 if !collected.contains(&finding) =>

@@ -12,7 +12,8 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     for (position, entry) in case.entries() {
-        // These invariants report their inline checks themselves.
+        // Violations that the harness recorded during the run count as X1, except those of the
+        // listed invariants, whose own checkers report them.
         if let JournalEvent::Broken { invariant, message } = &entry.event
             && !["R4", "S1", "S2", "N1", "Q1", "Q2", "V1", "V2", "G1"].contains(invariant)
         {

@@ -45,6 +45,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
         return CheckResult::broken(case.journal.entries[*position].at, message, [*position]);
     }
 
+    // Logs have no gaps, so a node that has the last acknowledged write has all of them.
     let last = acknowledged
         .iter()
         .filter_map(|(value, position)| Some((written.get(value)?, position)))

@@ -11,6 +11,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
+/// Reports the checks that the virtual world made during the run. Each collection is one case.
 fn check(case: &CheckContext<'_>) -> CheckResult {
     case.check_entries(|entry| match &entry.event {
         JournalEvent::Broken { invariant: "C6", message } => Some(Err(message.clone())),

@@ -33,6 +33,7 @@ fn check(case: &CheckContext<'_>) -> CheckResult {
                     return CheckResult::broken(entry.at, message, [first, position]);
                 }
             }
+            // A restarted node may apply entries again, and a snapshot may skip some.
             JournalEvent::Up => {
                 last_applied.remove(&entry.subject);
             }

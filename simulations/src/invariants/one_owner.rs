@@ -19,6 +19,7 @@ const HANDOVER_TIMEOUT: Micros = 8 * SECOND;
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
     let Some(healed) = case.healed_at() else { return CheckResult::Held(0) };
+    // `quorum_delay` adds to the bound, while `trust_delay` counts from healing and overlaps it.
     let delay = quorum_delay(case, healed).max(trust_delay(case).saturating_sub(case.bound));
     let deadline = healed + case.bound + delay;
     if deadline > case.plan.end() {
@@ -63,6 +64,7 @@ fn track_ownership(case: &CheckContext<'_>, healed: Micros, deadline: Micros) ->
     let mut previous_entry_at = healed;
 
     for (_, entry) in case.entries() {
+        // Evaluate the state that held since the previous entry, before applying this one.
         if entry.at > healed {
             let running = acts.iter().zip(&paused).filter(|(_, paused)| !**paused);
             let owned = running.map(|(acts, _)| *acts).sum();

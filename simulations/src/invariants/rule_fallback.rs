@@ -14,6 +14,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 };
 
 fn check(case: &CheckContext<'_>) -> CheckResult {
+    // The time of each node's last pause or resumption. A wait that spans one is excused.
     let mut paused: Vec<Micros> = vec![0; case.plan.nodes.len()];
     let mut checked = 0;
 

@@ -16,13 +16,14 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 /// What the nodes must have at the end, and what they have.
 pub(super) struct FinalIncidents<'a> {
+    /// The nodes that have been up and connected for at least the bound.
     settled: BTreeSet<u32>,
     /// The comments of each ID that a node resolves.
     pub resolved: BTreeMap<(u32, IncidentId), &'a [u64]>,
     /// An incident expires with its findings.
     expired: BTreeSet<IncidentId>,
     disk_lost_at: BTreeMap<u32, Micros>,
-    /// Later writes may not have reached the other nodes.
+    /// Later writes may not have reached the other nodes. With `None`, that holds for all writes.
     cutoff: Option<Micros>,
 }
 

@@ -43,6 +43,7 @@ impl JournalBuilder {
         self
     }
 
+    /// Records a whole operation. Subject 9 lies beyond the three nodes, so it is a client.
     pub fn op(&mut self, op: u64, operation: Operation, result: OperationResult) -> &mut Self {
         self.record(9, JournalEvent::Invoked { op, operation });
         self.record(9, JournalEvent::Completed { op, result })

@@ -76,6 +76,7 @@ fn profile(links: &[Vec<PlannedLink>]) -> (Micros, Micros, Micros) {
     let slowest =
         links.iter().flatten().map(|link| link.delay + link.jitter).max().unwrap_or_default();
     let millis = |heartbeat, min, max| (heartbeat * MILLI, min * MILLI, max * MILLI);
+    // The round trip in milliseconds selects the heartbeat and the range of election timeouts.
     match slowest * 2 / MILLI {
         0..=25 => millis(50, 200, 400),
         26..=100 => millis(250, 800, 1_500),

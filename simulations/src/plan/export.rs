@@ -107,7 +107,8 @@ fn percent(fraction: f64) -> f64 {
 
 fn workload(planned: &PlannedWorkload) -> Workload {
     let PlannedWorkload { kind, every, clients, batch, keys, zipf, mix, only } = planned.clone();
-    // Add half a microsecond if truncation would otherwise lose one.
+    // Expansion truncates the interval that it derives from the rate, so rounding can lose a
+    // microsecond. In that case, use the rate of an interval that is half a microsecond longer.
     let rates = [0.0, 0.5].map(|more| Rate(f64::from(clients) * 1e6 / (every as f64 + more)));
     let exact = rates.into_iter().find(|rate| client_interval(clients, *rate) == every);
     Workload { kind, rate: exact.unwrap_or(rates[0]), clients, batch, keys, zipf, mix, only }

@@ -115,6 +115,7 @@ pub(super) fn add_scenarios(swarm: &SwarmConfig, plan: &mut Plan, rng: &mut Rng)
 /// Overloads the pipeline so that events are shed.
 fn overload(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
+    // The pipeline then admits only one batch at a time.
     plan.tuning.room = 1;
     add_fault(plan, "no-room", at, 3 * SECOND, FaultAction::Burst(40.0));
 }
@@ -144,6 +145,7 @@ fn drained_while_clocks_drift(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.saturating_sub(10 * SECOND).max(7 * SECOND));
 
     let slow = plan.faults.len();
+    // In parts per million: just within the 5% of drift that leases tolerate.
     let slow_clocks = FaultAction::ClockDrift(region(), -45_000.0);
     let fast_clock = FaultAction::ClockDrift(Target::Role(Role::Leader), 45_000.0);
     let isolated = LinkScope::Shape(PartitionShape::Isolate, Some(region()));

@@ -173,6 +173,7 @@ fn request_for(service: Service, number: u64) -> (&'static str, Value) {
             ("POST /api/v1/search", json!({ "query": "app:probe", "since": "1m", "limit": 1 }))
         }
         Service::Api => ("GET /api/v1/incidents?limit=10", Value::Null),
+        // Clearing the Security log raises a finding. The host's name identifies the probe.
         Service::Notification => {
             let log_cleared = json!({
                 "EventTime": now,

@@ -10,6 +10,7 @@ use crate::targeting::TargetResolver as _;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ROT_STREAM: u64 = 130;
 
 #[derive(Debug, Default)]
@@ -52,6 +53,7 @@ impl Harness<'_> {
                 self.wipe_disk(node)?;
                 self.remove(node, *restart)?;
             }
+            // A zombie is removed from the cluster, and restarts at once with its old disk.
             _ => {
                 self.bad_disks.zombies.insert(node);
                 self.remove(node, Some(0))?;

@@ -59,7 +59,8 @@ impl Harness<'_> {
             let deployed = match encoded {
                 Ok(bytes) => {
                     let rollout = roll_out(&transport, &addresses, &bytes, region);
-                    // A bundle that was rolled back in the shadow stage is never accepted.
+                    // If the bundle is rolled back before its canary stage, `roll_out` would retry
+                    // forever.
                     let late = |_| Err("the rollout timed out".into());
                     timeout(ROLLOUT_TIMEOUT, rollout).await.unwrap_or_else(late)
                 }

@@ -20,6 +20,7 @@ const MAX_REMOVE_ATTEMPTS: u32 = 50;
 /// A cgroup that limits the CPU time of its processes.
 pub struct CpuCgroup {
     group: PathBuf,
+    /// Whether it belongs to cgroup v2.
     unified: bool,
 }
 
@@ -96,6 +97,7 @@ fn parent(root: &Path, membership: &str) -> (PathBuf, bool) {
         return (root.to_owned(), true);
     }
 
+    // A line looks like `4:cpu,cpuacct:/user.slice`.
     let own = membership.lines().find_map(|line| {
         let (_hierarchy, rest) = line.split_once(':')?;
         let (kinds, path) = rest.split_once(':')?;

@@ -15,12 +15,14 @@ use tokio::task::JoinHandle;
 pub struct ClientRuntime {
     handle: Handle,
     stop: Option<oneshot::Sender<()>>,
+    /// Owns the thread that drives the runtime, so that all sockets open in its namespace.
     _namespace: Namespace,
 }
 
 impl ClientRuntime {
     /// Starts the runtime at `address` and returns it with its TUN device.
     pub fn open(address: Ipv4Addr) -> Result<(Self, OwnedFd), Error> {
+        // Clients have no disks, so they need no mount namespace.
         let namespace = Namespace::open("clients", false)?;
         let device = namespace.try_run("create a TUN device", move || sys::tun(address))?;
 

@@ -50,6 +50,7 @@ impl Client {
                 return;
             }
 
+            // A minimized plan lists the only operations to perform.
             let only = self.work().only.as_ref();
             if only.is_none_or(|only| only.contains(&(self.index_in_workload, number))) {
                 self.operate(number, &mut log, &mut analyst).await;
@@ -64,6 +65,7 @@ impl Client {
 
     async fn operate(&self, number: u32, log: &mut ClientLog, analyst: &mut Analyst) {
         let op = operation_id(self.number, number);
+        // In the journal, clients are numbered after the nodes.
         let subject = self.plan.nodes.len() + self.number;
         let record_invocation = |operation: Operation| {
             self.shared.recorder.record(subject, JournalEvent::Invoked { op, operation })
@@ -80,6 +82,7 @@ impl Client {
                 record_invocation(operation.clone());
                 self.control(&request, &operation).await
             }
+            // These run only in the in-process world, or have a client of their own.
             WorkloadKind::Responses
             | WorkloadKind::Searches
             | WorkloadKind::Attacks
@@ -172,6 +175,7 @@ impl Client {
             let node = pick_node(&self.plan, self.number, attempt);
             match call(&self.transport, &self.addresses[node], &request, REQUEST_TIMEOUT).await {
                 Ok(ControlResponse::Finding(record)) => {
+                    // Without any stamp, the update had no effect, which the checker reports.
                     let last = record.triage().and_then(TriageState::last_stamp);
                     let stamp = last.unwrap_or(MIN_STAMP);
                     return OperationResult::Triaged { stamp, is_latest: last.is_some(), node };

@@ -41,11 +41,12 @@ const READY_TIMEOUT: Duration = Duration::from_secs(90);
 /// The link between clients and nodes, which faults never affect.
 const CLIENT_LINK: PlannedLink = PlannedLink { delay: 120, jitter: 0, loss: 0.0 };
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const BOOTSTRAP_STREAM: u64 = 72;
 
 /// Real nodes and the emulated network between them.
 pub struct Cluster {
-    // Fields are dropped in declaration order, which matters here.
+    // Fields are dropped in declaration order, so the nodes end before their network and files.
     pub nodes: Vec<NodeProcess>,
     pub clients: ClientRuntime,
     pub emulator: Emulator,
@@ -100,6 +101,7 @@ impl Cluster {
         let addresses = Arc::new(addresses);
         let mut cluster = Self { nodes, clients, emulator, addresses, authority: key, dir };
         let first = bootstrap_node(plan);
+        // Only the first node bootstraps the cluster. The others join it.
         cluster.nodes[first].start(true)?;
         for index in (0..cluster.nodes.len()).filter(|other| *other != first) {
             cluster.nodes[index].start(false)?;

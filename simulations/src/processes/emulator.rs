@@ -31,6 +31,7 @@ pub fn address(endpoint: usize) -> Ipv4Addr {
 
 /// Returns the destination endpoint of an IPv4 packet in the emulated network.
 fn destination(packet: &[u8]) -> Option<usize> {
+    // The first four bits are the IP version, and bytes 16 to 19 the destination address.
     let to = packet.get(16..20).filter(|_| packet[0] >> 4 == 4)?;
     let number = u16::from_be_bytes([to[2], to[3]]);
     (to[..2] == SUBNET && number > 0).then(|| usize::from(number) - 1)

@@ -135,6 +135,8 @@ impl Harness<'_> {
             return Ok(None);
         }
 
+        // A triggered fault can start again while it is active. Its timers then already run, and
+        // its earlier nodes are already counted.
         let active = self.schedule.affected_nodes(fault);
         let is_new = active.is_none();
         match action {
@@ -165,6 +167,7 @@ impl Harness<'_> {
                 self.break_models(fault, region)?;
                 return Ok(self.targets(fault, region, None));
             }
+            // `BadInput`: send the first corrupted log.
             _ => self.after(0, HarnessEvent::Attempt(fault)),
         }
         Ok(Vec::new())
@@ -197,6 +200,7 @@ impl Harness<'_> {
             FaultAction::DiskFull(_) => {
                 for &node in &*nodes {
                     self.disk(node).fill()?;
+                    // The node may exit at any time until the space is freed.
                     self.full.insert(node, Micros::MAX);
                 }
             }
@@ -237,6 +241,7 @@ impl Harness<'_> {
                     self.start_second(fault, node)?;
                 }
             }
+            // These take effect through `set_machines` or the timers of `start_node_fault`.
             FaultAction::Intruders(_)
             | FaultAction::DiskSlow(..)
             | FaultAction::MemoryLimit(..)

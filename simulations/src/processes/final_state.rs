@@ -215,6 +215,7 @@ pub fn inspect_disks(
 ) -> Result<(), Error> {
     let end = plan.end();
     let emit = |subject: Option<usize>, event| shared.recorder.record_at(end, subject, event);
+    // A paused process must be continued before it can handle SIGTERM.
     for node in &cluster.nodes {
         node.signal(Signal::CONT);
         node.signal(Signal::TERM);
@@ -235,6 +236,7 @@ pub fn inspect_disks(
             broken("X1", line.trim().to_owned());
         }
 
+        // Memory is reported as a queue, so that the check of queue limits covers it.
         let peak = shared.observed().nodes[index].memory.div_ceil(1 << 20);
         let name = "resident memory (MiB)";
         emit(Some(index), JournalEvent::Queue { name, peak, limit: MAX_MEMORY_MIB });
@@ -351,6 +353,7 @@ fn replay_log(
     for (index, entry) in merged {
         for request in &entry.requests {
             let reply = log.apply(*index, request);
+            // A retried request can be in the log twice, but takes effect only once.
             if !seen.insert((request.client, request.sequence)) {
                 continue;
             }

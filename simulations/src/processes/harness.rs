@@ -54,6 +54,7 @@ pub struct Harness<'a> {
     pub shared: Arc<SharedState>,
     /// Faults that the host cannot apply, with the reason.
     pub missing: Vec<(usize, String)>,
+    /// Pending events, by their time and then the `order` in which they were scheduled.
     due: BinaryHeap<Reverse<(Micros, u64, HarnessEvent)>>,
     order: u64,
     pub schedule: Schedule,
@@ -294,6 +295,7 @@ impl<'a> Harness<'a> {
         }
     }
 
+    /// Ends a disk-full fault. For another second, an exit of the node is still attributed to it.
     pub fn free_space(&mut self, node: usize) {
         if let Err(error) = self.disk(node).free_space() {
             self.record(node, JournalEvent::Inconclusive(error.to_string()));

@@ -41,6 +41,7 @@ impl Harness<'_> {
             syncs.set(0);
         }
 
+        // `Micros::MAX` marks a disk that is still full.
         let full = self.full.iter().filter(|(_, until)| **until == Micros::MAX);
         let full: Vec<usize> = full.map(|(node, _)| *node).collect();
         for node in full {
@@ -115,6 +116,7 @@ impl Harness<'_> {
     pub(super) fn step_clock(&mut self, node: usize, by: f64) -> Result<(), Error> {
         let offset = self.clocks.entry(node).or_default();
         *offset += by;
+        // libfaketime in the node reads the total offset from a file, in seconds such as `+1.5`.
         let text = format!("{:+.6}", *offset / 1e6);
         let file = clock_file(&self.cluster.dir.path, &self.cluster.nodes[node].name);
 

@@ -13,6 +13,7 @@ const MAX_ATTEMPTS: u32 = 6;
 
 /// Proposes a command, trying each node in turn. Returns whether it was accepted.
 pub async fn propose(transport: &Transport, addresses: &[String], command: Command) -> bool {
+    // The client ID is new for each command and the same for its retries, so it applies once.
     let client = Client { opened: 0, nonce: host::entropy::random() };
     let request = CommandRequest { client, sequence: 1, command };
     let message = ControlRequest::Propose(Box::new(request));

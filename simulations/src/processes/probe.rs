@@ -134,7 +134,7 @@ fn pauses() -> Result<String, String> {
     {
         for _ in 0..100 {
             let stat = std::fs::read_to_string(format!("/proc/{}/stat", child.id()));
-            // The state follows the parenthesized process name.
+            // The state follows the parenthesized process name, and `T` means stopped.
             let stat = stat.unwrap_or_default();
             if stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('T')) {
                 seen = Ok("SIGSTOP and SIGCONT".into());

@@ -18,6 +18,7 @@ impl Harness<'_> {
         let last = log.lines().next_back().unwrap_or_default().trim().to_owned();
         let is_limited =
             self.has_fault(node, |action| matches!(action, FaultAction::MemoryLimit(..)));
+        // M1 is the invariant of bounded queues and memory, and X1 the one against crashes.
         let invariant = if is_limited { "M1" } else { "X1" };
         let message = format!("the node exited unexpectedly ({status}): {last}");
         self.record(node, JournalEvent::Broken { invariant, message });
@@ -37,6 +38,8 @@ impl Harness<'_> {
         self.after(SHUTDOWN_TIMEOUT.as_micros() as Micros, deadline);
     }
 
+    /// Kills and reports a node that has outlived its SIGTERM. A node that another fault is slowing
+    /// down gets more time.
     pub(super) fn check_exited(&mut self, node: usize, incarnation: u32) {
         if !self.cluster.nodes[node].is_running_as(incarnation) {
             return;

@@ -22,6 +22,7 @@ const MAX_QUEUE_DELAY: Micros = SECOND;
 
 const MAX_REORDER_DELAY: Micros = 20 * MILLI;
 
+/// Arbitrary IDs that give each purpose its own random numbers from the run's seed.
 const JITTER_STREAM: u64 = 1;
 const LOSS_STREAM: u64 = 2;
 const DUPLICATE_STREAM: u64 = 3;
@@ -42,6 +43,7 @@ struct InFlight {
 pub struct PacketQueue {
     endpoints: usize,
     seed: u64,
+    /// This and the other vectors by link are indexed by `from * endpoints + to`.
     links: Vec<PlannedLink>,
     faults: Vec<LinkFaults>,
     sent: Vec<u64>,
@@ -50,8 +52,10 @@ pub struct PacketQueue {
     /// The time until which each bandwidth-limited link is busy.
     busy_until: Vec<Micros>,
     in_flight: BinaryHeap<Reverse<InFlight>>,
+    /// The packets that wait on clogged links.
     held: Vec<InFlight>,
     pub firewall: Firewall,
+    /// Numbers the packets, to break ties between equal arrival times.
     order: u64,
     delivered: u64,
 }
@@ -158,6 +162,7 @@ impl PacketQueue {
         if free > now + MAX_QUEUE_DELAY {
             return None;
         }
+        // Bits divided by kbit/s are milliseconds.
         self.busy_until[link] = free + bytes as Micros * 8 * MILLI / kbit;
         Some(self.busy_until[link])
     }

@@ -113,6 +113,7 @@ pub fn tun(address: Ipv4Addr) -> io::Result<OwnedFd> {
     let device = rustix::fs::open("/dev/net/tun", flags, Mode::empty())?;
     set::<SET_TUN, _>(&device, IfReq::new(NAME, &TUN.to_ne_bytes()))?;
 
+    // Interfaces are configured through any socket of their namespace. This one sends nothing.
     let socket = UdpSocket::bind("0.0.0.0:0")?;
     set::<SET_ADDRESS, _>(&socket, IfReq::address(NAME, address))?;
     set::<SET_MASK, _>(&socket, IfReq::address(NAME, Ipv4Addr::new(255, 255, 0, 0)))?;
@@ -136,6 +137,7 @@ pub fn shut_down(dir: impl AsFd) -> io::Result<()> {
 /// # Errors
 /// Fails without root, or if the kernel lacks seccomp filters.
 pub fn hold_syncs() -> io::Result<OwnedFd> {
+    // `k` is the operand, and `jt` the number of instructions to skip if a comparison holds.
     let step = |code: u32, jt, k: u32| sock_filter { code: code as u16, jt, jf: 0, k };
     let jump_if_eq = libc::BPF_JMP | libc::BPF_JEQ | libc::BPF_K;
     let ret = libc::BPF_RET | libc::BPF_K;

@@ -29,6 +29,7 @@ fn set_byte(packet: &mut [u8], tcp: usize, at: usize, to: u8) {
     let after = u16::from_be_bytes(word(to));
     packet[at] = to;
 
+    // The checksum, at offset 16, is the complement of a sum whose carries wrap around.
     let sum = !u16::from_be_bytes([packet[tcp + 16], packet[tcp + 17]]);
     let sum = [!before, after].into_iter().fold(sum, |sum, more| {
         let (sum, carry) = sum.overflowing_add(more);
@@ -42,6 +43,7 @@ pub fn corrupt(packet: &mut [u8], drawn: u64) {
     let Some((tcp, data)) = offsets(packet).filter(|(_, data)| *data < packet.len()) else {
         return;
     };
+    // The low three bits of the random number pick the bit, and the others the byte.
     let at = data + (drawn >> 3) as usize % (packet.len() - data);
     set_byte(packet, tcp, at, packet[at] ^ 1 << (drawn % 8));
 }

@@ -43,6 +43,7 @@ pub async fn watch(
         }
 
         polls += 1;
+        // About once a second, refresh the findings from which the simulated analysts choose.
         if polls % 4 == 1 {
             let query = FindingQuery { limit: MAX_FINDINGS, ..FindingQuery::default() };
             let response = send(ControlRequest::ListFindings(Box::new(query))).await;
@@ -57,6 +58,7 @@ pub async fn watch(
 
 /// Returns the number of shared workloads for which a node holds a lease.
 pub fn active_workloads(view: &PlacementStatus) -> u32 {
+    // Higher numbers belong to sites.
     view.leases.range(..WORKLOADS).filter(|(_, lease)| lease.left_ms > 0).count() as u32
 }
 
@@ -82,6 +84,7 @@ fn record_placement(shared: &SharedState, index: usize, view: &PlacementStatus) 
 
 fn record_status(shared: &SharedState, index: usize, status: &NodeStatus) {
     let mut observed = shared.observed();
+    // Ignore a response from a node that was killed in the meantime.
     if observed.nodes[index].pid.is_none() {
         return;
     }

@@ -13,6 +13,7 @@ const SCRIPT: &str = include_str!("html/script.js");
 
 /// Renders the page. The same run always produces the same bytes.
 pub fn page(run: &Run, file: &RunReport) -> String {
+    // The nonce derives from the run, because a random one would change the page's bytes.
     let nonce = format!("{}{:x}", file.trace_hash, file.seed);
     let policy = format!(
         "default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; \

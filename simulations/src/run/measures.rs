@@ -25,6 +25,7 @@ pub(super) fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
         "verdict_latency_p99" => {
             latency_p99(entries(), |operation| matches!(operation, Operation::Ingest { .. }))
         }
+        // The remaining measure is `command_latency_p99`.
         _ => latency_p99(entries(), |operation| {
             matches!(operation, Operation::Write { .. } | Operation::Activate)
         }),
@@ -66,10 +67,12 @@ fn detection_delay<'a>(entries: impl Iterator<Item = &'a JournalEntry>) -> f64 {
             }
             JournalEvent::Verdict(verdict) if verdict.truth == GroundTruth::KnownBad => {
                 let event = (verdict.source, verdict.offset);
+                // The first request that ends at or after the event's offset has carried it.
                 let delay = match sent.range(event..).next() {
                     Some((_, sent_at)) if verdict.flagged => (entry.at - sent_at) as f64,
                     _ => f64::INFINITY,
                 };
+                // An event may be scored again after a failover. Its first detection counts.
                 let shortest = delays.entry(event).or_insert(delay);
                 *shortest = delay.min(*shortest);
             }

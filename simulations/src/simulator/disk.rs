@@ -44,7 +44,8 @@ struct UnsyncedFile {
 
 struct DurableSector {
     content: Vec<u8>,
-    /// After a failed sync, a kernel marks pages as clean although it never wrote them.
+    /// Whether the next sync writes the new content. After a failed sync, a kernel marks pages as
+    /// clean although it never wrote them, so they stay lost until they are changed again.
     is_dirty: bool,
 }
 
@@ -109,6 +110,8 @@ impl Disk {
         if let Some(index) = self.position(metadata.ino()) {
             let rate = if fails { self.survival_rate() } else { 1.0 };
             let unsynced = &mut self.unsynced[index];
+            // Keep the old content of each sector that this sync does not write: those dropped by
+            // an earlier failure and, if this one fails, a random share of the others.
             unsynced.sectors.retain(|_, sector| {
                 let was_dirty = std::mem::take(&mut sector.is_dirty);
                 !was_dirty || (fails && !self.rng.chance(rate))
@@ -170,7 +173,8 @@ impl Disk {
         copy.set_len(lengths[0])
     }
 
-    /// Flips one bit in each of `count` random bytes that are in use.
+    /// Flips one bit in each of `count` random bytes that are in use. Zero bytes are taken for free
+    /// space.
     pub fn rot(&mut self, path: &Path, count: usize) -> io::Result<()> {
         let mut content = fs::read(path)?;
         for _ in 0..count {

@@ -161,7 +161,9 @@ pub struct SimNetwork {
     pipes: BTreeMap<u64, Pipe>,
     connecting: BTreeMap<u64, ConnectState>,
     queue: BinaryHeap<Reverse<InFlight>>,
+    /// The segments that wait on cut or clogged links.
     held: Vec<InFlight>,
+    /// The ID of the next connection's outgoing pipe. It is even, and `id ^ 1` is the way back.
     next: u64,
     order: u64,
     /// The hosts without power, which neither send nor respond.
@@ -228,6 +230,7 @@ impl SimNetwork {
         let mut rto = MIN_RTO;
         let mut tries = 0;
         let loss = base.loss.max(faults.loss);
+        // Each loss delays the segment by one retransmission timeout.
         while unit(mix64(drawn ^ tries)) < loss {
             latency += rto;
             rto = (rto * 2).min(MAX_RTO);

@@ -253,6 +253,8 @@ impl Process {
         self.carry -= millis as f64;
 
         let net = &self.kernel.machine.net;
+        // tokio's paused clock jumps ahead whenever all tasks are idle, so this sleep runs
+        // everything that is due in the span without taking real time.
         self.block_on(async {
             lock(net).start_step(from, to);
             tokio::time::sleep(Duration::from_millis(millis)).await;

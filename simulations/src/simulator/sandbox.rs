@@ -87,6 +87,8 @@ impl Child {
 
 /// Moves the calling thread into a new simulation, which ends when the thread does.
 pub fn enter(seed: u64, start: Timestamp) -> std::io::Result<()> {
+    // The simulator runs on a new thread, and hands the caller a place in the test's process. From
+    // then on, the two threads take turns.
     let (offer, place) = mpsc::channel();
     let simulate = move || {
         let net = Arc::new(Mutex::new(SimNetwork::new(seed)));
@@ -156,7 +158,7 @@ impl Sandbox {
                     let code = catch_unwind(AssertUnwindSafe(main)).unwrap_or(PANICKED);
                     platform::process::exit(code);
                 };
-                // From a task, so that the thread shares the working directory.
+                // A task runs within the program's directory, which the new thread then shares.
                 process.spawn(async { threads::spawn(Box::new(run)) });
                 self.programs.insert(host, Running { process, dir, is_paused: false, on_exit });
             }
@@ -170,6 +172,7 @@ impl Sandbox {
 
     fn tick(&mut self) {
         self.now += TICK;
+        // Idle processes run only at intervals. `advance` runs those that receive something.
         if self.now.is_multiple_of(MAX_LAG) {
             for program in self.programs.values_mut() {
                 program.step(self.now);

@@ -15,7 +15,7 @@ use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 /// One end of a connection.
 struct SimStream {
     net: SharedNetwork,
-    /// The outgoing pipe.
+    /// The ID of the outgoing pipe. That of the incoming one is `out ^ 1`.
     out: u64,
 }
 

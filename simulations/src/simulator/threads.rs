@@ -49,6 +49,7 @@ impl Future for StandIn {
         if let Some(granted) = &self.granted {
             let _ended = granted.send(cx.waker().clone());
         }
+        // A message means that the thread now waits, and a closed channel that it has ended.
         self.returned.recv().map_or(Poll::Ready(()), |()| Poll::Pending)
     }
 }
@@ -109,7 +110,9 @@ pub fn block_on(mut future: Pin<&mut dyn Future<Output = ()>>) {
                 turns.wait();
             }
         };
-        // This gives `select!` the runtime's seeded randomness.
+        // Running inside the runtime gives `select!` its seeded randomness. The loop never yields
+        // to tokio, so it must be exempt from the cooperative budget, which would never be
+        // refilled.
         Handle::current().block_on(tokio::task::unconstrained(take_turns));
     });
 }

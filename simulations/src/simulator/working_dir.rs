@@ -14,6 +14,7 @@ thread_local! {
 /// Runs `work` in `dir`, together with the threads that this one has started. Nothing runs if the
 /// directory is gone.
 pub fn within(dir: &Path, work: impl FnOnce()) {
+    // Without a directory of its own, the thread locks out other simulators until `work` ends.
     let _exclusive = (!IS_PRIVATE.with(|is_private| *is_private)).then(|| lock(&SHARED));
     if std::env::set_current_dir(dir).is_ok() {
         work();

@@ -23,6 +23,7 @@ impl VirtualWorld<'_> {
     ) -> usize {
         let mut hit = 0;
         for (index, path) in PATHS.iter().enumerate() {
+            // Each pair of node and detector gets its own random number.
             let drawn = mix64(seed ^ mix64((run.index * 8 + index) as u64));
             if !crate::experiment::matches(pattern, path)
                 || crate::plan::unit(drawn) >= share
@@ -35,6 +36,7 @@ impl VirtualWorld<'_> {
             if hang {
                 run.detection.voters[index] = VoterState::Hung;
                 run.detection.hang[index] = true;
+                // Look again once the timeout for a detector's reply has passed.
                 self.set_timer(run, 100 * MILLI, Timer::Detection);
             } else {
                 self.on_actor_exit(run, index, ExitReason::Failed("a fault".into()));
@@ -43,6 +45,7 @@ impl VirtualWorld<'_> {
         hit
     }
 
+    /// Ends a hang of all three detectors, and has their held replies delivered at once.
     pub(super) fn unhang(&mut self, run: &mut RunningNode) {
         run.detection.hang = [false; 3];
         for voter in run.detection.voters.iter_mut().filter(|voter| **voter == VoterState::Hung) {
@@ -71,6 +74,7 @@ impl VirtualWorld<'_> {
         let mut ended = vec![index];
         for action in actions {
             match action {
+                // Stopping a modelled actor takes no action.
                 SupervisionAction::Stop { .. } => {}
                 SupervisionAction::Restart { children, after } => {
                     for child in children {

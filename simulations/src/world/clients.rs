@@ -20,6 +20,7 @@ const RETRY_DELAY: Micros = operations::RETRY_DELAY.as_micros() as Micros;
 /// One-way latency between a client and a node.
 const CLIENT_LATENCY: Micros = 120;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const LOSS_STREAM: u64 = 55;
 
 /// A client's operation in progress.
@@ -29,6 +30,7 @@ struct PendingOperation {
     operation: Operation,
     since: Micros,
     attempt: u64,
+    /// Identifies the current attempt. Responses and timeouts of earlier ones are ignored.
     ticket: u64,
     /// Whether an attempt timed out, so that the operation may have taken effect.
     unknown: bool,
@@ -158,6 +160,7 @@ impl VirtualWorld<'_> {
         };
 
         let events = (start..start + u64::from(planned.batch)).map(event).collect();
+        // Every fourth source cannot be slowed down, so its events are shed under overload.
         Batch { source: client as u32, start, events, cannot_wait: client % 4 == 3 }
     }
 

@@ -38,13 +38,18 @@ enum LeaderTask {
 pub struct RequestState {
     pub client: Client,
     pub sequence: u64,
+    /// Those who wait for a command to be applied, by its client and sequence number.
     waiting: BTreeMap<(Client, u64), Vec<Requester>>,
+    /// Each task with the round of confirmation that it waits for.
     leader_tasks: Vec<(u64, LeaderTask)>,
+    /// The origin of each request that was passed to the leader, by the ticket of its response.
     forwarded: BTreeMap<u64, Requester>,
-    /// The number of unanswered leader duty commands, and the time at which they were proposed.
+    /// The number of unanswered duties, and the time at which they were proposed. Duties are the
+    /// commands that a leader issues on its own, such as failovers.
     duties: Option<(usize, Micros)>,
     /// Time of the last check for leader duties.
     duties_checked: Micros,
+    /// Whether to check for duties at the next tick, without waiting for their interval.
     pub urgent: bool,
     /// Time of the last join request.
     joining: Option<Micros>,
@@ -82,6 +87,7 @@ impl VirtualWorld<'_> {
             }
             elected = step.out.leads;
         });
+        // Winning an election has already reset the timer.
         if !elected {
             self.reset_raft_timer(run);
         }
@@ -182,6 +188,7 @@ impl VirtualWorld<'_> {
 
     /// Applies committed entries and responds to the requesters that wait for them.
     fn apply(&mut self, run: &mut RunningNode) {
+        // Watched commands are those that change members, owners or active models.
         let mut has_watched_command = false;
         while run.applied < run.raft.commit {
             let index = run.applied + 1;

@@ -47,6 +47,7 @@ impl VirtualWorld<'_> {
         self.send_renewals(run);
     }
 
+    /// Tells the leader which workloads, with their epochs, this node has stopped acting for.
     fn release_workloads(&mut self, run: &mut RunningNode, released: Vec<(u32, u64)>) {
         match run.raft.leader {
             Some(leader) if leader == run.index => run.coordinator.release(&released, &run.log),
@@ -73,7 +74,10 @@ impl VirtualWorld<'_> {
         self.record_ownership(run);
     }
 
+    /// Journals changes in this node's valid leases, and starts an external action under each new
+    /// one so that the invariants can check the order of owners.
     fn record_ownership(&mut self, run: &mut RunningNode) {
+        // `self.acting` is only a reused buffer, which is empty between calls.
         let mut leases = std::mem::take(&mut self.acting);
         let mut fingerprint = 0;
         run.ownership.for_each_lease(|workload, epoch| {
@@ -128,6 +132,7 @@ impl VirtualWorld<'_> {
         }
     }
 
+    /// Applies the leader's decisions, which it made at log index `index`.
     pub(super) fn renewed(
         &mut self,
         run: &mut RunningNode,

@@ -21,6 +21,7 @@ const MAX_APPENDS: usize = 32;
 /// their sender.
 const MAX_REPLICATING: usize = 256;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const EFFECT_STREAM: u64 = 40;
 
 /// An event, reduced to what the model needs of it.
@@ -53,6 +54,7 @@ pub struct BatchPart {
     pub batch: Rc<Batch>,
     /// Indices of the events in the batch.
     pub rows: Vec<u32>,
+    /// The simulation time at which the first node accepted the batch.
     pub taken: Micros,
 }
 
@@ -68,6 +70,7 @@ pub enum PartResponse {
 /// Verdict state replicated to another node.
 #[derive(Debug)]
 pub struct VerdictReplica {
+    /// The offset up to which events are scored, by workload and source.
     pub ledger: Vec<((u32, u32), u64)>,
     pub findings: Vec<ReplicatedFinding>,
 }
@@ -78,6 +81,7 @@ struct Append {
     client: usize,
     client_ticket: u64,
     batch: Rc<Batch>,
+    /// The time of its arrival, in simulation time and then on the node's own clock.
     taken: Micros,
     started: Micros,
     /// Whether each event has yet to be scored.
@@ -111,10 +115,12 @@ pub struct ScoredPart {
     pub from: usize,
     pub verdicts: Vec<VerdictRecord>,
     pub findings: Vec<ReplicatedFinding>,
+    /// The offset after its last event, by workload and source.
     pub ends: Vec<((u32, u32), u64)>,
 }
 
-/// A node's in-flight data path state.
+/// A node's in-flight data path state. The keys are tickets: unique numbers that pair a response or
+/// timer with its request.
 #[derive(Debug, Default)]
 pub struct DataPathState {
     appends: BTreeMap<u64, Append>,

@@ -41,6 +41,7 @@ pub enum VoterState {
 struct ScoringPart {
     part: Rc<BatchPart>,
     from: usize,
+    /// The epoch of this node's lease on each workload of the part.
     epochs: BTreeMap<u32, u64>,
     bundle: u64,
     dispatched: Micros,
@@ -83,6 +84,7 @@ pub struct Detection {
     stale: BTreeSet<(u64, DetectorKind)>,
     tickets: u64,
     pub seed: u64,
+    /// The state of the random numbers for the voters' latencies.
     draws: u64,
 }
 
@@ -148,6 +150,7 @@ impl Detection {
                 self.tally.offered += events;
                 self.tally.shed += events;
             }
+            // The sender offers the events again later, and they count then.
             AdmissionDecision::Wait => {}
         }
         decision
@@ -209,6 +212,7 @@ impl VirtualWorld<'_> {
         let reply = |at| VoterReply { at, ticket, voter: index, stale: false };
         match run.detection.voters[index] {
             VoterState::Down => return false,
+            // The reply is held while the voter hangs. The timer fires after `VOTER_TIMEOUT`.
             VoterState::Hung => {
                 run.detection.replies.push(reply(self.now));
                 self.set_timer(run, 100 * MILLI, Timer::Detection);
@@ -239,6 +243,7 @@ impl VirtualWorld<'_> {
             let voter = voters(EventClass::Flow)[reply.voter];
             let state = run.detection.voters[reply.voter];
 
+            // A stale reply is delivered on purpose. `decide` checks that the gatherer ignored it.
             if reply.stale || state == VoterState::Down {
                 self.record(run.index, JournalEvent::StaleReply { used: false });
                 if run.detection.scoring.contains_key(&ticket) {
@@ -297,6 +302,7 @@ impl VirtualWorld<'_> {
             let ledger_end =
                 self.nodes[run.index].disk.ledger.get(&key).map_or(0, |entry| entry.end);
             ends.insert(key, offset);
+            // The ledger holds the offset up to which the source is scored, so this is a resend.
             if offset <= ledger_end {
                 self.record(run.index, JournalEvent::Sometimes("event-known-by-its-offset"));
                 continue;

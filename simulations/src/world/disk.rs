@@ -25,6 +25,7 @@ pub struct HardState {
 struct PendingSync {
     at: Micros,
     hard: HardState,
+    /// The last log index that it covers.
     last: u64,
 }
 
@@ -53,8 +54,9 @@ pub struct VirtualDisk {
     pub log: VecDeque<Rc<Entry>>,
     pub snapshot: Option<Snapshot>,
     syncs: VecDeque<PendingSync>,
+    /// The latest completed fsync.
     done: Option<PendingSync>,
-    /// Completion times of the fsync in progress and of the next one, if any.
+    /// Completion times of the fsync in progress and of the next one, or 0 if none is queued.
     busy: (Micros, Micros),
     /// Stored findings, with the sequence number of their last change.
     pub findings: BTreeMap<FindingId, (ReplicatedFinding, u64)>,
@@ -73,6 +75,7 @@ pub struct VirtualDisk {
     pub slow: Micros,
     /// Whether the next fsync fails.
     pub fails: bool,
+    /// The state of the random numbers for latencies.
     draws: u64,
 }
 

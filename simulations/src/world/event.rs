@@ -12,7 +12,9 @@ use coordination::lease::{LeaseRenewal, RenewalDecision};
 use domain::Timestamp;
 use std::rc::Rc;
 
-/// A message between nodes.
+/// A message between nodes. A leading `u64` is a ticket, which pairs a response with its request,
+/// except in `Renewed`, where it is the leader's log index. `Released` lists workloads with their
+/// epochs, and `floor` is the sender's cutoff for garbage collection.
 #[derive(Clone, Debug)]
 pub enum NodeMessage {
     Raft(raft::Message),
@@ -41,7 +43,8 @@ pub enum NodeRequest {
     Triage(domain::FindingId, Rc<coordination::findings::TriageUpdate>),
 }
 
-/// The response to a [`NodeRequest`].
+/// The response to a [`NodeRequest`]. `Reply` and `Value` start with a log index. `Triaged` has the
+/// node, the update's stamp, and whether that stamp is the finding's latest.
 #[derive(Clone, Debug)]
 pub enum NodeResponse {
     Reply(u64, Rc<control_log::CommandReply>),
@@ -70,7 +73,8 @@ pub enum Timer {
     RetryAppend(u64),
 }
 
-/// A scheduled simulation event.
+/// A scheduled simulation event. `incarnation` counts a node's terminations, so that events of a
+/// process that has since ended can be dropped.
 #[derive(Clone, Debug)]
 pub enum Event {
     Deliver { to: usize, from: usize, incarnation: u32, sent_at: Micros, body: NodeMessage },

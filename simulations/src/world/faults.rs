@@ -10,6 +10,7 @@ use crate::targeting::{TargetResolver, healthy_core};
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const ACTOR_STREAM: u64 = 70;
 
 /// A response that a node sends only once a write is durable.
@@ -262,6 +263,8 @@ impl VirtualWorld<'_> {
             self.nodes[node].disk.fails = false;
         }
 
+        // Nodes distrust a peer that was often silent for some more heartbeats. The invariants
+        // extend their deadlines by that time.
         let owed = self.heartbeats_until_trust(&core);
         if owed > 0 {
             self.record(None, JournalEvent::HeartbeatsOwed(owed));

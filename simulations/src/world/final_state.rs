@@ -67,7 +67,7 @@ impl VirtualWorld<'_> {
             let Entity::Host(Host::Ip(IpAddr::V4(address))) = record.entity else {
                 continue;
             };
-            // This reverses `finding_record`.
+            // `finding_record` numbers hosts from 10.0.0.0, and files known-bad events as scans.
             let host = Some(address.to_bits() - 0x0a00_0000);
             let known_bad = record.class == domain::FindingClass::Scan;
             for count in record.counts() {

@@ -54,8 +54,8 @@ impl HeartbeatHistory {
 
     /// Accounts for the silence up to `now`, during which the listener was running.
     fn record_silence(&mut self, now: Micros) {
-        // A shorter silence never causes suspicion, whatever the history: phi stays under three
-        // within three deviations, measured on the listener's possibly fast clock.
+        // The failure detector never suspects a peer whose heartbeat is less than three standard
+        // deviations late, whatever the history. The limit is lowered for a fast clock.
         let FailureDetectorConfig { period, pause, min_deviation, silence, .. } =
             FailureDetectorConfig::default();
         let late = (pause + period + 3 * min_deviation).as_micros() as Micros;
@@ -65,7 +65,8 @@ impl HeartbeatHistory {
         }
 
         if !self.suspected {
-            // A node that is not yet trusted again cannot incur a new suspicion.
+            // A node that is not yet trusted again cannot incur a new suspicion. Count one only if
+            // enough heartbeats may have arrived to work off the previous penalty.
             let beating = self.last.saturating_sub(self.since);
             let received = (beating + beating * MAX_DRIFT_PERMILLE / 1_000) / BEAT + 1;
             let base = if self.died { DEAD_RECOVERY_BEATS } else { SUSPECT_RECOVERY_BEATS };

@@ -2,6 +2,9 @@
 //!
 //! No node may collect a finding that a relevant peer lacks, and no collected finding may come back
 //! open. Both must be checked inline, because later updates would hide them by the end of the run.
+//!
+//! The floor is the agreed time before which closed findings are collected. Each leaves a
+//! tombstone, which holds the stamp of its closing.
 
 use super::VirtualWorld;
 use super::node::RunningNode;
@@ -47,6 +50,7 @@ impl VirtualWorld<'_> {
             }
         }
 
+        // A finding that is written although it had a tombstone has come back from a stale peer.
         let super::disk::VirtualDisk { findings, tombstones, .. } = disk;
         run.findings.take_dirty(|record, sequence| {
             findings.insert(record.id, (record.clone(), sequence));
@@ -95,7 +99,8 @@ impl VirtualWorld<'_> {
     /// Checks the records that a node collected while advancing to the committed floor.
     fn check_collected(&mut self, run: &RunningNode, records: Vec<ReplicatedFinding>) {
         let Some(floor) = GcFloor::from_settings(run.log.settings()) else { return };
-        // A node that was away may collect findings that others still have open.
+        // The floor lists as away the nodes that it did not wait for. They need not have a
+        // collected finding, and what they collect themselves is not compared with any peer.
         let away = floor.away.contains(&run.id);
         let others = run.log.nodes().members().keys().filter(|id| **id != run.id && !away);
         let peers = others.filter(|id| !floor.away.contains(id));

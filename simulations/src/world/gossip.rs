@@ -1,6 +1,8 @@
 //! Replication of findings: gossip of changes, anti-entropy for lost updates, and garbage
 //! collection of closed findings. The production [`coordination::gossip`] code makes the decisions,
 //! and this module carries the messages.
+//!
+//! The GC floor is the agreed time before which closed findings are collected.
 
 use super::consensus::Requester;
 use super::node::RunningNode;
@@ -24,6 +26,7 @@ const GC_INTERVAL: Micros = 2 * SECOND;
 /// The floor is not raised this close to the end of a run.
 const QUIET_PERIOD: Micros = 10 * SECOND;
 
+/// An arbitrary ID that selects a stream of random numbers from the run's seed.
 const DROP_STREAM: u64 = 30;
 
 /// An anti-entropy session that is waiting for a reply.
@@ -54,8 +57,8 @@ pub struct Gossip {
     batches: u64,
     /// By member ID.
     comparing: BTreeMap<u64, PendingComparison>,
-    /// Time at which this node last proposed a floor, or started. Peers that have not been
-    /// contacted yet must not be mistaken for absent ones.
+    /// Time at which this node last proposed a floor, or started. The wait after a start keeps it
+    /// from taking peers that it has not contacted yet for absent ones.
     pub raised: Micros,
 }
 
@@ -131,6 +134,7 @@ impl VirtualWorld<'_> {
             self.share(run, now, &Rc::new(records));
         }
 
+        // Give up on unanswered messages. The model leaves the text of their errors empty.
         let own = &mut run.gossip;
         let late = |since: Duration| now > since + RPC_TIMEOUT;
         for batch in own.sent.extract_if(.., |batch| late(batch.at)) {
@@ -162,10 +166,11 @@ impl VirtualWorld<'_> {
 
             run.gossip.batches += 1;
             let batch = run.gossip.batches;
+            // A node's index fits into six bits, so each pair of nodes has its own draws.
             let drawn = self.plan.draw(DROP_STREAM, id << 6 | run.index as u64, batch);
             let may_drop = self.now < self.plan.duration;
             if may_drop && unit(drawn) < self.plan.tuning.gossip_forgotten {
-                // Pretend that the batch was delivered.
+                // Lose the batch unnoticed, so that only anti-entropy can repair the difference.
                 run.gossip.links.on_delivered(id);
                 continue;
             }

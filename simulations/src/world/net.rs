@@ -23,6 +23,7 @@ const fn lane(message: &NodeMessage) -> usize {
     }
 }
 
+/// Arbitrary IDs that give each purpose its own random numbers from the run's seed.
 const JITTER_STREAM: u64 = 1;
 const LOSS_STREAM: u64 = 2;
 const DUPLICATE_STREAM: u64 = 3;
@@ -31,11 +32,13 @@ const DUPLICATE_STREAM: u64 = 3;
 #[derive(Debug)]
 pub struct VirtualNetwork {
     nodes: usize,
+    /// This and the other vectors by link are indexed by `from * nodes + to`.
     faults: Vec<LinkFaults>,
     /// Number of messages sent, by link.
     sent: Vec<u64>,
     /// Arrival time of the last message, by link and lane.
     last: Vec<[Micros; LANES]>,
+    /// The deliveries that wait on clogged links, with their sender and receiver.
     pub held: Vec<(usize, usize, Event)>,
 }
 
@@ -112,6 +115,7 @@ impl VirtualWorld<'_> {
             if self.net.link_faults(from, to).clogged {
                 self.net.held.push((from, to, event));
             } else {
+                // All get the short delay within a region, so they arrive at once and in order.
                 let at = self.now + self.plan.links[0][0].delay;
                 self.push(at, event);
             }

@@ -22,6 +22,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
+/// Arbitrary IDs that give each purpose its own random numbers from the run's seed.
 const INCARNATION_STREAM: u64 = 21;
 const TIMER_STREAM: u64 = 22;
 
@@ -50,6 +51,7 @@ pub struct RunningNode {
     /// The applied control log state.
     pub log: ControlLog,
     pub applied: u64,
+    /// A hash of all applied entries, by which the nodes' logs are compared.
     pub chain: u64,
     pub requests: RequestState,
     pub coordinator: Coordinator,
@@ -59,10 +61,11 @@ pub struct RunningNode {
     pub gossip: Gossip,
     pub detection: Detection,
     pub data: DataPathState,
-    /// The last log index that the coordinator has processed.
+    /// The last log index that the coordinator has processed, or `u64::MAX` before the first.
     pub learned: u64,
-    /// The last recorded number of active workloads, and a fingerprint of their set.
+    /// The last recorded number of workloads with a valid lease.
     pub acting: u32,
+    /// A hash of those leases, and the world's count of ownership changes at that time.
     pub acted: (u64, u64),
 }
 
@@ -163,6 +166,7 @@ pub fn initial_log(plan: &Plan) -> ControlLog {
             .filter(|(_, member)| member.region == home)
             .map(|(id, _)| *id)
             .collect();
+        // Spread the workloads over the nodes of their home region.
         let owner = Some(candidates[workload as usize / plan.regions.len() % candidates.len()]);
         apply(&mut log, Command::AssignWorkload { workload, owner, expected_epoch });
     }
@@ -210,6 +214,7 @@ impl VirtualWorld<'_> {
         let chain = self.committed.chain_at(applied);
 
         let (mut findings, last) = load_findings(&node.disk);
+        // What was just loaded need not be written back.
         findings.take_dirty(|_, _| ());
         let incarnation = node.disk.opened as u32;
         let replica = Replica { node: node.id, incarnation };
@@ -268,6 +273,8 @@ impl VirtualWorld<'_> {
         node.incarnation += 1;
         node.disk.fails = false;
 
+        // If the node is in the middle of a step, `with_node` holds its state and persists it
+        // later.
         if power_cut {
             self.faults.power.insert(at);
         }
@@ -287,6 +294,7 @@ impl VirtualWorld<'_> {
         self.record_queues(at, run);
         let now = self.now;
         let power_cut = self.faults.power.remove(&at);
+        // The state of the old identity must not reach the disk that has replaced its own.
         let renamed = run.id != self.nodes[at].id;
         let disk = &mut self.nodes[at].disk;
         if disk.lost && renamed {

@@ -43,6 +43,7 @@ pub struct Raft {
     leader_seen: Micros,
     /// The election deadline, in local time.
     pub deadline: Micros,
+    /// The state of the random numbers for election timeouts.
     draws: u64,
 }
 
@@ -186,6 +187,7 @@ impl Raft {
 
         self.leader = Some(self.me);
         step.out.leads = true;
+        // A leader can commit earlier entries only through one of its own term.
         self.propose(Vec::new(), step);
     }
 
@@ -327,6 +329,7 @@ impl Raft {
     /// mismatch.
     fn append(&mut self, append: &Append) -> Option<u64> {
         let LogPosition { term, mut index } = append.before;
+        // Entries within the snapshot are committed, so they match without a check.
         if index >= self.base.index && self.term_of(index) != Some(term) {
             return None;
         }

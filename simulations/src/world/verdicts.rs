@@ -12,7 +12,7 @@ use domain::{
 };
 use std::collections::BTreeMap;
 
-/// Tail scores for malicious and benign events, and the threshold between them.
+/// The calibrated scores (tails) of malicious and benign events, and the threshold between them.
 const HIGH: f32 = 5.0;
 const LOW: f32 = 0.5;
 const THRESHOLD: f32 = 3.0;
@@ -30,6 +30,7 @@ pub fn vote(truth: GroundTruth, replies: &BTreeMap<DetectorKind, Result<(), Abse
     });
 
     let voted = replies.iter().filter(|(_, reply)| reply.is_ok()).map(|(kind, _)| (*kind, tail));
+    // No detector learns from labels here, so its weight is 0. Fewer than two votes give `None`.
     let decided = Tails { voters: voted.collect(), labelled: None }.decision_statistic(0.0);
     let rules = if truth == GroundTruth::KnownBad { vec![hit()] } else { Vec::new() };
 
@@ -59,7 +60,8 @@ fn hit() -> RuleHit {
     }
 }
 
-/// Builds the record of a finding that has one event.
+/// Builds the record of a finding that has one event. Hosts are numbered from 10.0.0.0, and the
+/// class merely encodes whether the event was known to be bad.
 pub fn finding_record(
     host: u32,
     truth: GroundTruth,

@@ -39,6 +39,7 @@ impl Scenario for Attacks {
 
     /// An attack takes three operations: guessing, a pause, and the break-in.
     async fn operate(&mut self, cx: &Context, number: u32) -> Result<(), String> {
+        // All three share one victim. 2 selects this scenario's own range of attacker addresses.
         let logon = Logon::new("victim", 2, number / 3);
         if number % 3 != 1 {
             // The guesses are repeated, because a failover may lose the last seconds of windows.
@@ -84,6 +85,8 @@ impl Attacks {
         let Some(incident) = incidents(&open).find(is_guessing) else { return Ok(()) };
         let id = incident["id"].as_str().unwrap_or_default();
 
+        // The break-in may join the incident between the listing and the closing, which then
+        // rightly covers it. Assume so until the response shows otherwise, since it may be lost.
         let has_broken_in = self.break_ins.last().is_some_and(|last| last.user == logon.user);
         if has_broken_in {
             self.knowingly_closed.insert(logon.user.clone());

@@ -18,11 +18,13 @@ impl Scenario for Edge {
 
     async fn set_up(cx: &Context) -> Result<Self, SetupError> {
         let mut log = Log::new(cx, "branch");
+        // An edge node is alone, so it has no peer to copy records to.
         log.durability = Durability::Local;
         Ok(Self { log, attacks: Vec::new() })
     }
 
     async fn operate(&mut self, cx: &Context, number: u32) -> Result<(), String> {
+        // 6 selects this scenario's own range of attacker addresses.
         let logon = Logon::new("branch", 6, number);
         self.log.guess(&logon);
         self.attacks.push(logon);

@@ -11,6 +11,7 @@ use erasure::Erasure;
 pub struct Erasures {
     /// The person whose request has not been committed yet.
     current: Option<Person>,
+    /// Those whose erasure is committed, but not yet confirmed by every node.
     requested: Vec<Person>,
     erased: Vec<Person>,
 }
@@ -24,6 +25,7 @@ struct Person {
 
 impl Person {
     fn new(cx: &Context, number: u32) -> Self {
+        // 4 selects this scenario's own range of attacker addresses.
         let logon = Logon::new("erased", 4, number);
         let [log, copy] = ["person", "copy"].map(|source| {
             let mut log = Log::new(cx, &format!("{source}-{number}"));
@@ -34,6 +36,8 @@ impl Person {
         Self { name: logon.user, log, copy }
     }
 
+    /// Sends the old lines again, and checks that the name appears nowhere. A violation goes to the
+    /// journal, and an error means only that the check could not be made.
     async fn check_absent(&mut self, cx: &Context) -> Result<(), String> {
         self.copy.ship(cx).await?;
         let name = &self.name;

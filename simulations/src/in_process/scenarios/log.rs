@@ -90,6 +90,7 @@ impl Log {
         let nodes = cx.plan.node_names();
         let sender =
             ingest::sender(&cx.cluster.transport, &cx.plan, nodes, self.home, self.name.clone());
+        // `Global` needs a copy in another region, which a single region cannot provide.
         let strongest =
             if cx.plan.regions.len() > 1 { Durability::Global } else { Durability::Region };
         SingleLogSender { durability: self.durability.min(strongest), ..sender }

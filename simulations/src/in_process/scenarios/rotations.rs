@@ -23,11 +23,13 @@ impl Scenario for Rotations {
     }
 
     async fn operate(&mut self, cx: &Context, number: u32) -> Result<(), String> {
+        // The inspection searches the disks for the account name that this prefix yields.
         self.log.guess(&Logon::new("sealed", 5, number));
         self.log.ship(cx).await?;
 
         self.generation = cx.cluster.rotate_vault().await.map_err(|error| error.to_string())?;
-        // A control run has no faults, and neither has the liveness phase.
+        // Cut one node's power at a random point of the rotation, except in a plan without faults
+        // and after the time for faults has ended.
         if !cx.plan.faults.is_empty() && cx.now() < cx.plan.duration {
             let operations = pick(OPERATIONS_PER_ROTATION) as u64;
             lock(&cx.disks[cx.any_node()]).power_cut_after = Some(operations);

@@ -78,7 +78,8 @@ fn compare(acknowledged: &str, found: &SearchResponse) -> Result<(), String> {
     Ok(())
 }
 
-/// Compares to the second, up to which times in RFC 3339 sort as text.
+/// Returns whether the time at the start of `line` lies in `gap`. Times are cut to whole seconds,
+/// because RFC 3339 then sorts as text.
 fn covers(gap: &Gap, line: &str) -> bool {
     let second = .."2026-01-01T00:00:00".len();
     gap.from.as_ref().is_none_or(|from| from[second] <= line[second])

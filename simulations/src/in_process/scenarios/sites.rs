@@ -10,7 +10,8 @@ use std::net::IpAddr;
 
 /// An operator who rearranges the sites at random.
 pub struct Sites {
-    /// The divisions that may exist, since a failed request can still take effect.
+    /// The names of the divisions, which are child sites that take over some of their parent's
+    /// networks. Failed requests count too, since they can still take effect.
     divisions: Vec<String>,
 }
 

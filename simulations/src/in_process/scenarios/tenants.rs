@@ -19,7 +19,8 @@ const RECORDS_PER_SECOND: u64 = 1;
 
 const RECORDS_PER_REQUEST: u64 = 50;
 
-/// The records beyond the rate that each process may accept: its burst, and a request on credit.
+/// The records beyond the rate that a node may accept after each start: a burst of ten seconds, and
+/// one request that overdraws the quota.
 const ALLOWANCE: u64 = 10 * RECORDS_PER_SECOND + RECORDS_PER_REQUEST;
 
 const START_TIMEOUT: Duration = Duration::from_secs(30);
@@ -43,7 +44,7 @@ impl Scenario for Tenants {
         cx.cluster.wait_for_tenant(TENANT, START_TIMEOUT).await;
 
         let as_tenant = Context { cluster: cx.cluster.for_tenant(TENANT), ..cx.clone() };
-        // With one name, the logs would also mix if the tenants shared their positions.
+        // Both logs have the same name, to reveal it if tenants shared their read positions.
         Ok(Self { as_tenant, noisy: Log::new(cx, "auth.log"), quiet: Log::new(cx, "auth.log") })
     }
 

@@ -9,7 +9,8 @@ use crate::run::Run;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
-/// Dimensions, in SVG user units.
+/// In SVG user units: the left margin, the width of the time axis, the height of a node's lane, the
+/// height of a chart, and the top margin.
 const LEFT: f64 = 92.0;
 const WIDTH: f64 = 1_000.0;
 const LANE: f64 = 17.0;
@@ -27,6 +28,7 @@ impl Scale {
         LEFT + at as f64 / self.end * WIDTH
     }
 
+    /// Returns the width of a period, with a minimum that keeps an instant visible.
     fn width(&self, from: Micros, to: Micros) -> f64 {
         (self.x(to) - self.x(from)).max(0.8)
     }
@@ -291,6 +293,7 @@ fn probe_chart(scale: &Scale, y: f64, series: &ProbeSeries) -> Markup {
 
 fn axis(scale: &Scale, y: f64) -> Markup {
     let seconds = (scale.end / SECOND as f64) as u64;
+    // At most about 15 labels, at multiples of five seconds.
     let step = (seconds / 15).max(1).next_multiple_of(5);
     html! {
         @for at in (0..=seconds).step_by(step as usize) {

@@ -6,8 +6,8 @@ use crate::plan::{MILLI, Micros};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// The first segments of a connection take a nominal time. Those of a TLS handshake hold
-/// signatures, whose length does not follow from the seed.
+/// The first segments of a connection count with a fixed size. Those of a TLS handshake hold
+/// signatures of random length, which would make the timing differ between runs of one seed.
 const HANDSHAKE_SEGMENTS: u64 = 8;
 const MAX_HANDSHAKE_BYTES: usize = 4_096;
 const NOMINAL_HANDSHAKE_BYTES: usize = 250;
@@ -22,6 +22,7 @@ impl SimNetwork {
         let may_be_handshake =
             pipe.segments_sent < HANDSHAKE_SEGMENTS && bytes.len() <= MAX_HANDSHAKE_BYTES;
         let size = if may_be_handshake { NOMINAL_HANDSHAKE_BYTES } else { bytes.len() };
+        // Bits divided by kbit/s are milliseconds.
         link.busy_until = link.busy_until.max(now) + size as Micros * 8 * MILLI / kbit;
         link.busy_until
     }
@@ -40,6 +41,8 @@ impl SimNetwork {
             return;
         }
 
+        // A heap's keys cannot change in place, so rebuild it. An affected segment now arrives
+        // within the link's plain delay, but not before its predecessor.
         let mut all: Vec<_> =
             std::mem::take(&mut self.queue).into_iter().map(|Reverse(flight)| flight).collect();
         all.sort_unstable_by_key(|flight| flight.order);

@@ -8,6 +8,7 @@ impl SimNetwork {
     /// `reset`, both sides receive a reset; otherwise the connections become half-open. Returns
     /// whether any connection was affected.
     pub fn forget_connections(&mut self, pairs: &[(usize, usize)], reset: bool) -> bool {
+        // A connection is two pipes with adjacent numbers. Attempts are listed under the even one.
         let opening = |number: u64| self.connecting.contains_key(&(number & !1));
         let between = self.pipes.iter().filter(|(_, pipe)| pairs.contains(&(pipe.from, pipe.to)));
         let established: Vec<u64> =

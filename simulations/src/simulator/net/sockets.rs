@@ -1,4 +1,6 @@
 //! Socket operations on the simulated network.
+//!
+//! A connection is two pipes, one per direction. The opposite of pipe `id` is `id ^ 1`.
 
 use super::{ConnectState, Pipe, Port, Segment, SimNetwork, WINDOW, wake};
 use std::collections::VecDeque;
@@ -59,6 +61,7 @@ impl SimNetwork {
 
     /// Starts a connection attempt and returns the outgoing pipe, or `None` for an unknown address.
     pub fn connect(&mut self, from: usize, address: &str) -> Option<u64> {
+        // All hosts share one space of ports, so the host part of the address is ignored.
         let port = match address.rsplit_once(':') {
             Some((_, port)) => port.parse().ok()?,
             None => *self.names.get(address)?,

@@ -1,4 +1,7 @@
 //! Commands that a node proposes on its own: leader duties and membership.
+//!
+//! Duties are failovers, the placement of workloads, and raising the floor below which closed
+//! findings are garbage-collected.
 
 use super::{LeaderTask, Requester};
 use crate::experiment::Target;
@@ -39,8 +42,11 @@ impl VirtualWorld<'_> {
         run.requests.urgent = false;
 
         let now = self.clock(run);
+        // `false` only asks whether there is work. The commands are planned again, with `true`,
+        // once a quorum has confirmed the leadership.
         let has_duties = !run.coordinator.next_commands(now, &run.log, false).is_empty();
         if has_duties || self.next_floor(run).is_some() {
+            // Mark a round as running, with no commands proposed yet.
             run.requests.duties = Some((0, local));
             self.confirm(run, LeaderTask::Duties);
         }

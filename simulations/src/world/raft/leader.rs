@@ -6,14 +6,19 @@ use std::rc::Rc;
 /// The leader's view of its followers.
 #[derive(Debug)]
 pub struct LeaderState {
+    /// The log index to send next. All vectors are indexed by node.
     pub next: Vec<u64>,
+    /// The highest index that is known to be replicated.
     pub matched: Vec<u64>,
+    /// The latest round that each follower has acknowledged.
     pub acked: Vec<u64>,
     /// The ID of the outstanding request to each follower.
     pub in_flight: Vec<Option<u64>>,
     pub last_request: u64,
     /// Index of the first entry of the term.
     pub first: u64,
+    /// The latest round of confirmation. A quorum's replies to it prove that this node still led
+    /// when the round started, which reads and leases require.
     pub round: u64,
 }
 
@@ -110,6 +115,7 @@ impl Raft {
             None => {
                 // A node that lost its disk has fewer entries than it acknowledged before.
                 leader.matched[from] = leader.matched[from].min(end);
+                // Retry one entry earlier, or from the end of the follower's log if it is shorter.
                 leader.next[from] = leader.next[from].saturating_sub(1).min(end + 1).max(1);
             }
         }

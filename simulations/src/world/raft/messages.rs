@@ -49,7 +49,8 @@ pub struct Snapshot {
     pub state: Rc<Vec<u8>>,
 }
 
-/// A Raft message.
+/// A Raft message. In `Appended`, `matched` is the index up to which the follower's log matches, or
+/// `None` on a mismatch, and `end` is its last index.
 #[derive(Clone, Debug)]
 pub enum Message {
     Vote { term: u64, last: LogPosition },
@@ -74,7 +75,9 @@ pub struct Step<'a> {
 pub struct StepOutput {
     /// Messages to send, each with the time at which the state that it reports is durable.
     pub sends: Vec<(usize, Message, Micros)>,
+    /// Whether the node granted a vote in this step.
     pub voted: bool,
+    /// Whether the node became the leader in this step.
     pub leads: bool,
     pub installed: Option<Snapshot>,
     /// The time at which this step's writes are durable and the node must be stepped again.
