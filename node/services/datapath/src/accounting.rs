@@ -89,6 +89,7 @@ impl SourceCounters {
     /// Counts an error, and returns whether to log it. One that recurs must not hide the others.
     fn add_error(&mut self, error: &str, now: Duration) -> bool {
         let starts_warning = self.errors.add(1, error, now);
+        // A new warning starts afresh, so that the error that caused it is always logged.
         self.logged_errors.retain(|_, at| !starts_warning && now < *at + WARNING_TIME);
 
         let is_due = self.logged_errors.len() < MAX_LOGGED_ERRORS
@@ -138,6 +139,7 @@ fn describe(reason: RejectReason, counter: &Counter) -> Option<String> {
         RejectReason::Truncated => "check the sender's connection",
         RejectReason::MissingTemplate => "have the exporter send its templates more often",
         RejectReason::Overload => "sample at the exporters, or spread them over more nodes",
+        // Duplicates need no action, and `describe_unsupported` warns about the others by program.
         RejectReason::Duplicate | RejectReason::Unsupported => return None,
     };
 

@@ -1,4 +1,8 @@
 //! Fetches checkpoints from peers on takeover: the new owner need not be a replica.
+//!
+//! A checkpoint holds the entity state of one *workload*, a unit of ownership. Workloads from the
+//! number `WORKLOADS` on are sites. Lower ones hold the state of events that are routed by entity,
+//! as they are until all members support sites.
 
 use super::checkpoints::{CheckpointStore, CheckpointVersion};
 use super::lane::call;
@@ -21,7 +25,7 @@ pub async fn fetch(
     workloads: &BTreeSet<u32>,
 ) -> Result<(), store::Error> {
     let region = view.region();
-    // A site's newest state is wherever its last owner was.
+    // A site's newest state is wherever its last owner was, so all regions are asked.
     let is_site = workloads.last() >= Some(&WORKLOADS);
     let mut tasks = JoinSet::new();
     for peer in view.live_peers().into_iter().filter(|peer| is_site || peer.region == region) {
@@ -44,6 +48,8 @@ pub async fn fetch(
             let version = CheckpointVersion::from(version);
             let known = newest.get(&workload).map(|(version, _)| *version);
             let known = known.or_else(|| own.get(&workload).copied()).unwrap_or_default();
+            // Among peers with the newest version, prefer this region. A tie with the local version
+            // needs no fetch.
             let is_nearer =
                 version == known && peer.region == region && newest.contains_key(&workload);
             if version > known || is_nearer {
@@ -54,6 +60,7 @@ pub async fn fetch(
 
     for (workload, (_, peer)) in newest {
         // A site that returns home needs only the changes since its last complete checkpoint.
+        // Sequence 0 means that the local one is incomplete.
         let since = own
             .get(&workload)
             .copied()

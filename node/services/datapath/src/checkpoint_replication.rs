@@ -1,6 +1,10 @@
 //! Persists an owner's entity state locally and replicates it to the nodes that could take over:
 //! one each in the owner's region and in the workload's home and failover regions.
 //!
+//! A *workload* is a unit of ownership, whose *epoch* rises with each new owner. Workloads from the
+//! number `WORKLOADS` on are sites, and a site's ID is its workload. Lower ones are for events that
+//! are routed by entity, whose state has the default site ID.
+//!
 //! A replica reports its version in every response and is sent the entries it lacks. A lost message
 //! therefore costs only freshness, and a new or returning node receives the full state.
 
@@ -57,7 +61,8 @@ impl DeltaQueue {
             // A failed shard stops the node, so a missing reply does not matter.
             replies.push(shard.await.unwrap_or_default());
         }
-        // Otherwise a crash here would replay these events and count them twice.
+        // The state must not be stored before the verdicts. After a crash in between, the events
+        // would be replayed into a state that already counts them.
         writer.wait_recorded(delta.job).await;
         self.next.take()
     }
@@ -146,6 +151,7 @@ impl CheckpointReplicator {
             }
             replica_versions.retain(|(workload, _), _| is_owned(*workload));
 
+            // The age is unknown until every owned workload has a confirmed replica.
             let oldest = confirmed.values().min().filter(|_| confirmed.len() == latest.len());
             self.view.report_checkpoint_age(oldest.map(|at| self.clock.now().saturating_sub(*at)));
         }
@@ -154,7 +160,7 @@ impl CheckpointReplicator {
 
     async fn discard_removed_sites(&self) -> Result<(), store::Error> {
         for (&site, _) in self.checkpoints.versions().range(WORKLOADS..) {
-            // Until the log is loaded, no workload exists.
+            // Until the control log is loaded, every site would look removed.
             if self.view.has_sites() && self.view.regions_of(site).is_none() {
                 self.checkpoints
                     .run_blocking(move |store| store.discard(site))
@@ -181,6 +187,7 @@ impl CheckpointReplicator {
         let mut add = |workload: u32, entry: StateEntry| {
             let Some(epoch) = delta.owned.get(&workload).copied() else { return };
             let StateEntry { kind, key, owner, bytes, .. } = entry;
+            // The store assigns the sequence number.
             let state = EntityState { workload, kind, key, epoch, sequence: 0, owner, bytes };
             states.entry(workload).or_default().push(state);
         };
@@ -344,6 +351,8 @@ impl ReplicaClient {
     ) -> Result<CheckpointVersion, String> {
         let workload = local.workload;
         let CheckpointVersion { epoch, sequence } = local.version;
+        // Sequence numbers hold only within an epoch. A replica in another one gets the full state,
+        // which 0 stands for.
         let after = if since.epoch == epoch { since.sequence.min(sequence) } else { 0 };
         let states = if since == local.version {
             Arc::default()
@@ -370,6 +379,8 @@ impl ReplicaClient {
             let DataResponse::CheckpointVersion(stored_epoch, stored_sequence) = response else {
                 return Err(format!("unexpected response: {response:?}"));
             };
+            // A replica that stays in another epoch has refused the part, and would refuse the
+            // rest.
             if last || stored_epoch != epoch {
                 return Ok(CheckpointVersion { epoch: stored_epoch, sequence: stored_sequence });
             }

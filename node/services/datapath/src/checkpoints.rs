@@ -67,6 +67,8 @@ pub struct CheckpointStore {
     written: Mutex<BTreeMap<u32, usize>>,
 }
 
+/// Returns the limit on a workload's entries. Numbers from `WORKLOADS` on are sites, and lower ones
+/// are the shared workloads by which events are routed until all members support sites.
 const fn max_states(workload: u32) -> usize {
     if workload < WORKLOADS { MAX_STATES_PER_WORKLOAD } else { MAX_STATES_PER_SITE }
 }
@@ -84,7 +86,7 @@ impl CheckpointStore {
             }
         }
 
-        // The first write to each workload prunes it.
+        // Start each count at the limit, so that the first write to a workload prunes it.
         let written = Mutex::new(
             versions.keys().map(|workload| (*workload, max_states(*workload))).collect(),
         );
@@ -125,6 +127,7 @@ impl CheckpointStore {
         let mut states = Vec::new();
         let mut room = MAX_PART_STATE_BYTES;
         let mut last = false;
+        // The filter may drop most of a page, so read on until the part is at least half full.
         while !last && room > MAX_PART_STATE_BYTES / 2 {
             let (page, is_last_page) = view.entities(workload, after, room)?;
             last = is_last_page;
@@ -236,10 +239,13 @@ impl CheckpointStore {
     pub fn apply_remote(&self, part: &CheckpointPart) -> Result<CheckpointVersion, Error> {
         let mut written = lock(&self.written);
         let CheckpointVersion { epoch, sequence } = self.version(part.workload);
+        // `part.after` is the checkpoint that the part builds on. A new epoch must begin with the
+        // full state, for which it is 0.
         let follows = part.epoch == epoch && part.after <= sequence;
         let begins = part.epoch > epoch && part.after == 0;
 
         if follows || begins {
+            // Only the last part completes a checkpoint. Until then, a new epoch is at sequence 0.
             let before = if follows { sequence } else { 0 };
             let reached = if part.last { part.sequence.max(before) } else { before };
             let version = CheckpointVersion { epoch: part.epoch, sequence: reached };
@@ -287,6 +293,7 @@ impl CheckpointStore {
         }
 
         *written += states.len();
+        // Pruning scans all entries, so it waits until a quarter of the limit has been written.
         if *written > max_states(workload) / 4 {
             *written = 0;
             self.prune(workload)?;

@@ -1,6 +1,9 @@
 //! The ingest client, which sends logs to a cluster. A request carries records of one or more logs
 //! and is acknowledged once all events have verdicts with the requested durability. Each response
 //! returns the new position, so sending can resume at any node after any interruption.
+//!
+//! A log whose records are out of order is first sent as a *sorted* stream of decoded events. The
+//! log itself follows, only to be counted and archived.
 
 mod buffer;
 mod multi_source;
@@ -184,7 +187,8 @@ impl<'a> IngestClient<'a> {
             && let Some(reason) = &outcome.retry_reason
         {
             self.reason.clone_from(reason);
-            // A node that enforces a quota will accept the records in time.
+            // A node that enforces a quota will accept the records eventually, so waiting for it
+            // restarts the timeout.
             let is_over_quota = reason.starts_with(OVER_QUOTA);
             self.deadline = (!is_over_quota).then_some(deadline);
             sleep(RETRY_DELAY).await;
@@ -247,6 +251,7 @@ impl<'a> IngestClient<'a> {
             return self.submit_in_order(logs, lengths, now).await;
         }
 
+        // Without a site, try one request for all logs, and fall back to one request per log.
         self.fallback.remaining_rounds = self.fallback.remaining_rounds.saturating_sub(1);
         let lengths = multi_source::earliest(logs, false);
         if self.fallback.remaining_rounds == 0
@@ -278,6 +283,8 @@ impl<'a> IngestClient<'a> {
             return Ok(Vec::new());
         };
 
+        // Sorted batches travel only in multi-log requests, so their fallback is a smaller one. An
+        // ordinary log falls back to a single-log request below.
         let mut attempts = vec![lengths];
         if logs[first].is_sorted() {
             attempts.push([(first, logs[first].first_batch_len())].into());
@@ -356,6 +363,7 @@ impl<'a> IngestClient<'a> {
         self.nodes.first().map_or("", String::as_str)
     }
 
+    /// Sends a request to the current node, wrapped in envelopes for the site and the time zone.
     async fn call(&self, body: Vec<u8>) -> Result<DataResponse, String> {
         let Some(address) = self.nodes.first() else {
             return Ok(DataResponse::Refused("no node address specified".into()));
@@ -365,6 +373,7 @@ impl<'a> IngestClient<'a> {
                 .map_err(|error| error.to_string())?,
             None => body,
         };
+        // The node ID 0 accepts whichever node is at the address.
         let send = |body| call_encoded(self.transport, address, 0, body, RESPONSE_TIMEOUT);
 
         if self.is_zone_configured {

@@ -1,5 +1,9 @@
 //! The detection engine of a cluster node. It admits jobs one at a time and dispatches their events
 //! to the shards. The verdict writer reports when their verdicts are durable.
+//!
+//! A *share* is one source's events in a request, and becomes one *job*. A *barrier* has all jobs
+//! before it committed. The ledger records the analyzed ranges of each source by *slice*, which
+//! names the subset of its events that one owner gets.
 
 mod dedup;
 mod entity_state;
@@ -225,7 +229,8 @@ struct DispatchLoop {
     /// The number of the latest job.
     jobs: u64,
     /// The sources of dispatched jobs that await a barrier. While the disk is busy, several jobs
-    /// share one (group commit). They never share a source, so their counts are independent.
+    /// share one barrier (group commit). They never share a source, so their counts are
+    /// independent.
     open: BTreeSet<Text>,
     /// The last job covered by a barrier.
     closed: u64,
@@ -267,6 +272,7 @@ impl DispatchLoop {
                 }
             };
             tokio::select! {
+                // Wake up when the writer finishes a commit, to send the next barrier.
                 _ = recorded.changed(), if !self.open.is_empty() => {}
                 request = jobs.recv() => match request {
                     Some(request) => self.handle_request(request).await?,
@@ -311,8 +317,10 @@ impl DispatchLoop {
             return Ok(());
         };
 
+        // A site's ID is its workload. Events that were routed by entity have the site 0.
         let site = SiteId(target.map_or(0, |target| target.workload as u16));
-        // No barrier may be sent from here until all events of these jobs are dispatched.
+        // No barrier may be sent from here until all events of these jobs are dispatched, because
+        // it would complete the jobs without them.
         let mut pending = Vec::new();
         let mut queues = Vec::new();
         for ((source, mut batches), AdmittedShare { id, slices }) in
@@ -334,6 +342,8 @@ impl DispatchLoop {
             }
 
             let events = self.count_slices(&batches, slices);
+            // The events of a sorted stream are counted by their offsets in the stream, but are
+            // analyzed with those in the original log.
             if sorted::log_name(&source) != source {
                 for batch in &mut batches {
                     sorted::restore_offsets(batch);
@@ -375,6 +385,8 @@ impl DispatchLoop {
     /// Dispatches the batches of several sources in time order.
     async fn dispatch(&mut self, site: SiteId, is_replay: bool, queues: Vec<SourceQueue>) {
         let now = self.deps.pipeline.clock.now();
+        // A replay of finished files waits for models in training, so that its result does not
+        // depend on timing. That would delay live events too, so they suspend it for a while.
         if !is_replay {
             self.live_until = now + LIVE_PRIORITY;
         }
@@ -390,7 +402,8 @@ impl DispatchLoop {
         self.dispatcher.flush().await;
     }
 
-    /// Returns the slice in which findings count each event, and its offset.
+    /// Returns the slice in which findings count each event, and its offset. A site's events count
+    /// in the slice of their entity, so that counts from routing by entity are recognized.
     fn count_slices(&self, batches: &[OwnerBatch], slices: Slices) -> Vec<Vec<CountedEvent>> {
         let shards = self.deps.view.shards();
         let counted = |(event, slice): (&domain::Event, u32)| CountedEvent {
@@ -427,7 +440,7 @@ impl DispatchLoop {
             let Some(slices) = slices else { return Ok(None) };
 
             if durability > Durability::Local && self.is_in_flight(source, batches, &slices)? {
-                // The copies needed are only known once the earlier verdicts are durable.
+                // A retry must replicate the first attempt's verdicts, so wait until they exist.
                 let last = self.sources.get(source).map_or(0, |source| source.job);
                 self.send_barrier().await;
                 self.deps.writer.wait_recorded(last).await;
@@ -437,6 +450,7 @@ impl DispatchLoop {
 
         self.claim();
         let epochs = self.deps.view.analysis_epochs();
+        // The state must have been loaded for the epoch in which this node owns the workload.
         let is_ready = |workload: &u32| {
             epochs.contains_key(workload) && epochs.get(workload) == self.owned.get(workload)
         };

@@ -128,8 +128,11 @@ impl FeedbackService {
         let mut retries = Retries::new();
         // The ID of the base bundle to which the labels were last applied.
         let mut applied_to = None;
+        // Whether the labels have changed since they were last applied.
         let mut has_changed = false;
+        // Whether the last pass stopped at its limit, so that the next follows without a pause.
         let mut has_more = false;
+        // The classifications of the last pass. They count as applied once no backlog remains.
         let mut synced = ClassificationVersion::default();
         loop {
             let base = self.host.base();
@@ -154,6 +157,7 @@ impl FeedbackService {
             synced = ClassificationVersion::of(&classified);
             let outcome = self.sync_labels(classified, &mut labels, &mut retries).await?;
             if outcome.has_changed {
+                // Windows with a benign label become part of their entity's baseline.
                 self.host.release_windows(labels.values());
             }
             has_changed |= outcome.has_changed;
@@ -195,7 +199,8 @@ impl FeedbackService {
 
             let lookup = match known {
                 Some(label) => Lookup::Found(label.examples.clone()),
-                // Fruitless lookups must not delay applying the labels.
+                // Ask for another pass at once only if this one made progress, so that fruitless
+                // lookups do not delay applying the labels.
                 None if lookups == MAX_LOOKUPS_PER_POLL => {
                     return Ok(SyncOutcome { has_changed, has_more: has_changed });
                 }

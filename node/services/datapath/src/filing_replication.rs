@@ -1,5 +1,8 @@
 //! Replicates the findings' filings to all nodes.
 //!
+//! A *filing* holds the names by which a finding is grouped and searched. One may instead hold a
+//! weak *signal*, which adds to an entity's risk without a finding and is kept while it is recent.
+//!
 //! A node sends the filings that its analysis changed to each peer. Anti-entropy repairs the rest:
 //! a node whose filings have changed sends its digests, and then the buckets that differ.
 
@@ -77,7 +80,7 @@ impl FilingReplicator {
     /// Sends the changed filings to all peers, and then repairs the peers for which that is due.
     async fn sync_peers(&self, repairs: &mut BTreeMap<u64, LastRepair>) {
         let unsent = self.findings.filings().take_unsent();
-        // Older releases have no filings.
+        // Until the cluster has sites, it may have members of a release without filings.
         if self.findings.filings().all().is_empty() || !self.view.has_sites() {
             return;
         }
@@ -133,7 +136,8 @@ impl FilingReplicator {
         Some(peer.node)
     }
 
-    /// Removes the filings that had no finding in two sweeps. One may arrive before its finding.
+    /// Removes the filings that had no finding in two sweeps in a row. One sweep is not enough,
+    /// because a filing may arrive before its finding.
     async fn sweep(&self, orphans: &mut BTreeSet<FindingId>) -> store::Result<()> {
         let without_signal: Vec<FindingId> = {
             let replica = self.findings.filings();

@@ -11,6 +11,9 @@
 //! and [slice](super::ledger) instead. A verdict that a known counter of either kind covers is not
 //! counted again.
 //!
+//! A *part* is a site (index 0) or one of its divisions. A *tenure* is a range in which one process
+//! has analyzed all events of its part. A counter's `segment` is its key within the source.
+//!
 //! This module has no state: one job's records are merged before the next job's are built. They are
 //! durable before the ledger marks their events as analyzed. A node that crashes in between
 //! analyzes the events again and adds nothing.
@@ -28,7 +31,8 @@ use store::HitList;
 /// segment IDs; their counts cover other events and must stay separate.
 const SLICE_SEGMENT_BASE: u64 = 1 << 32;
 
-/// A finding with this many counters extends its ranges, to leave room for further sources.
+/// A finding with this many counters extends its last range instead of adding one, to leave room
+/// for further sources.
 const CROWDED_COUNTS: usize = MAX_COUNTS / 4;
 
 /// A verdict that was merged into a finding.
@@ -108,7 +112,8 @@ pub fn hit_lists(mut hits: Vec<FindingHit>, source: &str, part: SitePart) -> Vec
 /// Counts the hits of one job.
 struct Counter {
     source: u64,
-    /// The number of offsets per position in a range.
+    /// The number of offsets per position in a range: 1 for a log, and more for a sorted stream,
+    /// whose offsets would be too large to store.
     unit: u64,
     end: u64,
     scope: Option<CountScope>,
@@ -135,6 +140,7 @@ impl Counter {
                 && hit.offset >= cumulative(hit.segment()).offset
         };
 
+        // Use cumulative counters without a scope, or if the position is too large for a range.
         let Some(scope) = self.scope.filter(|_| self.end / self.unit < RangeCount::MAX_START)
         else {
             let mut counts = BTreeMap::new();
@@ -147,6 +153,7 @@ impl Counter {
         };
 
         let verdicts = hits.iter().filter(|hit| is_new(hit)).count() as u64;
+        // Nothing is new, but without any counter the finding would get no record.
         if verdicts == 0 {
             return known;
         }

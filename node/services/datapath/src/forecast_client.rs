@@ -33,6 +33,7 @@ pub fn fetch_forecasts<'a>(
     Box::pin(async move {
         let body = encode(&DataRequest::Forecasts(query.clone()), &[])
             .map_err(|error| error.to_string())?;
+        // The node ID 0 accepts whichever node is at the address.
         match call_encoded(transport, address, 0, body, REQUEST_TIMEOUT).await? {
             DataResponse::Forecasts { outlooks, core_micros, minutes_per_finding } => {
                 Ok(ForecastResponse { outlooks, core_micros, minutes_per_finding })

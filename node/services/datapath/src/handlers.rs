@@ -23,6 +23,8 @@ struct UnwrappedRequest<'a> {
     payload: &'a [u8],
 }
 
+/// Unwraps the optional envelopes `InConfiguredZone` and `ForSite`, in that order. The payload of
+/// each is the next request.
 fn decode(bytes: &[u8]) -> Result<UnwrappedRequest<'_>, message::Error> {
     let (mut request, mut payload) = message::decode(bytes)?;
 
@@ -75,6 +77,7 @@ impl DataPath {
             }
             DataRequest::MultiAppend { durability, pieces } => {
                 let _permit = self.appends.acquire().await;
+                // None of these sections holds sorted events.
                 let pieces = pieces.into_iter().map(|piece| (piece, false)).collect();
                 let sender = source_name(caller);
                 running.ingest.append_many(&sender, site, durability, pieces, payload).await
@@ -97,6 +100,7 @@ impl RunningState {
     async fn serve(&self, request: DataRequest, payload: &[u8]) -> DataResponse {
         let local = &self.ingest.local;
         match request {
+            // The caller has handled the appends, so only a surplus envelope gets here.
             DataRequest::ForSite(_)
             | DataRequest::InConfiguredZone
             | DataRequest::Append { .. }

@@ -109,9 +109,12 @@ impl HourlyCounts {
     }
 }
 
-/// Returns the keys for which a peer's sum exceeds the local one.
+/// Returns the keys for which a peer's sum exceeds the local one. Each digest is an hour, a node
+/// and the sum of that row's counts.
 fn stale_keys(store: &Store, digests: &[(i64, u64, u64)]) -> Result<Vec<(i64, u64)>, store::Error> {
     let Some(&(hour, node, _)) = digests.first() else { return Ok(Vec::new()) };
+    // Read the local digests from the peer's first key on, inclusive. The margin is for rows that
+    // only this node has. A key beyond the limit counts as stale, which only costs a fetch.
     let limit = digests.len() + MAX_HOUR_DIGESTS;
     let known = store.view()?.hour_digests(Some((hour, node)), true, limit)?.into_iter();
     let known: BTreeMap<_, _> = known.map(|(hour, node, sum)| ((hour, node), sum)).collect();

@@ -117,6 +117,7 @@ impl IdentitySite {
             .workload()
             .and_then(|workload| self.view.analysis_epochs().get(&workload).copied());
         let mut state = lock(&self.state);
+        // This node must own the site, and must have loaded the state for that term of ownership.
         if epoch.is_none() || epoch != state.epoch {
             return DataResponse::NotOwner;
         }
@@ -156,6 +157,8 @@ impl IdentitySite {
             loop {
                 match self.call_owner(&request).await {
                     Some(DataResponse::Logons(results)) => return Some(results),
+                    // The region is cut off from the quorum, so no reachable owner will be
+                    // assigned.
                     None if self.view.is_detached() => return None,
                     // The site may be moving.
                     _ => sleep(RETRY_DELAY).await,

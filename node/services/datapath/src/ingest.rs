@@ -76,7 +76,8 @@ struct Decoded {
     decoder: Decoder,
     /// Each batch with its start offset.
     batches: Vec<(EventBatch, u64)>,
-    /// The total weight. Decoding stops once it reaches [`MAX_APPEND_WEIGHT`].
+    /// The approximate size of the events in bytes. Decoding stops once it reaches
+    /// [`MAX_APPEND_WEIGHT`].
     weight: usize,
     /// The decoder's rejections, which may reach beyond the last batch.
     rejections: Vec<(u64, parsers::Error)>,
@@ -101,7 +102,8 @@ impl Decoded {
             decoder.finish();
         }
 
-        // If a full request does not complete a record, no request will, so flush.
+        // An unfilled batch normally waits for a longer request. None can be longer than the limit,
+        // so flush, or the sender would never advance.
         let flush = last || bytes.len() == MAX_APPEND_BYTES;
         let mut batches = Vec::new();
         let mut weight = 0;
@@ -147,14 +149,16 @@ impl Decoded {
         Ok(Self {
             decoder: decoder(options, Some(&next)),
             batches: batches.into_iter().map(with_start).collect(),
-            // The sender has bounded the size of the encoding, which is the same towards the owner.
+            // The weight only keeps the message to the owner within its limit. These events arrived
+            // in that message's encoding, so they are known to fit.
             weight: 0,
             rejections: Vec::new(),
             notes: RecordNotes::default(),
         })
     }
 
-    /// Counts the records of the batches. The sender repeats those behind the last batch.
+    /// Counts the records of the batches. Rejections after the last batch are left out, because the
+    /// sender sends those records again.
     fn tally(&self, rules: &RuleSet) -> Tally {
         let mut tally = Tally::default();
         let behind = self.decoder.rejections_after_checkpoint();
@@ -232,6 +236,7 @@ impl Ingest {
         DataResponse::Appended(Box::new(appended))
     }
 
+    /// Returns the name of a request's site, which is empty while events are routed by entity.
     pub fn site_name(&self, choice: Option<&SiteChoice>) -> Text {
         self.choose_site(choice.cloned()).map(|choice| choice.site).unwrap_or_default()
     }

@@ -89,7 +89,8 @@ pub struct Inspector {
     deps: InspectorDeps,
     scored: Mutex<VecDeque<RetainedScore>>,
     batches: Mutex<VecDeque<BatchSample>>,
-    /// Two earlier readings, the older one first.
+    /// Two earlier readings, the older one first. The newer one replaces it once it is `WINDOW`
+    /// old, so that frequent calls still measure over a whole window.
     cpu: Mutex<[CpuReading; 2]>,
     /// The bundle that was last measured.
     bundle_size: Mutex<BundleSize>,
@@ -122,6 +123,7 @@ impl Inspector {
         let states = data.entity_states(StateKind::Account as u8, hash_bytes(account.as_bytes()));
         let profiles = states.await?.into_iter().filter_map(|state| {
             let store::EntityState { kind, key, owner, bytes, .. } = state;
+            // The entry is built only to decode its bytes, so the site is a placeholder.
             StateEntry { site: SiteId(0), kind, key, owner, bytes }.account_profile().ok()
         });
         Ok(profiles.max_by_key(|profile| profile.logons))

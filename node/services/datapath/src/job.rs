@@ -1,4 +1,7 @@
 //! The unit of work that the engine hands to the verdict writer.
+//!
+//! A *slice* names the subset of a source's events that one owner gets. A *layout* is the way in
+//! which a site's events are spread over the site and its divisions.
 
 use super::finding_counts::CountScope;
 use super::layout::Layout;

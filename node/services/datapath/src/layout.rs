@@ -1,5 +1,8 @@
 //! The way in which a site's events are divided among the site and its divisions.
 //!
+//! A *division* takes the events of some of the site's networks. The site and each division are the
+//! layout's *parts*, and the site has the index 0.
+//!
 //! A request can be analyzed in part and then be retried after the divisions have changed. Each
 //! layout therefore has its own [slices](crate::ledger), so that a ledger entry describes the same
 //! events forever, and the owners in the next layout can tell which events remain.
@@ -22,7 +25,7 @@ use std::time::Duration;
 /// The slice of all events of a source. No workload has this number.
 pub const WHOLE_SOURCE: u32 = MAX_WORKLOADS as u32;
 
-/// Marks the slices of a layout. Its ID and then the index of a part fill the lower bits.
+/// Marks the slices of a layout. Below it are 23 bits for its ID and 8 for the index of a part.
 const SLICE_FLAG: u32 = 1 << 31;
 
 const MAX_ID: u32 = (SLICE_FLAG - 1) >> u8::BITS;
@@ -125,6 +128,7 @@ impl Layout {
 
     /// Returns the shorter name that a part has in the counts of findings.
     pub(crate) fn part(&self, index: usize) -> SitePart {
+        // A divided layout gets 1 added, because 0 is reserved for an undivided site.
         let short_id = (self.id % u32::from(SitePart::MAX_LAYOUT)) as u16;
         SitePart { layout: short_id + u16::from(self.is_divided()), index: index as u8 }
     }

@@ -158,7 +158,8 @@ pub fn slices(view: &StoreView) -> Result<Vec<u32>, store::Error> {
     while let Some(key) = view.next_ledger_source(&from)? {
         let slice = key.split_once('/').map_or(&*key, |(slice, _)| slice);
         slices.extend(slice.parse::<u32>());
-        // `0` is the character after `/`.
+        // Keys are `slice/source`, and `0` is the character after `/`, so this sorts right after
+        // all keys of the slice.
         from = format!("{slice}0");
     }
     slices.sort_unstable();
@@ -218,7 +219,8 @@ pub fn entries_after(
     Ok(later)
 }
 
-/// Returns the part of the last `remote` entry that lies beyond the local `end`.
+/// Returns the part of the last `remote` entry that lies beyond the local `end`. Its counts are the
+/// remote ones minus the local ones, both summed from the same offset.
 fn suffix_after(end: u64, local: &[LedgerEntry], remote: &[LedgerEntry]) -> LedgerEntry {
     // Go back to an offset at which no local entry is cut, so that both sides count from there.
     let cuts_local_entry =
@@ -239,7 +241,7 @@ fn suffix_after(end: u64, local: &[LedgerEntry], remote: &[LedgerEntry]) -> Ledg
     LedgerEntry {
         start: end,
         events: remainder(|entry| entry.events),
-        // Two nodes may produce different findings for the same events.
+        // This is approximate: two nodes may flag different events of the same range.
         flagged: remainder(|entry| entry.flagged),
         ..remote[remote.len() - 1].clone()
     }

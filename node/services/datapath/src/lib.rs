@@ -208,7 +208,8 @@ impl DataPath {
             let view = store.view()?;
             let mut found = Vec::new();
             for workload in workloads.into_keys() {
-                // Read the page that starts right before the key.
+                // The store reads pages after a given key, so ask for the smallest page after the
+                // preceding one.
                 let (next, _) = view.entities(workload, Some((kind, key.wrapping_sub(1))), 1)?;
                 found.extend(
                     next.into_iter().filter(|state| state.kind == kind && state.key == key),

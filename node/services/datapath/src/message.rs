@@ -1,4 +1,7 @@
 //! The data lane's requests and responses. A payload may follow a request ([`cluster::framing`]).
+//!
+//! The data lane is the part of the transport that carries events. A *workload* is a unit of
+//! ownership, such as a site, and the *ledger* records which ranges of each source have verdicts.
 
 pub(crate) mod events;
 
@@ -20,7 +23,8 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use store::{EntityState, HitList, LedgerEntry};
 
-/// The start of the reason for a [`DataResponse::Retry`] that needs nothing but patience.
+/// The start of the reason for a [`DataResponse::Retry`] that a quota has caused. A sender keeps
+/// retrying such a request without timing out.
 pub const OVER_QUOTA: &str = "the tenant has exceeded its quota";
 
 const VERSION: u8 = 2;

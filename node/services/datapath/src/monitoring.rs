@@ -23,7 +23,8 @@ impl RunningState {
         &self.ingest.local.engine.directory
     }
 
-    /// Returns a detector's circuit breaker in each shard. One exists after the first call.
+    /// Returns a detector's circuit breaker in each shard, or `None` where the shard has not called
+    /// the detector yet.
     fn breakers(&self, kind: DetectorKind) -> impl Iterator<Item = Option<BreakerMetrics>> {
         (0..self.pipeline.shards).map(move |shard| {
             let path = format!("node/detection/shard[{shard}]/ensemble");
@@ -32,6 +33,7 @@ impl RunningState {
         })
     }
 
+    /// Returns the status of a detector that scores events, and runs in every shard.
     fn model_status(&self, kind: DetectorKind) -> ModelStatus {
         let is_up = |shard| {
             let path = format!("node/detection/shard[{shard}]/detectors/{}", kind.name());
@@ -53,6 +55,7 @@ impl RunningState {
         }
     }
 
+    /// Returns the status of a detector that scores windows, and runs once per node.
     fn voter_status(&self, kind: DetectorKind) -> ModelStatus {
         let path = format!("node/detection/detectors/{}", kind.name());
         let findings = self.directory().read::<FindingsStatus>("node/detection/threats");
@@ -170,7 +173,8 @@ impl Reporter for DataPath {
         }
 
         for actor in running.directory().list() {
-            // Runs and channels start routinely.
+            // Starting is no impairment: the actors of playbook runs and notification channels
+            // start during normal operation.
             if matches!(actor.status, LifecycleStatus::Up | LifecycleStatus::Starting) {
                 continue;
             }

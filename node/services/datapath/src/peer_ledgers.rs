@@ -5,6 +5,9 @@
 //! So an owner queries its peers when it first sees a source, and again whenever the source goes
 //! back or the [layout](crate::layout) changes. The ledger of an unreachable peer is unknown;
 //! its events are analyzed again, and their findings are [recounted](crate::recount) if necessary.
+//!
+//! A ledger holds the offset up to which a source is analyzed for each *slice*, the subset of its
+//! events that one owner gets. A *division* takes the events of some of a site's networks.
 
 use super::job::Assignment;
 use super::lane::call;
@@ -29,7 +32,8 @@ struct Holder {
     ends: Ends,
 }
 
-/// A division of another layout that was ahead of its site.
+/// A division of another layout that had analyzed its events beyond the point that its site had
+/// reached. Those events must be skipped one by one.
 struct FormerDivision {
     layout: Layout,
     index: usize,
@@ -55,11 +59,14 @@ impl Analyzed {
 
     /// Removes the analyzed events. Returns whether a former division had begun the rest.
     fn remove_from(&self, batches: &mut Vec<OwnerBatch>, work: &Assignment, shards: usize) -> bool {
+        // Each of these slices includes all events of this owner. A division's workload serves as
+        // its slice when events reach it without a layout.
         let complete = self
             .end(WHOLE_SOURCE)
             .max(self.end(work.target.slice))
             .max(self.end(work.target.workload));
         let farthest = self.ends.values().copied().max().unwrap_or(0);
+        // An event may also have been analyzed while events were routed by entity.
         let is_new = |event: &Event| {
             event.position.offset >= complete.max(self.end(entity_slice(event, shards)))
                 && !self.former_divisions.iter().any(|division| division.has_analyzed(event))
@@ -151,7 +158,8 @@ impl PeerLedgers {
             return DataResponse::NotOwner;
         }
 
-        // The change may be undone before this node sees the sources again.
+        // Forget what was cached under another layout. If the site returns to that layout before
+        // this node sees the sources again, the outdated results would look valid.
         for workload in current.workloads() {
             let mut known = lock(&self.known);
             for key in sources.iter().map(|source| (workload, source.clone())) {
@@ -266,8 +274,9 @@ impl PeerLedgers {
         let start = work.start_of(source).max(ends.get(&WHOLE_SOURCE).copied().unwrap_or(0));
         let former_part = |slice| Layout::parse_slice(slice).filter(|(id, _)| *id != layout.id());
 
-        // A retry makes an owner replicate its verdicts again, but in a new layout other owners get
-        // those events. All of them must skip the same ones, so they take the verdicts over.
+        // Verdicts that lack the requested durability are normally replicated by their owner on a
+        // retry. After a change of layout, the retry goes to other owners, so they are stranded.
+        // All new owners must skip the same events, so they adopt and replicate those verdicts.
         for holder in holders {
             let is_stranded = |(&slice, &end): (&u32, &u64)| {
                 let may_have_moved =
@@ -318,6 +327,7 @@ impl PeerLedgers {
     /// Returns the ends that enough of the holders have reached for `durability`.
     fn ends_with(&self, holders: &[Holder], durability: Durability) -> Ends {
         let home = self.view.region();
+        // The peers do not include this node, so its region starts at 1.
         let mut sizes = BTreeMap::from([(home.clone(), 1)]);
         for peer in self.view.peers() {
             *sizes.entry(peer.region).or_default() += 1;

@@ -195,9 +195,11 @@ fn count_distinct(lists: Vec<HitList>, overlap: &Overlap) -> Option<u64> {
         let part = SitePart { layout, index };
         hits.extend(records.into_iter().map(|(offset, verdicts)| Hit { offset, part, verdicts }));
     }
+    // A part may have counted a record more than once. Keep its greatest count.
     hits.sort_unstable_by_key(|hit| (hit.offset, hit.part, Reverse(hit.verdicts)));
     hits.dedup_by_key(|hit| (hit.offset, hit.part));
 
+    // Ranges are in positions, each of which spans `unit` offsets.
     let index_of = |position: u64| hits.partition_point(|hit| hit.offset / unit < position);
     let is_complete = |range: &RangeCount| {
         // A range that completes the work of another layout starts one position late.
@@ -209,7 +211,9 @@ fn count_distinct(lists: Vec<HitList>, overlap: &Overlap) -> Option<u64> {
         return None;
     }
 
-    // One record may hold events for several parts of a layout.
+    // A layout is one way of dividing a site into parts. One record may hold events for several
+    // parts, whose counts add up. Different layouts have counted the same events, so the greatest
+    // sum applies.
     let verdicts_of =
         |record: &[Hit]| record.chunk_by(|a, b| a.part.layout == b.part.layout).map(sum).max();
     let records = hits[..index_of(overlap.end)].chunk_by(|a, b| a.offset == b.offset);

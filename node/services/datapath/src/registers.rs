@@ -6,8 +6,8 @@
 //! takes the newest value among a majority. Nodes of earlier releases refuse both requests. They
 //! count as empty replicas, so that ingest continues during a rolling upgrade.
 //!
-//! In a detached region, a majority of the region suffices. A retry that crosses the cut is then
-//! not recognized.
+//! In a region that is cut off from the quorum (*detached*), a majority of the region suffices. A
+//! request that is retried on the other side of the cut is then not recognized.
 
 use super::lane::call_encoded;
 use super::limits::REPLICATION_TIMEOUT;
@@ -55,7 +55,8 @@ fn format_error(error: impl ToString) -> Error {
     Error::Format(error.to_string())
 }
 
-/// Avoids `Refused`, which earlier releases return and which counts towards the majority.
+/// Reports a failure as `Retry`. `Refused` would count towards the majority, because it is how
+/// nodes without registers answer.
 fn failure(error: Error) -> DataResponse {
     DataResponse::Retry(error.to_string())
 }
@@ -176,7 +177,8 @@ impl Registers {
     }
 
     /// Makes this node the holder of `name`, unless another live node holds it. A holder that
-    /// `renews` extends its claim. Returns whether this node is the holder.
+    /// `renews` extends its claim; without that, nothing is written. Returns `false` only if
+    /// another live node is the holder.
     ///
     /// Two nodes that claim at once both succeed until their next call, so a claim can save work
     /// but cannot ensure mutual exclusion.
@@ -249,6 +251,7 @@ impl Registers {
         if self.view.is_detached() {
             peers.retain(|peer| peer.region == self.view.region());
         }
+        // Together with this node, this many peers are a majority.
         let quorum = peers.len().div_ceil(2);
         let wanted = if wait_for == WaitFor::All { peers.len() } else { quorum };
 

@@ -1,4 +1,7 @@
 //! Handles the messages that reach the owner of a site.
+//!
+//! A *layout* spreads a site's events over the site itself, at index 0, and its *divisions*. The
+//! ledger records the analyzed ranges of each source by *slice*, which identifies one such part.
 
 use super::engine::{Admission, Engine};
 use super::identity::IdentitySite;
@@ -100,6 +103,7 @@ impl SiteOwner {
         durability: Durability,
         shares: &mut [Share],
     ) -> Result<(), String> {
+        // A division first publishes the layout, so that later owners can interpret its entries.
         if let Some((layout, 1..)) = &work.part {
             self.peer_ledgers.layouts.publish(layout).await.map_err(|error| error.to_string())?;
         }
@@ -138,8 +142,9 @@ impl SiteOwner {
             return DataResponse::NotOwner;
         }
 
-        // A site may have had events in this range before its divisions took them all. An empty
-        // entry would hide that one from the nodes that have no copy of it yet.
+        // The site is marking a range whose events all went to divisions. In an earlier layout, it
+        // may have analyzed events there itself. An empty entry would keep that entry from the
+        // nodes that have no copy of it yet, so trim the range by what the peers have recorded.
         if range.events == 0 && matches!(Layout::parse_slice(target.slice), Some((_, 0))) {
             let empty = OwnerBatch { start: range.start, end: range.end, ..OwnerBatch::default() };
             let mut shares = [(range.source.clone(), vec![empty])];

@@ -17,8 +17,9 @@ const SEPARATOR: &str = "\u{1f}sorted:";
 const OFFSET_BITS: u32 = 40;
 const OFFSET_MASK: u64 = (1 << OFFSET_BITS) - 1;
 
-/// Returns the name of a stream, unless it would be too long. Equal `plan`s must yield the same
-/// batches, because a stream that is sent again is recognized by its name.
+/// Returns the name of a stream, unless it would be too long. `plan` identifies how the sender has
+/// sorted the log. Equal plans must yield the same batches, because a stream that is sent again is
+/// recognized by its name.
 pub fn stream_name(log: &str, plan: &str) -> Option<String> {
     Some(format!("{log}{SEPARATOR}{plan}")).filter(|name| name.len() <= MAX_SOURCE_NAME_BYTES)
 }
@@ -28,8 +29,11 @@ pub(crate) fn log_name(source: &str) -> &str {
     source.rsplit_once(SEPARATOR).map_or(source, |(log, _)| log)
 }
 
-/// Returns the unit in which findings store the ranges of a source. The offsets of a stream would
-/// be too large. Half a batch leaves a position between the starts of two batches.
+/// Returns the number of offsets per position in the ranges that findings store for a source.
+///
+/// A stream's offsets are too large to store, so its unit is half a batch. A whole batch would not
+/// do: a range that completes another owner's work is marked by starting one position late, which
+/// must not be the start of the next batch.
 pub(crate) fn count_unit(source: &str) -> u64 {
     if log_name(source) == source { 1 } else { 1 << (OFFSET_BITS - 1) }
 }

@@ -90,7 +90,7 @@ impl<'a> Portion<'a> {
 }
 
 /// Splits a batch that begins at offset `start` by destination node. `routes` is indexed by shard.
-/// Returns the first shard that has no owner.
+/// Fails with the first shard that has no owner.
 pub fn split<'a>(
     batch: &'a EventBatch,
     start: u64,
@@ -142,7 +142,9 @@ impl PartSize {
     }
 
     const fn has_room_for(&self, batch: &Self) -> bool {
-        // Decide by the preceding batches, since the last batch may grow on a retry.
+        // The last batch may grow on a retry, which must not move it to another part. So require
+        // room for a full batch, whatever this one's size. Its actual size matters only if it is
+        // unusually large.
         self.bytes < PART_BYTES
             && self.events + MAX_BATCH_EVENTS <= MAX_PART_EVENTS
             && self.bytes + batch.bytes <= MAX_MESSAGE_BYTES

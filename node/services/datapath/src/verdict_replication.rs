@@ -94,6 +94,7 @@ impl VerdictReplicator {
         let mut status = CopyStatus::default();
         let mut chunk: Vec<CompletedJob> = Vec::new();
         while completed.recv_many(&mut chunk, MAX_COMPLETED_JOBS).await > 0 {
+            // Discard the results of the sends that have ended.
             while self.tasks.try_join_next().is_some() {}
             self.complete(&mut chunk, &mut status).await;
             observed.publish(status);
@@ -116,6 +117,8 @@ impl VerdictReplicator {
             waiting.push((job.durability, job.reply));
         }
 
+        // The writer has merged these findings locally, but ignores a refusal for lack of room.
+        // Merging them again reports that to the senders.
         let findings = Arc::clone(&self.findings);
         let (merged, outcome) =
             tokio::join!(findings.merge(all_findings), self.replicate(copies, strongest));

@@ -1,4 +1,8 @@
 //! Persists the results of analysis: findings, examples and the [`ledger`](super::ledger).
+//!
+//! A *job* is one source's events from one request. A *record* is the output of detection for all
+//! jobs up to some number, with one *receipt* per batch. A *hit* is a verdict that a finding
+//! counts.
 
 use super::finding_counts::{self, FindingHit};
 use super::job::{CountedEvent, Job};
@@ -102,7 +106,7 @@ impl VerdictWriter {
         let commits = CommitBuilder::new(ReportingMode::Streaming, writers(output), hours);
 
         let finding_latency = Latencies::default();
-        // The series exists from the start.
+        // Create the series, so that it is exported before the first observation.
         finding_latency.with_labels(&[]);
 
         Self {
@@ -270,7 +274,8 @@ impl VerdictWriter {
         let guard = self.ledger.lock();
         let (commit, ledger_by_job) = lock(&self.state).build_commit(record, &guard)?;
 
-        // A fully duplicate job changes nothing. The state lock is free, so dispatch continues.
+        // A job whose events were all duplicates needs no commit. The state lock is not held during
+        // the commit, so dispatch continues.
         if !(commit.ledger.is_empty() && commit.findings.is_empty() && commit.filings.is_empty()) {
             guard.commit(&commit).map_err(storage_error)?;
         }
@@ -337,7 +342,8 @@ impl WriterState {
         }
 
         record.hours.retain(|(source, ..), _| names.contains_key(source));
-        // A job number is not a resume position.
+        // The record's only checkpoint is the job number, which must not be stored as the position
+        // of a source.
         record.checkpoints.clear();
 
         let name = |id| names.get(&id).cloned().unwrap_or_default();

@@ -201,7 +201,8 @@ fn source_name(prefix: &str, name: &str) -> String {
     format!("{prefix}{hash:08x}…{}", &name[tail_start..])
 }
 
-/// Removes the fingerprint that distinguishes the files of a rotated log.
+/// Removes the fingerprint that distinguishes the files of a rotated log, as in
+/// `auth.log#1a2b3c4d`. Anything after a dash in the fingerprint goes with it.
 fn without_fingerprint(log: &str) -> &str {
     let is_fingerprint = |suffix: &str| {
         let hash = suffix.split('-').next().unwrap_or_default();
@@ -214,6 +215,9 @@ fn without_fingerprint(log: &str) -> &str {
 }
 
 /// Returns the directory that holds a series of dated files, such as CloudTrail's, or else `path`.
+///
+/// Directories that are part of the date are dropped: `trail/2026/01/05/log_20260105.json` gives
+/// `trail/`.
 pub fn dated_series(path: &str) -> &str {
     let Some((mut directory, name)) = path.rsplit_once('/') else { return path };
     let mut numbers = name.split(|c: char| !c.is_ascii_digit() && c != '-');
@@ -249,6 +253,7 @@ impl Activity {
         tally: &Tally,
         now: Timestamp,
     ) {
+        // The wall clock may also jump back.
         if now.since(self.expired_at).abs() >= BUCKET_SECS {
             self.expire(now);
         }

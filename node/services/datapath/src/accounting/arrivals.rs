@@ -27,7 +27,8 @@ pub struct LogType {
     pub event_id: Option<i64>,
 }
 
-/// Any rule's diagnosis names the log source of the record, as the rule router sees it.
+/// A dummy rule. Diagnosing a record with any rule reveals the record's log source as the rule
+/// router sees it, including its categories.
 static DIAGNOSER: LazyLock<Option<RuleDiagnoser>> = LazyLock::new(|| {
     let yaml = "title: t\nlogsource: {product: x}\ndetection:\n  s: {a: b}\n  condition: s\n";
     RuleDiagnoser::from_yaml(yaml, "t")
@@ -75,7 +76,9 @@ pub(super) struct EventKind {
     variant: Option<i64>,
 }
 
-/// Returns the Windows event ID, or a number for the field that gives another record its category.
+/// Distinguishes events of one origin and class whose log types may differ. For Windows, it is the
+/// event ID. Otherwise it is an arbitrary number for the field or operation that gives the record a
+/// category.
 fn variant(event: &Event) -> Option<i64> {
     match event.origin.product.as_str() {
         "windows" => match event.extra("EventID")? {
@@ -94,8 +97,9 @@ fn variant(event: &Event) -> Option<i64> {
     }
 }
 
-/// Returns the host that wrote a record of its own log. In a record of a connection, the
-/// destination is another host.
+/// Returns the host that wrote a record, which a host's own log names as the destination. A
+/// destination with a port is the other end of a connection instead. An address counts as the
+/// writer only in Linux logs.
 fn writer(event: &Event) -> Option<&Host> {
     let own = event.dst.as_ref().filter(|dst| dst.port.is_none() && event.is_from_host_log())?;
     (matches!(own.host, Host::Name(_)) || event.origin.product == "linux").then_some(&own.host)

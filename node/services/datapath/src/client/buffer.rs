@@ -64,7 +64,9 @@ pub struct LogBuffer {
     options: DecoderOptions,
     /// The unacknowledged bytes, or the last bytes of a record that is being skipped.
     buffer: Vec<u8>,
+    /// Decodes the buffered bytes ahead of sending them, to find `ends`.
     lookahead: Decoder,
+    /// The complete batches in `buffer`, oldest first. Their offsets count from the log's start.
     pub(super) ends: VecDeque<BatchEnd>,
     /// Whether the current record is too long for any request.
     skipping: bool,
@@ -144,6 +146,7 @@ impl LogBuffer {
         self.ended && self.ends.is_empty()
     }
 
+    /// Returns whether the log has ended in the middle of a record.
     pub fn has_partial_record(&self) -> bool {
         // Exports such as those of CloudTrail end with brackets and no line break.
         self.is_done() && !self.buffer.iter().all(|byte| matches!(byte, b']' | b'}'))
@@ -215,6 +218,7 @@ impl LogBuffer {
     pub fn end(&mut self, whole: bool) {
         if whole {
             self.lookahead.finish();
+            // The end of the input also ends a record that is being skipped.
             self.skip_oversized(&[]);
         }
         self.decode_ahead(true);
@@ -232,6 +236,8 @@ impl LogBuffer {
             self.decode_ahead(true);
         }
 
+        // One record fills a whole request, so skip it. A new decoder has no earlier quarantine
+        // samples, which would be reported twice.
         if self.ends.is_empty() && self.buffer.len() >= MAX_APPEND_BYTES {
             self.lookahead = aligned_decoder(&self.options, self.sent.at.as_ref());
             self.lookahead.push(&self.buffer);
@@ -247,6 +253,7 @@ impl LogBuffer {
 
         self.lookahead.push(bytes);
         self.buffer.extend_from_slice(bytes);
+        // Keep only what the fingerprint of the new position needs.
         self.buffer.drain(..self.buffer.len().saturating_sub(END_BYTES));
 
         if self.lookahead.next_batch(true).is_some() {
@@ -328,6 +335,7 @@ pub(crate) fn decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Deco
     }
 }
 
+/// Like `decoder`, but its batches also end wherever the time settings change.
 fn aligned_decoder(options: &DecoderOptions, at: Option<&Checkpoint>) -> Decoder {
     let mut decoder = decoder(options, at);
     decoder.align_batches();

@@ -68,6 +68,7 @@ pub fn earliest(logs: &[&mut LogBuffer], is_strict: bool) -> BTreeMap<usize, usi
 
         let is_source_allowed = before.is_some() || lengths.len() < MAX_SOURCES_PER_REQUEST;
         let fits = is_source_allowed && bytes <= PART_BYTES && events <= MAX_PART_EVENTS;
+        // A log's section is decoded with one set of time settings, such as the year and the zone.
         if !fits || start_time > Some(horizon) || end.settings != log.next_settings() {
             break;
         }
@@ -76,6 +77,7 @@ pub fn earliest(logs: &[&mut LogBuffer], is_strict: bool) -> BTreeMap<usize, usi
         if let Some(next) = head(index, batch + 1) {
             heads.insert(next);
         } else if is_strict && (!log.ended || log.has_successor) {
+            // The unread records of this log, or of the one that follows it, may be the earliest.
             break;
         } else if !log.ended
             && let Some(last) = start_time

@@ -1,5 +1,9 @@
 //! Deduplicates events that a sender retries after a lost response, and records that a source
 //! delivers twice.
+//!
+//! The ledger records how far each source is analyzed, by *slice*: the subset of its events that
+//! one owner gets. A *layout* divides a site into *parts*, each with an owner. A *tenure* is a
+//! range of a source in which this process has analyzed all events of its part.
 
 use super::sources::Tenure;
 use super::{DispatchLoop, Error};
@@ -70,6 +74,9 @@ impl DispatchLoop {
     }
 
     /// Extends this node's tenure by a range that is about to be dispatched, or begins a new one.
+    ///
+    /// Returns the scope in which findings count the range, or `None` if it has nothing new or if
+    /// they use cumulative counters instead of ranges.
     pub(super) fn count_scope(
         &mut self,
         work: &Assignment,
@@ -93,15 +100,17 @@ impl DispatchLoop {
         let part = layout.part(*index);
         let is_completion = work.begun_elsewhere.contains(source);
         let continues = |tenure: &&Tenure| {
-            // A part gets no message for a range without its events. While its lease lasts, no
-            // other node gets one either.
+            // A part gets no message for a range without its events, so a gap need not end the
+            // tenure. While the epoch lasts and the region is not cut off, no other node can have
+            // analyzed the part's events in that gap.
             let is_gap_empty =
                 layout.is_divided() && tenure.epoch == work.epoch && !view.is_detached();
             tenure.part == part && !is_completion && (first_new <= tenure.end || is_gap_empty)
         };
         let start = match state.tenures.get(&work.target.workload).filter(continues) {
             Some(tenure) => tenure.start,
-            // The same start would mean that this layout repeats the other one's events.
+            // A range that completes the work of another layout starts one position late. With the
+            // same start, it would be taken to repeat that layout's events, not add to them.
             None => first_new + u64::from(is_completion),
         };
 
@@ -155,6 +164,7 @@ impl DispatchLoop {
                 is_kept
             });
 
+            // Each slice that keeps an event is dispatched up to the end of the range.
             if let Some(source) = self.sources.get_mut(source) {
                 for run in kept_slices.chunk_by(|a, b| a == b) {
                     source.ends.insert(run[0], range.end);

@@ -53,7 +53,7 @@ impl DispatchLoop {
 
         let mut cross_shard = self.dispatcher.cross_shard.take_changed();
         if self.deps.view.lacks(Feature::WindowModels) {
-            // Members of that age cannot read the kinds of state that were added since.
+            // Members without this feature cannot read the kinds of state after `Habits`.
             cross_shard.retain(|entry| entry.kind <= StateKind::Habits as u8);
         }
         cross_shard.extend(self.deps.identity.take_changed());
@@ -105,7 +105,8 @@ impl DispatchLoop {
             self.owned.get(workload) != Some(epoch) && self.requested.insert(*workload)
         });
 
-        // A small site must not wait for a large one.
+        // Workloads from the number `WORKLOADS` on are sites. Each gets its own task, so that a
+        // small site does not wait for a large one. The others, which route by entity, share one.
         let sites = new.split_off(&WORKLOADS).into_iter().map(|site| BTreeMap::from([site]));
         for workloads in sites.chain([new]).filter(|workloads| !workloads.is_empty()) {
             let load = self.load_state(workloads);
@@ -153,11 +154,12 @@ impl DispatchLoop {
 
         let erasures = self.deps.findings.erasures();
         for LoadedState { workload, epoch, mut states } in loaded {
-            // The store may not have been swept yet.
+            // The store may still hold the state of subjects that have just been erased.
             states.retain(|state| !erasures.covers_profile(state.key, erasure::UNDATED));
             let unreadable = if self.deps.identity.workload() == Some(workload) {
                 self.deps.identity.restore(epoch, to_entries(SiteId::default(), states))
             } else {
+                // A site's ID is its workload. State from routing by entity has the site 0.
                 let site = SiteId(if workload < WORKLOADS { 0 } else { workload as u16 });
                 self.restore_entries(to_entries(site, states)).await
             };

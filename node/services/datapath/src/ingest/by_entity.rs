@@ -115,6 +115,7 @@ impl<'a> Delivery<'a> {
                 if failed.is_empty() {
                     return true;
                 }
+                // Only the shards of the owners that failed are sent again.
                 for (shard, owner) in owners.iter().enumerate() {
                     pending[shard] &=
                         owner.as_ref().is_some_and(|owner| failed.contains(&owner.node));

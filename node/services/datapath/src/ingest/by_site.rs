@@ -1,4 +1,7 @@
 //! Routes events to the owner of their site, and of its divisions if it has any.
+//!
+//! A *division* takes the events of some of a site's networks, and the *layout* lists them all. A
+//! *mark* records a range as analyzed in an owner's ledger without sending any events.
 
 use super::{AnalyzedBy, Ingest, OwnerMessage, PortionsBySource};
 use crate::layout::Layout;
@@ -126,7 +129,8 @@ impl Ingest {
         Ok(())
     }
 
-    /// Returns whether the site is owned beyond a cut, so that waiting for a failover is futile.
+    /// Returns whether the site has an owner in another region while this region can reach no
+    /// other. Waiting for a failover is then futile.
     pub fn is_cut_off_from(&self, site: Option<&str>) -> bool {
         let region = self.view.region();
         if !self.view.is_detached()
@@ -202,6 +206,7 @@ impl Ingest {
         for (&(source, batches), analyzed) in sources.iter().zip(&mut analyzed) {
             let Some(&(_, start)) = batches.first() else { continue };
             let end = batches.last().map_or(start, |(batch, _)| batch.end_offset);
+            // The events before this offset have already been analyzed as a sorted stream.
             let sorted_until = choice.sorted_until.get(source).copied().unwrap_or_default();
 
             let by_route = split_by_route(batches, layout, sorted_until);
@@ -231,6 +236,7 @@ impl Ingest {
         let attempt = || async {
             let routes = self.routes(&choice.site)?;
             let layout = Layout::new(&routes);
+            // The site goes last, as in `deliver_once`. Only its entry counts the events.
             for (index, route) in routes.iter().enumerate().rev() {
                 let events = if index == SITE_INDEX { range.events } else { 0 };
                 let mark = AnalyzedRange { events, ..range.clone() };
@@ -242,6 +248,9 @@ impl Ingest {
         retry(APPEND_TIMEOUT, attempt).await
     }
 
+    /// Returns a route's target with its slice, the key under which the ledger records its events.
+    /// Outside a divided layout, a site has the whole source. A division, which is a route with
+    /// networks, then uses its workload.
     fn target(&self, route: &SiteRoute, layout: &Layout, index: usize) -> SiteTarget {
         let slice = if layout.is_divided() && Layout::is_supported(&*self.view) {
             layout.slice(index)
@@ -297,7 +306,8 @@ impl Ingest {
         }
     }
 
-    /// Returns a site's owner. If the site is about to return home, it fails for [`FAILBACK_WAIT`].
+    /// Returns a site's owner. If the site is about to return to this region, it fails for up to
+    /// [`FAILBACK_WAIT`], so that events wait instead of being sent to another region.
     fn current_owner<'a>(&self, route: &'a SiteRoute) -> Result<&'a Owner, String> {
         let name = &route.name;
         let now = self.local.engine.clock.now();

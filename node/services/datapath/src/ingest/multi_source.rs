@@ -43,7 +43,8 @@ impl Ingest {
         };
 
         let span = ingest_span(sections.iter().flat_map(|(_, decoded)| &decoded.batches));
-        // The records of a sorted stream are archived when its log follows.
+        // A sorted stream holds a log's events in time order, under a name with a suffix. The
+        // sender sends the log itself afterwards, and only that is archived.
         let logs = sections.iter().filter(|(source, _)| log_name(source) == source);
         let received: Vec<_> = logs.map(|(source, decoded)| decoded.received(source)).collect();
         let analysis = analysis.instrument(span);
@@ -74,7 +75,8 @@ async fn decode_all(
 ) -> Result<Vec<(Text, Decoded)>, String> {
     check_names(pieces.iter().map(|(piece, _)| &piece.source))?;
     let too_large = || "request too large: send each source separately".to_owned();
-    // A sorted batch cannot be divided. It fits into the request, and so into a message.
+    // A lone sorted section is exempt, because its batch cannot be divided. It has fit into the
+    // request, and so fits into a message.
     if bytes.len() > MAX_MESSAGE_BYTES && !matches!(pieces[..], [(_, true)]) {
         return Err(too_large());
     }
@@ -88,6 +90,7 @@ async fn decode_all(
         let decoded = if is_sorted {
             Decoded::sorted(&options, at.as_deref(), own)?
         } else {
+            // A section holds only complete records, so it is decoded as if it ended its source.
             Decoded::decode(&source, options, at.as_deref(), own, true).await
         };
 

@@ -84,6 +84,7 @@ fn write_one(
         codec::append(extra, out)?;
     }
 
+    // The flag and the flow have the encoding of an `Option<Flow>`, as which they are read.
     matches!(body, Body::Flow(_)).put(out);
     match body {
         Body::Flow(flow) => flow.put(out),
@@ -127,7 +128,8 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<OwnerBatch>, Error> {
     Ok(batches)
 }
 
-/// Decodes one event. Returns `None` if it is malformed or its origin is unknown.
+/// Decodes one event, whose raw record is at `start` in the batch's bytes. Returns `None` if it is
+/// malformed or its origin is unknown.
 fn read_one(
     input: &mut &[u8],
     origins: &[Origin],

@@ -126,6 +126,7 @@ impl<T: Field> Field for Vec<T> {
     }
 
     fn get(input: &mut &[u8]) -> Option<Self> {
+        // The only list is that of a batch's origins, which cannot outnumber the events.
         let count = u64::get(input).filter(|count| *count <= MAX_PART_EVENTS as u64)?;
         (0..count).map(|_| T::get(input)).collect()
     }
@@ -183,6 +184,7 @@ impl Field for Host {
     }
 }
 
+// The tags that precede an encoded `Host`.
 const NAME: u8 = 0;
 const V4: u8 = 4;
 const V6: u8 = 6;
